@@ -192,9 +192,10 @@ const innerFolders = (top) => Object.keys(arrows).filter((folder) => folder.star
 /** Folders that `from` must not import, as zones of import-x/no-restricted-paths. */
 const zones = Object.entries(arrows).map(([from, allowed]) => {
   const top = from.split('/')[0];
-  const siblings = from.includes('/') && !isTool(from)
-    ? [...innerFolders(top), ...ours.filter((folder) => folder !== top)]
-    : ours;
+  const siblings =
+    from.includes('/') && !isTool(from)
+      ? [...innerFolders(top), ...ours.filter((folder) => folder !== top)]
+      : ours;
   const banned = siblings.filter(
     (folder) => folder !== from && !allowed.includes(folder) && !folder.startsWith(`${from}/`),
   );
@@ -293,6 +294,25 @@ const doorConfigs = [...new Set(allFolders)].map((folder) => ({
   },
 }));
 
+/** Forms that only save lines. Taking the first of several lists, as in `[first] = [...a, ...b]`, is none of them. */
+const list = 'ArrayExpression:not(:has(> SpreadElement))';
+const compressions = [
+  {
+    selector: `VariableDeclarator[id.type="ArrayPattern"] > ${list}.init`,
+    message: 'declare each variable on a line of its own',
+  },
+  {
+    selector: `AssignmentExpression[left.type="ArrayPattern"] > ${list}.right`,
+    message: 'assign each variable on a line of its own',
+  },
+  { selector: 'SpreadElement > ObjectExpression', message: 'write these fields without the spread' },
+  {
+    // A flag of a command line may stay together with its value.
+    selector: 'SpreadElement > ArrayExpression:not([elements.0.value=/^-/])',
+    message: 'write these elements without the spread',
+  },
+];
+
 export default tseslint.config(
   {
     ignores: ['dist/', 'site/', 'tmp/', 'generated/', 'runtime/protocols/', 'node_modules/', 'test/golden/'],
@@ -316,6 +336,7 @@ export default tseslint.config(
       '@typescript-eslint/no-dynamic-delete': 'off',
       eqeqeq: 'error',
       'prefer-const': 'error',
+      'no-restricted-syntax': ['error', ...compressions],
       'import-x/no-default-export': 'error',
       'import-x/no-cycle': ['error', { ignoreExternal: true }],
       'import-x/no-restricted-paths': [

@@ -123,7 +123,11 @@ export const searchRules: Rules<CheckOptions> = {
       NonNullable<CheckOptions['checkpoint']>
     >,
   },
-  ...{ spill: true, workerSpill: true, pool: internal, crew: internal, guard: internal },
+  spill: true,
+  workerSpill: true,
+  pool: internal,
+  crew: internal,
+  guard: internal,
 };
 
 /** An option of `simulate`, which often gets the same object. */

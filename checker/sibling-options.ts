@@ -36,8 +36,19 @@ type Owner = keyof typeof rulesOf;
 
 /** Ignoring these changes no result. They say where the spec is, or how a search uses the machine and reports its progress. */
 const harmless: readonly string[] = [
-  ...['spec', 'source', 'findModule', 'seeds', 'claimed'],
-  ...['workers', 'pool', 'crew', 'guard', 'spill', 'workerSpill', 'firstLivenessCheck', 'onProgress'],
+  'spec',
+  'source',
+  'findModule',
+  'seeds',
+  'claimed',
+  'workers',
+  'pool',
+  'crew',
+  'guard',
+  'spill',
+  'workerSpill',
+  'firstLivenessCheck',
+  'onProgress',
 ];
 
 /** The part of `options` that `owner` takes, for a caller that has the options of several functions. */
@@ -94,7 +105,8 @@ export function warnOfSiblingOptions(owner: Owner, options: object): void {
 
 /** For `checkModel` and `simulateModel`, which may get the options of their model again. */
 export function warnOfLateOptions(owner: Owner, prepared: PreparedModel, options: object): void {
-  const [given, texts] = [fieldsOf(options), fieldsOf(prepared.texts)];
+  const given = fieldsOf(options);
+  const texts = fieldsOf(prepared.texts);
   const { config, checksDeadlock, overrides } = prepared.recipe.spec;
   const late = 'The model was prepared without it. Pass it to prepareModel.';
   const isOther = (name: string, known: unknown): boolean =>
@@ -120,7 +132,8 @@ export function warnOfLateOptions(owner: Owner, prepared: PreparedModel, options
 
 /** For `validateRun`, whose options are in two objects. A caller may pass the same one for both. */
 export function warnOfRunOptions(texts: object, options: object): void {
-  const [spec, own] = [fieldsOf(texts), fieldsOf(options)];
+  const spec = fieldsOf(texts);
+  const own = fieldsOf(options);
   const given = { ...spec, ...own };
   const tooEarly = Object.keys(validationRules).filter(
     (name) => (spec[name] ?? false) !== false && own[name] === undefined,

@@ -57,7 +57,14 @@ function needsDeclaration(code: DiagnosticCode): boolean {
 }
 
 const selfContained: ReadonlySet<string> = new Set([
-  ...['operatorDefinition', 'functionDefinition', 'assume', 'assign', 'await', 'assert', 'print', 'yield'],
+  'operatorDefinition',
+  'functionDefinition',
+  'assume',
+  'assign',
+  'await',
+  'assert',
+  'print',
+  'yield',
 ]);
 
 /**
@@ -70,7 +77,8 @@ function scopesOfLoss(errors: readonly Span[], module: Module): readonly (Span |
   walk(module.units, (node) => {
     const { span, body } = node as { readonly span?: Span; readonly body?: readonly Statement[] | object };
     if (span === undefined) return 'skip';
-    const [from, to] = [countUpTo(starts, span.start), countUpTo(starts, span.end - 1)];
+    const from = countUpTo(starts, span.start);
+    const to = countUpTo(starts, span.end - 1);
     const first = Array.isArray(body) ? (body as readonly Statement[])[0] : undefined;
     for (let index = from; index < to; index += 1) {
       const start = starts[index] as number;
@@ -85,7 +93,8 @@ function scopesOfLoss(errors: readonly Span[], module: Module): readonly (Span |
 
 /** The number of sorted offsets that do not exceed `limit`. */
 function countUpTo(offsets: readonly number[], limit: number): number {
-  let [low, high] = [0, offsets.length];
+  let low = 0;
+  let high = offsets.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if ((offsets[middle] as number) <= limit) low = middle + 1;

@@ -210,7 +210,8 @@ class ConstantBinder<V> {
     if (target === undefined) this.reportUnknown(name, module, true);
     if (other === undefined) this.reportUnknown(by, undefined, true);
     if (target === undefined || other === undefined) return;
-    const [wanted, found] = [arityOf(target), typeof other === 'function' ? undefined : arityOf(other)];
+    const wanted = arityOf(target);
+    const found = typeof other === 'function' ? undefined : arityOf(other);
     if (target.kind === 'constant' && wanted === 0) this.reportState(name, by, other);
     // A parameterised instance passes its arguments before a definition's own.
     if (found === undefined || wanted === found || (target.name.includes('!') && wanted > found))

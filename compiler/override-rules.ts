@@ -157,6 +157,9 @@ export class OverrideRules {
 /** Returns `I!J!` for `I(1)!J!Op(x)`, and nothing if the application names no instance. */
 function prefixOf(application: string): string {
   let text = application.replace(/"(?:[^"\\]|\\.)*"|\\\*.*|\(\*[^]*?\*\)|\s+/g, '');
-  for (let before = ''; before !== text;) [before, text] = [text, text.replace(/\([^()]*\)/g, '')];
+  for (let before = ''; before !== text;) {
+    before = text;
+    text = text.replace(/\([^()]*\)/g, '');
+  }
   return /^((?:\w+!)+)(?:\w*[A-Za-z]\w*|\W*|\\\w+)$/.exec(text)?.[1] ?? '';
 }

@@ -136,14 +136,18 @@ class Replacer {
   }
 
   private overrideOf(symbol: OperatorSymbol, at: Span | undefined): Override | undefined {
-    let [best, lowest]: [Override | undefined, number] = [undefined, Infinity];
+    let best: Override | undefined = undefined;
+    let lowest: number = Infinity;
     for (const override of this.overrides) {
       const { target, module, by } = override;
       if (!isCopyOf(symbol, target)) continue;
       // `Nat <- [M] Small` may use the original in Small.
       if (module !== undefined && typeof by !== 'function' && at !== undefined && isInside(at, by)) continue;
       const precedence = this.rules.precedence(override, symbol, at);
-      if (precedence !== undefined && precedence < lowest) [best, lowest] = [override, precedence];
+      if (precedence !== undefined && precedence < lowest) {
+        best = override;
+        lowest = precedence;
+      }
       const isTarget = symbol.kind === 'standard' || (symbol === target && target.kind !== 'constant');
       if (precedence === undefined && isTarget && at !== undefined) this.missed.set(override, at);
     }

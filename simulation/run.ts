@@ -184,7 +184,8 @@ export class Run {
     refuse(
       !(isGroup(from) && isGroup(to)) && 'partition takes two arrays of the nodes that world.start returned',
     );
-    const [near, far] = [from.map(({ name }) => name), to.map(({ name }) => name)];
+    const near = from.map(({ name }) => name);
+    const far = to.map(({ name }) => name);
     const { oneWay = false } = options;
     const cuts = (a: string, b: string): boolean => near.includes(a) && far.includes(b);
     this.faults.begin({

@@ -20,7 +20,9 @@ export function archivedFiles(archive: string): readonly ArchivedFile[] {
     rest.toString('utf8', start, start + length).replace(/\0[^]*/u, '');
   while (field(0, 100) !== '') {
     const path = join(field(345, 155), field(0, 100));
-    const [mode, size, type] = [parseInt(field(100, 8), 8), parseInt(field(124, 12), 8), field(156, 1)];
+    const mode = parseInt(field(100, 8), 8);
+    const size = parseInt(field(124, 12), 8);
+    const type = field(156, 1);
     if (type === types.file)
       files.push({ path, mode, content: rest.subarray(blockBytes, blockBytes + size) });
     else if (type !== types.directory)

@@ -61,7 +61,8 @@ export class Authority {
   issue(name: string, options: CertificateOptions = {}): CertificateFiles {
     const { days = [-1, 1], host = '127.0.0.1', dnsNames = [], uris = [], usage, file = name } = options;
     const { publicKey, privateKey } = newKeys();
-    const [cert, key] = [join(this.folder, `${file}.pem`), join(this.folder, `${file}.key`)];
+    const cert = join(this.folder, `${file}.pem`);
+    const key = join(this.folder, `${file}.key`);
     const names = sequence(
       der(0x87, Buffer.from(host.split('.').map(Number))),
       ...dnsNames.map((text) => der(0x82, Buffer.from(text))),

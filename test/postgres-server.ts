@@ -52,7 +52,8 @@ export async function freePort(): Promise<number> {
 
 /** A temporary folder for a server. */
 export function serverFolder(): string {
-  const [folder, user] = [mkdtempSync(join(tmpdir(), 'mpcal-postgres-')), unprivileged()];
+  const folder = mkdtempSync(join(tmpdir(), 'mpcal-postgres-'));
+  const user = unprivileged();
   if (user !== undefined) chownSync(folder, user.uid, user.gid);
   return folder;
 }

@@ -77,7 +77,8 @@ export class RunAudit {
     waived: readonly string[] = [],
     loggedIds: readonly string[] = [],
   ) {
-    [this.spec, this.waived] = [spec, waived];
+    this.spec = spec;
+    this.waived = waived;
     this.assumed = assumedIn(spec.bound.spec);
     this.starts = logs.flatMap(({ starts }) => starts);
     this.firstPlace = { file: logs[0]?.file ?? '', line: 1 };

@@ -119,7 +119,8 @@ export class Invariants {
           return Reflect.get(target, key) as unknown;
         },
       });
-    const [after, earlier] = [watched(state), before && watched(before)];
+    const after = watched(state);
+    const earlier = before && watched(before);
     const fails = (name: string): boolean => {
       isUnknown = false;
       try {

@@ -87,7 +87,10 @@ export function judgementOf(
   const assumed = moves.filter(({ event }) => event.isAssumed);
   const late = lateReadsIn(explanation);
   return {
-    ...{ spec, explanation, differences, isTruncated },
+    spec,
+    explanation,
+    differences,
+    isTruncated,
     // The lack of durability explains whatever the search stumbled over.
     result: doubts.length > 0 || unsafe !== undefined ? 'undecided' : result,
     violation:

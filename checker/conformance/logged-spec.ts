@@ -142,7 +142,13 @@ function populated(
   );
   const value: LoggedSpec = {
     ...code,
-    ...{ layout, sections, constants, runtime, population, processes, compiled },
+    layout,
+    sections,
+    constants,
+    runtime,
+    population,
+    processes,
+    compiled,
     processOf: ({ name }) => numbers.get(name) ?? -1,
     constantsByName: new Map([...[...bound.values].map(([{ name }, one]) => [name, one] as const), ...ids]),
     expression: (text) => {

@@ -166,7 +166,8 @@ function namedIdsOf(
         : declaration;
     if (body === undefined) return [];
     const labels = body.sections.map(({ label }) => label);
-    const [isSet, owners] = [declaration.relation !== '=', [declaration.name, body.name]];
+    const isSet = declaration.relation !== '=';
+    const owners = [declaration.name, body.name];
     const within = (
       core: Core | undefined,
       isShared: boolean,
@@ -179,7 +180,8 @@ function namedIdsOf(
       const parts = closed.includes(name)
         ? []
         : within(defined?.definition.body, isShared, [...closed, name]);
-      const [isDirect, hasParts] = [core === declaration.id, parts.length > 0];
+      const isDirect = core === declaration.id;
+      const hasParts = parts.length > 0;
       return [{ name, isSet, isDirect, hasParts, isShared, owners, labels }, ...parts];
     };
     return within(

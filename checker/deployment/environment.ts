@@ -21,14 +21,17 @@ import type { Release } from './release.ts';
 /** The fields in which built-in macros keep the arguments of `NewTask` and the like. These come from the new spec. */
 const settings: ReadonlyMap<string | undefined, readonly string[]> = new Map(
   Object.entries({
-    ...{ TcpMailbox: ['capacity'], RelaxedMailbox: ['capacity'], MailboxLength: ['capacity'] },
-    ...{
-      Channel: ['capacity', 'default'],
-      IntervalChannel: ['capacity', 'default'],
-      InputChannel: ['inputs'],
-    },
-    ...{ Endpoint: ['requests'], Task: ['results', 'key'], Clock: ['end'] },
-    ...{ PersistentLog: ['commands'], Nested: ['values'] },
+    TcpMailbox: ['capacity'],
+    RelaxedMailbox: ['capacity'],
+    MailboxLength: ['capacity'],
+    Channel: ['capacity', 'default'],
+    IntervalChannel: ['capacity', 'default'],
+    InputChannel: ['inputs'],
+    Endpoint: ['requests'],
+    Task: ['results', 'key'],
+    Clock: ['end'],
+    PersistentLog: ['commands'],
+    Nested: ['values'],
   }),
 );
 
@@ -51,7 +54,8 @@ export class Environment {
       bindings.forEach((to, position) => {
         const only = (own: readonly Binding[], others: readonly Binding[]): readonly Binding[] =>
           own.filter((each) => each.macro === to.macro && !named(others, each));
-        const [gone, added] = [only(old, bindings), only(bindings, old)];
+        const gone = only(old, bindings);
+        const added = only(bindings, old);
         const renamed =
           gone.length === added.length
             ? gone[added.indexOf(to)]
@@ -170,7 +174,8 @@ export class Environment {
     if (arity > 0 && isFunctionLike(value) && isFunctionLike(first) && isFunctionLike(fresh))
       return makeFunctionFromEntries(
         elements(domain(fresh)).map((key) => {
-          const [old, now] = [value.get(key), fresh.get(key) as Value];
+          const old = value.get(key);
+          const now = fresh.get(key) as Value;
           return [key, old === undefined ? now : this.merged(to, arity - 1, old, first.get(key) ?? now, now)];
         }),
       );

@@ -88,7 +88,8 @@ export class Process {
       const argument = instance?.args[position];
       const variable = layout.bySymbol.get(argument?.kind === 'variable' ? argument.variable : parameter);
       if (!parameter.ref || variable === undefined) return [];
-      const [slot, macro] = [slotOf(variable, this.place.base), instance?.mappings[position]];
+      const slot = slotOf(variable, this.place.base);
+      const macro = instance?.mappings[position];
       return { name: parameter.name, arity: parameter.arity, variable, slot, macro };
     });
     const bodies = [body, ...layout.procedures];
@@ -177,7 +178,10 @@ export class Process {
     });
     const tasks = this.tasksIn(initial);
     return {
-      ...{ version, isInstance, self: this.self, returnPoints: this.returnPoints },
+      version,
+      isInstance,
+      self: this.self,
+      returnPoints: this.returnPoints,
       routines: { main: routineOf(body), procedures: layout.procedures.map(routineOf) },
       sections: [body, ...layout.procedures].flatMap(({ name, sections }) =>
         sections.map(({ label, written = label }) => ({ name: `${name}.${written}` })),

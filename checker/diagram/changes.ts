@@ -13,7 +13,8 @@ export function boxChanges(change: Change): readonly BoxChange[] {
   if (call !== undefined) return [[path, ':', call]];
   if (after === undefined) return [[path, ':', 'is removed']];
   if (before === undefined) return [[path, '=', toTlaString(after)]];
-  const [old, now] = [toTlaString(before), toTlaString(after)];
+  const old = toTlaString(before);
+  const now = toTlaString(after);
   const isLong = Math.max(old.length, now.length) > shortText;
   const elements = isLong ? elementChange(change) : undefined;
   // "Gains" and "loses" name no position, so they suit only a sequence that changes as a queue does.

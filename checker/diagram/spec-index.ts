@@ -32,10 +32,8 @@ export class SpecIndex {
       const { body } = definition;
       if (sources.some(({ name }) => name === body.span.source.name))
         for (const { kind, fields } of recordsIn(body)) {
-          const [known, key] = [
-            this.records[kind === 'record' ? 1 : 0],
-            keyOf(fields.map(({ name }) => name)),
-          ];
+          const known = this.records[kind === 'record' ? 1 : 0];
+          const key = keyOf(fields.map(({ name }) => name));
           known.set(key, [...new Set([...(known.get(key) ?? []), symbol.name])]);
         }
       if (params.length > 0) continue;

@@ -137,7 +137,8 @@ export class Actions {
     const ofLabels = this.values.labelParameters();
     for (const entry of this.settings.programChooses) {
       const dot = entry.lastIndexOf('.');
-      const [action, name] = [entry.slice(0, Math.max(dot, 0)), entry.slice(dot + 1)];
+      const action = entry.slice(0, Math.max(dot, 0));
+      const name = entry.slice(dot + 1);
       const known = (dot < 0 ? this.given : [action]).flatMap((one) => this.parameters.get(one) ?? ofLabels);
       const problem =
         dot >= 0 && !this.given.includes(action)

@@ -48,7 +48,8 @@ export function* stepLogFiles(graph: TransitionGraph, paths: readonly GeneratedP
   }
 }
 
-const [actionTaken, nondetPicks] = ['mbt::actionTaken', 'mbt::nondetPicks'];
+const actionTaken = 'mbt::actionTaken';
+const nondetPicks = 'mbt::nondetPicks';
 
 interface ItfForm {
   /** Each variable and each argument keeps one form in all paths. */

@@ -57,7 +57,8 @@ function withLeaves(
     return operand === formula.operand ? formula : { ...formula, operand };
   }
   if ('left' in formula) {
-    const [left, right] = [inner(formula.left), inner(formula.right)];
+    const left = inner(formula.left);
+    const right = inner(formula.right);
     return left === formula.left && right === formula.right ? formula : { ...formula, left, right };
   }
   if (!('operands' in formula)) return formula;

@@ -32,7 +32,8 @@ export interface Product {
 
 /** The node that an edge leaves. */
 export function sourceOf({ edgeStart, nodeCount }: Product, edge: number): number {
-  let [low, high] = [0, nodeCount];
+  let low = 0;
+  let high = nodeCount;
   while (high - low > 1) {
     const middle = (low + high) >>> 1;
     if ((edgeStart[middle] as number) <= edge) low = middle;
@@ -94,10 +95,8 @@ export class ProductBuilder {
       edgeSteps,
       edgeTransitions,
     } = this;
-    const [ofNodes, ofEdges] = [
-      [states, automatonStates, parentEdges, edgeStart],
-      [edgeTargets, edgeSteps, edgeTransitions],
-    ];
+    const ofNodes = [states, automatonStates, parentEdges, edgeStart];
+    const ofEdges = [edgeTargets, edgeSteps, edgeTransitions];
     this.nodes.clear();
     for (const list of [...ofNodes, ...ofEdges]) list.length = 0;
     // Many products are as large as the graph. Memory that stays unused costs only addresses.

@@ -32,7 +32,8 @@ export function termOf(table: TermTable, formula: Formula): Term {
     case 'implies':
       return table.or([table.not(of(formula.left)), of(formula.right)]);
     case 'equivalent': {
-      const [left, right] = [of(formula.left), of(formula.right)];
+      const left = of(formula.left);
+      const right = of(formula.right);
       return table.or([table.and([left, right]), table.and([table.not(left), table.not(right)])]);
     }
     case 'leadsTo':

@@ -195,7 +195,8 @@ export class Excuses {
 
   /** The processes that can affect some slots, even through others, and all the slots that they use. */
   private influencesOn(read: ReadonlySet<number>): Pick<Excused, 'processes' | 'slots'> {
-    const [slots, processes] = [new Set(read), new Set<RunnerProcess>()];
+    const slots = new Set(read);
+    const processes = new Set<RunnerProcess>();
     for (const slot of slots)
       for (const process of this.writers.get(slot) ?? []) {
         if (processes.size === processes.add(process).size) continue;

@@ -75,7 +75,8 @@ export class Overtime {
     const { spec } = this.parts;
     this.constants ??= spec.sections.flatMap(({ section }) => constantsOfSteps(spec, section.label));
     const longest = longestIn([...values, ...this.constants]);
-    let [state, lastActive] = [values, 0];
+    let state = values;
+    let lastActive = 0;
     for (let period = 0; period < PERIODS; period += 1) {
       const delay = period % 2 === 0 ? 1 : longest;
       state = state.map((value, slot) => (this.clocks.has(slot) ? pastEnd(value, delay) : value));
@@ -84,7 +85,8 @@ export class Overtime {
         this.stepsLeft -= processes.length;
         if (moves.length === 0) break;
         if (moves.some(isGoal)) return false;
-        [state, lastActive] = [moves[random.below(moves.length)] as SlotValues, period];
+        state = moves[random.below(moves.length)] as SlotValues;
+        lastActive = period;
       }
     }
     // A walk that ends at once may only have jumped over a span of time.

@@ -18,7 +18,8 @@ export function traceValue(model: Model, records: readonly Value[]): Value {
 
 function located({ name, span }: { readonly name: string; readonly span: Span }): Value {
   const { source, start, end } = span;
-  const [first, last] = [source.positionAt(start), source.positionAt(Math.max(start, end - 1))];
+  const first = source.positionAt(start);
+  const last = source.positionAt(Math.max(start, end - 1));
   const location = makeRecordFromObject({
     beginLine: first.line,
     beginColumn: first.column,

@@ -61,7 +61,12 @@ export function statisticOf(model: Model, figures: TlcStatistics, name: string):
       return makeRecordFromObject(revision);
     case 'stats':
       return makeRecordFromObject({
-        ...{ distinct, generated, queue, diameter, traces, worker: 0 },
+        distinct,
+        generated,
+        queue,
+        diameter,
+        traces,
+        worker: 0,
         ...(figures.initial === undefined ? {} : { initial: figures.initial }),
         ...(duration === undefined ? {} : { duration }),
       });

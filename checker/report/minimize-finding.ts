@@ -32,7 +32,8 @@ function targetOf(model: Model, { result, violated, path }: Finding): Target | u
     case 'invariant':
     case 'property': {
       if (path?.end !== undefined) return undefined;
-      const [before, last] = [path?.states.at(-2), path?.states.at(-1)];
+      const before = path?.states.at(-2);
+      const last = path?.states.at(-1);
       const bad = always.find((check) => check.name === violated && last !== undefined && !check.holds(last));
       if (bad !== undefined) return { kind: 'state', isBad: (state) => !bad.holds(state) };
       const action = actions.find(

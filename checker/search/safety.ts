@@ -57,7 +57,8 @@ function testOf(formula: Formula): StateCheck['holds'] | undefined {
     case 'implies':
       return testOf({ kind: 'or', operands: [{ kind: 'not', operand: formula.left }, formula.right] });
     case 'equivalent': {
-      const [left, right] = [testOf(formula.left), testOf(formula.right)];
+      const left = testOf(formula.left);
+      const right = testOf(formula.right);
       return left && right && ((state) => left(state) === right(state));
     }
     default:

@@ -3,7 +3,10 @@ import type { Graph, GraphEdge, GraphNode } from './protocol.ts';
 
 export const longestLine = 32;
 /** In pixels, for the view's monospace font. */
-const [letterWidth, lineHeight, padding, margin] = [6.7, 14, 12, 48];
+const letterWidth = 6.7;
+const lineHeight = 14;
+const padding = 12;
+const margin = 48;
 /** A larger graph has no room for the names of all its edges. */
 const mostNamedEdges = 30;
 
@@ -113,14 +116,16 @@ function arc(from: GraphNode, to: GraphNode): readonly Point[] {
       [24, 14],
       [0, 6],
     ].map(([x = 0, y = 0]) => ({ x: right + x, y: from.y + y }));
-  const [across, down] = [to.x - from.x, to.y - from.y];
+  const across = to.x - from.x;
+  const down = to.y - from.y;
   const bend = margin / Math.hypot(across, down);
   const middle = { x: from.x + across / 2 - down * bend, y: from.y + down / 2 + across * bend };
   return [border(from, middle), middle, border(to, middle)];
 }
 
 function border({ x, y, width, height }: GraphNode, towards: Point): Point {
-  const [across, down] = [towards.x - x, towards.y - y];
+  const across = towards.x - x;
+  const down = towards.y - y;
   const share = Math.min(1, width / 2 / Math.abs(across), height / 2 / Math.abs(down));
   return { x: x + across * share, y: y + down * share };
 }

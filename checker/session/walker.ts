@@ -99,7 +99,8 @@ export class Walker {
     for (const [at, state] of states.entries()) {
       const { positions } = this.movesAfter(position);
       const ofStep = positions.filter(({ step }) => step === (steps[at - 1] ?? -1));
-      const [key, id] = [state.join(), this.idOf({ state, before: position })];
+      const key = state.join();
+      const id = this.idOf({ state, before: position });
       // Under SYMMETRY or VIEW, a lasso may pass through a state that only stands for the successor.
       const next =
         ofStep.find((move) => move.state.join() === key) ??

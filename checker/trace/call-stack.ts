@@ -49,10 +49,12 @@ export function variableText(variable: string, value: Value): string {
 /** Describes a change of a stack that is one call or one return. */
 export function callText({ path, before, after }: Change): string | undefined {
   if (!/^stack\b/.test(path)) return undefined;
-  const [old, now] = [framesIn(before), framesIn(after)];
+  const old = framesIn(before);
+  const now = framesIn(after);
   if (old === undefined || now === undefined || Math.abs(old.length - now.length) !== 1) return undefined;
   const frame = (now.length > old.length ? now : old)[0] as TlaRecord;
-  const [procedure, label] = [frame.get('procedure'), frame.get('pc')];
+  const procedure = frame.get('procedure');
+  const label = frame.get('pc');
   // A crash empties a stack too, so this does not say "returns".
   return now.length > old.length ? `enters ${procedure}, to return to ${label}` : `leaves ${procedure}`;
 }

@@ -59,7 +59,8 @@ function comparable(f: TlaFunctionLike, g: TlaFunctionLike): boolean {
 
 /** True if a few elements were removed and added, and that moved many others, as in `Append(Tail(f), e)`. */
 function hasShifted(f: TlaTuple, g: TlaTuple): boolean {
-  const [old, now] = [f.toArray(), g.toArray()];
+  const old = f.toArray();
+  const now = g.toArray();
   const changed = old.filter((one, at) => !sameValue(one, now[at] as Value)).length;
   return changed > 3 && edited(old, now, Math.min(changed / 2, mostEdits)) !== undefined;
 }
@@ -144,7 +145,8 @@ function edited(old: readonly Value[], now: readonly Value[], most: number): Ele
       const isQueue = !isReplaced && old.every((_, x) => x < length || isKept(x, x - length));
       const lost = isQueue ? [...done.lost.keys()] : done.lost;
       const gained = isQueue ? done.gained.map((_, at) => old.length - length + at) : done.gained;
-      const [removed, added] = [lost.map((x) => old[x] as Value), gained.map((y) => now[y] as Value)];
+      const removed = lost.map((x) => old[x] as Value);
+      const added = gained.map((y) => now[y] as Value);
       return { removed, added, indices: [lost, gained], isQueue };
     }
     scripts = [...scripts, undefined].map((adding, at, all) => {

@@ -34,13 +34,16 @@ export function holdsOn(formula: Formula, lasso: Lasso): boolean {
  */
 export function falsePartOn(formula: Formula, lasso: Lasso): DecisivePart | undefined {
   const bound: NamedValue[] = [];
-  let [position, value] = [0, false];
+  let position = 0;
+  let value = false;
   let chosen: Omit<DecisivePart, 'values'> | undefined;
   const nextFrom = (part: Formula, first: number): number => truths(part, lasso).indexOf(value, first);
   for (let part: Formula | undefined = formula; part !== undefined;) {
     bound.push(...(part.bound ?? []));
-    if (part.kind === 'not') [part, value] = [part.operand, !value];
-    else if (part.kind === 'implies' && !value) part = part.right;
+    if (part.kind === 'not') {
+      part = part.operand;
+      value = !value;
+    } else if (part.kind === 'implies' && !value) part = part.right;
     else if ('operands' in part && part.kind === (value ? 'or' : 'and')) {
       part = part.operands.find((operand) => nextFrom(operand, position) === position);
       chosen = part?.span && { span: part.span, value };

@@ -152,7 +152,8 @@ function changeText(change: Change, painter: Painter): string {
   const current = (value: Value): string => painter.after(folded(toTlaString(value), path.length + 10));
   if (before === undefined) return `${path}: added ${after === undefined ? '' : current(after)}`;
   if (after === undefined) return `${path}: removed ${old(before)}`;
-  const [from, to] = [toTlaString(before), toTlaString(after)];
+  const from = toTlaString(before);
+  const to = toTlaString(after);
   const isShort = path.length + from.length + to.length + 8 <= columns;
   const { removed = [], added = [], indices } = elementChange(change) ?? {};
   const count = removed.length + added.length;

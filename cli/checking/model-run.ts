@@ -194,7 +194,8 @@ export class ModelRun {
   async search<T>(
     search: (stop: Required<Pick<CheckOptions, 'signal' | 'guard'>>, progress: ProgressLine) => Promise<T>,
   ): Promise<T> {
-    const [terminal, { json, warnings }] = [this.#terminal, this.#request];
+    const terminal = this.#terminal;
+    const { json, warnings } = this.#request;
     const progress = new ProgressLine(terminal);
     setOutputHook((line) => {
       progress.end();
@@ -267,10 +268,21 @@ export class ModelRun {
       result: 'incomplete',
       message:
         'The search was abandoned in the middle of a long evaluation; no violation was reported so far',
-      ...{ violated: undefined, isLiveness: false, place: undefined, trace: undefined, path: undefined },
-      ...{ distinct: 0, generated: 0, depth: 0, initial: 0, workers: 1, seed: undefined },
+      violated: undefined,
+      isLiveness: false,
+      place: undefined,
+      trace: undefined,
+      path: undefined,
+      distinct: 0,
+      generated: 0,
+      depth: 0,
+      initial: 0,
+      workers: 1,
+      seed: undefined,
       ...this.figures,
-      ...{ statistics: undefined, walks: undefined, coverage: [] },
+      statistics: undefined,
+      walks: undefined,
+      coverage: [],
       checked: model && checkedFormulas(model, (this.figures.generated ?? 0) > 0 ? 'safety' : 'nothing'),
       ...noted(
         notesOfKind('search', [

@@ -89,7 +89,9 @@ export function configureSpec(
       (earlier, { values, replacements }) => overlaid(earlier, [...values, ...replacements]),
       [],
     );
-  let [derived, overridden, removed]: [readonly Statement[], string[], string[]] = [[], [], []];
+  let derived: readonly Statement[] = [];
+  let overridden: string[] = [];
+  let removed: string[] = [];
   const values: Record<string, Uint8Array> = {};
   let facts: Pick<ConfiguredSpec, 'bounds' | 'keptBounds' | 'claimable' | 'claimed'> | undefined;
   let program: LoweredSpec | undefined;

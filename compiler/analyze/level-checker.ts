@@ -121,7 +121,8 @@ export class LevelChecker {
       }
       for (const [key, problem] of checked.found) if (!all.has(key)) all.set(key, problem);
     }
-    [this.found, this.inputs] = [all, new Set()];
+    this.found = all;
+    this.inputs = new Set();
   }
 
   private isOutdated({ inputs, time }: Checked): boolean {

@@ -73,9 +73,29 @@ const foreignSymbols: readonly ForeignSymbol[] = [
 /** The words and symbols that can be replaced in place. */
 const equivalents: ReadonlyMap<string, string> = new Map(
   Object.entries({
-    ...{ '!=': '#', '!==': '#', '<>': '#', '==': '=', '===': '=', '**': '^', '/': '\\div', '//': '\\*' },
-    ...{ '&&': '/\\', '&': '/\\', and: '/\\', '||': '\\/', '|': '\\/', or: '\\/', not: '~', in: '\\in' },
-    ...{ true: 'TRUE', false: 'FALSE', True: 'TRUE', False: 'FALSE', '–': '-', '—': '-', '−': '-' },
+    '!=': '#',
+    '!==': '#',
+    '<>': '#',
+    '==': '=',
+    '===': '=',
+    '**': '^',
+    '/': '\\div',
+    '//': '\\*',
+    '&&': '/\\',
+    '&': '/\\',
+    and: '/\\',
+    '||': '\\/',
+    '|': '\\/',
+    or: '\\/',
+    not: '~',
+    in: '\\in',
+    true: 'TRUE',
+    false: 'FALSE',
+    True: 'TRUE',
+    False: 'FALSE',
+    '–': '-',
+    '—': '-',
+    '−': '-',
   }),
 );
 

@@ -42,7 +42,10 @@ export function layout(doc: Doc, page: Required<Page>): string {
     const excess = `${' '.repeat(page.column)}${text}${page.after}`
       .split('\n')
       .reduce((sum, { length }) => sum + Math.max(0, length - page.width), 0);
-    if (excess < least) [best, least] = [text, excess];
+    if (excess < least) {
+      best = text;
+      least = excess;
+    }
     if (excess === 0) break;
   }
   return best;

@@ -50,7 +50,9 @@ export function lower(spec: ResolvedSpec): LoweredSpec {
     operators: lowerOperators(spec),
     assumptions: spec.assumptions.map((assumption) => lowerExpression(assumption, spec.bindings)),
     annotations: spec.annotations.map(({ target, roles, set, span }) => ({
-      ...{ target, roles, span },
+      target,
+      roles,
+      span,
       set: lowerExpression(set, spec.bindings),
       constant: target.kind === 'constant' ? { kind: 'name', symbol: target.symbol, span } : undefined,
     })),

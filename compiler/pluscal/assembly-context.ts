@@ -50,7 +50,9 @@ export class AssemblyContext {
     for (const one of [
       ...this.names.module,
       ...translatedNames.map((row) => row.name),
-      ...['self', 'Done', 'Error'],
+      'self',
+      'Done',
+      'Error',
       ...source.variables.map((declared) => declared.name.text),
       ...source.define.flatMap((definition) =>
         definition.kind === 'recursive' ? [] : [definition.name.text],

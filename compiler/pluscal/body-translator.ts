@@ -474,6 +474,7 @@ function countValues(body: readonly Statement[]): number {
 /** True if two expressions from the same rewriting denote the same variable at the same indices. */
 function sameText(first: Expression, second: Expression): boolean {
   if (first === second) return true;
-  const [a, b] = [nameOf(first), nameOf(second)];
+  const a = nameOf(first);
+  const b = nameOf(second);
   return a !== undefined && a === b;
 }

@@ -39,7 +39,8 @@ export function withResourcesCopied(text: string, findModule: FindModule): strin
     missing.map((name) => ({ name })),
   );
   for (let written; (written = parse(result).extends.find(isWrittenLibrary));) {
-    const [before, after] = [result.slice(0, written.span.start), result.slice(written.span.end)];
+    const before = result.slice(0, written.span.start);
+    const after = result.slice(written.span.end);
     result = /,\s*$/.test(before)
       ? before.replace(/\s*,\s*$/, '') + after
       : before + after.replace(',', '').trimStart();

@@ -97,7 +97,8 @@ function effectOf(
         }
         for (const one of new Set([...then.values.keys(), ...otherwise.values.keys()])) {
           const before = values.get(one) ?? variable(one);
-          const [a, b] = [then.values.get(one) ?? before, otherwise.values.get(one) ?? before];
+          const a = then.values.get(one) ?? before;
+          const b = otherwise.values.get(one) ?? before;
           if (a !== b) values.set(one, conditional(copyTree(condition), a, b));
         }
         break;

@@ -7,7 +7,8 @@ export function sameTree(first: unknown, second: unknown): boolean {
     const [a, b] = pair;
     if (Object.is(a, b)) continue;
     if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false;
-    const [left, right] = [partsOf(a), partsOf(b)];
+    const left = partsOf(a);
+    const right = partsOf(b);
     if (left.size !== right.size) return false;
     for (const [key, child] of left) {
       if (!right.has(key)) return false;

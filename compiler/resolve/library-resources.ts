@@ -116,9 +116,14 @@ const mailboxes = ['unread', 'NewMailboxes(ids), and map it with [_]'] as const;
 
 /** For a macro: a field of its variable, or '' if that is a sequence, and the way to create it. */
 export const resourceStates: Readonly<Record<string, readonly [field: string, initial: string]>> = {
-  ...{ OutputChannel: ['', '<<>>'], SingleOutputChannel: ['', '<<>>'], Statements: ['', '<<>>'] },
-  ...{ TcpMailbox: mailboxes, RelaxedMailbox: mailboxes, MailboxLength: mailboxes },
-  ...{ Timer: ['expired', 'NewTimer'], ElectionTimer: ['expired', 'NewTimer'] },
+  OutputChannel: ['', '<<>>'],
+  SingleOutputChannel: ['', '<<>>'],
+  Statements: ['', '<<>>'],
+  TcpMailbox: mailboxes,
+  RelaxedMailbox: mailboxes,
+  MailboxLength: mailboxes,
+  Timer: ['expired', 'NewTimer'],
+  ElectionTimer: ['expired', 'NewTimer'],
   Endpoint: ['calls', 'NewEndpoint(requests, most)'],
   Task: ['results', 'NewTask(results)'],
   Clock: ['now', 'NewClock(last)'],

@@ -56,7 +56,8 @@ export function reportMisspeltOperators(
     if (symbol.kind !== 'operator' || symbol.params.length === 0 || used.has(symbol)) continue;
     const [, head = '', tail = ''] =
       /^(.+)_(.+)$/.exec(symbol.name) ?? /^(.+)([A-Z].+)$/.exec(symbol.name) ?? [];
-    const [macro, suffix] = [meant(head, macros), meant(tail, suffixes)];
+    const macro = meant(head, macros);
+    const suffix = meant(tail, suffixes);
     const name = `${macro}_${suffix}`;
     // One slip is likely. With two, the name is probably meant as it is.
     const isNear = macro === head || (suffix === tail && symbol.name.includes('_'));

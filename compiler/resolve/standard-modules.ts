@@ -95,7 +95,13 @@ export function standardModuleNames(): readonly string[] {
  * spec may redefine their names.
  */
 const coreModules: ReadonlySet<string> = new Set([
-  ...['Naturals', 'Integers', 'Reals', 'Sequences', 'FiniteSets', 'Bags', 'TLC'],
+  'Naturals',
+  'Integers',
+  'Reals',
+  'Sequences',
+  'FiniteSets',
+  'Bags',
+  'TLC',
 ]);
 
 export function isCoreModule(name: string): boolean {
@@ -118,7 +124,15 @@ export function libraryModuleWith(head: string): string | undefined {
 
 /** The built-in prefix and postfix operators. */
 export const unaryLanguageOperators: ReadonlySet<string> = new Set([
-  ...['~', 'SUBSET', 'UNION', 'DOMAIN', "'", 'UNCHANGED', 'ENABLED', '[]', '<>'],
+  '~',
+  'SUBSET',
+  'UNION',
+  'DOMAIN',
+  "'",
+  'UNCHANGED',
+  'ENABLED',
+  '[]',
+  '<>',
 ]);
 
 /** The built-in operators, which need no module and have no symbol. */

@@ -81,7 +81,8 @@ export class Substituter {
       // An expression is no alias, so ENABLED gives this variable a next value of its own.
       const { span } = value;
       const condition: Expression = { kind: 'boolean', value: true, span };
-      const [then, other] = [applyArgument(value, [], span), applyArgument(value, [], span)];
+      const then = applyArgument(value, [], span);
+      const other = applyArgument(value, [], span);
       this.define(
         declared,
         name,

@@ -71,7 +71,8 @@ type Range = Pick<Span, 'start' | 'end'>;
 
 /** The text between a comment's delimiters. */
 function partsOf(comment: Comment, algorithm: Span | undefined): readonly Range[] {
-  const [start, end] = [comment.start + 2, comment.end - (comment.block && comment.closed ? 2 : 0)];
+  const start = comment.start + 2;
+  const end = comment.end - (comment.block && comment.closed ? 2 : 0);
   if (algorithm === undefined || algorithm.start < start || algorithm.start >= end) return [{ start, end }];
   return [
     { start, end: algorithm.start },

@@ -107,7 +107,9 @@ export function reservedHint(
   index: number,
   isNameDue = false,
 ): DiagnosticDetails | undefined {
-  const [before, token, next] = [tokens[index - 1], tokens[index], tokens[index + 1]];
+  const before = tokens[index - 1];
+  const token = tokens[index];
+  const next = tokens[index + 1];
   if (token === undefined || tokenMatcher(token, Identifier) || !/^[A-Za-z]+$/.test(token.image))
     return undefined;
   const isListed =
@@ -127,7 +129,16 @@ const slips: Readonly<Record<string, string>> = {
 };
 
 const unitStarts: ReadonlySet<TokenType> = new Set([
-  ...[Constant, VariableWord, Assume, Theorem, UseOrHide, Local, InstanceWord, Recursive, Dashes, ModuleEnd],
+  Constant,
+  VariableWord,
+  Assume,
+  Theorem,
+  UseOrHide,
+  Local,
+  InstanceWord,
+  Recursive,
+  Dashes,
+  ModuleEnd,
 ]);
 
 /** The position of a junction list's bullet. */

@@ -205,7 +205,8 @@ export class ExpressionParser extends DefinitionRules {
   }
 
   private conflict(left: Pending, right: Pending): void {
-    const [a, b] = [spanText(left.span), spanText(right.span)];
+    const a = spanText(left.span);
+    const b = spanText(right.span);
     const message =
       a === b
         ? `\`${a}\` is not associative, so this chain is ambiguous.`
@@ -372,12 +373,10 @@ export class ExpressionParser extends DefinitionRules {
 
   /** Parses one item of a junction list. After an error it resumes at the next bullet, which it finds by column. */
   private *item(bullet: Bullet): Rule<Expression> {
-    const [lists, opened, depth, except] = [
-      this.bullets.length,
-      this.brackets.length,
-      this.depth,
-      this.exceptDepth,
-    ];
+    const lists = this.bullets.length;
+    const opened = this.brackets.length;
+    const depth = this.depth;
+    const except = this.exceptDepth;
     this.bullets.push(bullet);
     try {
       const item = yield* call(this.expression());

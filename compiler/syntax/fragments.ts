@@ -49,7 +49,8 @@ export function fragmentsIn({ source, start, end }: Span, vocabulary: Vocabulary
   const parser = new LenientParser(text, []);
   const fragments: Expression[] = [];
   for (let first = 0; first < text.tokens.length; first = Math.max(first + 1, parser.position)) {
-    const [before, after] = [text.tokens[first - 1], text.tokens[first + 1]];
+    const before = text.tokens[first - 1];
+    const after = text.tokens[first + 1];
     parser.position = first;
     const isField = before?.tokenType === t.Dot || before?.tokenType === t.GotoWord;
     if (parser.atName() && (isField || namingTokens.has(after?.tokenType ?? t.EOF))) continue;

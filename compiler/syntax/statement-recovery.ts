@@ -14,11 +14,27 @@ import * as t from './tokens.ts';
 
 /** The keywords that start a section, except the Modular PlusCal ones that may also be names. */
 const sectionWords: ReadonlySet<TokenType> = new Set([
-  ...[t.VariablesWord, t.DefineWord, t.MacroWord, t.ProcedureWord, t.ProcessWord, t.FairWord, t.BeginWord],
+  t.VariablesWord,
+  t.DefineWord,
+  t.MacroWord,
+  t.ProcedureWord,
+  t.ProcessWord,
+  t.FairWord,
+  t.BeginWord,
 ]);
 const statementWords: ReadonlySet<TokenType> = new Set([
-  ...[t.AssertWord, t.AwaitWord, t.CallWord, t.EitherWord, t.GotoWord, t.IfStatementWord, t.PrintWord],
-  ...[t.ReturnWord, t.SkipWord, t.WhileWord, t.WithStatementWord, t.YieldWord],
+  t.AssertWord,
+  t.AwaitWord,
+  t.CallWord,
+  t.EitherWord,
+  t.GotoWord,
+  t.IfStatementWord,
+  t.PrintWord,
+  t.ReturnWord,
+  t.SkipWord,
+  t.WhileWord,
+  t.WithStatementWord,
+  t.YieldWord,
 ]);
 /** Words that end a sequence of statements in P syntax. */
 const endWords: ReadonlySet<TokenType> = new Set([t.ElseStatement, t.ElsifWord, t.EndWord, t.OrWord]);
@@ -26,11 +42,18 @@ const endWords: ReadonlySet<TokenType> = new Set([t.ElseStatement, t.ElsifWord, 
 const innerWords: ReadonlySet<TokenType> = new Set([...endWords, t.DoWord, t.ThenStatement]);
 /** The keywords that start a compound statement, and follow its `end` in P-syntax. */
 export const compoundWords: ReadonlySet<TokenType> = new Set([
-  ...[t.IfStatementWord, t.WhileWord, t.EitherWord, t.WithStatementWord],
+  t.IfStatementWord,
+  t.WhileWord,
+  t.EitherWord,
+  t.WithStatementWord,
 ]);
 /** The keywords after `end` that close something larger than a statement. */
 export const outerWords: ReadonlySet<TokenType> = new Set([
-  ...[t.AlgorithmWord, t.ProcessWord, t.ProcedureWord, t.MacroWord, t.DefineWord],
+  t.AlgorithmWord,
+  t.ProcessWord,
+  t.ProcedureWord,
+  t.MacroWord,
+  t.DefineWord,
 ]);
 const compound: ReadonlySet<Statement['kind']> = new Set(['block', 'if', 'while', 'with', 'either']);
 
@@ -106,7 +129,8 @@ export abstract class StatementRecovery extends GrammarBase {
     parts: readonly { readonly span: Span }[],
   ): void {
     if (this.RECORDING_PHASE || this.braces === (opened !== undefined)) return;
-    const [first, last] = [parts[0], parts.at(-1)];
+    const first = parts[0];
+    const last = parts.at(-1);
     if (first === undefined || last === undefined) return;
     const at = opened === undefined ? first.span : this.name(opened).span;
     const inside = spanText({ ...first.span, end: last.span.end }).replace(/\s+/g, ' ');

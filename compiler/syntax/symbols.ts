@@ -21,6 +21,10 @@ export const openers: ReadonlySet<TokenType> = new Set([
   t.LeftTuple,
 ]);
 export const closers: ReadonlySet<TokenType> = new Set([
-  ...[t.RightParenthesis, t.RightBrace, t.RightBracket, t.RightBracketSubscript, t.RightTuple],
+  t.RightParenthesis,
+  t.RightBrace,
+  t.RightBracket,
+  t.RightBracketSubscript,
+  t.RightTuple,
   t.RightTupleSubscript,
 ]);

@@ -115,8 +115,25 @@ export const ExceptWord = keyword('ExceptWord', ['EXCEPT']);
 keyword('PrefixWord', ['ENABLED', 'UNCHANGED', 'SUBSET', 'UNION', 'DOMAIN'], true);
 // Words reserved for proofs.
 keyword('ProofWord', [
-  ...['ACTION', 'BY', 'DEF', 'DEFINE', 'DEFS', 'HAVE', 'NEW', 'OBVIOUS', 'OMITTED', 'ONLY', 'PICK', 'PROOF'],
-  ...['PROVE', 'QED', 'STATE', 'SUFFICES', 'TAKE', 'TEMPORAL', 'WITNESS'],
+  'ACTION',
+  'BY',
+  'DEF',
+  'DEFINE',
+  'DEFS',
+  'HAVE',
+  'NEW',
+  'OBVIOUS',
+  'OMITTED',
+  'ONLY',
+  'PICK',
+  'PROOF',
+  'PROVE',
+  'QED',
+  'STATE',
+  'SUFFICES',
+  'TAKE',
+  'TEMPORAL',
+  'WITNESS',
 ]);
 
 const pluscalKeywords = new Map<string, TokenType>();

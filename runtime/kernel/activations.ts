@@ -53,9 +53,13 @@ export class Routines {
   /** The call stack that ends in `top`, from the archetype upwards. */
   stackOf(top: Frame, topLabel: number): readonly Activation[] {
     const stack: Activation[] = [];
-    let [frame, label] = [top, topLabel];
-    for (; frame.caller !== undefined; [frame, label] = [frame.caller, frame.returnLabel])
+    let frame = top;
+    let label = topLabel;
+    while (frame.caller !== undefined) {
       stack.push({ routine: this.byClass.get(frame.constructor) as Routine, frame, label });
+      label = frame.returnLabel;
+      frame = frame.caller;
+    }
     stack.push({ routine: this.main, frame, label });
     return stack.reverse();
   }

@@ -11,7 +11,8 @@ const roomPerChangedByte = 8;
 /** An operation costs about as much as this many bytes of its value. */
 const operationBytes = 512;
 /** Within these bounds, a slice lasts as long as the process has done other things since the last one. */
-const [shortestSliceMilliseconds, longestSliceMilliseconds] = [1, 12];
+const shortestSliceMilliseconds = 1;
+const longestSliceMilliseconds = 12;
 
 /**
  * A job that used all idle time would take the cores from the process's peers, and from the threads that sync. So while

@@ -118,7 +118,8 @@ export class Patience implements Waiter {
     if (this.hasPassedOver && position !== undefined) this.termsOf(label);
     if (wait === undefined) return;
     this.wait = undefined;
-    const [terms, now] = [this.termsOf(label), this.clock.nowMilliseconds()];
+    const terms = this.termsOf(label);
+    const now = this.clock.nowMilliseconds();
     const waited = now - wait.sinceMilliseconds;
     if (!wait.hasRunOut) terms.limitMilliseconds = Math.max(firstLimitMilliseconds, 2 * waited);
     if (position !== wait.position) terms.restsUntilMilliseconds = now + waited;

@@ -368,7 +368,8 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
   private noteOpened({ resource: whole, name }: NamedResource, indices: readonly Value[]): void {
     const [resource, value] = this.opened as readonly [Resource, Value];
     this.opened = undefined;
-    let [part, depth] = [whole as Resource | undefined, 0];
+    let part = whole as Resource | undefined;
+    let depth = 0;
     for (; part !== undefined && part !== resource && depth < indices.length; depth += 1)
       part = hasElements(part) ? part.index(indices[depth] as Value, this) : undefined;
     found.add(resource);

@@ -50,7 +50,8 @@ class Selection implements Candidates {
 
   positionOf(rank: number): number {
     if (this.node.height === 0) return this.parts[rank] as number;
-    let [rest, skipped] = [rank, 0];
+    let rest = rank;
+    let skipped = 0;
     for (const part of this.parts as readonly Selection[]) {
       if (rest < part.count) return skipped + part.positionOf(rest);
       rest -= part.count;
@@ -67,7 +68,8 @@ class Selection implements Candidates {
 
   private countBefore(position: number): number {
     if (this.node.height === 0) return (this.parts as readonly number[]).filter((at) => at < position).length;
-    let [rest, count] = [position, 0];
+    let rest = position;
+    let count = 0;
     for (const part of this.parts as readonly Selection[]) {
       if (rest < part.node.size) return count + part.countBefore(rest);
       rest -= part.node.size;
@@ -133,7 +135,8 @@ function selectionIn(node: TreeNode, condition: Condition, memory: Memory, forec
 function treeOfSequence(sequence: TlaTuple, memory: Memory): TreeNode {
   const values = sequence.toArray();
   const leaves = Array.from({ length: Math.ceil(values.length / leafSize) }, (_, index): TreeNode => {
-    const [old, start] = [memory.leaves[index], index * leafSize];
+    const old = memory.leaves[index];
+    const start = index * leafSize;
     const size = Math.min(leafSize, values.length - start);
     if (old?.size === size && old.items.every((item, at) => item === values[start + at])) return old;
     const items = values.slice(start, start + size);

@@ -415,7 +415,8 @@ export class Hub {
   /** Waits until all messages are delivered, or the linger time passes without progress. */
   private async linger(): Promise<void> {
     const { clock } = this.environment;
-    let [before, sinceMilliseconds] = [Infinity, clock.nowMilliseconds()];
+    let before = Infinity;
+    let sinceMilliseconds = clock.nowMilliseconds();
     for (let turn = 0; ; turn += 1) {
       const waiting = [...this.reliableLinks.values()].filter((link) => link.undelivered > 0);
       if (waiting.length === 0) return;

@@ -138,7 +138,9 @@ export class SystemNode<Self = Plain> {
     const { scheduler, hub, store } = parts;
     this.self = self;
     this.parts = parts;
-    [this.scheduler, this.hub, this.store] = [scheduler, hub, store];
+    this.scheduler = scheduler;
+    this.hub = hub;
+    this.store = store;
     this.environment = scheduler.environment;
     this.transport = hub.transport;
     this.kept = new KeptResources(store === undefined ? [hub] : [store, hub]);
@@ -399,7 +401,8 @@ export class SystemNode<Self = Plain> {
     const options = durable === true ? {} : durable === false ? undefined : durable;
     const isInstance = bindings.self !== undefined || options?.name !== undefined;
     const claims = [this.hostEnds.claim(given.params)];
-    const [made, ended] = [new Binding(), new AbortController()];
+    const made = new Binding();
+    const ended = new AbortController();
     let home: StateHome | undefined;
     let context: MPCalContext | undefined;
     try {

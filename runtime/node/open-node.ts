@@ -121,7 +121,8 @@ export async function openNode<Self extends Plain = string>(
 function secureTransport(options: NodeOptions<Plain>, environment: Environment): Transport | undefined {
   const { tls, self, advertise, listen } = options;
   const transport = tls === undefined ? undefined : newTlsTransport(tls, environment);
-  const [identity, id] = [transport?.identity, toValue(self ?? advertise ?? listen ?? '')];
+  const identity = transport?.identity;
+  const id = toValue(self ?? advertise ?? listen ?? '');
   if (identity?.mayActAs(id) !== false) return transport;
   throw new ContextConfigError(
     `openNode: the certificate ${tls?.cert} is for "${identity.name}", which may not act as ${toTlaString(id)}. ` +

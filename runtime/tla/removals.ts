@@ -30,7 +30,8 @@ export function makeRestriction(set: Value, whole: () => Value, body: (x: Value)
 /** The interval may be a part of the domain, as when a window slides over a log. */
 function sliced(f: Value, { low, high, size }: IntervalSet): Value | undefined {
   if (!(f instanceof TlaFunction)) return undefined;
-  const [start, end] = [rankIn(f.tree, low), rankIn(f.tree, high + 1)];
+  const start = rankIn(f.tree, low);
+  const end = rankIn(f.tree, high + 1);
   if (end - start !== size) return undefined;
   if (end === f.size) return f.withoutFirst(start);
   return TlaFunction.ofTree(cutRange(cutRange(f.tree, end, f.size) as TreeNode, 0, start) as TreeNode);

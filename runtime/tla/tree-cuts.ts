@@ -42,7 +42,8 @@ export function cutKeys(tree: TreeNode, gone: readonly Value[], start = 0, end =
       return false;
     });
   return withChildren(tree, (child, position) => {
-    const [first, bound] = [next, keys[position + 1]];
+    const first = next;
+    const bound = keys[position + 1];
     if (bound === undefined) next = end;
     else next = gone[first + child.size] === bound ? first + child.size : firstFrom(gone, bound, first, end);
     return cutKeys(child, gone, first, next);
@@ -51,7 +52,8 @@ export function cutKeys(tree: TreeNode, gone: readonly Value[], start = 0, end =
 
 /** The first position from `start` on whose key does not precede `key`, or else `end`. */
 function firstFrom(sorted: readonly Value[], key: Value, start: number, end: number): number {
-  let [low, high] = [start, end];
+  let low = start;
+  let high = end;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (compare(sorted[middle] as Value, key) < 0) low = middle + 1;
@@ -83,7 +85,10 @@ function withChildren(parent: TreeNode, restOf: (child: TreeNode, position: numb
   for (const rest of rests) {
     if (rest === null) continue;
     if (rest.height === parent.height - 1 && rest.keys.length >= LEAST_ITEMS) siblings.push(rest);
-    else [result, siblings] = [concatenated(concatenated(result, treeOf(siblings)), rest), []];
+    else {
+      result = concatenated(concatenated(result, treeOf(siblings)), rest);
+      siblings = [];
+    }
   }
   return concatenated(result, treeOf(siblings));
 }

@@ -8,7 +8,8 @@ const actions = ['charge', 'ship', 'refund'] as const;
 export type Action = (typeof actions)[number];
 
 /** The provider declines to charge more than this, and to ship this item. */
-export const [limitCents, soldOutItem] = [100_000, 'unicorn'];
+export const limitCents = 100_000;
+export const soldOutItem = 'unicorn';
 
 /** Everything that was done under one key. */
 export interface Entry {

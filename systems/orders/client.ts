@@ -12,7 +12,8 @@ export interface Provider {
 export function providerAt(url = 'http://127.0.0.1:7690'): Provider {
   const base = new URL(url);
   const post = async (path: string, command: Command, signal: AbortSignal): Promise<unknown> => {
-    const [headers, body] = [{ 'content-type': 'application/json' }, JSON.stringify(command)];
+    const headers = { 'content-type': 'application/json' };
+    const body = JSON.stringify(command);
     const response = await fetch(new URL(path, base), { method: 'POST', headers, body, signal });
     const text = await response.text();
     if (!response.ok) throw new Error(`the provider answered ${path} with status ${response.status}`);

@@ -90,7 +90,8 @@ async function main(values: FlagValues): Promise<number> {
     const timeoutMilliseconds = durationFlag(values, `${flag}-timeout`) ?? usualMilliseconds;
     return address === undefined ? undefined : { address, timeoutMilliseconds, logger };
   };
-  const [http, etcd] = [apiOptions('http', 5_000), apiOptions('etcd', 7_000)];
+  const http = apiOptions('http', 5_000);
+  const etcd = apiOptions('etcd', 7_000);
   const advertisedAddress = addressFlag(values, 'etcd-advertise');
   if (advertisedAddress !== undefined && etcd === undefined)
     throw new FlagError('--etcd-advertise needs --etcd HOST:PORT, the address to listen at');

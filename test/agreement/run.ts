@@ -6,7 +6,8 @@ import { randomSystem } from './grammar/random-system.ts';
 // Each spec brings new code that runs only briefly. Node 20 would spend half of the processor's time on optimising it.
 if (process.versions.v8.startsWith('11.3.')) setFlagsFromString('--interrupt-budget=1000000');
 
-const [first, count] = [Number(process.env['SEED'] ?? 1), Number(process.env['COUNT'] ?? 300)];
+const first = Number(process.env['SEED'] ?? 1);
+const count = Number(process.env['COUNT'] ?? 300);
 const campaign = new Campaign();
 for (let seed = first; seed < first + count; seed += 1) {
   const difference = await campaign.add(seed);

@@ -52,7 +52,8 @@ describe('runs in one process', () => {
         invariants: ['Inv'],
       },
     );
-    const [checked, walked]: [string[], string[]] = [[], []];
+    const checked: string[] = [];
+    const walked: string[] = [];
     await Promise.all([
       checkModel(model, { onPrint: (line) => checked.push(line) }),
       simulateModel(model, { walks: 1, depth: 5000, seed: 1, onPrint: (line) => walked.push(line) }),

@@ -115,7 +115,8 @@ it('one object serves a check, random walks and a validation', async () => {
 
 it('simulateModel warns that it cannot require coverage', async () => {
   const warnings = processWarnings();
-  await checker.simulateModel(prepared, { walks: 1, depth: 5, seed: 1, ...{ requireCoverage: true } });
+  const options = { walks: 1, depth: 5, seed: 1, requireCoverage: true };
+  await checker.simulateModel(prepared, options);
   expect(warnings).toEqual([expect.stringMatching(/^requireCoverage .* Pass it to check or checkModel\.$/u)]);
 });
 
@@ -123,12 +124,12 @@ it('an option that has its effect, or could have none, gives no warning', async 
   const warnings = processWarnings();
   const model = { deadlock: false, bigIntegers: true, seed: 3, invariants: ['total < 2'] };
   const idle = { workers: 1, partial: false, unlogged: [], logs: 7 };
+  const depths = { maximumDepth: 9, depth: 9 };
   await checker.check({
     spec: files().spec,
     ...model,
     ...idle,
-    maximumDepth: 9,
-    ...{ depth: 9 },
+    ...depths,
     onPrint: () => {},
   });
   const own = checker.prepareModel({ ...texts, ...model, ...idle }).value as checker.PreparedModel;

@@ -251,7 +251,8 @@ describe('the check of a deployment', () => {
       process (P \\in Ids) == instance A(ref tasks[_]) mapping tasks[_] via Task;`,
       ['Resources', 'Resources\nCONSTANTS Ids, N\nAlike == Permutations(Ids)'],
     );
-    const [old, config] = [join(folder, 'old/s.tla'), join(folder, 'two.cfg')];
+    const old = join(folder, 'old/s.tla');
+    const config = join(folder, 'two.cfg');
     writeFileSync(old, readFileSync(old, 'utf8').replace('Resources', 'Resources\nCONSTANT Ids'));
     writeFileSync(config, 'CONSTANT Ids = {x, y}');
     writeFileSync(join(folder, 's.cfg'), 'CONSTANT Ids = {x, y, z}\nSYMMETRY Alike');

@@ -82,7 +82,8 @@ it("a node's own state resumes with its identity, unless the directory was a cop
   await count(await testNode({ storage }));
   expect((await runIn('.', 'state', ...target, '--name', 'shop/main')).out).toContain('count = 2');
 
-  const [backup, other] = [`${directory}-backup`, testDatabase(server.url)];
+  const backup = `${directory}-backup`;
+  const other = testDatabase(server.url);
   cpSync(directory, backup, { recursive: true });
   for (const name of ['LOCK', 'ANCHOR']) rmSync(join(backup, name));
   const files = filesOf(backup);

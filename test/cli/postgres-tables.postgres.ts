@@ -66,7 +66,8 @@ it('a role that may not write is refused when it opens', async () => {
 });
 
 it('a new name works in a schema that was renamed', async () => {
-  const [{ at }, renamed] = [await prepared(), testDatabase(server.url)];
+  const { at } = await prepared();
+  const renamed = testDatabase(server.url);
   psql('admin', `alter schema ${at} rename to ${renamed.at}`);
   await shop({ storage: await renamed.open({}, urlOf(app)) });
   expect(psql('viewer', `select count(*) from ${renamed.at}.instances`)).toBe('5\n');

@@ -28,10 +28,8 @@ describe('mpcal-ts simulate', () => {
 
   it('finds a violation and reproduces it with the same seed', async () => {
     const args = ['simulate', 'Counter.tla', '--const', 'Broken=TRUE', '--seed', '5'];
-    const [first, second] = [
-      await jsonOf(folderWith(counter), ...args),
-      await jsonOf(folderWith(counter), ...args),
-    ];
+    const first = await jsonOf(folderWith(counter), ...args);
+    const second = await jsonOf(folderWith(counter), ...args);
     expect([first.code, first.report['result'], first.report['violated']]).toEqual([
       12,
       'invariant',
@@ -42,10 +40,8 @@ describe('mpcal-ts simulate', () => {
 
   it('finds the same violation with two threads', async () => {
     const args = ['simulate', 'Counter.tla', '--const', 'Broken=TRUE', '--seed', '5'];
-    const [alone, together] = [
-      await jsonOf(folderWith(counter), ...args),
-      await jsonOf(folderWith(counter), ...args, '--workers', '2'),
-    ];
+    const alone = await jsonOf(folderWith(counter), ...args);
+    const together = await jsonOf(folderWith(counter), ...args, '--workers', '2');
     expect(together.report['trace']).toEqual(alone.report['trace']);
     expect(together.report['workers']).toBe(2);
   });

@@ -15,7 +15,8 @@ const timeless = (result: { out: string }): object => ({
 
 describe('mpcal-ts state on PostgreSQL', () => {
   it('prints the same as for a directory, also in a read-only session', async () => {
-    const [folder, database] = [temporaryFolder(), testDatabase()];
+    const folder = temporaryFolder();
+    const database = testDatabase();
     for (const options of [{ directory: join(folder, 'data') }, { storage: await database.open() }])
       await shop(options);
     const url = new URL(database.url);

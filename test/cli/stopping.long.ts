@@ -47,7 +47,8 @@ interface Command {
 function start(args: readonly string[], cwd = folderWith(files)): Command {
   const child = spawn(process.execPath, ['--import', announcesHandler, main, ...args, '--json'], { cwd });
   onTestFinished(() => void child.kill('SIGKILL'));
-  let [out, error] = ['', ''];
+  let out = '';
+  let error = '';
   child.stdout.on('data', (chunk) => (out += chunk));
   child.stderr.on('data', (chunk) => (error += chunk));
   return {

@@ -25,9 +25,15 @@ function logOf(
       constants: {},
     },
     ...events.map(([accesses, cause], index) => ({
-      ...{ archetype, self: `${self}`, label: `${archetype}.a`, next: `${archetype}.a`, choices: [] },
+      archetype,
+      self: `${self}`,
+      label: `${archetype}.a`,
+      next: `${archetype}.a`,
+      choices: [],
       accesses: accesses.map(([kind, parameter, ...rest]) => [kind, `${archetype}.${parameter}`, ...rest]),
-      ...{ clock: { [context]: index + 1, ...cause }, start: 2 * index, end: 2 * index + 1 },
+      clock: { [context]: index + 1, ...cause },
+      start: 2 * index,
+      end: 2 * index + 1,
     })),
     { stopped: 'end' },
   ];

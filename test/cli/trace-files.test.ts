@@ -26,7 +26,8 @@ function folderWith(files: Files): string {
 }
 
 const approvals = jsonLines([{ action: 'Approve' }, { action: 'Approve' }]);
-const [build, merge] = [jsonLines([{ action: 'Build' }]), jsonLines([{ action: 'Merge' }])];
+const build = jsonLines([{ action: 'Build' }]);
+const merge = jsonLines([{ action: 'Merge' }]);
 
 describe('trace validate', () => {
   it.each<[string, Files, number, string]>([

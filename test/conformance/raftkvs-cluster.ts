@@ -71,7 +71,8 @@ export async function recordCluster(run: ClusterRun): Promise<Recording> {
 async function load(client: RaftkvsClient, requests: number, random: () => number): Promise<void> {
   const user = async (): Promise<void> => {
     for (let count = 0; count < requests / numClients; count += 1) {
-      const [key, dice] = [`key${Math.floor(random() * 20)}`, random()];
+      const key = `key${Math.floor(random() * 20)}`;
+      const dice = random();
       if (dice < 0.55) await client.put(key, `value${count}`);
       else if (dice < 0.85) await client.get(key);
       else if (dice < 0.95) await client.delete(key);

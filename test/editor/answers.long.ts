@@ -129,7 +129,8 @@ describe(`with seed ${seed}`, () => {
         .map(({ span }) => rangeOf(span).start);
     };
     let [spec = ''] = Object.keys(files);
-    let [tried, renamed] = [0, 0];
+    let tried = 0;
+    let renamed = 0;
     for (const path of Object.keys(files).filter((name) => name.endsWith('.tla'))) {
       // The module's own name comes last, because its file then moves.
       for (let index = 0, total = declarationsIn(path).length; index < total; index += 1) {

@@ -22,7 +22,8 @@ const registry = new textmate.Registry({
 });
 const load = (grammar: object, ...injections: string[]): Promise<textmate.IGrammar> =>
   registry.addGrammar(textmate.parseRawGrammar(JSON.stringify(grammar), 'grammar.json'), injections);
-const [forSpecs, forConfigs] = [await load(specGrammar), await load(configGrammar)];
+const forSpecs = await load(specGrammar);
+const forConfigs = await load(configGrammar);
 
 /** The scopes of each character, without that of the file. */
 function scopesOf(text: string, grammar = forSpecs): readonly string[] {

@@ -41,10 +41,8 @@ describe('rename', () => {
 
   it('changes both sides of an implicit substitution, and one side of an explicit one', () => {
     const base = module('Base', 'CONSTANT ▮K\nOp == K');
-    const [implicit, explicit] = [
-      module('A', 'CONSTANT K\nINSTANCE Base'),
-      module('B', 'CONSTANT K\nINSTANCE Base WITH K <- K'),
-    ];
+    const implicit = module('A', 'CONSTANT K\nINSTANCE Base');
+    const explicit = module('B', 'CONSTANT K\nINSTANCE Base WITH K <- K');
     expect(new Project({ 'Base.tla': base, 'A.tla': implicit, 'B.tla': explicit }).renamed('N')).toEqual({
       'Base.tla': module('Base', 'CONSTANT N\nOp == N'),
       'A.tla': module('A', 'CONSTANT N\nINSTANCE Base'),

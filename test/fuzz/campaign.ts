@@ -24,7 +24,8 @@ export function inputOf(seed: number, corpus: Corpus): Input {
     return { subject: 'combined', from: [], text: spec, config };
   }
   const { subject, seeds } = drawn(corpus, random);
-  const [one, other] = [oneOf(seeds, random), oneOf(seeds, random)];
+  const one = oneOf(seeds, random);
+  const other = oneOf(seeds, random);
   return { subject, from: [one.path, other.path], text: mutated(one.words, other.words, random) };
 }
 

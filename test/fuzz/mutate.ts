@@ -2,13 +2,13 @@ import type { Random } from '../seeded-random.ts';
 
 /** Tokens to insert: brackets, separators and keywords. */
 export const symbols = [
-  ...['(', ')', '{', '}', '[', ']', '<<', '>>', ']_', '>>_', '/\\', '\\/', '==', '=', ':', '::', ';', ',', '.'],
-  ...['"', '(*', '*)', '\\*', '----', '====', '@', '!', '$', '$variable', '_', '\\', '|->', '->', '<-', ':=', '||'],
-  ...['\n', '\n\n  ', '\t', '\r\n', '9', '99999999999999999999', '1.5', '\\b1', '-', '..', '\\in', '\\X', '^', "'"],
-  ...[' end ', ' begin ', ' else ', ' IN ', ' LET ', ' IF ', ' CASE ', ' CHOOSE ', ' EXCEPT ', ' LAMBDA ', ' WF_'],
-  ...[' macro ', ' process ', ' procedure ', ' archetype ', ' mapping ', ' instance ', ' call ', ' goto ', ' with '],
-  ...[' MODULE ', ' RECURSIVE ', ' INSTANCE ', ' EXTENDS ', ' VARIABLE ', ' THEOREM ', ' LOCAL ', ' self ', ' pc '],
-  ...['\n\\* BEGIN TRANSLATION\n', '\n\\* END TRANSLATION\n', '\n---- MODULE M ----\n', '\n====\n', ' CONSTANT '],
+  '(', ')', '{', '}', '[', ']', '<<', '>>', ']_', '>>_', '/\\', '\\/', '==', '=', ':', '::', ';', ',', '.',
+  '"', '(*', '*)', '\\*', '----', '====', '@', '!', '$', '$variable', '_', '\\', '|->', '->', '<-', ':=', '||',
+  '\n', '\n\n  ', '\t', '\r\n', '9', '99999999999999999999', '1.5', '\\b1', '-', '..', '\\in', '\\X', '^', "'",
+  ' end ', ' begin ', ' else ', ' IN ', ' LET ', ' IF ', ' CASE ', ' CHOOSE ', ' EXCEPT ', ' LAMBDA ', ' WF_',
+  ' macro ', ' process ', ' procedure ', ' archetype ', ' mapping ', ' instance ', ' call ', ' goto ', ' with ',
+  ' MODULE ', ' RECURSIVE ', ' INSTANCE ', ' EXTENDS ', ' VARIABLE ', ' THEOREM ', ' LOCAL ', ' self ', ' pc ',
+  '\n\\* BEGIN TRANSLATION\n', '\n\\* END TRANSLATION\n', '\n---- MODULE M ----\n', '\n====\n', ' CONSTANT ',
 ] as const; // prettier-ignore
 
 /**
@@ -16,8 +16,8 @@ export const symbols = [
  * characters.
  */
 const junk = [
-  ...['\0', '\u0007', '\u001b[31m', '\u007f', '\u0085', '\u00a0', '\u200b', '\u2028', '\u2029', '\ufeff', '\ufffd'],
-  ...['\ud800', '\udc00', '😀', 'e\u0301', 'İ', 'ß', '９', 'א', '≜', '∈', '∀', '∃', '⟨', '⟩', '□', '◇', '′', '“'],
+  '\0', '\u0007', '\u001b[31m', '\u007f', '\u0085', '\u00a0', '\u200b', '\u2028', '\u2029', '\ufeff', '\ufffd',
+  '\ud800', '\udc00', '😀', 'e\u0301', 'İ', 'ß', '９', 'א', '≜', '∈', '∀', '∃', '⟨', '⟩', '□', '◇', '′', '“',
 ] as const; // prettier-ignore
 
 const brackets = ['(', ')', '{', '}', '[', ']', '<', '>', '(*', '*)', ''] as const;
@@ -67,8 +67,10 @@ const mutations = {
     words.splice(aPlace(words, random), 0, ...words.slice(at, at + aLength(random)));
   },
   swap: (words, _other, random) => {
-    const [first, second] = [below(words.length, random), below(words.length, random)];
-    const [one, two] = [words[first], words[second]];
+    const first = below(words.length, random);
+const second = below(words.length, random);
+    const one = words[first];
+const two = words[second];
     if (one === undefined || two === undefined) return;
     words[first] = two;
     words[second] = one;
@@ -121,8 +123,19 @@ export type MutationName = keyof typeof mutations;
 
 /** Relative frequencies. Small mutations are favoured, so that inputs reach the later phases. */
 const weights: Readonly<Record<MutationName, number>> = {
-  ...{ delete: 4, double: 2, swap: 3, replace: 4, insert: 4, splice: 2, cross: 1 },
-  ...{ truncate: 1, misspell: 2, bracket: 2, indent: 2, number: 2, junk: 1 },
+  delete: 4,
+  double: 2,
+  swap: 3,
+  replace: 4,
+  insert: 4,
+  splice: 2,
+  cross: 1,
+  truncate: 1,
+  misspell: 2,
+  bracket: 2,
+  indent: 2,
+  number: 2,
+  junk: 1,
 };
 
 const drawn = (Object.keys(mutations) as MutationName[]).flatMap((name) =>

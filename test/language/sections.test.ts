@@ -165,7 +165,8 @@ describe('reads of references', () => {
     });
   const state = (p: number, q: string, f: string, out: string): Meaning =>
     everywhere(`p = ${p}, q = ${q}, f = ${f}, out = ${out}`);
-  const [untouched, zeros] = ['<<0, 10>>', '<<0, 0, 0>>'];
+  const untouched = '<<0, 10>>';
+  const zeros = '<<0, 0, 0>>';
 
   it('a reference is read once per occurrence, from left to right', async () => {
     expect(await tickets('l: out := <<p, p, x, p>>;')).toEqual(state(3, untouched, zeros, '<<1, 2, 1, 3>>'));

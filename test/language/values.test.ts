@@ -267,8 +267,18 @@ describe('infinite and large sets', () => {
         '<<-7>> \\in UNION {[1..n -> Nat] : n \\in 0..9}',
       ),
     ).toEqual([
-      ...['TRUE', 'FALSE', 'TRUE', 'TRUE', 'TRUE', 'FALSE', 'TRUE', 'TRUE', 'TRUE', 'TRUE'],
-      ...['TRUE', 'FALSE'],
+      'TRUE',
+      'FALSE',
+      'TRUE',
+      'TRUE',
+      'TRUE',
+      'FALSE',
+      'TRUE',
+      'TRUE',
+      'TRUE',
+      'TRUE',
+      'TRUE',
+      'FALSE',
     ]);
   });
 

@@ -18,7 +18,9 @@ export class Run {
   error = '';
 
   constructor(folder: string, words: string, program = [join(root, 'dist/cli/main.js'), 'run']) {
-    const args = words.split(' ').map((word) => (/^(specs|tools\/template)\//.test(word) ? join(root, word) : word));
+    const args = words
+      .split(' ')
+      .map((word) => (/^(specs|tools\/template)\//.test(word) ? join(root, word) : word));
     this.child = spawn(process.execPath, [...program, ...args], { cwd: folder, detached: true });
     this.closed = once(this.child, 'close');
     this.child.stdout.on('data', (chunk) => (this.out += String(chunk)));

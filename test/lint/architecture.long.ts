@@ -19,6 +19,9 @@ describe('the architecture lint', () => {
     ['runtime/net/x.ts', '../kernel/index.ts'],
     ['compiler/syntax/x.ts', '../resolve/symbols.ts'],
     ['cli/x.ts', '../systems/raftkvs/errors.ts'],
+    ['tools/editor/x.ts', '../../cli/files.ts'],
+    ['tools/editor/x.ts', '../vscode/compile.ts'],
+    ['checker/x.ts', '../tools/editor/index.ts'],
     ['systems/shared/x.ts', '../raftkvs/errors.ts'],
     ['catalogue/x.ts', '../compiler/source/index.ts'],
     ['runtime/kernel/x.ts', '../testing/assertions.ts'],
@@ -62,6 +65,15 @@ describe('the architecture lint', () => {
       `import * as there from '${target}';\nexport const here = there;\n`,
     );
     expect(broken).toEqual([]);
+  });
+
+  it.each([
+    'export const [a, b] = [1, 2];',
+    'export function reset(point: { x: number; y: number }): void { [point.x, point.y] = [0, 0]; }',
+    'export const point = { ...{ x: 1, y: 2 } };',
+    'export const words = [...["a", "b"]];',
+  ])('rejects a form that only saves lines: %s', async (text) => {
+    expect(await rulesBrokenBy('runtime/kernel/x.ts', text)).toEqual(['no-restricted-syntax']);
   });
 
   it('keeps the console and the clock out of the compiler', async () => {

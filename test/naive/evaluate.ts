@@ -179,7 +179,8 @@ export class NaiveEvaluator {
         return boolean(!truth(first) || truth(second));
       case '<=>':
       case '\\equiv': {
-        const [left, right] = [truth(first), truth(second)];
+        const left = truth(first);
+        const right = truth(second);
         return boolean(left === right);
       }
       case '~':
@@ -204,17 +205,20 @@ export class NaiveEvaluator {
         // As in TLC, a union with the empty set does not inspect the other operand.
         if (a.tag !== 'set' && b.tag === 'set' && b.elements?.length === 0) return a;
         if (b.tag !== 'set' && a.tag === 'set' && a.elements?.length === 0) return b;
-        const [s, t] = [asSet(a), asSet(b)];
+        const s = asSet(a);
+        const t = asSet(b);
         if (s.elements === undefined || t.elements === undefined)
           return infiniteSet('', (x) => s.has(x) || t.has(x));
         return setOf([...s.elements, ...t.elements]);
       }
       case '\\cap': {
-        const [s, t] = [asSet(a), asSet(b)];
+        const s = asSet(a);
+        const t = asSet(b);
         return s.elements === undefined ? filtered(t, s.has) : filtered(s, t.has);
       }
       case '\\': {
-        const [s, t] = [asSet(a), asSet(b)];
+        const s = asSet(a);
+        const t = asSet(b);
         return filtered(s, (x) => !t.has(x));
       }
       case 'SUBSET': {

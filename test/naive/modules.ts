@@ -42,13 +42,15 @@ function number(value: Naive): bigint {
 const arithmetic =
   (compute: (a: bigint, b: bigint) => bigint): Primitive =>
   (a, b) => {
-    const [x, y] = [number(a as Naive), number(b as Naive)];
+    const x = number(a as Naive);
+    const y = number(b as Naive);
     return integer(compute(x, y));
   };
 const comparison =
   (test: (a: bigint, b: bigint) => boolean): Primitive =>
   (a, b) => {
-    const [x, y] = [number(a as Naive), number(b as Naive)];
+    const x = number(a as Naive);
+    const y = number(b as Naive);
     return boolean(test(x, y));
   };
 
@@ -76,7 +78,8 @@ function slice(s: Naive, from: bigint, to: bigint): Naive {
   const length = s.tag === 'string' ? [...s.value].length : itemsOf(s).length;
   if (from > to) return s.tag === 'string' ? string('') : tupleOf([]);
   if (from < 1n || from > BigInt(length) || to > BigInt(length)) return fail('not-in-domain');
-  const [first, last] = [Number(from) - 1, Number(to)];
+  const first = Number(from) - 1;
+  const last = Number(to);
   return s.tag === 'string'
     ? string([...s.value].slice(first, last).join(''))
     : tupleOf(itemsOf(s).slice(first, last));
@@ -91,7 +94,8 @@ const values: Readonly<Record<string, Primitive>> = {
   '%': arithmetic((a, b) => (b <= 0n ? fail('division-by-zero') : a - floorDivide(a, b) * b)),
   '-.': (a) => integer(-number(a as Naive)),
   '..': (a, b) => {
-    const [x, y] = [number(a as Naive), number(b as Naive)];
+    const x = number(a as Naive);
+    const y = number(b as Naive);
     return interval(x, y);
   },
   '<': comparison((a, b) => a < b),
@@ -119,7 +123,8 @@ const values: Readonly<Record<string, Primitive>> = {
   },
   ':>': (key, value) => functionOf([[key as Naive, value as Naive]]),
   '@@': (f, g) => {
-    const [first, second] = [asFunction(f as Naive), asFunction(g as Naive)];
+    const first = asFunction(f as Naive);
+    const second = asFunction(g as Naive);
     const others = second.pairs.filter(([key]) => !first.domain.has(key));
     return functionOf([...first.pairs, ...others]);
   },

@@ -220,7 +220,15 @@ describe('the build', () => {
   });
 
   itInBulk('threads start when Node has options for the whole process', () => {
-    const command = ['simulate', 'tools/bench/checker/Counters.tla', '--num', '4', '--workers', '2', '--json'];
+    const command = [
+      'simulate',
+      'tools/bench/checker/Counters.tla',
+      '--num',
+      '4',
+      '--workers',
+      '2',
+      '--json',
+    ];
     const report = run(process.execPath, '--max-old-space-size=1000', 'dist/cli/main.js', ...command);
     expect(JSON.parse(report)).toMatchObject({ workers: 2 });
   });

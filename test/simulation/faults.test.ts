@@ -12,7 +12,8 @@ const forever = { milliseconds: Infinity };
 
 /** A node that notes the times of its starts, counted from now. It never finishes its work. */
 function startNoting(world: World, name: string) {
-  const [origin, starts]: [number, number[]] = [world.nowMilliseconds, []];
+  const origin: number = world.nowMilliseconds;
+  const starts: number[] = [];
   const node = world.start(name, () => {
     starts.push(Math.round(world.nowMilliseconds - origin));
     return new Promise(() => {});
@@ -36,7 +37,8 @@ it.each([
 describe('a node', () => {
   it('restarts without ending its other faults, or the crash of another node', () =>
     scripted(async (world) => {
-      const [a, b] = [startNoting(world, 'a'), startNoting(world, 'b')];
+      const a = startNoting(world, 'a');
+      const b = startNoting(world, 'b');
       for (const { node } of [a, b]) await node.crash(forever);
       a.node.fault('pause', { milliseconds: 50 });
       a.node.restart();

@@ -80,7 +80,8 @@ export function campaign(defaultCount: number): {
   limit: { timeout: number };
   sometimes: readonly string[];
 } {
-  const [first, length] = [Number(process.env['SEED'] ?? 1), Number(process.env['COUNT'] ?? defaultCount)];
+  const first = Number(process.env['SEED'] ?? 1);
+  const length = Number(process.env['COUNT'] ?? defaultCount);
   return {
     seeds: Array.from({ length }, (_, index) => first + index),
     limit: { timeout: 60_000 + 5000 * length },

@@ -14,7 +14,9 @@ async function historyOf(script: string): Promise<History<number | 'read', numbe
   const history = new History<number | 'read', number | 'ok'>();
   const open = new Map<string, (answer: Promise<number | 'ok'>) => Promise<unknown>>();
   for (const word of script.split(' ')) {
-    const [caller, sign, text] = [word.charAt(0), word.charAt(1), word.slice(2)];
+    const caller = word.charAt(0);
+    const sign = word.charAt(1);
+    const text = word.slice(2);
     if (sign === '=') await open.get(caller)?.(Promise.resolve(text === 'ok' ? text : Number(text)));
     else if (sign === '!') await open.get(caller)?.(Promise.reject(new Error('no answer')));
     else {
@@ -110,7 +112,8 @@ describe('an answer', () => {
   });
 
   it('counts as it was when it arrived', async () => {
-    const [right, wrong] = [{ list: [1] }, { list: [] as number[] }];
+    const right = { list: [1] };
+    const wrong = { list: [] as number[] };
     expect(await resultOf(right, { list: [1] }, () => right.list.push(2))).toBe('linearizable');
     expect(await resultOf(wrong, { list: [1] }, () => wrong.list.push(1))).toBe('not-linearizable');
   });

@@ -47,7 +47,8 @@ export const answers: ResourceModel = {
   ),
   outside: tla`{c.request : c \in AnsweredCalls(resource)}`,
   setUp: () => {
-    const [answered, inFirstLife] = [new Set<string>(), once()];
+    const answered = new Set<string>();
+    const inFirstLife = once();
     return {
       open: (node) => {
         const api = node.endpoint();

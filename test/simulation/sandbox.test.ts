@@ -103,7 +103,8 @@ describe('a host runs no code while it is paused or dead', () => {
 
   it('not even a listener, which hears of an event after the pause', () =>
     run(async (world) => {
-      const [bus, heard] = [new EventEmitter(), [] as string[]];
+      const bus = new EventEmitter();
+      const heard = [] as string[];
       const host = world.start('host', () => bus.on('news', (news: string) => heard.push(news)));
       await host.result();
       host.fault('pause', { milliseconds: 10 });
@@ -308,7 +309,8 @@ describe('random numbers', () => {
     const host = (): Promise<string[]> =>
       Promise.all(Object.entries(sources).map(async ([name, draw]) => `${name} ${String(await draw())}`));
     await run(async (world) => {
-      const [a, b] = [world.start('a', host), world.start('b', host)];
+      const a = world.start('a', host);
+      const b = world.start('b', host);
       const first = [...(await a.result()), ...(await b.result())];
       await a.crash();
       draws.push([...first, ...(await a.result())]);

@@ -88,7 +88,10 @@ describe('a simulation', () => {
     ];
     const state = (): unknown[] => [
       ...process.listeners('unhandledRejection'),
-      ...[Date, randomUUID, queueMicrotask, process.nextTick],
+      Date,
+      randomUUID,
+      queueMicrotask,
+      process.nextTick,
       ...owners.flatMap((owner) =>
         Object.values(Object.getOwnPropertyDescriptors(owner)).flatMap(Object.values),
       ),
@@ -284,7 +287,8 @@ describe('a scripted fault', () => {
       const broker = world.start('broker', openBroker);
       const timeOfDay = () => broker.call(({ node }) => node.environment.clock.unixMilliseconds?.() ?? NaN);
       await broker.call(({ submit }) => submit('a'));
-      const [before, start] = [await timeOfDay(), world.nowMilliseconds];
+      const before = await timeOfDay();
+      const start = world.nowMilliseconds;
       broker.fault('clockJump', { ...forever, size: -60_000 });
       await broker.call(({ node }) => node.sleep(100));
       expect(await timeOfDay()).toBe(before - 59_900);

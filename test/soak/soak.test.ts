@@ -21,7 +21,9 @@ let lines: string[];
 let end: AbortController;
 
 beforeEach(() => {
-  [folder, lines, end] = [mkdtempSync(join(tmpdir(), 'mpcal-ts-soak-')), [], new AbortController()];
+  folder = mkdtempSync(join(tmpdir(), 'mpcal-ts-soak-'));
+  lines = [];
+  end = new AbortController();
   vi.stubEnv('TMPDIR', folder);
 });
 

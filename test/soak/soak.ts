@@ -44,7 +44,8 @@ export async function soak(campaigns: readonly Campaign[], options: SoakOptions)
   ) {
     const round = { campaign, seed: randomInt(1000, 100_000_000), count: options.count ?? campaign.count };
     const log = join(logs, `${campaign.name.replaceAll('/', '-')}-${round.seed}.log`);
-    const [began, output] = [performance.now(), openSync(log, 'w')];
+    const began = performance.now();
+    const output = openSync(log, 'w');
     const outcome = await runRound(round, output, signal).finally(() => closeSync(output));
     const seconds = ((performance.now() - began) / 1000).toFixed(0);
     say(`${outcome.padEnd(9)}  ${campaign.name}, seed ${round.seed}, ${seconds} s`);

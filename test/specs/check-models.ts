@@ -57,7 +57,10 @@ function mutantRows(): readonly Row[] {
         args: ['check', `specs/${system}/mutants/${name}.tla`, ...restartOptions(mayRestart)],
         isExpected: ({ result, violated }: Report) => caughtBy.includes(violated ?? result),
         withoutDefect: (traceLength: number) => [
-          ...['check', ...specArguments(system), '-c', `specs/${system}/mutants/${name}.cfg`],
+          'check',
+          ...specArguments(system),
+          '-c',
+          `specs/${system}/mutants/${name}.cfg`,
           ...['--depth', String(traceLength), ...restartOptions(mayRestart)],
         ],
       })),

@@ -6,10 +6,8 @@ import * as dqueue from '../../generated/dqueue/dqueue.ts';
 import { failureOf } from '../simulation/hosts.ts';
 import { edited, loadCompiled, specText } from './compiled-spec.ts';
 
-const [producers, consumers] = [
-  [1, 2, 3],
-  [4, 5],
-];
+const producers = [1, 2, 3];
+const consumers = [4, 5];
 const constants = {
   NumProducers: producers.length,
   NumConsumers: consumers.length,

@@ -6,7 +6,8 @@ import { compiled, ran, textsOf } from '../../tools/web/playground/jobs.ts';
 import type { Project } from '../../tools/web/playground/project.ts';
 
 function example(name: string): Project {
-  const text = (ending: string): string => readFileSync(`tools/web/playground/examples/${name}.${ending}`, 'utf8');
+  const text = (ending: string): string =>
+    readFileSync(`tools/web/playground/examples/${name}.${ending}`, 'utf8');
   return { spec: text('tla'), config: text('cfg'), files: [] };
 }
 

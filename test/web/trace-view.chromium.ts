@@ -156,7 +156,8 @@ Next == \\E n \\in {1, 2} : Ask(n) \\/ Hear(n)
     await showCheck('check', 'specs/locksvc/locksvc.tla', '--inv', 'Holders = {}');
     const box = async (selector: string): Promise<Record<'x' | 'y' | 'width' | 'height', number>> =>
       (await page.locator(selector).last().boundingBox()) ?? expect.unreachable();
-    const [before, handle] = [await box('.timeline'), await box('.splitter')];
+    const before = await box('.timeline');
+    const handle = await box('.splitter');
     await page.mouse.move(handle.x + 3, handle.y + 50);
     await page.mouse.down();
     await page.mouse.move(handle.x + 3 - 500, handle.y + 50);
@@ -197,7 +198,11 @@ Next == \\E n \\in {1, 2} : Ask(n) \\/ Hear(n)
       problem: text,
     } as const;
     const diagram: Diagram = {
-      ...{ title: text, verdict: text, notes: [text, text], lanes: [text, 'B'], focus: 1 },
+      title: text,
+      verdict: text,
+      notes: [text, text],
+      lanes: [text, 'B'],
+      focus: 1,
       boxes: [
         box,
         { ...box, lane: 1, source: { file: text, line: 1, column: 1 }, changes: [[text, '=', text]] },

@@ -51,16 +51,15 @@ async function typedCalls(directory?: string): Promise<Bank> {
 
 /** The fastest way without schemas: prepared record makers, a ring of callers, and no check beyond that of `push`. */
 function untypedChannels(): Bank {
-  const [callRecord, depositRecord] = [
-    rt.recordMaker(['id', 'request']),
-    rt.recordMaker(['account', 'amount']),
-  ];
+  const callRecord = rt.recordMaker(['id', 'request']);
+  const depositRecord = rt.recordMaker(['account', 'amount']);
   const waiting: ((receipt: Receipt) => void)[] = [];
   let lastId = 0;
   const calls = rt.newInputChannel();
   const answers = rt.newOutputChannel({
     consumer: (answer) => {
-      const [id, reply] = [rt.fieldOf(answer, 'id'), rt.fieldOf(answer, 'reply')];
+      const id = rt.fieldOf(answer, 'id');
+      const reply = rt.fieldOf(answer, 'reply');
       waiting[rt.asInteger(id) % calls.capacity]?.({
         account: rt.asString(rt.fieldOf(reply, 'account')),
         balance: rt.asInteger(rt.fieldOf(reply, 'balance')),
@@ -141,7 +140,8 @@ async function audit(bank: Bank): Promise<void> {
 async function rowOf(names: string, ours: Bank, peer: Bank): Promise<string> {
   const results: (readonly [ours: number, peer: number, ratio: number])[] = [];
   for (let turn = -warmUpTurns; turn < turns; turn += 1) {
-    const [ourRate, peerRate] = [await callsPerSecond(ours), await callsPerSecond(peer)];
+    const ourRate = await callsPerSecond(ours);
+    const peerRate = await callsPerSecond(peer);
     if (turn >= 0) results.push([ourRate, peerRate, ourRate / peerRate]);
   }
   await Promise.all([audit(ours), audit(peer)]);

@@ -79,7 +79,8 @@ function best(shape: Shape, length: number): Times {
 }
 
 function report(shape: Shape): void {
-  const [small, large] = [best(shape, size), best(shape, 10 * size)];
+  const small = best(shape, size);
+  const large = best(shape, 10 * size);
   const cells = [...large].map(([phase, milliseconds]) => {
     const ratio = milliseconds / (small.get(phase) ?? milliseconds);
     const judged = milliseconds >= smallestMilliseconds;

@@ -139,7 +139,8 @@ function counter(done: OutgoingChannel): () => void {
 
 /** Seconds, and seconds of CPU, until the promise resolves. */
 async function measure(work: Promise<unknown>): Promise<readonly [elapsed: number, cpu: number]> {
-  const [start, cpuBefore] = [performance.now(), process.cpuUsage()];
+  const start = performance.now();
+  const cpuBefore = process.cpuUsage();
   await work;
   const cpu = process.cpuUsage(cpuBefore);
   return [(performance.now() - start) / 1e3, (cpu.user + cpu.system) / 1e6];
@@ -193,7 +194,8 @@ type PingPong = () => Promise<void>;
 
 function pingPong(hub: Hub, address: string, kind: Kind): PingPong {
   const channel = open(hub, kind, address, `echo ${kind}`);
-  let [count, resolve] = [0, (): void => undefined];
+  let count = 0;
+  let resolve = (): void => undefined;
   hub.register(
     `pong ${kind}`,
     inbox(() => {
@@ -204,7 +206,8 @@ function pingPong(hub: Hub, address: string, kind: Kind): PingPong {
   );
   return () =>
     new Promise((done) => {
-      [count, resolve] = [0, done];
+      count = 0;
+      resolve = done;
       send(channel);
     });
 }
@@ -213,7 +216,8 @@ function mailboxPingPong(hub: Hub, address: string): PingPong {
   const mailboxes = newTcpMailboxes({ hub, local: ['reply'], addressOf: () => address });
   return () =>
     new Promise((resolve) => {
-      let [sent, received] = [0, 0];
+      let sent = 0;
+      let received = 0;
       new Loop((attempt) => {
         if (received === sent && sent < roundTripCount) {
           sent += 1;
@@ -231,7 +235,8 @@ async function rawPingPong(port: number): Promise<PingPong> {
   const socket = createConnection({ port, host: '127.0.0.1', noDelay: true });
   await once(socket, 'connect');
   socket.unref();
-  let [count, resolve] = [0, (): void => undefined];
+  let count = 0;
+  let resolve = (): void => undefined;
   socket.on('data', () => {
     count += 1;
     if (count < roundTripCount) socket.write(payload);
@@ -239,7 +244,8 @@ async function rawPingPong(port: number): Promise<PingPong> {
   });
   return () =>
     new Promise((done) => {
-      [count, resolve] = [0, done];
+      count = 0;
+      resolve = done;
       socket.write(payload);
     });
 }

@@ -45,12 +45,15 @@ const scenes: readonly Scene[] = ['one key', 'a key each'].flatMap((keys) =>
   ['one stream', 'a stream each'].flatMap((streams) =>
     ['leader', 'follower'].map((place, server) => ({
       name: `${keys}, ${streams}, ${place}`,
-      ...{ isOneKey: keys === 'one key', isOneStream: streams === 'one stream', server },
+      isOneKey: keys === 'one key',
+      isOneStream: streams === 'one stream',
+      server,
     })),
   ),
 );
 
-const [turns, idleSeconds] = [3, 4];
+const turns = 3;
+const idleSeconds = 4;
 
 /** V8 needs about 10,000 events to optimise their path through a server. */
 const warmUpMilliseconds = 12_000;
@@ -78,9 +81,11 @@ async function runTurn(
   milliseconds = turnMilliseconds,
 ): Promise<Turn> {
   const latencies: number[] = [];
-  const [cpuBefore, end] = [cpuSeconds(pids), performance.now() + milliseconds];
+  const cpuBefore = cpuSeconds(pids);
+  const end = performance.now() + milliseconds;
   for (let start = performance.now(); start < end; start = performance.now()) {
-    const [key, value] = [keyOf(scene, latencies.length), String(start).padEnd(100)];
+    const key = keyOf(scene, latencies.length);
+    const value = String(start).padEnd(100);
     const arrival = watchers.responses(scene.isOneKey ? count : 1).then(({ events }) => {
       latencies.push(performance.now() - start);
       if (events[0]?.kv?.value !== value) throw new Error(`a watcher of ${key} has got another event`);

@@ -77,7 +77,9 @@ async function measureLibrary(options: Options): Promise<void> {
 
 /** The result covers all turns, because a median would leave out the snapshots. */
 async function compareSizes(manyKeys: number, options: Options): Promise<void> {
-  const [clients, workload, { valueBytes }] = [Math.max(...options.clients), workloadNamed('put'), options];
+  const clients = Math.max(...options.clients);
+  const workload = workloadNamed('put');
+  const { valueBytes } = options;
   const clusters: Cluster[] = [];
   const loads = new Map<number, Load>();
   try {
@@ -129,7 +131,8 @@ async function compareTls(options: Options): Promise<void> {
 }
 
 /** V8 shrinks the heap of a quiet process once, within the settling time. */
-const [settlingSeconds, idleSeconds] = [25, 20];
+const settlingSeconds = 25;
+const idleSeconds = 20;
 
 async function idle(): Promise<void> {
   const cluster = await startRaftkvs(1);

@@ -42,7 +42,8 @@ async function measure(folder: string | undefined): Promise<string> {
     }),
   );
   const sums = new Set<Runtime.Plain>();
-  const [alone, together] = [[0], replicas.map(() => 0)];
+  const alone = [0];
+  const together = replicas.map(() => 0);
   for (let turn = -warmUpTurns; turn < turns; turn += 1)
     for (const commits of [alone, together]) {
       const end = performance.now() + turnMilliseconds;

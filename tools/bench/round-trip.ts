@@ -81,10 +81,12 @@ async function microsecondsPerTrip(run: () => Promise<void>): Promise<number> {
 async function compare(): Promise<void> {
   const server = fork(fileURLToPath(import.meta.url), [dist, hub.address ?? '']);
   const [{ address, port }] = (await once(server, 'message')) as [{ address: string; port: number }];
-  const [runPlain, runOurs] = [plainRunner(port), runner('client', AClient, address)];
+  const runPlain = plainRunner(port);
+  const runOurs = runner('client', AClient, address);
   const results: Record<'plain' | 'ours' | 'ratio', number>[] = [];
   for (let round = -warmUpRounds; round < rounds; round += 1) {
-    const [plain, ours] = [await microsecondsPerTrip(runPlain), await microsecondsPerTrip(runOurs)];
+    const plain = await microsecondsPerTrip(runPlain);
+    const ours = await microsecondsPerTrip(runOurs);
     if (round >= 0) results.push({ plain, ours, ratio: ours / plain });
   }
   const median = (name: 'plain' | 'ours' | 'ratio'): number =>

@@ -19,7 +19,9 @@ import { publish, tableHead, tableRow } from './page.ts';
 const { values } = parseArgs({
   options: { turns: { type: 'string' }, callers: { type: 'string' }, only: { type: 'string' } },
 });
-const [turns, warmUpTurns, milliseconds] = [Number(values.turns ?? 7), 5, 1000];
+const turns = Number(values.turns ?? 7);
+const warmUpTurns = 5;
+const milliseconds = 1000;
 assert.ok(Number.isInteger(turns) && turns > 0, '--turns takes a whole number');
 /** Its default, and a larger one. The faster one counts. */
 const poolSizes = [10, 40];

@@ -33,7 +33,8 @@ const inputs = await Promise.all(
   ),
 );
 writeFileSync(join(folder, 'LICENSES.txt'), licencesOf(inputs.flat()));
-for (const name of ['index.html', 'style.css']) copyFileSync(`tools/web/playground/${name}`, join(folder, name));
+for (const name of ['index.html', 'style.css'])
+  copyFileSync(`tools/web/playground/${name}`, join(folder, name));
 copyFileSync(
   createRequire(import.meta.url).resolve('vscode-oniguruma/release/onig.wasm'),
   join(folder, 'onig.wasm'),

@@ -21,7 +21,9 @@ for (const path of ['LICENSE', 'dist/cli/main.js', 'dist/cli/package.json', ...p
   cpSync(path, join(folder, path));
 const inputs = [
   ...(await bundleModule('tools/vscode/extension.ts', join(folder, 'dist/programs/extension.cjs'))),
-  ...(await bundleForBrowsers('tools/web/pages/panel.ts', join(folder, 'media/panel.js'), { isCompact: true })),
+  ...(await bundleForBrowsers('tools/web/pages/panel.ts', join(folder, 'media/panel.js'), {
+    isCompact: true,
+  })),
 ];
 writeFileSync(join(folder, 'LICENSES.txt'), licencesOf(inputs));
 const { version, license } = readJson('package.json');

@@ -26,7 +26,8 @@ export function completionsAt(
   workspace: Workspace,
 ): readonly CompletionItem[] {
   const { text } = document;
-  let [start, end] = [offset, offset];
+  let start = offset;
+  let end = offset;
   while (/\w/.test(text.charAt(start - 1))) start -= 1;
   while (/\w/.test(text.charAt(end))) end += 1;
   const items = document.isConfig

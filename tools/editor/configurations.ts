@@ -10,7 +10,11 @@ import type { Document, Workspace } from './workspace.ts';
 /** The names of formulas in a configuration. */
 export function formulasOf(config: Config): readonly ConfigName[] {
   return [
-    ...[config.specification, config.init, config.next, config.view, config.alias],
+    config.specification,
+    config.init,
+    config.next,
+    config.view,
+    config.alias,
     ...[config.invariants, config.properties, config.constraints, config.actionConstraints].flat(),
     ...[config.symmetry, config.postconditions, config.possible].flat(),
   ].filter((name) => name !== undefined);

@@ -8,9 +8,11 @@ import type { Document } from './workspace.ts';
 
 export function formattingOf(document: Document): readonly Edit[] {
   if (document.isConfig) return configFormatting(document);
-  const [old, text] = [document.text, formattedSpec(document)];
+  const old = document.text;
+  const text = formattedSpec(document);
   // A small edit keeps the cursor and the marks in the rest of the file.
-  let [start, kept] = [0, 0];
+  let start = 0;
+  let kept = 0;
   const shorter = Math.min(old.length, text.length);
   while (start < shorter && old[start] === text[start]) start += 1;
   while (kept < shorter - start && old.at(-1 - kept) === text.at(-1 - kept)) kept += 1;
@@ -74,7 +76,8 @@ function formattedWithout(
 }
 
 function linesOf({ source, start, end }: Span): Span {
-  const [first, last] = [source.positionAt(start), source.positionAt(end)];
+  const first = source.positionAt(start);
+  const last = source.positionAt(end);
   return {
     source,
     start: start - first.column + 1,

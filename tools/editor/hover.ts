@@ -29,10 +29,8 @@ function keywordAt(document: Document, offset: number, workspace: Workspace): Ho
   const { line, column } = document.positionAt(offset);
   for (const { 0: word, index } of document.lineText(line).matchAll(wordOrSymbol)) {
     const start = offset - column + 1 + index;
-    const [span, entry] = [
-      { source: document, start, end: start + word.length },
-      glossary.get(canonicalSpelling(word)),
-    ];
+    const span = { source: document, start, end: start + word.length };
+    const entry = glossary.get(canonicalSpelling(word));
     if (entry === undefined || !touches(span, document, offset)) continue;
     if (workspace.remember(namesOfSpec, document).isProse(start)) return undefined;
     const value = `\`\`\`tlaplus\n${entry.usage}\n\`\`\`\n\n${escaped(entry.meaning)}`;
@@ -54,7 +52,8 @@ function argumentAt(document: Document, offset: number, workspace: Workspace): r
     ? positionOf(target, instance)
     : instance.args.findIndex(({ span }) => touches(span, document, offset));
   const archetype = algorithm?.archetypes.find(({ name }) => name.text === instance.archetype.text);
-  const [argument, param] = [instance.args[index], archetype?.params[index]];
+  const argument = instance.args[index];
+  const param = archetype?.params[index];
   if (argument === undefined || param === undefined) return [];
   return [
     escaped(

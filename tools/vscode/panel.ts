@@ -2,7 +2,12 @@
 import { basename, dirname, relative, resolve } from 'node:path';
 import { Range, Uri, ViewColumn, window, workspace } from 'vscode';
 import type { Webview, WebviewPanel } from 'vscode';
-import type { PanelReply, PanelRequest, SessionReply, SessionRequest } from '../../checker/session/protocol.ts';
+import type {
+  PanelReply,
+  PanelRequest,
+  SessionReply,
+  SessionRequest,
+} from '../../checker/session/protocol.ts';
 import { specReader } from '../../cli/commands/explore/run-explore.ts';
 import { SessionThreads } from '../../cli/commands/explore/threads.ts';
 import { chooseModel, modulePath, saveSpecs } from './project.ts';

@@ -93,7 +93,8 @@ export function lineOf(histories: readonly History[], surroundings: Surroundings
   let fork: Line['fork'];
   let repeated: Stay | undefined;
   for (const [number, tree] of real.entries()) {
-    const [[root], earlier] = [tree, real[number - 1]];
+    const [root] = tree;
+    const earlier = real[number - 1];
     const after = root.history.start?.stay?.after;
     if (after !== undefined && (earlier !== undefined || boots.has(bootOf(after.life)))) orphans.push(root);
     if (earlier !== undefined && isFresh(root) && !isDeleted(earlier) && !mayRollBack) repeated ??= root;
@@ -188,7 +189,8 @@ function cutLost(tree: Tree, next: Stay | undefined): Line['fork'] {
     return [lost, heirs.get(ancestor) as Stay];
   }
   for (const stay of tree) {
-    const [heir, sibling] = [heirs.get(stay), heirs.get(stay.parent)];
+    const heir = heirs.get(stay);
+    const sibling = heirs.get(stay.parent);
     if (stay === tip)
       stay.kept = next === undefined ? Infinity : keptBefore(stay, Math.max(stay.confirmed, 0), next);
     else if (heir !== undefined) stay.kept = keptBefore(stay, heir.after, heir);

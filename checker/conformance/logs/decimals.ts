@@ -20,9 +20,11 @@ export function compareDecimals(a: Decimal, b: Decimal): number {
   if (a === b) return 0;
   if (a === Infinity || b === -Infinity) return 1;
   if (b === Infinity || a === -Infinity) return -1;
-  const [x, y] = [Number(a), Number(b)];
+  const x = Number(a);
+  const y = Number(b);
   if (x !== y) return x < y ? -1 : 1;
-  const [left, right] = [scientific(a), scientific(b)];
+  const left = scientific(a);
+  const right = scientific(b);
   if (left.sign !== right.sign) return left.sign - right.sign;
   const byDigits = Number(left.digits > right.digits) - Number(left.digits < right.digits);
   return left.sign === 0 ? 0 : left.sign * (left.exponent - right.exponent || byDigits);

@@ -82,7 +82,8 @@ function checkOrder(events: readonly LoggedEvent[], areOrdered: (a: LogPlace, b:
   for (const [position, event] of events.entries()) {
     const before = events[position - 1];
     if (before === undefined || !areOrdered(before.place, event.place)) continue;
-    const [count, previous] = [ownCount(event), ownCount(before)];
+    const count = ownCount(event);
+    const previous = ownCount(before);
     if (count === undefined && previous !== undefined)
       throw new LogProblem(
         event.place,

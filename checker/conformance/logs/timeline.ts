@@ -65,7 +65,8 @@ export function timelineOf(
       const entry = beginning === undefined ? [] : [add(beginning, process, alone, history)];
       const events = history.events.map((logged) => add(logged, process));
       const before = latest.get(process);
-      const [first, last] = [entry[0] ?? events[0], events.at(-1) ?? entry[0]];
+      const first = entry[0] ?? events[0];
+      const last = events.at(-1) ?? entry[0];
       if (before?.restarted !== undefined) first?.causes.push(before);
       if (last !== undefined) latest.set(process, last);
       numbered.set(

@@ -21,7 +21,8 @@ const mostFailures = 3;
 /** Lists the parts of the files that are missing or were not read. */
 export function fileNotes(logs: readonly Log[]): readonly string[] {
   const failed = logs.flatMap(({ stops }) => stops.filter(({ reason }) => reason === 'failure'));
-  const [shown, more] = [failed.slice(0, mostFailures), failed.length - mostFailures];
+  const shown = failed.slice(0, mostFailures);
+  const more = failed.length - mostFailures;
   const ofFiles = logs.flatMap(
     ({ file, events, steps, starts, stops, deletions, torn, unread, isLimited, skipped, laterSteps }) => {
       const notes: string[] = [];
@@ -54,7 +55,8 @@ export function scopeNotes(groups: readonly BoundLogs[], rules: RestartRules | u
   const timeline = groups.flatMap((group) => group.timeline);
   const inAll = (names: (group: BoundLogs) => readonly string[]): readonly string[] =>
     groups.map(names).reduce((common, own) => common.filter((name) => own.includes(name)));
-  const [absent, idleInputs] = [inAll((group) => group.absent), inAll((group) => group.idleInputs)];
+  const absent = inAll((group) => group.absent);
+  const idleInputs = inAll((group) => group.idleInputs);
   const unjudged = groups.flatMap((group) => group.unjudged);
   const notes = unjudged.map(
     ({ first, count, missing }) =>
@@ -85,7 +87,8 @@ export function outputNotes(explanations: readonly Explanation[]): readonly stri
     explanations
       .filter(({ result, runner }) => result === 'conforms' && runner.machine.losesUnsent === areLost)
       .reduce((sum, { bound }) => sum + bound.timeline.filter(hasUnsent).length, 0);
-  const [lost, needed] = [stepsThat(true), stepsThat(false)];
+  const lost = stepsThat(true);
+  const needed = stepsThat(false);
   return [
     lost > 0 &&
       `Counted as lost: the outputs or answers of ${counted(lost, 'step')}, which never left their node.`,

@@ -19,7 +19,8 @@ export function assumptionNotes(explanations: readonly Explanation[]): readonly 
     [...restarts.entries.adopted].map(({ access }) => accessName(access)),
   );
   const ignored = ignoredVariables(explanations);
-  const [assumed, migrated] = [those('assumed'), those('migrated')];
+  const assumed = those('assumed');
+  const migrated = those('migrated');
   const widened = [...new Set(explanations.flatMap((one) => [...one.widened]))];
   const finished = histories.flatMap(({ start, context }) =>
     start?.entry?.kind === 'assumed' &&

@@ -34,7 +34,8 @@ export function processFates(
   const order = [...new Set(all.map((history) => history.context.life))];
   const earlier = new Set(order.slice(0, order.indexOf(context.life)));
   const resumed = new Map<number, Resumption>();
-  const [starting, dropped]: [number[], number[]] = [[], []];
+  const starting: number[] = [];
+  const dropped: number[] = [];
   const deferred = new Map<number, History>();
   const histories: History[] = [];
   let isRepeated = false;

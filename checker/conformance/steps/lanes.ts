@@ -37,7 +37,8 @@ export function surveyOf(logs: readonly Log[]): Survey {
     // The files after one that was not read to its end do not continue it.
     const cut = group.findIndex(({ unread }) => unread !== undefined);
     const own = cut < 0 ? group : group.slice(0, cut + 1);
-    let [length, sequenced] = [0, 0];
+    let length = 0;
+    let sequenced = 0;
     let previous: Decimal = -Infinity;
     for (const step of stepsIn(own)) {
       const { label, args, sequence, place } = step;
@@ -51,7 +52,8 @@ export function surveyOf(logs: readonly Log[]): Survey {
           place,
           `"seq" goes backwards, from ${previous} to ${sequence}. Sort the lines by it.`,
         );
-      [sequenced, previous] = [length, sequence];
+      sequenced = length;
+      previous = sequence;
     }
     return { logs: own, length, sequenced };
   });

@@ -306,7 +306,8 @@ export class StepSearch {
 
 /** 64 bits in four characters. */
 function fingerprintOf(state: readonly Value[]): string {
-  let [low, high] = [0, 0];
+  let low = 0;
+  let high = 0;
   for (const value of state) {
     low = Math.imul(low ^ (low >>> 15), 0x85ebca6b) + hashOf(value);
     high = Math.imul(high ^ (high >>> 13), 0xc2b2ae35) + secondHashOf(value);

@@ -23,7 +23,8 @@ export interface Times {
 
 export function asClock(value: Value): Times | undefined {
   if (!(value instanceof TlaRecord)) return undefined;
-  const [now, end] = [value.get('now'), value.get('end')];
+  const now = value.get('now');
+  const end = value.get('end');
   return typeof now === 'number' && typeof end === 'number' ? { now, end } : undefined;
 }
 

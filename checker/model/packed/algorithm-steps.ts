@@ -36,7 +36,8 @@ function forSuccessors(
   };
   const [self] = core.kind === 'apply' ? (core.args as readonly Core[]) : [];
   const set = `${code.external(setOf)}(${self === undefined ? ABSENT : wordOf(self, scope)})`;
-  const [list, index] = [code.external(new SuccessorList()), code.name()];
+  const list = code.external(new SuccessorList());
+  const index = code.name();
   code.add(`${stepsIn(scope)}.list(${state}, ${set}, ${list});`);
   code.block(
     `for (let ${index} = 0; ${index} < ${list}.count; ${index}++)`,

@@ -109,7 +109,8 @@ export function constantSet(set: Core, scope: Scope): Operand {
   if (inputs?.words.length !== 0 || inputs.cost < LOOP_COST || anyCore(set, isLocal))
     return scope.compile(set, scope);
   return constant(scope, () => {
-    const [top, result] = [code.declare('heap.top'), code.declare('0')];
+    const top = code.declare('heap.top');
+    const result = code.declare('0');
     code.block('try', () => code.add(`${result} = ${lazyOf(set, scope)};`));
     const evaluate = code.external(() => subject.constantValue(set));
     code.add(`catch { heap.top = ${top}; ${result} = packLazily(heap, ${evaluate}()); }`);

@@ -38,7 +38,8 @@ export function matchInLoop(element: Core, set: Core, scope: Scope): string | un
   if (open < 0 || open !== changing.lastIndexOf(true) || changes(set)) return undefined;
   const link = isTuple ? 0 : Number(literal(makeSet(fields.map(({ name }) => name)), scope).text);
   const matches = new Matches(subject.rows.heap, link, items.length, open);
-  const [name, key] = [code.external(matches), code.external(matches.key)];
+  const name = code.external(matches);
+  const key = code.external(matches.key);
   const words = [...items.map((item) => wordOf(item, scope)), lazyOf(set, scope)];
   const each = (operator: string): readonly string[] =>
     words.flatMap((word, index) => (index === open ? [] : [`${key}[${index}] ${operator} ${word}`]));

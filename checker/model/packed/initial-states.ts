@@ -182,7 +182,8 @@ export class InitialCompiler {
       return inputsOf(core, scope)?.words.length === 0 ? cached(core, scope, select, 'choices') : select();
     // The generated code can evaluate any constant, so a bailout need not end the packed code.
     const attempt = (): Operand => {
-      const [top, list] = [code.declare('heap.top'), code.declare('0')];
+      const top = code.declare('heap.top');
+      const list = code.declare('0');
       code.block('try', () => code.add(`${list} = ${toLazy(select(), scope)};`));
       code.block('catch', () => {
         code.add(`heap.top = ${top}; heap.resetCeiling();`);
@@ -209,7 +210,8 @@ export class InitialCompiler {
     });
     if (tests.length === 0)
       return word(code.declare(`selected(heap, ${source}, ${code.external(selection(false))})`));
-    const [test, element] = [code.name(), code.name()];
+    const test = code.name();
+    const element = code.name();
     const mayCollect = tests.every(
       ({ core }) => inputsOf(core, bindUnchecked(binder, element, scope))?.caches.length === 0,
     );

@@ -107,7 +107,8 @@ function searchOf(core: Core, scope: Scope): Loop {
   const beyond = (count: string): string => `listedBeyond(heap, ${set}, ${count}, ${MOST_VISITED})`;
   const first = code.compute(beyond('0'));
   return (body) => {
-    const [index, element] = [code.name(), code.name()];
+    const index = code.name();
+    const element = code.name();
     const list = code.declare(first);
     const size = code.declare(`heap.cells[${list} + ${HEAD}] >> ${KIND_BITS}`);
     const hasMore = `${list} !== ${set} && ${index} < (${size} = heap.sizeOf(${list} = ${beyond(index)}))`;

@@ -142,7 +142,8 @@ function testByParts(set: Core, scope: Scope): Test | undefined {
         );
     }
     case 'functionSet': {
-      const [keys, inRange] = [requireSet(wordOf(set.domain, scope), scope), testOf(set.range, scope)];
+      const keys = requireSet(wordOf(set.domain, scope), scope);
+      const inRange = testOf(set.range, scope);
       return (f) => all(isFunction(f), hasDomain(f, keys), () => holdsForAll(f, scope, inRange));
     }
     case 'recordSet': {
@@ -190,7 +191,8 @@ function testByParts(set: Core, scope: Scope): Test | undefined {
       if (set.operator === 'SUBSET')
         return (s) =>
           all(isOfKind(s, `isSet(heap, ${s.text})`), () => holdsForAll(iterable(s, scope), scope, inLeft));
-      const [inRight, sign] = [testOf(right, scope), set.operator === '\\' ? '!' : ''];
+      const inRight = testOf(right, scope);
+      const sign = set.operator === '\\' ? '!' : '';
       return (x) =>
         shortCircuit([() => inLeft(x), () => sign + inRight(x)], set.operator === '\\cup', scope).text;
     }

@@ -151,7 +151,8 @@ export class Reasons {
         const earlier = accesses.map(({ verb }) => verb);
         const access = { verb: earlier.pop() ?? 'read', earlier };
         const values = [{ name: variable.name, value: accesses[0]?.before ?? variable.value }];
-        [key, shown] = [refusal, { ...wait, span: refusal, value: false, values, access }];
+        key = refusal;
+        shown = { ...wait, span: refusal, value: false, values, access };
       }
       const known = found.get(key);
       found.set(key, known === undefined ? shown : { ...known, attempts: known.attempts + 1 });

@@ -41,7 +41,8 @@ export function mailboxesOf(layout: ModelLayout): ReadonlyMap<ModelVariable, Mai
   const mailboxes = new Map<ModelVariable, Mailbox>();
   for (const { instance, body } of layout.declarations)
     body.params.forEach(({ arity }, position) => {
-      const [argument, macro = ''] = [instance?.args[position], instance?.mappings[position]];
+      const argument = instance?.args[position];
+      const macro = instance?.mappings[position] ?? '';
       const variable = argument?.kind === 'variable' ? layout.bySymbol.get(argument.variable) : undefined;
       const discipline = disciplines.get(macro);
       if (variable !== undefined && discipline !== undefined && !mailboxes.has(variable))

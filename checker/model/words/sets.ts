@@ -142,7 +142,8 @@ function hasItem(heap: Heap, set: Word, element: Word, index: number): boolean {
 function hasFields(heap: Heap, set: Word, record: Word): boolean {
   const count = heap.sizeOf(record);
   for (let index = 0; index < count; index += 1) {
-    const [tags, value] = [heap.itemOf(set, index + 1), heap.itemOf(record, index)];
+    const tags = heap.itemOf(set, index + 1);
+    const value = heap.itemOf(record, index);
     const isTag =
       heap.kindOf(value) <= STRING && heap.kindOf(tags) === SET && isComparable(heap, tags, value);
     if (isTag && indexIn(heap, tags, value) < 0) return false;

@@ -28,8 +28,23 @@ type Holder = object | string;
 
 /** The result of these operators consists of parts of their operands. */
 const keeping: readonly unknown[] = [
-  ...['Head', 'Tail', 'Append', 'SubSeq', 'SelectSeq', '\\o', ':>', '@@'],
-  ...['\\cup', '\\union', '\\cap', '\\intersect', '\\', 'UNION', 'Min', 'Max', 'Range'],
+  'Head',
+  'Tail',
+  'Append',
+  'SubSeq',
+  'SelectSeq',
+  '\\o',
+  ':>',
+  '@@',
+  '\\cup',
+  '\\union',
+  '\\cap',
+  '\\intersect',
+  '\\',
+  'UNION',
+  'Min',
+  'Max',
+  'Range',
 ];
 
 export class DataFlow {

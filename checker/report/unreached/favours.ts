@@ -37,7 +37,9 @@ export class Favours implements Lookout {
 
   constructor(model: ExecutableModel) {
     const { layout, population, program, waiting } = model.parts;
-    const [endpoints, detectors, unfair]: [Mapped[], Mapped[], Value[]] = [[], [], []];
+    const endpoints: Mapped[] = [];
+    const detectors: Mapped[] = [];
+    const unfair: Value[] = [];
     population.places.forEach((place, process) => {
       const { fairness, body } = layout.declarations[place.declaration] ?? {};
       const { references } = referencesOf(place, layout, program);

@@ -33,7 +33,8 @@ export async function serveExplorer(
   page: Omit<ExplorerPage, 'version'>,
   read: () => ThreadData,
 ): Promise<ExplorerServer> {
-  const [token, invitation] = [newSecret(), newSecret()];
+  const token = newSecret();
+  const invitation = newSecret();
   let isInvited = true;
   let version = 0;
   const threads = new SessionThreads(read());

@@ -30,7 +30,12 @@ async function simulateAsAsked(
   if (prepared === undefined) return exitCode.inputProblem;
   const report = await run.search((stop, progress) =>
     simulateModel(prepared, {
-      ...{ walks, depth, seed, traceExpressions, minimize, workers },
+      walks,
+      depth,
+      seed,
+      traceExpressions,
+      minimize,
+      workers,
       ...stop,
       onProgress: (generated) => {
         run.figures = { seed, workers, generated };

@@ -81,7 +81,8 @@ async function list(source: Source, query: StateArguments, terminal: Terminal): 
   const { id, json, limit = Infinity } = query;
   const format = json ? jsonFormat() : id === undefined ? tableFormat() : detailFormat();
   const write = terminal.stream ?? ((text: string) => (terminal.out(text), Promise.resolve(true)));
-  let [found, last]: [number, Item | undefined] = [0, undefined];
+  let found: number = 0;
+  let last: Item | undefined = undefined;
   // Items of several names share a page, so that their columns line up.
   const pending: Item[] = [];
   groups: for await (const group of groupsOf(source, query))

@@ -84,8 +84,14 @@ function lateReport(spec: string, seconds: number): ConformanceReport {
     spec,
     result: 'undecided',
     message: 'No verdict: the time limit ran out. Raise --time-limit, or judge less with --max-megabytes.',
-    ...{ events: 0, judged: 0, unjudged: 0 },
-    ...{ differences: [], knownDifferences: [], coverage: [], warnings: [], notes: [] },
+    events: 0,
+    judged: 0,
+    unjudged: 0,
+    differences: [],
+    knownDifferences: [],
+    coverage: [],
+    warnings: [],
+    notes: [],
     seconds,
   };
 }

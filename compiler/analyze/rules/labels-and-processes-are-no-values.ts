@@ -25,7 +25,8 @@ export const labelsAndProcessesAreNoValues: Rule = (analysis) => {
       (one) => one.name.text === name.text || ('archetype' in one && one.archetype.text === name.text),
     );
     if (process === undefined) return [];
-    const [id, isOne] = [spanText(process.id.span), process.relation === '='];
+    const id = spanText(process.id.span);
+    const isOne = process.relation === '=';
     const message = `${name.text} names the code of a process, and is not a value.`;
     const hint = isOne
       ? `Write ${id} for its id. Formulas read its locals by their names alone.`
@@ -77,7 +78,8 @@ function actionName(use: Expression, { symbolOf }: Analysis): Name | undefined {
 /** Checks the labels in `value`, if `counter` is `pc` or an element of it, primed or not. */
 function labelProblems(counter: Expression, value: Expression, analysis: Analysis): readonly Diagnostic[] {
   const { algorithm, bodies, symbolOf } = analysis;
-  let [pc, id] = [counter, ''];
+  let pc = counter;
+  let id = '';
   while (pc.kind === 'postfix' || pc.kind === 'functionApplication') {
     if (pc.kind === 'functionApplication') id = pc.args.map(({ span }) => spanText(span)).join();
     pc = pc.kind === 'postfix' ? pc.operand : pc.function;

@@ -30,7 +30,8 @@ function unmappedResources(
 ): readonly Diagnostic[] {
   const mapped = instance.mappings.flatMap((mapping) => mappedPositions(mapping, instance));
   return instance.args.flatMap((argument, position) => {
-    const [param, given] = [archetype?.params[position], symbolOf(argument)];
+    const param = archetype?.params[position];
+    const given = symbolOf(argument);
     if (param?.ref !== true || mapped.includes(position)) return [];
     const declared = given?.kind === 'variable' ? given.declaration?.initial?.value : undefined;
     let initial = argument.kind === 'valueArgument' ? argument.value : declared;

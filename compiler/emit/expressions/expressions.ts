@@ -477,7 +477,8 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
 
   mapped(map: Extract<Core, { kind: 'setMap' }>, block: Block): { readonly set: Doc; readonly closure: Doc } {
     const ranges = this.ranges(map.bounds, block);
-    const [patterns, sets] = [ranges.map(({ pattern }) => pattern), ranges.map(({ set }) => set)];
+    const patterns = ranges.map(({ pattern }) => pattern);
+    const sets = ranges.map(({ set }) => set);
     if (sets.length === 1)
       return { set: sets[0] as Doc, closure: this.patternClosure(patterns, map.body, block) };
     const set = this.call('cartesianProduct', [list('[', sets, ']'), this.module.site(map.span)]);

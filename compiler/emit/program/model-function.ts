@@ -173,7 +173,8 @@ function typesOfGlobals(
   for (const { archetype, args, mappings } of algorithm.instances) {
     const { params = [] } = algorithm.archetypes.find(({ name }) => name === archetype) ?? {};
     params.forEach((parameter, position) => {
-      const [argument, name] = [args[position], `${archetype}.${parameter.name}`];
+      const argument = args[position];
+      const name = `${archetype}.${parameter.name}`;
       const macro = algorithm.mappingMacros.find((one) => one.name === mappings[position]);
       const isAsStored = stepsWithin(macro?.read ?? []).every(
         (step) => step.kind !== 'yield' || step.value.kind === 'special',

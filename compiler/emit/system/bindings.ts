@@ -87,7 +87,9 @@ export class Bindings {
   private readonly users = new Map<unknown, MappedParameter[]>();
 
   constructor(spec: LoweredSpec, algorithm: LoweredAlgorithm, types: SpecTypes, computable: Computable) {
-    [this.spec, this.types, this.computable] = [spec, types, computable];
+    this.spec = spec;
+    this.types = types;
+    this.computable = computable;
     this.layout = modelLayout(algorithm);
     const mapped = mappedParameters(algorithm);
     for (const one of mapped) {
@@ -115,7 +117,8 @@ export class Bindings {
     const { instance, body } = declaration;
     const standIns = new Map<object, Core>();
     const args = (instance?.args ?? []).map((argument, position) => {
-      const [parameter, { span }] = [body.params[position], argument];
+      const parameter = body.params[position];
+      const { span } = argument;
       if (parameter === undefined || parameter.ref) return argument;
       const symbol = { kind: 'constant', name: parameter.name, arity: 0, span } as ConstantSymbol;
       standIns.set(symbol, { kind: 'name', symbol: parameter, span });

@@ -122,7 +122,8 @@ function partsOf({ parameter, indices }: Access): readonly unknown[] {
 
 function isSameElement(one: Access, other: Access): boolean {
   if (one.parameter !== other.parameter) return false;
-  const [a, b] = [partsOf(one), partsOf(other)];
+  const a = partsOf(one);
+  const b = partsOf(other);
   return a.length === b.length && a.every((part, at) => part === b[at]);
 }
 

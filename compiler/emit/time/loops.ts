@@ -114,7 +114,8 @@ export function withGuard(
 ): ChooseStep {
   const { span } = step;
   const reading = { kind: 'parameter', name: 'now', span, arity: 0 } as const;
-  const [times, others] = [new Set<object>(), new Set<object>()];
+  const times = new Set<object>();
+  const others = new Set<object>();
   const detached: Replace = (node) =>
     node.kind === 'temporary' && times.has(node.temporary)
       ? { kind: 'name', symbol: reading, span: node.span }

@@ -43,7 +43,8 @@ export function pollingWaits(spec: LoweredSpec): readonly Diagnostic[] {
       const second = others.find(({ parameter }) => parameter !== first.parameter);
       if (second !== undefined)
         return warning(second.span, 'it reads two clocks', 'Read one of them in an earlier step.');
-      const [marked, obstacle] = [timed.get(section), obstacles.get(section)];
+      const marked = timed.get(section);
+      const obstacle = obstacles.get(section);
       if (marked?.sources.includes(first.parameter) === true) {
         const exact = coreNodes(expressionsIn(marked.section.body)).find(
           (node) =>

@@ -191,7 +191,8 @@ export class TimedExpressions {
       case 'modulo': {
         if (typeof a === 'string' || a.least !== a.most || b !== 'none') return { core, drift: 'unknown' };
         if (name === 'modulo') return { core: this.marked(core, a), drift: a };
-        const [gives, sign] = [this.quotients.markOf(core.span, a), Math.sign(a.most)];
+        const gives = this.quotients.markOf(core.span, a);
+        const sign = Math.sign(a.most);
         const drift = gives === 'held' ? 'none' : { least: sign, most: sign, per: gives };
         return { core: this.marked(core, { ...a, gives }), drift };
       }

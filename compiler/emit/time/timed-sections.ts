@@ -49,7 +49,8 @@ export function timedSections(
         const quotients = new Quotients();
         const marker = (marksLoops: boolean): TimedSteps =>
           new TimedSteps(source, reading, new TimedExpressions(source, definitions, quotients, marksLoops));
-        let [marked, obstacle]: [readonly Step[], Core | undefined] = [body, undefined];
+        let marked: readonly Step[] = body;
+        let obstacle: Core | undefined = undefined;
         const isSound = (): boolean => {
           const trial = marker(false);
           const steps = trial.mark(body);

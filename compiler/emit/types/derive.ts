@@ -170,7 +170,8 @@ export class SpecTypes {
     if (Object.hasOwn(standardSets, name)) return standardSets[name] as SpecType;
     if (name === 'Seq') return { kind: 'sequence', element: this.ofSet(first) };
     if (name === '..') {
-      const [low, high] = [this.literal(first), this.literal(second)];
+      const low = this.literal(first);
+      const high = this.literal(second);
       return typeof low === 'number' && typeof high === 'number'
         ? { kind: 'range', low, high }
         : within(integer, core);
@@ -203,10 +204,12 @@ export class SpecTypes {
     const [first, second] = core.args as readonly [Core, Core];
     if (core.operator === 'SUBSET') return { kind: 'subset', element: this.ofSet(first) };
     if (core.operator === 'UNION') return this.unionOfAll(first, core);
-    const [left, right] = [this.ofSet(first), this.ofSet(second)];
+    const left = this.ofSet(first);
+    const right = this.ofSet(second);
     if (core.operator === '\\cup') return unionOf([left, right]);
     const keeps = core.operator === '\\cap';
-    const [a, b] = [unnamed(left), unnamed(right)];
+    const a = unnamed(left);
+    const b = unnamed(right);
     if (a.kind === 'oneOf' && b.kind === 'oneOf')
       return { kind: 'oneOf', values: a.values.filter((value) => b.values.includes(value) === keeps) };
     const [base, other] = keeps && shapeOf(left).kind === 'any' ? [right, left] : [left, right];

@@ -10,7 +10,8 @@ export interface Directions {
 
 /** `bodies` are all archetypes and procedures. */
 export function directionsIn(bodies: readonly LoweredArchetype[]): Directions {
-  const [reads, writes] = [new Set<object>(), new Set<object>()];
+  const reads = new Set<object>();
+  const writes = new Set<object>();
   /** For each parameter of a procedure, those that are passed to it. */
   const sources = new Map<object | undefined, object[]>();
   const named = new Map(bodies.flatMap((body) => (body.kind === 'procedure' ? [[body.name, body]] : [])));

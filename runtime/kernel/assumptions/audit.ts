@@ -63,7 +63,10 @@ export class Audit {
     scheduler: Scheduler,
   ) {
     const system = archetype.module.system?.();
-    [this.archetype, this.iface, this.settings, this.scheduler] = [archetype, iface, settings, scheduler];
+    this.archetype = archetype;
+    this.iface = iface;
+    this.settings = settings;
+    this.scheduler = scheduler;
     this.waived = settings.waived ?? [];
     this.declarations = declarationsOf(system, archetype.name, iface);
     if (system !== undefined) requireKnownWaivers(archetype, system, this.waived);

@@ -92,7 +92,8 @@ export class ReturnPoints {
       return stored.length > 0 && stored.every(([, statement]) => statement === this.digest)
         ? undefined
         : problem(false, 'this module does not list its calls: compile the spec again');
-    let [isUnchanged, isFound] = [stored.length > 0, stored.length > 0];
+    let isUnchanged = stored.length > 0;
+    let isFound = stored.length > 0;
     for (const [section = '', statement, mark] of stored) {
       const [routine, wanted] = mark === tailMark ? [ownerOf(section), undefined] : [owner, label];
       const all = this.sitesIn(routine);
@@ -136,7 +137,8 @@ export class ReturnPoints {
     resources: ReadonlyMap<string, unknown>,
     mayBeLast: (site: Site) => boolean,
   ): readonly Site[] {
-    const [caller, call] = [calls[level - 1], calls[level] as StoredCall<Value>];
+    const caller = calls[level - 1];
+    const call = calls[level] as StoredCall<Value>;
     const ofCaller: Targets = new Map(
       caller ? Object.entries(caller.references) : [...resources.keys()].map((name) => [name, name]),
     );

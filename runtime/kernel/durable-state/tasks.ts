@@ -107,7 +107,8 @@ export class Tasks {
   named(name: string): Interruptible | undefined {
     const [parameter = ''] = /^[^ []*/.exec(name) ?? [];
     let resource = this.parameters.get(parameter);
-    let [depth, start] = [0, parameter.length];
+    let depth = 0;
+    let start = parameter.length;
     try {
       for (const { 0: token, index } of name.matchAll(tokens)) {
         depth += token === '[' ? 1 : token === ']' ? -1 : 0;

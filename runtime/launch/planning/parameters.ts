@@ -85,7 +85,8 @@ export function bindProcess(
   const { iface } = bare;
   const values: Record<string, Value> = {};
   for (const [name, { value: argument }] of Object.entries(declaration.values)) {
-    const [given, what] = [settingOf(name), `${archetype.name}.${name}`];
+    const given = settingOf(name);
+    const what = `${archetype.name}.${name}`;
     const schema = archetype.schemas?.(iface)[what];
     const compute = (): Value => {
       if (given?.folder !== undefined) {

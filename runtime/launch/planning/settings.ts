@@ -85,7 +85,9 @@ export class Settings {
 
   private add(layer: Layer, given: unknown, form: Form, keys: readonly string[]): void {
     if (given === undefined) return;
-    const [place, key, { folder }] = [layer.placeOf(keys), keys.join('\0'), layer];
+    const place = layer.placeOf(keys);
+    const key = keys.join('\0');
+    const { folder } = layer;
     const [fits, description] = isLeaf(form) ? form : [() => isPlainObject(given ?? {}), 'keys with values'];
     if (!fits(given)) throw new Refusal(`${place}: ${keys.join('.') || 'the file'} needs ${description}.`);
     this.settings.set(key, {

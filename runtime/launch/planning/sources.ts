@@ -55,12 +55,14 @@ export async function yamlLayer(path: string, text: string): Promise<Layer> {
   const [fault] = [...document.errors, ...document.warnings];
   if (fault !== undefined) throw new Refusal(`${placeAt(fault.pos[0])}: ${fault.message}. Correct the YAML.`);
   const placeOf = (keys: readonly string[]): string => {
-    let [node, offset]: [unknown, number] = [document.contents, 0];
+    let node: unknown = document.contents;
+    let offset: number = 0;
     for (const name of keys) {
       const pair: Pair | undefined = isMap(node)
         ? node.items.find(({ key }) => String(key) === name)
         : undefined;
-      [node, offset] = [pair?.value, (pair?.key as Scalar | undefined)?.range?.[0] ?? offset];
+      node = pair?.value;
+      offset = (pair?.key as Scalar | undefined)?.range?.[0] ?? offset;
     }
     return placeAt(offset);
   };

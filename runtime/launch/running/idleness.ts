@@ -44,7 +44,8 @@ export function activityOn(node: SystemNode, processes: readonly Running[], isPr
   const { messagesIn, messagesOut, connectionsAccepted, connectionsOpened, dialFailures, reconnects } =
     node.hub.counters;
   const commits = [...activityOf(node.scheduler).values()].reduce((sum, label) => sum + label.commits, 0);
-  const [replicas, waiting]: [[string, number][], string[]] = [[], []];
+  const replicas: [string, number][] = [];
+  const waiting: string[] = [];
   const congested: string[] = [];
   let patience = dialFailures + reconnects > 0 ? networkMilliseconds : 0;
   let isBusy = isPrinting || (node.store?.writingMilliseconds ?? 0) > 0;
@@ -90,7 +91,10 @@ export function activityOn(node: SystemNode, processes: readonly Running[], isPr
     patienceMilliseconds: isBusy ? Infinity : patience,
     balance: messagesOut - messagesIn,
     undelivered: node.hub.undelivered,
-    ...{ replicas, unreadInputs, waiting, congested },
+    replicas,
+    unreadInputs,
+    waiting,
+    congested,
   };
 }
 
@@ -157,8 +161,10 @@ export class Idleness {
         ? networkMilliseconds
         : 0,
     );
-    if (sumOf('progress') !== this.progress)
-      [this.progress, this.sinceMilliseconds] = [sumOf('progress'), nowMilliseconds];
+    if (sumOf('progress') !== this.progress) {
+      this.progress = sumOf('progress');
+      this.sinceMilliseconds = nowMilliseconds;
+    }
     this.rounds = nowMilliseconds - this.sinceMilliseconds > patience ? this.rounds + 1 : 0;
     return this.rounds >= quietRounds;
   }

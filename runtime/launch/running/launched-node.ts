@@ -78,7 +78,11 @@ export class LaunchedNode implements NodeCalls {
     const wiring = (this.wiring = new Wiring(this.deployment));
     const { self, address, listen, monitor, directory, tls } = this.planned;
     this.node = await openNode<Plain>({
-      ...{ self, directory, strict: true, listen: listen ?? address ?? anyPort, advertise: address },
+      self,
+      directory,
+      strict: true,
+      listen: listen ?? address ?? anyPort,
+      advertise: address,
       peers: (id) => wiring.addressesOf(id)?.address,
       tls: tls && { ...tls, mayActAs: (peer, id) => wiring.mayActAs(peer.name, id) },
       environment: { ...nodeEnvironment(), warn: (problem) => this.warn(problem) },

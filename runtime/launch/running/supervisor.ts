@@ -87,7 +87,9 @@ class Supervisor implements SupervisorCalls {
   private hasRun = false;
 
   constructor(deployment: Deployment, selection: Selection, entry: string, folders: NewFolders) {
-    [this.deployment, this.selection, this.folders] = [deployment, selection, folders];
+    this.deployment = deployment;
+    this.selection = selection;
+    this.folders = folders;
     this.children = selection.nodes.map(({ name }) => this.fork(entry, name));
     this.lines = new InputLines(selection.nodes, {
       deliver: (node, delivery) =>
@@ -266,11 +268,14 @@ class Supervisor implements SupervisorCalls {
     if (until === 'stopped' || until === 'done') await running;
     if (until === 'stopped')
       return void (this.isEnding || say(`${finished} The nodes serve their peers until you stop them.`));
-    let [idleness, since, hasHinted] = [new Idleness(), performance.now(), false];
+    let idleness = new Idleness();
+    let since = performance.now();
+    let hasHinted = false;
     while (!this.isEnding) {
       if (!isDone && !lines.isExhausted) {
         await sleep(50);
-        [idleness, since] = [new Idleness(), performance.now()];
+        idleness = new Idleness();
+        since = performance.now();
         continue;
       }
       const isAnswered = until === 'answered' && lines.hasEnded && lines.pending === 0;

@@ -27,7 +27,8 @@ export class MonitorServer {
   private closed = false;
 
   constructor(options: MonitorServerOptions, isAlive: (id: Value) => boolean) {
-    const [{ environment }, transport] = [options, transportOf(options)];
+    const { environment } = options;
+    const transport = transportOf(options);
     this.context = { environment, transport, counters: newCounters(), frameLimitBytes: handshakeLimitBytes };
     this.connectionLimit = options.connectionLimit ?? 1024;
     this.isAlive = isAlive;

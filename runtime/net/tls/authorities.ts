@@ -1,7 +1,9 @@
 /** Chains of certificates, and the intermediate authorities at which they may end. */
 import type { X509Certificate } from 'node:crypto';
 
-const [digitalSignature, keyEncipherment, keyAgreement] = [0x80, 0x20, 0x08];
+const digitalSignature = 0x80;
+const keyEncipherment = 0x20;
+const keyAgreement = 0x08;
 
 /**
  * The extended key usages for the two sides of a connection. Each has its object identifier, also in DER, and the bits

@@ -91,7 +91,10 @@ export function checkCredentials(
     // A resumed session would skip the check of the certificate.
     const options = { ...texts, ca, secureOptions: constants.SSL_OP_NO_TICKET } as SecureContextOptions;
     const credentials: Credentials = {
-      ...{ options, context: contextOf(files, options), lapses, own },
+      options,
+      context: contextOf(files, options),
+      lapses,
+      own,
       authorities: counting.map(({ fingerprint256 }) => fingerprint256),
       at: (later) => credentialsAt(later, credentials),
     };
@@ -137,13 +140,16 @@ function checkOwn(
   const fields = leaf.toLegacyObject();
   const name = nameIn(fields, files.nameOf);
   if (typeof name !== 'string') throw invalid(`${subject} ${name.fault}`);
-  const [startMilliseconds, endMilliseconds] = [Date.parse(leaf.validFrom), Date.parse(leaf.validTo)];
+  const startMilliseconds = Date.parse(leaf.validFrom);
+  const endMilliseconds = Date.parse(leaf.validTo);
   const fault = validityFault(startMilliseconds, endMilliseconds, now);
   if (fault !== undefined) throw invalid(`${subject} ${fault}`);
   const isValid = (one: X509Certificate): boolean => lapseOf(one, now) === undefined;
   const links = chain.slice(1).filter((link) => link.ca && isValid(link));
   return {
-    ...{ name, startMilliseconds, endMilliseconds },
+    name,
+    startMilliseconds,
+    endMilliseconds,
     missingIssuer: missingIssuer([leaf, ...links], authorities.filter(isValid)),
     usages: usagesOf(leaf),
     hosts: [...alternativeNames(fields, 'DNS'), ...alternativeNames(fields, 'IP Address')],

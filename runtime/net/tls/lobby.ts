@@ -31,7 +31,8 @@ export class Lobby {
   }
 
   enter(socket: Socket): void {
-    const [key, host] = [keyOf(socket), socket.remoteAddress];
+    const key = keyOf(socket);
+    const host = socket.remoteAddress;
     if (this.visitors.size >= lobbyLimit) this.makeRoomFor(host);
     const deadlineMilliseconds = this.clock.nowMilliseconds() + this.admission.timeoutMilliseconds;
     const sweepsLeft = Math.floor(this.admission.timeoutMilliseconds / sweepMilliseconds);

@@ -24,7 +24,8 @@ export function nameIn(fields: Fields, nameOf: NameOf | undefined): string | { r
       }
     );
   try {
-    const [uris, dnsNames] = [alternativeNames(fields, 'URI'), alternativeNames(fields, 'DNS')];
+    const uris = alternativeNames(fields, 'URI');
+    const dnsNames = alternativeNames(fields, 'DNS');
     const name: unknown = nameOf({ commonName, uris, dnsNames });
     if (typeof name === 'string' && name !== '') return name;
     return { fault: 'has no name of the form that this system expects. Issue a new one' };

@@ -18,7 +18,8 @@ export function presentedOn(socket: TLSSocket, nameOf: NameOf | undefined): Pres
   const certificate: Partial<PeerCertificate> | null = socket.getPeerCertificate();
   if (certificate?.valid_to === undefined) return undefined;
   const { subject, subjectaltname, valid_from: from = '', valid_to: to } = certificate;
-  const [start, end] = [Date.parse(from), Date.parse(to)];
+  const start = Date.parse(from);
+  const end = Date.parse(to);
   const name = nameIn(certificate, nameOf);
   const nameFault = typeof name === 'string' ? undefined : name.fault;
   const fault = socket.authorized

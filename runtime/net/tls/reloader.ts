@@ -70,7 +70,8 @@ export class Reloader {
   private adopt(texts: CredentialTexts): void {
     if (this.refused !== undefined && isSame(texts, this.refused.texts)) throw new Error(this.refused.reason);
     const next = checkCredentials(this.files, texts, this.now());
-    const [before, after] = [this.current.own, next.own];
+    const before = this.current.own;
+    const after = next.own;
     const loss = before && after && this.lossBetween(before, after);
     if (loss !== undefined) throw new Error(loss);
     this.hasWarnedOfExpiry &&= before?.endMilliseconds === after?.endMilliseconds;

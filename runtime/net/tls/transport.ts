@@ -130,7 +130,8 @@ export class TlsTransport implements Transport {
 
   connect(address: Address): Connection {
     if (this.options.mode === 'allow') return tcpTransport.connect(address);
-    const [host, peer] = [dialledHost(address), formatAddress(address)];
+    const host = dialledHost(address);
+    const peer = formatAddress(address);
     const user: User = {};
     const release = this.hold(user);
     const socket = connect({

@@ -15,7 +15,8 @@ export async function refusalsOf({
   context,
 }: Credentials): Promise<Record<Usage, string | undefined>> {
   // Node 21 to 22.5 lacks duplexPair.
-  const [there, back] = [new PassThrough(), new PassThrough()];
+  const there = new PassThrough();
+  const back = new PassThrough();
   const near = Duplex.from({ writable: there, readable: back }).on('error', () => undefined);
   const far = Duplex.from({ writable: back, readable: there }).on('error', () => undefined);
   try {

@@ -123,7 +123,8 @@ export class Binder {
   requireOneSource({ name, module }: MPCalArchetype, params: Given['params'] = {}): void {
     const [own, ...others] = module.system?.().processes.filter(({ archetype }) => archetype === name) ?? [];
     for (const [parameter, { isShared, variable, place }] of Object.entries(own?.mappings ?? {})) {
-      const [given, key] = [params[parameter], `${module.name} ${variable}`];
+      const given = params[parameter];
+      const key = `${module.name} ${variable}`;
       if (
         isShared !== true ||
         given === undefined ||
@@ -167,7 +168,12 @@ export class Binder {
       return pool === binding.pool ? made : this.kept(made);
     };
     const order: Order = {
-      ...{ node: this.node, parameter, name, indices, ids, shared },
+      node: this.node,
+      parameter,
+      name,
+      indices,
+      ids,
+      shared,
       initial: initialAt(plan, indices),
       reads: (mapping.reads?.(iface) ?? anyValue) as Schema<Plain>,
       writes: (mapping.writes?.(iface) ?? anyValue) as Schema<Plain>,

@@ -73,7 +73,8 @@ export function openParameters({ requiredRefParams }: MPCalArchetype, params: Fi
 export function planOf(start: Start): { readonly plans: Plan[]; readonly refusals: Refusal[] } {
   const { archetype, iface, params } = start;
   const declarations = declarationsOf(archetype.module.system?.(), archetype.name, iface);
-  const [plans, refusals]: [Plan[], Refusal[]] = [[], []];
+  const plans: Plan[] = [];
+  const refusals: Refusal[] = [];
   for (const parameter of openParameters(archetype, params)) {
     const outcome = agreedPlan(start, parameter, declarations);
     const mapping = declarations[0]?.mappings[parameter];

@@ -229,7 +229,8 @@ export class EntryTable extends EntryReader implements InstanceTable {
     before: InstanceRow | undefined,
     after: InstanceRow | undefined,
   ): void | Iterator<void, void> {
-    const [old, now] = [this.indexKeys(before), this.indexKeys(after)];
+    const old = this.indexKeys(before);
+    const now = this.indexKeys(after);
     for (const key of old) if (!now.includes(key)) batch.delete(key);
     for (const key of now) if (!old.includes(key)) batch.put(key, nothing);
     const key = this.rowKey(((before ?? after) as InstanceRow).id);

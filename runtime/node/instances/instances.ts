@@ -132,7 +132,10 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
   ) {
     this.versions = versions;
     this.census = new Census(() => this.counts(), clock);
-    [this.name, this.program, this.table, this.share] = [name, program, table, share];
+    this.name = name;
+    this.program = program;
+    this.table = table;
+    this.share = share;
     this.closed = new Promise((resolve, reject) => {
       this.settle = (failure) => (failure === undefined ? resolve() : reject(failure));
     });
@@ -213,7 +216,8 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
    * @param input The value parameters of the archetype. They are stored.
    */
   async start(id: Id, ...[input]: object extends Input ? [input?: Input] : [input: Input]): Promise<boolean> {
-    const [text, self] = [textOf(id), id as InstanceId];
+    const text = textOf(id);
+    const self = id as InstanceId;
     return (await this.route(text, {
       op: 'start',
       self,
@@ -228,7 +232,8 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
     request: RequestOf<Params[Name]>,
     options?: CallOptions,
   ): Promise<ReplyOf<Params[Name]>> {
-    const [text, self] = [textOf(id), id as InstanceId];
+    const text = textOf(id);
+    const self = id as InstanceId;
     const value = this.program.typesOf(endpoint, self).requests.toValue(request as never, 'the request');
     return (await this.route(
       text,

@@ -7,7 +7,8 @@ export interface Patch {
 }
 
 /** After a difference, so many equal bytes show where the base goes on, if that is within the window. */
-const [anchorBytes, windowBytes] = [16, 2048];
+const anchorBytes = 16;
+const windowBytes = 2048;
 const bytesPerPiece = 16;
 
 const bufferOf = ({ buffer, byteOffset, length }: Uint8Array): Buffer =>
@@ -17,11 +18,14 @@ const viewOf = ({ buffer, byteOffset, length }: Uint8Array): DataView =>
 
 /** Undefined if the patch would take more than `mostBytes`. */
 export function patchBetween(base: Uint8Array, bytes: Uint8Array, mostBytes: number): Patch | undefined {
-  const [old, oldWords, words] = [bufferOf(base), viewOf(base), viewOf(bytes)];
+  const old = bufferOf(base);
+  const oldWords = viewOf(base);
+  const words = viewOf(bytes);
   const pieces: number[] = [];
   const literals: Uint8Array[] = [];
-  for (let [at, from, left] = [0, 0, mostBytes]; at < bytes.length; left -= bytesPerPiece) {
-    const [first, window] = [at, old.subarray(from, from + windowBytes)];
+  for (let at = 0, from = 0, left = mostBytes; at < bytes.length; left -= bytesPerPiece) {
+    const first = at;
+    const window = old.subarray(from, from + windowBytes);
     let found = 0;
     // The empty anchor at the end is always found.
     while (left >= 0 && (found = window.indexOf(bytes.subarray(at, at + anchorBytes))) < 0) {
@@ -44,7 +48,7 @@ export function patchBetween(base: Uint8Array, bytes: Uint8Array, mostBytes: num
 
 export function patched(base: Uint8Array, { pieces, literals }: Patch): Uint8Array {
   const parts: Uint8Array[] = [];
-  for (let [at, used] = [0, 0]; at < pieces.length; at += 3)
+  for (let at = 0, used = 0; at < pieces.length; at += 3)
     parts.push(
       literals.subarray(used, (used += pieces[at] as number)),
       base.subarray(pieces[at + 1], pieces[at + 2]),

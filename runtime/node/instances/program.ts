@@ -187,7 +187,8 @@ export class Program {
     const { result, created } = createdBy(() =>
       this.completed(self, this.options.params?.(self as never) ?? {}),
     );
-    const [own, shared] = [new Set(created), new Set<Resource>()];
+    const own = new Set(created);
+    const shared = new Set<Resource>();
     const endpoints = new Map<string, Endpoint>();
     const refuse = (problem: string): never => {
       discard(created);
@@ -256,7 +257,8 @@ export class Program {
     const isMapped = archetype.module.system?.().processes.some((one) => one.archetype === archetype.name);
     if (isMapped !== true || given instanceof Promise || openParameters(archetype, params).length === 0)
       return given;
-    const [iface, constants] = [{ ...this.scope, self }, { ...options.constants }];
+    const iface = { ...this.scope, self };
+    const constants = { ...options.constants };
     return {
       ...given,
       ...this.binder.bind({ archetype, method: 'instances', iface, constants, params, hasStorage: true })

@@ -45,7 +45,8 @@ export function decodeRequest(bytes: Uint8Array): Request {
   const request = header as Request;
   if (request.op === 'call') return { ...request, value: decodeValue(body) };
   if (request.op !== 'start') return request;
-  const [names, values] = [request.input as unknown as string[], decodeValue(body)];
+  const names = request.input as unknown as string[];
+  const values = decodeValue(body);
   return { ...request, input: Object.fromEntries(names.map((name) => [name, fieldOf(values, name)])) };
 }
 

@@ -47,7 +47,8 @@ export interface ResidentsOptions {
 }
 
 /** An idle instance stays this long, and only this many stay, in case another call follows. */
-const [idleMilliseconds, mostIdle] = [1000, 256];
+const idleMilliseconds = 1000;
+const mostIdle = 256;
 
 export const stopped: Standing = { ...running, status: 'stopped', time: undefined };
 

@@ -24,7 +24,9 @@ export interface ShareOptions extends Omit<ResidentsOptions, 'ended' | 'left' | 
 /** The time that running tasks get before their instances move to another process. */
 const handOverMilliseconds = 2000;
 /** With more instances in memory, due ones are resumed at a page a second. They cannot wait for ever, as the others may. */
-const [crowd, crowdedMilliseconds, crowdedSteps] = [10_000, 1000, 50];
+const crowd = 10_000;
+const crowdedMilliseconds = 1000;
+const crowdedSteps = 50;
 
 export class Share {
   private readonly options: ShareOptions;

@@ -13,7 +13,8 @@ export interface SweepOptions {
 }
 
 /** Most alarms are for one instance. Pages grow while everything on them is due. */
-const [smallestPage, largestPage] = [4, 256];
+const smallestPage = 4;
+const largestPage = 256;
 const retryMilliseconds = 1000;
 
 /**

@@ -206,7 +206,8 @@ function endsTransaction(text: string): boolean {
 
 /** Skips the comments before the first word. Those with a slash and a star nest. */
 export function fromFirstWord(text: string): string {
-  let [position, depth] = [0, 0];
+  let position = 0;
+  let depth = 0;
   while (position < text.length) {
     const next = depth > 0 ? /\/\*|\*\/|[^]/y : /\/\*|--[^\n\r]*|[\s;]/y;
     next.lastIndex = position;

@@ -121,7 +121,8 @@ export class Writer {
       write.reject(error);
       next();
     };
-    const [key, bytes] = [`${this.number} ${id}`, after?.state.length ?? 0];
+    const key = `${this.number} ${id}`;
+    const bytes = after?.state.length ?? 0;
     const pending = { id, tenure, before, after, works, key, bytes, resolve, reject };
     if (works.length > 0) return this.commits.add(pending);
     this.queue.push(pending);
@@ -143,7 +144,8 @@ export class Writer {
   }
 
   private nextGroup(): Pending[] {
-    let [size, bytes] = [0, 0];
+    let size = 0;
+    let bytes = 0;
     for (const write of this.queue) {
       if (size === mostWrites || bytes >= mostBytes) break;
       size += 1;

@@ -108,7 +108,8 @@ export class Database {
 
   /** Tries the hosts in turn, from the one that worked last. */
   async atAnyHost<T>(open: (host: number) => Promise<T>): Promise<T> {
-    const [first, { length }] = [this.lastHost, this.driver.clients];
+    const first = this.lastHost;
+    const { length } = this.driver.clients;
     const problems: string[] = [];
     for (let step = 0; step < length; step += 1) {
       const host = (first + step) % length;

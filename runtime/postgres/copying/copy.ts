@@ -60,7 +60,8 @@ export async function copyDirectory(
   options: CopyOptions,
 ): Promise<CopyReport> {
   const lock = await lockDirectory(directory);
-  let [storage, session]: [LevelReader?, Session?] = [];
+  let storage: LevelReader | undefined;
+  let session: Session | undefined;
   try {
     storage = await openLevelReader(directory);
     const plan = await planOf(storage, directory, options.name);
@@ -80,7 +81,8 @@ export async function copyDirectory(
 }
 
 async function planOf(storage: LevelReader, directory: string, ownName: string | undefined): Promise<Plan> {
-  const [source, identity] = [await survey(storage), storage.identity()];
+  const source = await survey(storage);
+  const identity = storage.identity();
   const parts: Part[] = [];
   const instances = new Map<string, Record<InstanceStatus, number>>();
   for (const [name, reader] of source.instances) {

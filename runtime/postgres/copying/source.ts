@@ -7,7 +7,8 @@ import { corrupt } from '../../resources/durable/durable-record.ts';
 import type { StoredEntry } from '../../resources/durable/durable-record.ts';
 import type { LevelReader } from '../../resources/durable/level-reader.ts';
 
-const [mostItems, mostBytes] = [500, 1_000_000];
+const mostItems = 500;
+const mostBytes = 1_000_000;
 /** The size of a row is known only after reading it. */
 const rowsPerRead = 32;
 /** The session's heartbeat needs the event loop. */
@@ -65,12 +66,14 @@ async function* inPages<Item>(
   items: AsyncIterable<Item>,
   bytesOf: (item: Item) => number,
 ): AsyncGenerator<Item[]> {
-  let [page, bytes]: [Item[], number] = [[], 0];
+  let page: Item[] = [];
+  let bytes: number = 0;
   for await (const item of items) {
     bytes += bytesOf(item);
     if (page.push(item) < mostItems && bytes < mostBytes) continue;
     yield page;
-    [page, bytes] = [[], 0];
+    page = [];
+    bytes = 0;
   }
   if (page.length > 0) yield page;
 }

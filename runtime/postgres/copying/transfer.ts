@@ -50,7 +50,8 @@ export async function transferInstances(source: InstanceReader, target: Target):
     if (wrong !== undefined) throw mismatch(target, `the instance ${JSON.stringify(wrong.id)}`);
     target.advanced(rows.length);
   }
-  const [expected, found] = [await source.counts(), await copy.counts()];
+  const expected = await source.counts();
+  const found = await copy.counts();
   const status = instanceStatuses.find((one) => expected[one] !== found[one]);
   if (status !== undefined)
     throw corrupt(

@@ -56,7 +56,8 @@ export class Evictor {
     this.testedAt = performance.now();
     this.blocked = new Map(rows.map(([, progress]) => [progress, blocked.get(progress) ?? this.testedAt]));
     for (const [backend, progress, key] of rows) {
-      const [pid, number] = [Number(backend), Number(key)];
+      const pid = Number(backend);
+      const number = Number(key);
       if (now - (blocked.get(progress) ?? now) > patienceWith(pid, number)) await this.evict({ pid, number });
     }
   }

@@ -34,7 +34,8 @@ import type { Tenure } from '../shards.ts';
 import type { HostWork } from '../committing/statements.ts';
 import type { RowChange } from '../committing/writer.ts';
 
-const [firstPauseMilliseconds, longestPauseMilliseconds] = [50, 500];
+const firstPauseMilliseconds = 50;
+const longestPauseMilliseconds = 500;
 const onlyRows =
   'an instance in PostgreSQL stores only its own variables and statements. Bind no other durable resource to it.';
 

@@ -8,7 +8,8 @@ import type { Session } from '../connection/session.ts';
 import { instanceTableOf } from '../tables/tables.ts';
 
 /** Two rows of `holders` have these as their shard. A role that does not own the schema could add no table. */
-const [highestRow, eldersRow] = [-1, -2];
+const highestRow = -1;
+const eldersRow = -2;
 const freshMilliseconds = 1000;
 
 /**

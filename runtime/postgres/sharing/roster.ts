@@ -141,7 +141,8 @@ export async function readRoster(
   const keysIn = (text: string | null | undefined): number[] => text?.split(' ').map(Number) ?? [];
   const shown = new Set(rows.flatMap(([, , shared]) => keysIn(shared)));
   return rows.flatMap(([pid, exclusive, shared]): Peer[] => {
-    const [[number = 0, ...shards], keys] = [keysIn(exclusive), keysIn(shared)];
+    const [number = 0, ...shards] = keysIn(exclusive);
+    const keys = keysIn(shared);
     if (number < shardCount) return [];
     const { version, spec, takesShare } = known.find((peer) => peer.number === number) ?? programIn(keys);
     const isListening = version === undefined || shown.has(tags.listener + number);

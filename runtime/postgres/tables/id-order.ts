@@ -44,7 +44,9 @@ export async function inUnitOrder<Row extends { readonly id: string }>(
 
   /** Adds the ids that continue `stem` with such a character, and returns their upper bound. */
   const addFork = async (stem: string, begun?: string): Promise<string> => {
-    const [low, middle, high] = [`${stem}\uD7FF${last}`, `${stem}\uFFFF${last}`, stem + last];
+    const low = `${stem}\uD7FF${last}`;
+    const middle = `${stem}\uFFFF${last}`;
+    const high = stem + last;
     const isPastPairs = begun !== undefined && begun.charCodeAt(stem.length) >= 0xe000;
     if (!isPastPairs) await addRange(middle, high, stem.length + 2, begun);
     await addRange(low, middle, stem.length + 1, isPastPairs ? begun : undefined);

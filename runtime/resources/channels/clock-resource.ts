@@ -124,8 +124,10 @@ export class ClockResource extends Resource {
   override keepTime(attempt: Attempt): () => void {
     const { reading, evaluation } = this;
     return () => {
-      if ((reading ?? Infinity) >= this.latestUsed) [this.reading, this.evaluation] = [reading, evaluation];
-      else warnOfLostTime(attempt, this.environment);
+      if ((reading ?? Infinity) >= this.latestUsed) {
+        this.reading = reading;
+        this.evaluation = evaluation;
+      } else warnOfLostTime(attempt, this.environment);
     };
   }
 

@@ -245,7 +245,8 @@ export class Crdt<View = Plain, Command = Plain> extends Resource {
     this.isLingering = true;
     await this.deliver(handover);
     this.isLingering = false;
-    const [behind, isLoss] = [handover.behind(), handover.isLoss()];
+    const behind = handover.behind();
+    const isLoss = handover.isLoss();
     await gossip.close();
     this.pending.end();
     records?.releaseKey();

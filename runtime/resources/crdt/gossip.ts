@@ -155,7 +155,8 @@ export class Gossip {
     // The answer to a former peer's own change may be a removal that it has missed.
     const echoes = isFormer(life) && replica.lattice.former !== undefined;
     const changes: Value[] = [];
-    let [number, bytes] = [known, 0];
+    let number = known;
+    let bytes = 0;
     for (; number < released.number; number += 1) {
       const entry = replica.entry(number + 1);
       if (entry.source === life && !echoes) continue;
@@ -216,7 +217,8 @@ export class Gossip {
       return;
     }
     if (changes !== undefined && to === replica.life) this.merge(peer, changes, message);
-    const [position, latest] = [this.positionOf(peer), replica.current.number];
+    const position = this.positionOf(peer);
+    const latest = replica.current.number;
     this.host.release(() => {
       const { known = 0, incoming } = peer;
       const receipt: Receipt = [latest, known, incoming.transfer, incoming.receivedBytes];

@@ -118,7 +118,10 @@ export class Replica {
   }
 
   checkHistory(peer: Value, position: Position): void {
-    if (this.numberAt(position) < position[1]) [this.writer, this.inheritance] = [this.life, undefined];
+    if (this.numberAt(position) < position[1]) {
+      this.writer = this.life;
+      this.inheritance = undefined;
+    }
     if (this.inheritance === undefined || this.inheritance.peers.length === 0) return;
     const { id, peers } = this.inheritance;
     this.inherit(

@@ -200,10 +200,8 @@ export class SetLattice<Element> implements Lattice<Set<Element>>, FormerForm {
     const added: Value[] = [];
     const next = changesBetween(asFunction(this.last.state), asFunction(state));
     for (let change = next(); change !== undefined; change = next()) {
-      const [before, after] = [
-        this.presentAt(change.key, change.before),
-        this.presentAt(change.key, change.after),
-      ];
+      const before = this.presentAt(change.key, change.before);
+      const after = this.presentAt(change.key, change.after);
       if (after !== undefined) added.push(after);
       else if (before !== undefined) set = set.without(before);
     }
@@ -224,7 +222,8 @@ export class SetLattice<Element> implements Lattice<Set<Element>>, FormerForm {
     for (const [key, entry] of entriesOf(state)) {
       const element = this.presentAt(key, entry);
       if (element === undefined) continue;
-      let [position, larger]: [number, EnumeratedSet | undefined] = [-1, undefined];
+      let position: number = -1;
+      let larger: EnumeratedSet | undefined = undefined;
       while (larger === undefined) {
         const group = groups[(position += 1)];
         larger = group === undefined ? emptySet.with(element) : including(group, element);

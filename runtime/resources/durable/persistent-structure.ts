@@ -112,7 +112,10 @@ export class BackgroundStructure extends TrustingStructure {
   }
 
   override commit(scope: CommitScope): void {
-    if (this.current !== this.committed) [this.lastRoundBytes, this.isCatchingUp] = [Infinity, true];
+    if (this.current !== this.committed) {
+      this.lastRoundBytes = Infinity;
+      this.isCatchingUp = true;
+    }
     super.commit(scope);
   }
 

@@ -46,7 +46,8 @@ export class SpreadVariables implements DiskForm {
     const spreads = new Map<string, Spread>();
     let rest = state;
     for (let position = 0; position < variables.size; position += 1) {
-      const [name, value] = [variables.keyAt(position) as string, variables.valueAt(position)];
+      const name = variables.keyAt(position) as string;
+      const value = variables.valueAt(position);
       if (!(value instanceof TlaTuple || value instanceof EnumeratedSet) || value.size <= longestWhole)
         continue;
       spreads.set(name, spreadOf(value, this.spreads.get(name)));
@@ -61,7 +62,8 @@ export class SpreadVariables implements DiskForm {
     let state = asFunction(stored).valueAt(0);
     const tables = asFunction(asFunction(stored).valueAt(1));
     for (let position = 0; position < tables.size; position += 1) {
-      const [name, table] = [tables.keyAt(position) as string, asFunction(tables.valueAt(position))];
+      const name = tables.keyAt(position) as string;
+      const table = asFunction(tables.valueAt(position));
       state = exceptPath(state, ['variables', name], (kind) => {
         const elements = Array.from({ length: table.size }, (_, at) =>
           kind === 'set' ? table.keyAt(at) : table.valueAt(at),
@@ -106,7 +108,8 @@ function edited(table: Value, [key, value]: Edit): Value {
 
 /** Removals come first, so the table never holds elements of two sets that cannot be compared. */
 function setEdits(last: EnumeratedSet, set: EnumeratedSet): Edit[] {
-  const [removed, added]: [Edit[], Edit[]] = [[], []];
+  const removed: Edit[] = [];
+  const added: Edit[] = [];
   const next = changesBetween(last.tree, set.tree);
   for (let change = next(); change !== undefined; change = next()) {
     if (change.after === undefined) removed.push([change.key, undefined]);

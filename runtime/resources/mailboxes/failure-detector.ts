@@ -49,7 +49,8 @@ export class FailureDetector extends Resource {
   constructor(monitorAddressOf: (id: Value) => string | undefined, options: FailureDetectorOptions) {
     super();
     checkResourceOptions('a failure detector', options, optionRules);
-    const [{ environment }, transport] = [options, transportOf(options)];
+    const { environment } = options;
+    const transport = transportOf(options);
     this.monitorAddressOf = monitorAddressOf;
     this.pullIntervalMilliseconds = options.pullIntervalMilliseconds ?? 200;
     this.timeoutMilliseconds = options.timeoutMilliseconds ?? 100;

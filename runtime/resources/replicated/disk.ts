@@ -82,7 +82,8 @@ export async function openDisk(settings: DiskSettings): Promise<LocalSharedVaria
 
 /** Rejects if the storage has the variable, but only under another id. The replica would begin again from `initial`. */
 export async function requireOwnDisk({ storage }: DurableStore, name: string, self: Value): Promise<void> {
-  const [start, end] = [keyPrefixes.value + escapedName('replica '), `${escapedName(` of ${name}`)}:`];
+  const start = keyPrefixes.value + escapedName('replica ');
+  const end = `${escapedName(` of ${name}`)}:`;
   const keys = (await storage.keys?.(start)) ?? (await storage.entries(start)).map(([key]) => key);
   const ids = keys
     .filter((key) => key.endsWith(end))

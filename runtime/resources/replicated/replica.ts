@@ -94,7 +94,8 @@ function follower(mailboxes: Mailboxes<unknown>, settings: ReplicaSettings): (id
   const { addressOf, scheduler, timeoutMilliseconds } = settings;
   const lookUps = new ValueMap<{ readonly address: string | undefined; readonly dueMilliseconds: number }>();
   return (id) => {
-    const [last, now] = [lookUps.get(id), scheduler.environment.clock.nowMilliseconds()];
+    const last = lookUps.get(id);
+    const now = scheduler.environment.clock.nowMilliseconds();
     if (last !== undefined && now < last.dueMilliseconds) return;
     const address = addressOf(id) ?? last?.address;
     lookUps.set(id, { address, dueMilliseconds: now + timeoutMilliseconds });

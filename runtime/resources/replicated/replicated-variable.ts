@@ -151,7 +151,8 @@ export class ReplicatedVariable<T = Plain> extends Decider {
   }
 
   override preCommit(): boolean {
-    const [read, value] = [this.load(), this.readValue()];
+    const read = this.load();
+    const value = this.readValue();
     const problem = value === read ? undefined : this.problemWith(value);
     this.request = { read, value: problem === undefined ? value : read, problem };
     return true;

@@ -349,7 +349,8 @@ class Encoder {
       this.#position += known.bytes.length;
       return;
     }
-    const [offset, shapeCount] = [this.#position - this.#start, shapes.length];
+    const offset = this.#position - this.#start;
+    const shapeCount = shapes.length;
     for (const [at, key] of node.keys.entries()) {
       this.#value(key);
       if (!isOfSet) this.#value(node.items[at] as Value);

@@ -44,7 +44,8 @@ export function mergeFunctions(f: Value, g: Value, at?: Site): Value {
  */
 function joinedInOrder(left: TlaFunctionLike, right: TlaFunctionLike): Value | undefined {
   if (left.size <= ARRAY_LIMIT || !(right instanceof TlaFunction)) return undefined;
-  const [first, last] = [right.entryAt(0).key, right.entryAt(right.size - 1).key];
+  const first = right.entryAt(0).key;
+  const last = right.entryAt(right.size - 1).key;
   if (left instanceof TlaTuple && first === left.size + 1 && last === left.size + right.size)
     return left.concat(TlaTuple.of(right.values()));
   if (!(left instanceof TlaFunction) || typeof last === 'object') return undefined;

@@ -6,7 +6,8 @@ import type { Tree, TreeNode } from '../sorted-tree.ts';
 import { cutKeys, cutRange, rankIn } from '../tree-cuts.ts';
 
 /** A smaller set is filtered, and fewer elements are removed one by one. */
-const [LEAST_SIZE, LEAST_REMOVED] = [512, 8];
+const LEAST_SIZE = 512;
+const LEAST_REMOVED = 8;
 
 /** The trees that were cut from each tree. They still have its values. */
 const cuts = new WeakMap<TreeNode, WeakSet<TreeNode>>();

@@ -176,7 +176,7 @@ function without(s: TlaSet, t: TlaSet, at?: Site): EnumeratedSet {
 
 /** Undefined unless the changes are a few additions. */
 function withoutAdded(set: EnumeratedSet, next: NextChange, at?: Site): EnumeratedSet | undefined {
-  for (let [result, count] = [set, 0]; count <= MOST_FOLLOWED_CHANGES; count++) {
+  for (let result = set, count = 0; count <= MOST_FOLLOWED_CHANGES; count++) {
     const change = next();
     if (change === undefined) return result;
     if (change.after === undefined) break;

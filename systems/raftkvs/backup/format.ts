@@ -114,7 +114,8 @@ export async function decodeBackup(
 ): Promise<BackupHeader> {
   const hash = createHash('sha256');
   let header: BackupHeader | undefined;
-  let [number, rows] = [0, 0];
+  let number = 0;
+  let rows = 0;
   const leases = new Set<unknown>();
   let lastKey: string | undefined;
   const readLine = (line: Buffer): void => {
@@ -194,7 +195,8 @@ function pairOf(
   leases: ReadonlySet<unknown>,
 ): StoredPair {
   const items = Array.isArray(line) ? (line as unknown[]) : [];
-  const [key, value] = [stringOf(items[0]), stringOf(items[1])];
+  const key = stringOf(items[0]);
+  const value = stringOf(items[1]);
   const isWhole = revision === undefined ? items.length === 2 : items.length === 5 || items.length === 6;
   if (
     !isWhole ||

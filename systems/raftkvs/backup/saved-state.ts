@@ -48,10 +48,8 @@ export class SavedState {
         lease: leases.keyAt(position) as string,
         ttl: fieldOf(leases.valueAt(position), 'ttl') as number,
       };
-    const [key, value] = [
-      data.keyAt(position - leases.size) as string,
-      data.valueAt(position - leases.size) as string,
-    ];
+    const key = data.keyAt(position - leases.size) as string;
+    const value = data.valueAt(position - leases.size) as string;
     if (revisions === undefined) return [key, value];
     const last = revisions.updated.get(key);
     if (last === undefined) {

@@ -86,7 +86,9 @@ export class BackupTransfer {
       const [supplier, begun] = await this.begin();
       const encoder = new BackupEncoder();
       const { cluster, index, keys, revision, leases = 0 } = begun;
-      let [rows, bytes, part] = [0, 0, encoder.header(begun)];
+      let rows = 0;
+      let bytes = 0;
+      let part = encoder.header(begun);
       for (;;) {
         await append(part);
         bytes += part.length;

@@ -37,7 +37,10 @@ export function clientTransport(
     throw new RaftkvsError('RAFTKVS_CANNOT_START', message);
   }
   return openTls(hubEnvironment(environment), {
-    ...{ ca, cert, key, token },
+    ca,
+    cert,
+    key,
+    token,
     nameOf: nameOfPattern(config.tls?.names),
     // During a move to TLS, servers may still dial a configured client without it.
     mode: isRequired || config.tls === undefined ? 'require' : 'prefer',

@@ -125,7 +125,8 @@ function treeOf<Item>(sorted: readonly Topic<Item>[], low = 0, high = sorted.len
   if (low === high) return undefined;
   const middle = (low + high) >>> 1;
   const topic = sorted[middle] as Topic<Item>;
-  const [left, right] = [treeOf(sorted, low, middle), treeOf(sorted, middle + 1, high)];
+  const left = treeOf(sorted, low, middle);
+  const right = treeOf(sorted, middle + 1, high);
   const own = endOf(topic.range);
   return { topic, left, right, end: laterEnd(laterEnd(own, left?.end ?? own), right?.end ?? own) };
 }

@@ -3,7 +3,8 @@ import { firstPosition } from '../protocol/key-order.ts';
 import type { Change } from '../protocol/operations.ts';
 
 /** Weights estimate this client's memory in bytes. They need not match those of the servers' history. */
-const [changeWeight, placeWeight] = [500, 16];
+const changeWeight = 500;
+const placeWeight = 16;
 
 /** The changes that one answer has for one range. All watchers of that range share it. */
 export class Parcel {

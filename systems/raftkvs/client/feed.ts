@@ -15,7 +15,8 @@ import type { Load } from './feed-queue.ts';
 import { requireResult } from './pairs.ts';
 
 /** The first polls have the range of a watcher. Further ones cover a prefix, and the last one all keys. */
-const [mostExactPolls, mostPolls] = [4, 8];
+const mostExactPolls = 4;
+const mostPolls = 8;
 
 /** Each long poll may be hurried, and one request reads the history. */
 export const mostFeedRequests = 2 * mostPolls + 1;

@@ -55,14 +55,12 @@ export class ClientLane implements Lane<Request, Answer | Failure> {
     this.backlog = backlog;
     this.standing = servers.standing;
     const params = {
-      ...{
-        net,
-        netLen: mailboxLength(net),
-        fd,
-        servers,
-        isAbandoned: this.isAbandoned,
-        reqCh: this.requests,
-      },
+      net,
+      netLen: mailboxLength(net),
+      fd,
+      servers,
+      isAbandoned: this.isAbandoned,
+      reqCh: this.requests,
       respCh: newOutputChannel({ consumer: (value) => this.answer(value) }),
       timeout: new RequestTimer(config.clientRequestTimeout, () => this.bytesAhead(), environment),
     };

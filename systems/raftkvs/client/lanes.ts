@@ -92,7 +92,10 @@ export class ClientLanes {
     const node = await openNode({
       self: listen?.identities[0]?.node ?? newGuest(environment),
       listen: listen?.address,
-      ...{ environment, transport, scheduler: scheduling, strict: true },
+      environment,
+      transport,
+      scheduler: scheduling,
+      strict: true,
       // A server may lead soon after its restart. A request that is dropped during a backoff would cost a timeout.
       hub: { environment: hubEnvironment(environment), frameLimitBytes, backoffMilliseconds: 0 },
     }).catch((error: unknown) => {

@@ -41,10 +41,12 @@ export interface LeaseHost {
 }
 
 /** Shares of the time to live. The last tenth allows for late timers, and for clocks that run at different rates. */
-const [renewalShare, validShare] = [1 / 4, 9 / 10];
+const renewalShare = 1 / 4;
+const validShare = 9 / 10;
 
 /** A grant may have waited for the cluster so long that little of the lease is left. It is then replaced. */
-const [staleShare, mostGrants] = [1 / 2, 3];
+const staleShare = 1 / 2;
+const mostGrants = 3;
 
 export async function grantLease(host: LeaseHost, ttlSeconds: number): Promise<RenewedLease> {
   const { operations, environment } = host;

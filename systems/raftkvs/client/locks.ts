@@ -144,7 +144,8 @@ class Contender implements Lock {
   }
 
   async acquire(value: string, waitMilliseconds: number): Promise<void> {
-    const [patience, overdue] = [new AbortController(), new AbortController()];
+    const patience = new AbortController();
+    const overdue = new AbortController();
     const giveUp = (): void => {
       const state = waitMilliseconds === 0 ? 'taken' : `still taken after ${showDuration(waitMilliseconds)}`;
       patience.abort(

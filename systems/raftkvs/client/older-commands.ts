@@ -89,7 +89,8 @@ function pageOf(found: readonly KeyValue[], more: boolean): ResultOf<'pairs'> {
 }
 
 /** A refusal waits for members that are down. The pause after it keeps that wait a small part of the time. */
-const [pauseFactor, longestPauseMilliseconds] = [10, 2_000];
+const pauseFactor = 10;
+const longestPauseMilliseconds = 2_000;
 
 /** Sends commands in place of operations until the cluster is upgraded. A refused operation never takes effect. */
 export class Fallback {

@@ -171,7 +171,8 @@ export class Packer {
   private seal(pack: Pack): void {
     const { type, callers } = pack;
     if (callers.length === 0) return;
-    [pack.callers, pack.characters] = [[], 0];
+    pack.callers = [];
+    pack.characters = 0;
     if (pack === this.writes) {
       this.gathering?.cancel();
       this.gathering = undefined;

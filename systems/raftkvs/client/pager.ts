@@ -3,7 +3,8 @@ import { keyBehind } from '../protocol/listing.ts';
 import type { OperationOf, Result, StoredPair } from '../protocol/operations.ts';
 
 /** The pairs of the first page and of a later one, and the memory that a page should take. */
-export const [firstPagePairs, mostPagePairs] = [1_024, 4_096];
+export const firstPagePairs = 1_024;
+export const mostPagePairs = 4_096;
 const pageBytes = 1024 * 1024;
 
 /** The memory of a pair without its characters. */
@@ -20,7 +21,9 @@ export async function readPages(
   firstSize = firstPagePairs,
 ): Promise<Result> {
   const shows = range.shows === 'pairs' ? 'page' : range.shows;
-  let [rest, size, wanted] = [range, firstSize, range.limit === 0 ? Infinity : range.limit];
+  let rest = range;
+  let size = firstSize;
+  let wanted = range.limit === 0 ? Infinity : range.limit;
   let first: { readonly revision: number; readonly count: number } | undefined;
   for (;;) {
     const limit = Math.min(size, wanted);

@@ -25,7 +25,8 @@ const ownCodes = { taken: 4, lost: 7 } as const;
 const stopSignals = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
 
 /** The lock's signal aborts a tenth of the time to live before the lease can end. */
-const [graceShare, longestGraceMilliseconds] = [1 / 10, 5_000];
+const graceShare = 1 / 10;
+const longestGraceMilliseconds = 5_000;
 
 /** The release of a lost lock is a courtesy, and the cluster may be out of reach. */
 const courtesyMilliseconds = 1_000;

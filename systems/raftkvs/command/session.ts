@@ -48,7 +48,10 @@ export async function runSession(
   store: KeyValueStore,
   options: SessionOptions,
 ): Promise<SessionSummary> {
-  let [answered, unanswered, unreadable, number] = [0, 0, 0, 0];
+  let answered = 0;
+  let unanswered = 0;
+  let unreadable = 0;
+  let number = 0;
   const place = (): string => (options.numberLines ? `line ${number}: ` : '');
   const fail = (data: ReturnType<typeof errorData>): void => {
     if (options.isJson === true) options.print(JSON.stringify(data));

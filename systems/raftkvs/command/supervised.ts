@@ -11,7 +11,8 @@ const hasGroups = process.platform !== 'win32';
 const pollMilliseconds = 25;
 
 /** The exit codes of a shell. */
-const [notExecutableCode, notFoundCode] = [126, 127];
+const notExecutableCode = 126;
+const notFoundCode = 127;
 
 export function exitCodeOf(signal: NodeJS.Signals): number {
   return 128 + constants.signals[signal];
@@ -64,7 +65,8 @@ export class Supervised {
   /** A signal also reaches zombies, and in a container without an init process they stay for ever. */
   private isRunning(): boolean {
     if (!this.send(0)) return false;
-    const [group, before] = [String(this.child?.pid), this.members];
+    const group = String(this.child?.pid);
+    const before = this.members;
     if (before.some((pid) => ![undefined, 'Z'].includes(stateIn(group, pid)))) return true;
     this.members = processIds().filter((pid) => stateIn(group, pid) !== undefined);
     return this.members.length === 0 || this.members.join() !== before.join();

@@ -36,7 +36,8 @@ export function clusterService(backend: Backend): Service {
         const { voters } = server.status();
         const members = own.members.map(({ id, mailboxAddr }) => {
           const url = urls.get(`${id} ${mailboxAddr}`);
-          const [peerUrls, clientUrls] = [[`tcp://${mailboxAddr}`], url === undefined ? [] : [url]];
+          const peerUrls = [`tcp://${mailboxAddr}`];
+          const clientUrls = url === undefined ? [] : [url];
           return { id, name: `server-${id}`, peerUrls, clientUrls, isLearner: !voters.includes(id) };
         });
         return { header: backend.header(0), members };

@@ -10,7 +10,8 @@ import type { Reply } from './service.ts';
 import { codes, etcdError, headersTooLarge, ownError, Status } from './statuses.ts';
 
 /** No valid transaction comes near these. They bound the stack and the memory of decoding. */
-export const [mostDepth, mostItems] = [32, 32_768];
+export const mostDepth = 32;
+export const mostItems = 32_768;
 
 const responseHeaders: Fields = { ':status': '200', 'content-type': 'application/grpc' };
 const success: Fields = { 'grpc-status': '0' };

@@ -123,10 +123,13 @@ function operationOf({ requestRange, requestPut, requestDeleteRange, requestTxn 
 function comparisonOf(compare: Compare): Comparison {
   requireKey(compare);
   const range = keyRangeOf(compare);
-  const [field, relation] = [compareTargets[compare.target], compareResults[compare.result]];
+  const field = compareTargets[compare.target];
+  const relation = compareResults[compare.result];
   const versionIs = (test: '<' | '>', operand: number): Comparison => ({
     ...range,
-    ...{ field: 'version', relation: test, operand },
+    field: 'version',
+    relation: test,
+    operand,
   });
   // In etcd, an unknown relation holds, unless there is no value to compare. An unknown field equals its operand.
   if (relation === undefined) return versionIs('>', field === 'value' ? 0 : -1);

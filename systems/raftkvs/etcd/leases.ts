@@ -21,10 +21,8 @@ export function leaseService(backend: Backend): Service {
       role: 'write',
       unary: async (request, call) => {
         if (request.ttl > longestTtlSeconds) throw etcdError('ttlTooLarge');
-        const [id, ttl] = [
-          request.id === noLease ? newId() : request.id,
-          Math.max(request.ttl, shortestTtlSeconds),
-        ];
+        const id = request.id === noLease ? newId() : request.id;
+        const ttl = Math.max(request.ttl, shortestTtlSeconds);
         const { revision } = accepted<'lease'>(
           await backend.execute({ op: 'grant', id, ttl, at: Date.now() }, call),
         );

@@ -27,7 +27,8 @@ export class Pacer {
 
   /** Calls `write` now or on a beat, and returns its result. */
   run<T>(connection: object, write: () => Promise<T>): Promise<T> {
-    const [now, last] = [this.clock.nowMilliseconds(), this.lastWrites.get(connection)];
+    const now = this.clock.nowMilliseconds();
+    const last = this.lastWrites.get(connection);
     this.lastWrites.set(connection, now);
     if (last === undefined) return this.runOccasional(write, this.pending >= crowdOfNewcomers);
     if (now - last >= occasionalMilliseconds)

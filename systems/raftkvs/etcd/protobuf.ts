@@ -42,7 +42,8 @@ export type Table<T> = {
   readonly [Name in keyof T]: readonly [number: number, kind: Kind<T[Name]>, mark?: string];
 };
 
-const [varint, delimited] = [0, 2];
+const varint = 0;
+const delimited = 2;
 
 function scalar<T>(
   wireType: number,

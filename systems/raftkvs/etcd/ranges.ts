@@ -19,14 +19,17 @@ const bounds = [
 
 export function rangeOperation(request: RangeRequest): Range | OperationOf<'get'> {
   requireKey(request);
-  const [direction, target] = [sortOrders[request.sortOrder], sortTargets[request.sortTarget]];
+  const direction = sortOrders[request.sortOrder];
+  const target = sortTargets[request.sortTarget];
   if (target === undefined) throw etcdError('invalidSort');
   const filters = filtersOf(request);
   const shows = request.countOnly ? 'count' : request.keysOnly ? 'keys' : 'pairs';
-  const [revision, limit] = [Math.max(0, request.revision), Math.max(0, request.limit)];
+  const revision = Math.max(0, request.revision);
+  const limit = Math.max(0, request.limit);
   if (request.rangeEnd === '' && revision === 0 && shows === 'pairs' && filters.length === 0)
     return { op: 'get', key: request.key };
-  const [order, isDescending] = [direction === undefined ? 'key' : target, direction === 'descend'];
+  const order = direction === undefined ? 'key' : target;
+  const isDescending = direction === 'descend';
   const range: Range = {
     op: 'range',
     ...keyRangeOf(request),

@@ -67,7 +67,8 @@ export async function serveEtcd(
 }
 
 function backendOf(server: RunningServer, gateway: Gateway): Backend {
-  let [name, clusterId] = ['', ''];
+  let name = '';
+  let clusterId = '';
   let latest = 0;
   return {
     server,
@@ -81,8 +82,10 @@ function backendOf(server: RunningServer, gateway: Gateway): Backend {
     header: (revision) => {
       latest = Math.max(latest, revision);
       const { cluster, term } = server.glance();
-      if (cluster !== name)
-        [name, clusterId] = [cluster, createHash('sha256').update(cluster).digest('hex').slice(0, 16)];
+      if (cluster !== name) {
+        name = cluster;
+        clusterId = createHash('sha256').update(cluster).digest('hex').slice(0, 16);
+      }
       return { clusterId, memberId: server.id, revision, raftTerm: term };
     },
   };

@@ -89,11 +89,13 @@ function withCommittedPrevious(changes: readonly Change[]): readonly Change[] {
 
 function fragmentsOf(events: Parts): readonly Parts[] {
   const fragments: Parts[] = [];
-  let [start, bytes] = [0, headBytes];
+  let start = 0;
+  let bytes = headBytes;
   for (const [position, { length }] of events.entries()) {
     if (position > start && bytes + length >= fragmentBytes) {
       fragments.push(events.slice(start, position));
-      [start, bytes] = [position, headBytes];
+      start = position;
+      bytes = headBytes;
     }
     bytes += length;
   }

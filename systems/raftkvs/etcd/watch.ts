@@ -21,7 +21,8 @@ const defaults = {
 export type WatchSettings = typeof defaults;
 
 /** A stream stops reading while this many of its requests, or this many characters of their keys, wait. */
-const [mostWaitingRequests, mostWaitingCharacters] = [512, 64 * 1024];
+const mostWaitingRequests = 512;
+const mostWaitingCharacters = 64 * 1024;
 
 export function watchService(backend: Backend, overrides: Partial<WatchSettings> = {}): Service {
   const settings = { ...defaults, ...overrides };
@@ -49,16 +50,21 @@ async function serve(
   void over.then(() => watches.close());
   stream.beforeStop = () => Promise.race([watches.takeLeave(), over]);
   let handled: Promise<void> = Promise.resolve();
-  let [requests, characters] = [0, 0];
+  let requests = 0;
+  let characters = 0;
   for await (const request of stream.requests()) {
     const { createRequest, cancelRequest, progressRequest } = request;
     if ((createRequest ?? cancelRequest ?? progressRequest) === undefined) continue;
     const size = (createRequest?.key.length ?? 0) + (createRequest?.rangeEnd.length ?? 0);
-    [requests, characters] = [requests + 1, characters + size];
+    requests = requests + 1;
+    characters = characters + size;
     handled = Promise.all([readPresent(), handled])
       .then(([present]) => watches.handle(request, present))
       .catch((error: unknown) => stream.fail(error))
-      .then(() => void ([requests, characters] = [requests - 1, characters - size]));
+      .then(() => {
+        requests -= 1;
+        characters -= size;
+      });
     if (requests >= mostWaitingRequests || characters >= mostWaitingCharacters) await handled;
   }
   // A client that has sent its last request still gets its events.

@@ -141,8 +141,10 @@ export function parseJson(body: Buffer): unknown {
 
 function hasMuchSyntax(body: Buffer): boolean {
   if (body.length <= mostSyntaxBytes) return false;
-  const [quote, backslash] = [0x22, 0x5c];
-  let [syntaxBytes, isInString] = [0, false];
+  const quote = 0x22;
+  const backslash = 0x5c;
+  let syntaxBytes = 0;
+  let isInString = false;
   for (let at = 0; at < body.length && syntaxBytes <= mostSyntaxBytes; at += 1) {
     if (!isInString) syntaxBytes += 1;
     if (body[at] === quote) isInString = !isInString;

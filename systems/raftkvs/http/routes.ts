@@ -167,7 +167,8 @@ export const routes: readonly Route[] = [
       const found = await keyspace.get(key, preconditions !== undefined);
       // Errors come before preconditions (RFC 9110, 13.2.1).
       if (found === undefined) throw new Problem('RAFTKVS_KEY_NOT_FOUND', `key ${showValue(key)} not found`);
-      const [body, revision] = [shown(found, as), found.modified];
+      const body = shown(found, as);
+      const revision = found.modified;
       const isKnown = preconditions !== undefined && isUnmodified(preconditions, revision as number);
       return { body: isKnown ? undefined : body, revision };
     },

@@ -46,11 +46,13 @@ function fixedAmong(parts: ReadonlyMap<string, Part>): Map<string, string | unde
 
 /** One line for each fixed part that differs, with its place. */
 export function changedFixedParts(shipped: readonly Source[], edited: readonly Source[]): readonly string[] {
-  const [before, after] = [partsOf(shipped), partsOf(edited)];
+  const before = partsOf(shipped);
+  const after = partsOf(edited);
   const users = fixedAmong(before);
   for (const name of after.keys()) if (name.startsWith('the process ')) users.set(name, undefined);
   return [...users].flatMap(([name, user]) => {
-    const [old, own] = [before.get(name), after.get(name)];
+    const old = before.get(name);
+    const own = after.get(name);
     if (old?.tokens.join(' ') === own?.tokens.join(' ')) return [];
     const subject = user === undefined ? name : `${name}, which ${user} uses,`;
     if (own === undefined) return [`${old?.span.source.name}: ${subject} is missing`];

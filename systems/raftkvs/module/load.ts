@@ -60,7 +60,8 @@ function sourcesOf(path: string): readonly Source[] {
   const json = read(`${path}.map`);
   const { sources, sourcesContent } = unlessDamaged(`${path}.map`, () => sourceMap.parse(JSON.parse(json)));
   return sources.map((name, position) => {
-    const [file, text = ''] = [resolve(dirname(path), name), sourcesContent[position]];
+    const file = resolve(dirname(path), name);
+    const text = sourcesContent[position] ?? '';
     if (existsSync(file) && read(file).trim() !== text.trim())
       throw new Error(`${name} has changed since it was compiled. Run ${command} again`);
     return new Source(basename(name), text);
@@ -78,7 +79,8 @@ function unlessDamaged<Result>(path: string, use: () => Result): Result {
 }
 
 function requireSameFixedParts(edited: readonly Source[]): void {
-  const [folder, shipped] = [shippedFolder(), shippedSources()];
+  const folder = shippedFolder();
+  const shipped = shippedSources();
   if (fixedDigestOf(shipped) !== implementedDigest)
     throw new Error(
       `${folder} was edited in a part that the programs have in TypeScript. Install mpcal-ts again, and edit a copy`,
@@ -96,7 +98,8 @@ function requireSameFixedParts(edited: readonly Source[]): void {
 
 /** The module gets this process's runtime, wherever its file is. */
 function evaluated(path: string, text: string): CompiledSpec {
-  const [code, exports] = [commonJsOf(text), {} as CompiledSpec];
+  const code = commonJsOf(text);
+  const exports = {} as CompiledSpec;
   unlessDamaged(path, () => {
     compileFunction(code, ['exports', 'require'], { filename: `${path}.cjs` })(exports, () => ({
       ...runtime,

@@ -13,7 +13,8 @@ const mark = '\udfff';
 const unpaired = /\p{Surrogate}/u;
 const lastCodePoint = 0x10_ffff;
 const shownCharacters = 80;
-const [firstSurrogate, surrogateCount] = [0xd800, 0x800];
+const firstSurrogate = 0xd800;
+const surrogateCount = 0x800;
 
 /** The string that the store keeps for these bytes. */
 export function storedForm(bytes: Uint8Array): string {
@@ -69,7 +70,8 @@ function characterBefore(rest: Buffer): string {
   const nth = (n: number): number => (n < firstSurrogate ? n : n + surrogateCount);
   const bound =
     (rest[0] as number) * 2 ** 24 + (((rest[1] ?? 0) << 16) | ((rest[2] ?? 0) << 8) | (rest[3] ?? 0));
-  let [low, high] = [0x7f, lastCodePoint - surrogateCount];
+  let low = 0x7f;
+  let high = lastCodePoint - surrogateCount;
   while (low < high) {
     const middle = (low + high + 1) >>> 1;
     if (paddedUtf8(nth(middle)) < bound) low = middle;

@@ -4,7 +4,8 @@ import type { Value } from 'mpcal-ts/runtime';
 
 /** Binary search for the first index at which a monotonic condition holds. Returns `size` if there is none. */
 export function firstPosition(size: number, holds: (position: number) => boolean): number {
-  let [low, high] = [0, size];
+  let low = 0;
+  let high = size;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (holds(middle)) high = middle;

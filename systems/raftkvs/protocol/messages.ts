@@ -34,7 +34,8 @@ export function suitsServer(id: number, message: Value): boolean {
   if (fields.get('mdest') !== id) return false;
   const command = fields.get('mcmd');
   if (command !== undefined) return isSmall(command) && isProper(asFunction(command), senderOf(message));
-  const [entries, content] = [fields.get('mentries'), fields.get('mcontent')];
+  const entries = fields.get('mentries');
+  const content = fields.get('mcontent');
   if (content !== undefined) return elementsOf(content).every(isSafePart);
   return entries === undefined || elementsOf(entries).every((entry) => isSafeEntry(fieldOf(entry, 'cmd')));
 }
@@ -51,12 +52,15 @@ function elementsOf(tuple: Value): readonly Value[] {
 
 /** Refuses requests that no client sends. */
 function isProper(command: TlaFunctionLike, client: Value): boolean {
-  const [key, value] = [command.get('key') as string, command.get('value') as string];
+  const key = command.get('key') as string;
+  const value = command.get('value') as string;
   if (!isStoredForm(key) || !isStoredForm(value)) return false;
-  const [expected, from] = [command.get('expected'), command.get('from')];
+  const expected = command.get('expected');
+  const from = command.get('from');
   if (expected !== undefined && !isStorable('', (elementsOf(expected)[0] ?? '') as string)) return false;
   if (from !== undefined && !isStorable((from as string).slice(0, -1), '')) return false;
-  const [end, operations] = [command.get('end'), command.get('ops')];
+  const end = command.get('end');
+  const operations = command.get('ops');
   if (end !== undefined && !elementsOf(end).every((bound) => isBound(bound as string))) return false;
   if (operations !== undefined && !(key === '' && value === '' && isProperBatch(elementsOf(operations))))
     return false;
@@ -85,7 +89,8 @@ function isProperBatch(operations: readonly Value[]): boolean {
 function checkedSizeOf(operation: Value): number {
   const fields = asFunction(operation);
   if (fields.get('lease') === noLease || fields.get('op') === 'get') {
-    const [key, value] = [fields.get('key') as string, (fields.get('value') ?? '') as string];
+    const key = fields.get('key') as string;
+    const value = (fields.get('value') ?? '') as string;
     const bytes = Buffer.byteLength(key) + Buffer.byteLength(value);
     if (key.isWellFormed() && value.isWellFormed() && bytes <= requestLimitBytes) return partBytes + bytes;
   }
@@ -107,11 +112,9 @@ function hasSafeTtl(record: Value): boolean {
 function isSafePart(content: Value): boolean {
   const store = asFunction(content).get('store');
   if (store === undefined) return true;
-  const [history, leases, results] = [
-    fieldOf(store, 'history'),
-    fieldOf(store, 'leases'),
-    fieldOf(store, 'results'),
-  ];
+  const history = fieldOf(store, 'history');
+  const leases = fieldOf(store, 'leases');
+  const results = fieldOf(store, 'results');
   const isLow = (record: Value, name: string): boolean => (fieldOf(record, name) as number) <= highestCount;
   const everyRow = (record: Value, name: string, holds: (row: Value) => boolean): boolean => {
     const table = asFunction(fieldOf(record, name));
@@ -134,7 +137,8 @@ function isSmall(command: Value): boolean {
   const once = asFunction(command).get('once');
   const isHash = (name: string): boolean => (fieldOf(once as Value, name) as string).length <= hashCharacters;
   if (once !== undefined && !(isHash('key') && isHash('digest'))) return false;
-  const [key, value] = [fieldOf(command, 'key') as string, fieldOf(command, 'value') as string];
+  const key = fieldOf(command, 'key') as string;
+  const value = fieldOf(command, 'value') as string;
   return (
     isStorable(key, value) || (fieldOf(command, 'type') === 'watch' && isStorable('', value) && isBound(key))
   );

@@ -204,7 +204,8 @@ function faultOfWrites(transaction: Transaction, parts: readonly Part[]): Operat
     for (const inner of list) {
       if (inner.op !== 'txn') continue;
       // Only one of the two lists runs.
-      const [success, failure] = [writesOf(inner.success), writesOf(inner.failure)];
+      const success = writesOf(inner.success);
+      const failure = writesOf(inner.failure);
       add(new Set([...success.puts, ...failure.puts]));
       writes.deletes.push(...success.deletes, ...failure.deletes);
     }

@@ -50,7 +50,8 @@ function sizeOfText(text: string): number {
 /** Estimates a log entry's encoded size. */
 export function sizeOfEntry(entry: Value, measureText = sizeOfText): number {
   const command = asFunction(fieldOf(entry, 'cmd'));
-  const [key, value] = [command.get('key') as string, command.get('value') as string];
+  const key = command.get('key') as string;
+  const value = command.get('value') as string;
   const rest = command.get('ops') ?? command.get('expected') ?? command.get('stamps');
   return 2 * overheadBytes + measureText(key) + measureText(value) + sizeOf(rest, measureText);
 }
@@ -117,7 +118,10 @@ function entriesOf(value: Value): (readonly [Value, Value])[] {
 export function snapshotPart(stateMachine: Value, after: Value): Value {
   const [kind = 'data', last] = [...asTuple(after)];
   const first = tablePaths.findIndex(([name]) => name === kind);
-  let [part, end, bytes, isLast] = [stateMachine, after, 0, true];
+  let part = stateMachine;
+  let end = after;
+  let bytes = 0;
+  let isLast = true;
   for (const [index, [name, path]] of tablePaths.entries()) {
     const table = valueAt(stateMachine, path);
     if (table === undefined) continue;
@@ -128,7 +132,8 @@ export function snapshotPart(stateMachine: Value, after: Value): Value {
         : 0;
     const taken: (readonly [Value, Value])[] = [];
     for (let position = from; position < whole.size && bytes < portionBytes; position += 1) {
-      const [key, value] = [whole.keyAt(position), whole.valueAt(position)];
+      const key = whole.keyAt(position);
+      const value = whole.valueAt(position);
       bytes += 2 * overheadBytes + sizeOf(key) + sizeOf(value);
       taken.push([key, value]);
       end = makeTuple(name, key);
@@ -150,7 +155,8 @@ export function snapshotPart(stateMachine: Value, after: Value): Value {
 export function listing(command: Value, data: Value, keys: Value): Value {
   const sorted = asSet(keys);
   const { size } = sorted;
-  const [prefix, from] = [asString(fieldOf(command, 'key')), fieldOf(command, 'from')];
+  const prefix = asString(fieldOf(command, 'key'));
+  const from = fieldOf(command, 'from');
   const limit = Math.min(asInteger(fieldOf(command, 'limit')), pairsPerAnswer);
   const least = compare(from, prefix) < 0 ? prefix : from;
   const found: Value[] = [];

@@ -239,7 +239,8 @@ export function encodeRequest({ session, nonce }: Start, request: Request): Valu
 export function decodeAnswer(answer: Value): Answer | Failure {
   const failure = asFunction(answer).get('failure') as Failure['failure'] | undefined;
   if (failure !== undefined) return { failure, isInDoubt: fieldOf(answer, 'isInDoubt') === true };
-  const [found, results] = [asFunction(answer).get('found'), asFunction(answer).get('results')];
+  const found = asFunction(answer).get('found');
+  const results = asFunction(answer).get('results');
   return {
     ok: fieldOf(answer, 'ok') === true,
     value: fieldOf(answer, 'value') as string,

@@ -64,7 +64,8 @@ export class AddressBook {
   private choose(): void {
     for (const [id, learned] of this.learned) {
       const listed = this.config.servers.get(id) ?? learned;
-      const [atListed, atLearned] = [this.incarnationAt(listed, id), this.incarnationAt(learned, id)];
+      const atListed = this.incarnationAt(listed, id);
+      const atLearned = this.incarnationAt(learned, id);
       const best = atLearned === undefined || atLearned === atListed ? listed : learned;
       const before = this.chosen.get(id);
       if (before?.mailboxAddr === best.mailboxAddr && before.monitorAddr === best.monitorAddr) continue;

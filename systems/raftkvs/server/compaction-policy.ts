@@ -87,7 +87,8 @@ export class CompactionPolicy extends Gauge {
         const kept = sums.slice(start - this.start, start - this.start + entries.length + 1);
         return kept.length === 0 ? [0] : kept;
       };
-      [this.sums, this.weights] = [cut(this.sums), cut(this.weights)];
+      this.sums = cut(this.sums);
+      this.weights = cut(this.weights);
       if (start !== this.start) {
         this.fewestKeys = Infinity;
         this.keptEntries = entries.length;
@@ -145,9 +146,11 @@ export class CompactionPolicy extends Gauge {
   }
 
   private noteProgress(byServer: Value, before: Value, indexOf: (value: Value) => number): void {
-    const [now, earlier] = [asFunction(byServer), asFunction(before)];
+    const now = asFunction(byServer);
+    const earlier = asFunction(before);
     for (let position = 0; position < now.size; position += 1) {
-      const [server, value] = [now.keyAt(position), now.valueAt(position)];
+      const server = now.keyAt(position);
+      const value = now.valueAt(position);
       if (value === earlier.get(server)) continue;
       this.followers.set(server, { index: indexOf(value), atMilliseconds: this.clock.nowMilliseconds() });
     }

@@ -84,7 +84,8 @@ export class Describer {
     store.release(() => {
       for (const { node, address, peer } of hub.isClosed ? [] : inquirers) {
         const link = { ...this.options.link, admits: (other: PeerIdentity) => other.mayActAs(node) };
-        const [route, mailbox] = [addressOf(node), replyMailbox(node)];
+        const route = addressOf(node);
+        const mailbox = replyMailbox(node);
         const channel =
           route === undefined ? hub.openRouted(mailbox, link) : hub.openRelaxed(route, mailbox, link);
         sendJson(channel, { address, description: { ...description, access: roleOf(peer) } });

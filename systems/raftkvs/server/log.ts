@@ -40,7 +40,8 @@ export class ServerLog {
   recovered(): void {
     const { logger } = this;
     const { directory, incarnation, interrupted, recovered, currentTerm } = this.storage;
-    const [term, entries] = [Number(currentTerm.value), lastIndexOf(recovered)];
+    const term = Number(currentTerm.value);
+    const entries = lastIndexOf(recovered);
     const fields = { event: 'recovered', directory, term, entries, incarnation };
     if (directory === undefined)
       logger.warn({ event: 'notPersistent' }, 'keeps nothing on disk: a restart forgets everything');
@@ -95,7 +96,8 @@ export class ServerLog {
   }
 
   members(members: Value, self: number): void {
-    const [servers, voters] = [[...serversOf(members).keys()], votersOf(members)];
+    const servers = [...serversOf(members).keys()];
+    const voters = votersOf(members);
     const outside = servers.includes(self) ? '' : '; this server is not a member';
     const text = `the cluster has servers ${servers.join(', ')}; voters: ${voters.join(', ')}${outside}`;
     if (text !== this.reportedMembers) this.logger.info({ event: 'members', servers, voters }, text);
@@ -173,7 +175,8 @@ export class ServerLog {
 
   /** Reports the sender of a message if it belongs to another cluster, once. */
   message(message: TlaFunctionLike): void {
-    const [theirs = '', own] = [message.get('mcluster'), this.storage.cluster.value];
+    const theirs = message.get('mcluster') ?? '';
+    const own = this.storage.cluster.value;
     if (theirs === own || theirs === '' || own === '') return;
     const server = message.get('msource');
     // Clients report a change of cluster themselves.

@@ -166,17 +166,16 @@ function readServer(readings: Readings, status: ServerStatus, health: ServerHeal
 }
 
 function readOperations({ registry }: Readings, counts: ReadonlyMap<string, number>): void {
-  const [name, help] = [
-    'raftkvs_operations_total',
-    'Operations that were answered. A request may have many.',
-  ];
+  const name = 'raftkvs_operations_total';
+  const help = 'Operations that were answered. A request may have many.';
   const counter = new Counter({ name, help, labelNames: ['operation'], registers: [registry] });
   for (const [operation, count] of counts) counter.inc({ operation }, count);
 }
 
 function readProcess(readings: Readings, { counters }: Hub): void {
   const { user, system } = process.cpuUsage();
-  const [seconds, help] = [(user + system) / 1e6, 'CPU time, user and system.'];
+  const seconds = (user + system) / 1e6;
+  const help = 'CPU time, user and system.';
   new Counter({ name: 'process_cpu_seconds_total', help, registers: [readings.registry] }).inc(seconds);
   readings.gauge('process_resident_memory_bytes', 'Resident memory.', process.memoryUsage.rss());
   // These three were released as gauges. Their successors are counters.

@@ -46,7 +46,8 @@ function mostGrowthOf(request: Value): number {
 
 /** The operations of a batch, or those of both lists of a transaction. */
 function operationsIn(request: TlaFunctionLike): readonly Value[] | undefined {
-  const [batch, success] = [request.get('ops'), request.get('success')];
+  const batch = request.get('ops');
+  const success = request.get('success');
   if (batch !== undefined) return asTuple(batch).toArray();
   return success === undefined ? undefined : [...asTuple(success), ...asTuple(fieldOf(request, 'failure'))];
 }
@@ -62,7 +63,8 @@ class Forecast {
   }
 
   addCommand(command: Value): void {
-    const [type, key] = [fieldOf(command, 'type'), fieldOf(command, 'key')];
+    const type = fieldOf(command, 'type');
+    const key = fieldOf(command, 'key');
     const kind = commandsByType.get(type);
     if (type === 'batch')
       for (const operation of asTuple(fieldOf(command, 'ops'))) this.addOperation(operation, true);
@@ -73,13 +75,15 @@ class Forecast {
   /** Of the operations that may not run, and of those that remove many keys, only growth counts. */
   private addOperation(operation: Value, isCertain: boolean): void {
     const fields = asFunction(operation);
-    const [name, key] = [fields.get('op'), fields.get('key') as Value];
+    const name = fields.get('op');
+    const key = fields.get('key') as Value;
     for (const inner of operationsIn(fields) ?? []) this.addOperation(inner, false);
     if (name === 'grant') this.bytes += leaseBytes;
     if (name === 'delete' && isCertain && asTuple(fieldOf(operation, 'end')).length === 0)
       this.write(key, undefined);
     if (name !== 'put') return;
-    const [value, hasLease] = [fieldOf(operation, 'value'), fields.get('lease') !== noLease];
+    const value = fieldOf(operation, 'value');
+    const hasLease = fields.get('lease') !== noLease;
     if (hasLease) this.bytes += attachmentBytes;
     if (fields.get('keepsValue') === true) return;
     // A put fails if its lease is gone.
@@ -188,7 +192,10 @@ export class Quota extends Gauge {
   private turnToPresent(): void {
     const { data } = this;
     // After a large delete, the rest is quicker to count.
-    if (2 * data.size < this.measured.size) [this.measured, this.measuredBytes] = [emptyTuple, 0];
+    if (2 * data.size < this.measured.size) {
+      this.measured = emptyTuple;
+      this.measuredBytes = 0;
+    }
     this.uncounted = changesBetween(this.measured, data, undefined, equalPairsPerChange);
     this.measured = data;
   }

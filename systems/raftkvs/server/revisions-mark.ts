@@ -33,10 +33,12 @@ export class RevisionsMark {
   /** Call when a section commits a log. The disk gets its entries only afterwards. */
   observeLog(log: Value, before: Value): void {
     if (this.level === lastMarkedLevel) return;
-    const [entries, earlier] = [asTuple(fieldOf(log, 'entries')), asTuple(fieldOf(before, 'entries'))];
+    const entries = asTuple(fieldOf(log, 'entries'));
+    const earlier = asTuple(fieldOf(before, 'entries'));
     const shift = (fieldOf(log, 'index') as number) - (fieldOf(before, 'index') as number);
     for (let position = entries.length - 1; position >= 0; position -= 1) {
-      const [entry, former] = [entries.valueAt(position), position + shift];
+      const entry = entries.valueAt(position);
+      const former = position + shift;
       if (former >= 0 && former < earlier.length && entry === earlier.valueAt(former)) return;
       const command = fieldOf(entry, 'cmd');
       if (fieldOf(command, 'type') === 'skip') this.set(IsRenumbering(command) === true ? 7 : 6);

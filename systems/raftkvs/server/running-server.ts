@@ -211,7 +211,12 @@ export class Server implements RunningServer {
       isFull: this.quota,
       quotaBytes: quotaParameter(config, this.quota.limitBytes),
       isHandingOver: this.succession,
-      ...{ storage, bulkTimeout, compaction, circumstances, hadCluster, interpose },
+      storage,
+      bulkTimeout,
+      compaction,
+      circumstances,
+      hadCluster,
+      interpose,
     });
     this.failed = new Promise((_resolve, reject) => (this.rejectFailed = reject));
     running.catch((cause) => this.rejectFailed(this.fail(cause)));

@@ -184,7 +184,8 @@ export class ServerSecurity {
     const expiry = this.expiryUnixMilliseconds;
     if (expiry === undefined || expiry === this.reportedExpiry) return;
     this.reportedExpiry = expiry;
-    const [mode, validUntil] = [this.config.tls?.mode, new Date(expiry).toISOString()];
+    const mode = this.config.tls?.mode;
+    const validUntil = new Date(expiry).toISOString();
     const roles = this.access.section === undefined ? '; without access, every certificate is an admin' : '';
     this.parts.logger.info(
       { event: 'certificate', mode, validUntil },
@@ -203,7 +204,8 @@ export class ServerSecurity {
     }
     if (peer.isToken) return false;
     if (node <= this.ids.lastServer) return idInName('server', peer.name) === node;
-    const [named, claimed] = [idInName('client', peer.name), this.ids.clientOf(node)];
+    const named = idInName('client', peer.name);
+    const claimed = this.ids.clientOf(node);
     const address = this.config.clients.get(claimed);
     return named === claimed || (address !== undefined && address === this.config.clients.get(named ?? 0));
   }

@@ -33,7 +33,8 @@ export class Shortcut {
       connect: (address) => inner.connect(address),
       listen: async (address, accept, admission) => {
         const listener = await inner.listen(address, accept, admission);
-        [this.accept, this.transport] = [accept, transport];
+        this.accept = accept;
+        this.transport = transport;
         const close = (): Promise<void> => {
           this.accept = undefined;
           return listener.close();
@@ -54,7 +55,8 @@ export class Shortcut {
         if (accept === undefined || formatAddress(address) !== this.address) return inner.connect(address);
         const near = new MemoryEnd(environment, transport?.identity);
         const far = new MemoryEnd(environment, transport && this.transport?.identity);
-        [near.other, far.other] = [far, near];
+        near.other = far;
+        far.other = near;
         environment.defer(() => {
           far.open();
           accept(far);

@@ -13,8 +13,20 @@ export interface Applied {
 
 /** The commands of RaftLog.tla that create no key. */
 const createNoKey: ReadonlySet<Value> = new Set([
-  ...['get', 'delete', 'list', 'open', 'server', 'query', 'watch'],
-  ...['members', 'noop', 'end', 'revisions', 'expire', 'resize', 'skip'],
+  'get',
+  'delete',
+  'list',
+  'open',
+  'server',
+  'query',
+  'watch',
+  'members',
+  'noop',
+  'end',
+  'revisions',
+  'expire',
+  'resize',
+  'skip',
 ]);
 
 /**

@@ -26,7 +26,9 @@ export class WaitReport {
 
   /** Call every second while the server knows a leader, or is not a member. */
   end(): void {
-    [this.isWaiting, this.seconds, this.reported] = [false, 0, ''];
+    this.isWaiting = false;
+    this.seconds = 0;
+    this.reported = '';
     this.heard.clear();
   }
 

@@ -19,8 +19,27 @@ const spec = compileSpec({ ...texts, config: parseConfig(texts.config).value }).
 const deepJson = '['.repeat(20_000) + ']'.repeat(20_000);
 const deepTla = '<<'.repeat(20_000) + '>>'.repeat(20_000);
 const wrongValues = [
-  ...[undefined, null, true, 0, -1, 1.5, 1e300, [], {}, 'DEEP', { '#tla': 'Nat' }],
-  ...['', '7', '"x"', '#1', '{1, "a"}', 'Nat', '[Nat -> Nat]', '<<>>', '__proto__', deepTla],
+  undefined,
+  null,
+  true,
+  0,
+  -1,
+  1.5,
+  1e300,
+  [],
+  {},
+  'DEEP',
+  { '#tla': 'Nat' },
+  '',
+  '7',
+  '"x"',
+  '#1',
+  '{1, "a"}',
+  'Nat',
+  '[Nat -> Nat]',
+  '<<>>',
+  '__proto__',
+  deepTla,
 ];
 
 /** Every copy of a JSON value in which one part is wrong. */

@@ -31,7 +31,11 @@ const copy = (read: string, written: string): string =>
   `act -> act: read source = ${read}; write x = ${written}`;
 /** The first event of the first process, which raises x from 0. */
 const event = {
-  ...{ label: 'A.act', next: 'A.act', choices: [], clock: { 'A(1)@a': 1 }, end: 1 },
+  label: 'A.act',
+  next: 'A.act',
+  choices: [],
+  clock: { 'A(1)@a': 1 },
+  end: 1,
   accesses: [
     ['read', 'A.x', [], '0'],
     ['write', 'A.x', [], '1'],

@@ -56,7 +56,8 @@ it('does the same for a step log', () => {
 });
 
 it('recommends only the flags that work', () => {
-  const [sets, constants] = [['Members \\cup Late'], 'Members = {1} Guests = {}'];
+  const sets = ['Members \\cup Late'];
+  const constants = 'Members = {1} Guests = {}';
   expect(() => validated(sets, constants)).toThrow('with --ids Members or --ids Late.');
   for (const name of ['Members', 'Late']) expect(validated(sets, constants, [name]).result).toBe('conforms');
   expect(() => validated(['1..2'], constants)).toThrow(/with -c or --const\.$/);

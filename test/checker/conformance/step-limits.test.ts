@@ -18,7 +18,9 @@ function judged(
   return validateRun(spec, logs, { strict: true, ...options });
 }
 
-const [approve, build, merge] = [{ action: 'Approve' }, { action: 'Build' }, { action: 'Merge' }];
+const approve = { action: 'Approve' };
+const build = { action: 'Build' };
+const merge = { action: 'Merge' };
 
 it.each<[string, unknown, unknown[]]>([
   ['1', 1, ['1', true, null, [1], {}]],

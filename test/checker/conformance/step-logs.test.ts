@@ -13,7 +13,8 @@ function validated(
 }
 
 const approve = (...args: unknown[]): object => ({ action: 'Approve', args });
-const [build, merge] = [{ action: 'Build' }, { action: 'Merge' }];
+const build = { action: 'Build' };
+const merge = { action: 'Merge' };
 
 describe('the arguments of an action', () => {
   it('are compared by position and by name', () => {

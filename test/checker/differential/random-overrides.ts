@@ -85,8 +85,12 @@ export function randomOverrides(draw: Draw): ModelFiles {
 
   for (const name of ['A', 'B', 'C', 'Root']) {
     const isRoot = name === 'Root';
-    const [extended, lines, uses] = [[] as string[], [] as string[], [] as string[]];
-    const [visible, names, constants] = [new Set<string>(), new Set<string>(), new Set<string>()];
+    const extended = [] as string[];
+    const lines = [] as string[];
+    const uses = [] as string[];
+    const visible = new Set<string>();
+    const names = new Set<string>();
+    const constants = new Set<string>();
     if (draw(2) === 0) {
       lines.push(`CONSTANT K${name}`);
       constants.add(`K${name}`);

@@ -329,7 +329,8 @@ ${/^[A-Z]/.test(what) ? what : ''}`;
       return text;
     }
     if (kind === 'other') {
-      const [first, second] = [this.condition(place), this.condition(place)];
+      const first = this.condition(place);
+      const second = this.condition(place);
       return simple(
         this.one(
           'skip',
@@ -361,7 +362,8 @@ ${/^[A-Z]/.test(what) ? what : ''}`;
   }
 
   private assignment(place: Place, step: Step): string {
-    const [first, second] = [this.target(place, step), this.target(place, step)];
+    const first = this.target(place, step);
+    const second = this.target(place, step);
     if (first === undefined) return `${this.begin(place, step)}skip;`;
     const isPair =
       second !== undefined && second !== first && ![first, second].includes('t') && this.chance(4);

@@ -218,7 +218,8 @@ export function randomTemporalModel(draw: Draw): TemporalModel {
         ]
       : []),
   ];
-  const [hasView, hasSymmetry] = [draw(5) < 3, draw(3) === 0];
+  const hasView = draw(5) < 3;
+  const hasSymmetry = draw(3) === 0;
   const root = `---- MODULE Root ----
 EXTENDS Naturals, TLC
 CONSTANT Ids

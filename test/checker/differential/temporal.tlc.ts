@@ -46,7 +46,8 @@ describe.runIf(isRecentTlc())('random temporal models', () => {
   it.each(seeds)(
     "get TLC's verdict, also without optimisations and in early checks: seed %i",
     async (seed) => {
-      const [model, tlc] = [temporalModelOf(seed), verdicts.get(seed) as TlcVerdicts];
+      const model = temporalModelOf(seed);
+      const tlc = verdicts.get(seed) as TlcVerdicts;
       const agreement = await judge(model, tlc);
       tally[agreement] = (tally[agreement] ?? 0) + 1;
       await judge(model, tlc, { optimize: false });

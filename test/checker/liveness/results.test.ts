@@ -25,7 +25,8 @@ function check(toy: Toy, formulas: readonly Formula[], options: LivenessOptions 
   return checkProperties(toyModel(toy, formulas), toyGraph(toy), options);
 }
 
-const [a, b] = [0, 1];
+const a = 0;
+const b = 1;
 /** 0 -a-> 1 -b-> 2 */
 const line: Toy = {
   stateCount: 3,

@@ -44,7 +44,10 @@ function shown(toy: Toy, formula: Formula): string {
   return text;
 }
 
-const [a, b, c, d] = [0, 1, 2, 3];
+const a = 0;
+const b = 1;
+const c = 2;
+const d = 3;
 const toy = (edges: readonly ToyEdge[], fairness: Toy['fairness'] = []): Toy => ({
   stateCount: Math.max(...edges.flatMap(([from, , to]) => [from, to ?? 0])) + 1,
   initialStates: [0],
@@ -276,7 +279,8 @@ describe('combinations', () => {
     expect(shown(line(weak(a)), both)).toBe('0 -a-> 1 ...');
   });
   it('<>(P /\\ <>Q) requires P before Q', () => {
-    const [zero, two] = [inStates(0), inStates(2)];
+    const zero = inStates(0);
+    const two = inStates(2);
     expect(shown(line(weak(a, b)), eventually(and(zero, eventually(two))))).toBe('holds');
     expect(shown(line(weak(a, b)), eventually(and(two, eventually(zero))))).toBe('0 -a-> 1 -b-> 2 ...');
   });

@@ -7,7 +7,9 @@ import type { Formula } from '../../../checker/model/index.ts';
 import { always, and, equivalent, eventually, implies, leadsTo, not, or } from './toy.ts';
 
 const named = (text: string): Formula => ({ kind: 'state', text, holds: () => true });
-const [p, q, r] = [named('p'), named('q'), named('r')];
+const p = named('p');
+const q = named('q');
+const r = named('r');
 
 function text(term: Term): string {
   switch (term.kind) {

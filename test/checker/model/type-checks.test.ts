@@ -7,7 +7,8 @@ import { parsed, specOf } from '../conformance/mail.ts';
 
 const read = (name: string): string =>
   readFileSync(new URL(`../../compiler/types/${name}`, import.meta.url), 'utf8');
-const [queue, config] = [read('queue.tla'), read('queue.cfg')];
+const queue = read('queue.tla');
+const config = read('queue.cfg');
 
 /** The report's message, or the diagnostics. */
 async function outcome(spec: string, constants: string): Promise<string> {
@@ -26,10 +27,8 @@ function specWith(annotations: readonly string[], block: string, constants = 'Id
 
 describe('the checks of annotations', () => {
   it('change neither the verdict nor the states of a spec that keeps its types', async () => {
-    const [typed, plain] = [
-      await checked(queue, config),
-      await checked(queue.replaceAll('* @', '* '), config),
-    ];
+    const typed = await checked(queue, config);
+    const plain = await checked(queue.replaceAll('* @', '* '), config);
     expect(typed.result).toBe('ok');
     expect([typed.distinct, plain.distinct]).toEqual([60, 60]);
   });

@@ -223,7 +223,8 @@ Symmetry == Permutations(Ids)
 
   /** The last step of a process, which may show what it has computed. */
   private report(number: number, target: string): string {
-    const [a, b] = [`a${number}`, `b${number}`];
+    const a = `a${number}`;
+    const b = `b${number}`;
     const value =
       this.theme === 'mail' ? `1 + ${a} + 2 * ${b}` : `1 + ${this.pick([a, b, `${a} + 2 * ${b}`])}`;
     return `end${number}: ${target} := ${value};`;

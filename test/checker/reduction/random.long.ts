@@ -4,7 +4,8 @@ import { Comparison } from './compare.ts';
 import type { RandomSpec } from './random-spec.ts';
 import { randomSpec } from './random-spec.ts';
 
-const [first, count] = [Number(process.env['SEED'] ?? 1), Number(process.env['COUNT'] ?? 100)];
+const first = Number(process.env['SEED'] ?? 1);
+const count = Number(process.env['COUNT'] ?? 100);
 
 /** The counts of states without and with the reduction. */
 async function compare(texts: RandomSpec): Promise<readonly [number, number] | undefined> {

@@ -167,10 +167,8 @@ describe('merging', () => {
   ])('in %s', (_, processOf) => {
     /** The rival comes late, so the search must start again. */
     const withRival = (steps: string, rival: string): Case => {
-      const [first, second] = [
-        processOf(steps, 1),
-        processOf(`wait: while (m < 70) { m := m + 1; }; ${rival}`, 2),
-      ];
+      const first = processOf(steps, 1);
+      const second = processOf(`wait: while (m < 70) { m := m + 1; }; ${rival}`, 2);
       const [archetypes, processes] = [/archetype.*(?=process)/, /process.*/].map((part) =>
         [first, second].map((text) => part.exec(text)?.[0] ?? '').join(' '),
       );

@@ -195,7 +195,9 @@ export async function expectAgreement(
   const { result, violated, traceLength, distinct } = own.report;
   const agrees = !('result' in differences);
   expect(JSON.parse(tlc.out)).toMatchObject({
-    ...{ result, violated, traceLength },
+    result,
+    violated,
+    traceLength,
     ...(agrees && result === 'ok' ? { distinct } : {}),
     ...(agrees && traceLength !== null ? { notes: [] } : {}),
     ...differences,

@@ -150,7 +150,9 @@ describe('generated TypeScript type-checks with awkward names', () => {
   it.each([0, 1, 2])(
     'awkward names type-check in every role, rotation %i',
     (turn) => {
-      const [operators, constants, others] = [third(turn), third((turn + 1) % 3), third((turn + 2) % 3)];
+      const operators = third(turn);
+      const constants = third((turn + 1) % 3);
+      const others = third((turn + 2) % 3);
       const before = [
         `CONSTANTS ${constants.map((name, i) => (i % 2 === 0 ? name : `${name}(_)`)).join(', ')}`,
         ...operators.map((name, i) =>

@@ -97,7 +97,8 @@ describe('extremely deep expressions', () => {
       spec(`archetype A(ref out) { l: out := ${'{'.repeat(380)}1${'}'.repeat(380)}; }`),
     );
     const { value } = compile(source, { fileName: 'M.ts', findModule: () => undefined });
-    let [depth, deepest] = [0, 0];
+    let depth = 0;
+    let deepest = 0;
     for (const character of value?.typescript ?? '') {
       if (character === '(') depth += 1;
       if (character === ')') depth -= 1;

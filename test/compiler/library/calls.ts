@@ -73,8 +73,16 @@ const templates: Readonly<Record<string, string>> = {
     CausalOrder(<<<<2, 2>>, <<1, 2>>, <<1, 0>>, <<1, 1>>>>, LAMBDA c : c, LAMBDA c : IF c[1] = 2 \/ c[2] = 0 THEN 1 ELSE 2,
       LAMBDA c : DOMAIN c)`,
   Relation: `${[
-    ...['Reflexive', 'Irreflexive', 'Symmetric', 'AntiSymmetric', 'Asymmetric', 'Transitive'],
-    ...['StrictlyPartiallyOrdered', 'PartiallyOrdered', 'StrictlyTotallyOrdered', 'TotallyOrdered'],
+    'Reflexive',
+    'Irreflexive',
+    'Symmetric',
+    'AntiSymmetric',
+    'Asymmetric',
+    'Transitive',
+    'StrictlyPartiallyOrdered',
+    'PartiallyOrdered',
+    'StrictlyTotallyOrdered',
+    'TotallyOrdered',
   ]
     .map((property) => `Is${property}($relation, $nodes); Is${property}Under($order, $set);`)
     .join(' ')}

@@ -148,7 +148,8 @@ describe('the models of the resources', () => {
 
   describe('the effects of a task', () => {
     const results = '{Ok(1), Failed("timeout")}';
-    const [unkeyed, keyed] = [`NewTaskWithEffects(${results})`, `NewTaskWithKey(${results}, "key")`];
+    const unkeyed = `NewTaskWithEffects(${results})`;
+    const keyed = `NewTaskWithKey(${results}, "key")`;
     const [doubtful, certain] = ['certain |-> FALSE', 'certain |-> TRUE, value |-> 1'].map(
       (fields) => `[input |-> [key |-> 7], ${fields}]`,
     ) as [string, string];

@@ -117,8 +117,14 @@ describe('expressions that begin with a keyword', () => {
     IN a`;
     const value = expression(text);
     expect(value.kind === 'let' && value.definitions.map((one) => one.kind)).toEqual([
-      ...['operatorDefinition', 'operatorDefinition', 'functionDefinition', 'operatorDefinition'],
-      ...['operatorDefinition', 'operatorDefinition', 'recursive', 'instanceDefinition'],
+      'operatorDefinition',
+      'operatorDefinition',
+      'functionDefinition',
+      'operatorDefinition',
+      'operatorDefinition',
+      'operatorDefinition',
+      'recursive',
+      'instanceDefinition',
     ]);
   });
 });

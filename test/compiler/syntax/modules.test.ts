@@ -26,7 +26,9 @@ describe('modules', () => {
     );
     expect(diagnostics.map(brief)).toEqual([]);
     expect(value.units.map((one) => one.kind)).toEqual([
-      ...['operatorDefinition', 'variables', 'operatorDefinition'],
+      'operatorDefinition',
+      'variables',
+      'operatorDefinition',
     ]);
   });
 
@@ -127,7 +129,12 @@ Next(a,
 THEOREM Foo
 CONSTANT N`);
     expect(units.map((one) => one.kind)).toEqual([
-      ...['skipped', 'skipped', 'skipped', 'operatorDefinition', 'skipped', 'constants'],
+      'skipped',
+      'skipped',
+      'skipped',
+      'operatorDefinition',
+      'skipped',
+      'constants',
     ]);
   });
 });

@@ -101,7 +101,8 @@ describe('the work of parsing', () => {
     ['definitions', (n: number): string => `LET ${'F(x) == x '.repeat(n)} IN 1`],
     ['cases', (n: number): string => `CASE ${'a -> b [] '.repeat(n)} OTHER -> 1`],
   ])('parsing work grows linearly: %s', (_, text) => {
-    const [small, large] = [steps(text(250)), steps(text(1000))];
+    const small = steps(text(250));
+    const large = steps(text(1000));
     expect(large).toBeGreaterThan(3.5 * small);
     expect(large).toBeLessThanOrEqual(4 * small);
   });

@@ -85,7 +85,8 @@ export function misspelt(
 ): Source {
   for (;;) {
     const at = below(word.length);
-    const [letter, next] = [word.charAt(at), word.charAt(at + 1)];
+    const letter = word.charAt(at);
+    const next = word.charAt(at + 1);
     const middles = [next + letter, next, letter + letter + next, String.fromCharCode(97 + below(26)) + next];
     const wrong = `${word.slice(0, at)}${middles[below(middles.length)]}${word.slice(at + 2)}`;
     if (wrong !== word && wrong !== '')

@@ -32,7 +32,8 @@ export function mishandles(mistake: 'drop' | 'repeat' | 'hold back') {
   return (net: Mailboxes, { self }: Pick<SystemNode, 'self'>): void => {
     const mailbox = net.localMailbox(self as Value);
     if (mailbox === undefined) throw new Error('the node has no mailbox');
-    const [isDue, nobody] = [everyThird(), { consumed: (): void => undefined }];
+    const isDue = everyThird();
+    const nobody = { consumed: (): void => undefined };
     const held: Uint8Array[] = [];
     patch(mailbox, 'accept', (accept, payload, origin) => {
       if (!isDue()) {

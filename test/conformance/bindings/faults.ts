@@ -237,7 +237,8 @@ const endpoints: readonly BindingFault[] = [
     'jobqueue',
     'a call is read again after its answer',
     api((endpoint) => {
-      const [isDue, again] = [everyThird(), [] as Value[]];
+      const isDue = everyThird();
+      const again = [] as Value[];
       patch(endpoint, 'read', (read, attempt) => {
         const call = read(attempt);
         if (call !== undefined && isDue()) again.push(call);

@@ -126,13 +126,16 @@ const locksvc: Scenario = {
   async run(world) {
     const addresses = ['server:1', 'client1:1', 'client2:1', 'client3:1', 'client4:1'];
     world.start('server', async () => (await openServer(addresses)).serve());
-    let [holders, most, finished] = [0, 0, 0];
+    let holders = 0;
+    let most = 0;
+    let finished = 0;
     for (const self of [1, 2, 3, 4])
       world.start(`client${self}`, () =>
         withLock(self, addresses, async () => {
           most = Math.max(most, (holders += 1));
           await world.sleep(10);
-          [holders, finished] = [holders - 1, finished + 1];
+          holders = holders - 1;
+          finished = finished + 1;
         }),
       );
     await world.until(() => finished === 4);

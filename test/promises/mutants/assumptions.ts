@@ -1,7 +1,8 @@
 import type { CodeMutant } from '../mutant.ts';
 
 const audit = 'runtime/kernel/assumptions/audit.ts';
-const [constants, models] = ['runtime/assumptions/constants.test.ts', 'runtime/assumptions/models.test.ts'];
+const constants = 'runtime/assumptions/constants.test.ts';
+const models = 'runtime/assumptions/models.test.ts';
 const binding = 'runtime/node/binding.test.ts';
 
 export const assumptionMutants: readonly CodeMutant[] = [

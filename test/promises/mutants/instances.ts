@@ -1,7 +1,8 @@
 import type { CodeMutant } from '../mutant.ts';
 
 const folder = 'runtime/node/instances';
-const [requests, resuming] = [`${folder}/requests.test.ts`, `${folder}/resuming.test.ts`];
+const requests = `${folder}/requests.test.ts`;
+const resuming = `${folder}/resuming.test.ts`;
 
 export const instancesMutants: readonly CodeMutant[] = [
   {

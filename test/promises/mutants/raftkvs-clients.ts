@@ -38,7 +38,7 @@ export const raftkvsClientMutants: readonly CodeMutant[] = [
     name: 'lease-signal-late',
     promise: "A lease's signal aborts before the cluster can let it expire.",
     file: 'systems/raftkvs/client/leases.ts',
-    edit: ['[1 / 4, 9 / 10]', '[1 / 4, 3 / 2]'],
+    edit: ['validShare = 9 / 10', 'validShare = 3 / 2'],
     caughtBy: [
       [
         'systems/raftkvs/leases.test.ts',

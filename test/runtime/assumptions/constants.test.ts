@@ -32,10 +32,8 @@ it.each([
 });
 
 itInBulk('an assumption that takes too long is unchecked', async () => {
-  const [assumption, node] = [
-    'CONSTANT N ASSUME \\A a, b, c, d \\in 1..N : a + b + c + d > 0',
-    await testNode({ strict: true }),
-  ];
+  const assumption = 'CONSTANT N ASSUME \\A a, b, c, d \\in 1..N : a + b + c + d > 0';
+  const node = await testNode({ strict: true });
   await node.run(project(block, assumption).newA, { constants: { N: 10_000 } });
   expect(node.warnings).toMatchObject([
     { code: 'ASSUMPTION_UNCHECKED', message: expect.stringContaining('timed out') },
@@ -43,10 +41,8 @@ itInBulk('an assumption that takes too long is unchecked', async () => {
 });
 
 it('a strict node refuses each start with wrong constants, and names the conjunct', async () => {
-  const [{ newA, placeOf }, node] = [
-    project(block, majority),
-    await testNode({ strict: true, storage: rt.newMemoryStorage() }),
-  ];
+  const { newA, placeOf } = project(block, majority);
+  const node = await testNode({ strict: true, storage: rt.newMemoryStorage() });
   const constants = { N: 3, Q: 1 };
   const message = `${placeOf('2 * Q')}: the program breaks the assumption Majority, 2 * Q > N: it is false with N = 3, Q = 1.`;
   await node.run(newA, { constants: { N: 3, Q: 2 } });
@@ -84,7 +80,8 @@ it("validation prefers the program's constants, and completes them from the conf
 
 it("one context's waiver does not excuse another", async () => {
   const { newA, recorded, validate } = project(block.replace('= 1', '\\in 1..2'), majority);
-  const [node, constants] = [await testNode(), { N: 3, Q: 1 }];
+  const node = await testNode();
+  const constants = { N: 3, Q: 1 };
   await node.run(newA, { constants, waive: ['2 * Q > N'] }, recorded);
   expect((await validate()).message).toMatch(
     /explains 1 event; waived: the assumption Majority, 2 \* Q > N$/,

@@ -117,7 +117,8 @@ describe('memory for a disk', () => {
   const memory = () => ({ disk: rt.newLocalSharedVariable([0, 0]) });
 
   it('gives one warning with the line of the mapping, and fails validation', async () => {
-    const [{ newA, recorded, placeOf, validate }, node] = [project(block), await fullNode()];
+    const { newA, recorded, placeOf, validate } = project(block);
+    const node = await fullNode();
     for (const self of [1, 2]) await node.run(newA, { self, params: memory() }, recorded);
     const message = expect.stringMatching(`^${placeOf('via Persistent')}: .*A.disk via Persistent`);
     expect(node.warnings).toMatchObject([{ code: 'ASSUMPTION_BROKEN', message }]);
@@ -135,7 +136,8 @@ describe('memory for a disk', () => {
   });
 
   it('is found in an element that a map creates later', async () => {
-    const [{ newA, recorded, validate }, node] = [project(block), await fullNode()];
+    const { newA, recorded, validate } = project(block);
+    const node = await fullNode();
     await node.run(
       newA,
       { params: { disk: rt.newIncrementalMap(() => rt.newLocalSharedVariable(0)) } },
@@ -157,7 +159,8 @@ describe('memory for a disk', () => {
   });
 
   it('can be waived, and the verdict says so', async () => {
-    const [{ newA, recorded, validate }, node] = [project(block), await fullNode(true)];
+    const { newA, recorded, validate } = project(block);
+    const node = await fullNode(true);
     await node.run(newA, { params: memory(), waive: ['disk'] }, recorded);
     expect(await validate({ strict: true })).toMatchObject({
       result: 'conforms',

@@ -17,12 +17,17 @@ export const textOf = (block: string, before = ''): string =>
 
 /** Compiles a block with the archetypes A and B. `validate` judges the contexts that were given `recorded`. */
 export function project(block: string, before = '') {
-  const [text, folder] = [textOf(block, before), temporaryFolder()];
-  const [path, logs] = [join(folder, 'Spec.tla'), join(folder, 'logs')];
+  const text = textOf(block, before);
+  const folder = temporaryFolder();
+  const path = join(folder, 'Spec.tla');
+  const logs = join(folder, 'logs');
   writeFileSync(path, text);
   return {
     ...(load(text) as Record<'newA' | 'newB', Factory>),
-    ...{ text, path, folder, logs },
+    text,
+    path,
+    folder,
+    logs,
     recorded: withTracing({ directory: logs }),
     placeOf: (part: string): string =>
       `Spec.tla:${text.split('\n').findIndex((line) => line.includes(part)) + 1}`,

@@ -392,7 +392,8 @@ describe('atomic commit', () => {
     'tries the other choices of a section that is always vetoed (fair: %s)',
     async (isFair) => {
       const { environment, scheduler } = makeWorld();
-      const [x, y] = [new Shared(0), new Answering()];
+      const x = new Shared(0);
+      const y = new Answering();
       y.verdicts.push(...new Array<boolean>(1000).fill(false));
       const either: Body = (iface, frame) => {
         if (iface.choose(0, 2, isFair) === 0) return iface.write(resourceOf(frame, 'y'), 1) ? DONE : BLOCKED;
@@ -444,7 +445,8 @@ describe('atomic commit', () => {
 
   it("does not let one resource's late approval overrule another's veto", async () => {
     const { environment, scheduler } = makeWorld();
-    const [x, y] = [new Answering(), new Answering()];
+    const x = new Answering();
+    const y = new Answering();
     x.verdicts.push(Promise.resolve(true));
     y.verdicts.push(false);
     void newMPCalContext(1, writeBoth, refs({ x, y }), withScheduler(scheduler)).run();

@@ -113,7 +113,8 @@ describe('a durable resource', () => {
     'is rejected at startup if the context uses a different database: %s',
     async (_, value, open) => {
       const world = makeWorld();
-      const [own, other] = [newDisk(world), newDisk(world)];
+      const own = newDisk(world);
+      const other = newDisk(world);
       const target = newHashMap([[1, await open(other.store)]]);
       const archetype = archetypeOf(
         'Writes',
@@ -149,7 +150,8 @@ describe('a durable resource', () => {
 
   it('fails the section before any change if it turns out to use another database', async () => {
     const world = makeWorld();
-    const [own, other] = [newDisk(world), newDisk(world)];
+    const own = newDisk(world);
+    const other = newDisk(world);
     const value = await newPersistentValue('x', other.store, 0);
     const archetype = archetypeOf(
       'Writes',
@@ -176,11 +178,9 @@ describe('a context without withDurability', () => {
   ])('sends data read from %s only after it is synced', async (_kind, open, isShared) => {
     const world = makeWorld();
     const { storage, store } = newDisk(world);
-    const [source, durable, out] = [
-      await open(store),
-      await newPersistentValue('y', store, 0),
-      new Outside(),
-    ];
+    const source = await open(store);
+    const durable = await newPersistentValue('y', store, 0);
+    const out = new Outside();
     const writer = archetypeOf(
       'Writer',
       {
@@ -234,7 +234,8 @@ describe('a context without withDurability', () => {
       'Sum',
       {
         only: (iface, frame) => {
-          const [a, b] = [iface.read(resourceOf(frame, 'a')), iface.read(resourceOf(frame, 'b'))];
+          const a = iface.read(resourceOf(frame, 'a'));
+          const b = iface.read(resourceOf(frame, 'b'));
           if (a !== 3 || b !== 3) return BLOCKED;
           return iface.write(resourceOf(frame, 'out'), 6) ? DONE : BLOCKED;
         },
@@ -378,7 +379,8 @@ describe('closing a context', () => {
     const log: string[] = [];
     const { storage, store } = newDisk(world);
     storage.close = () => Promise.resolve(void log.push('store'));
-    const [x, value] = [new Carried('x', newHub(log), log), await newPersistentValue('v', store, 0)];
+    const x = new Carried('x', newHub(log), log);
+    const value = await newPersistentValue('v', store, 0);
     const archetype = archetypeOf(
       'Writes',
       {
@@ -403,7 +405,8 @@ describe('closing a context', () => {
     const world = makeWorld();
     const log: string[] = [];
     const hub = newHub(log);
-    const [own, shared] = [new Carried('own', hub, log), new Carried('shared', hub, log)];
+    const own = new Carried('own', hub, log);
+    const shared = new Carried('shared', hub, log);
     const twoRefs = archetypeOf('Two', { only: () => BLOCKED }, { refs: ['x', 'y'] });
     const scheduled = withScheduler(world.scheduler);
     const map = newHashMap([
@@ -437,7 +440,8 @@ describe('closing a context', () => {
   it('continues after a close fails, and reports every failure', async () => {
     const log: string[] = [];
     const broken: Carrier = { close: () => Promise.reject(new Error('hub broken')) };
-    const [x, y] = [new Carried('x', broken, log), new Carried('y', newHub(log), log)];
+    const x = new Carried('x', broken, log);
+    const y = new Carried('y', newHub(log), log);
     x.close = () => Promise.reject(new Error('x broken'));
     const archetype = archetypeOf('Two', { only: () => BLOCKED }, { refs: ['x', 'y'] });
     const { scheduler } = makeWorld();

@@ -6,7 +6,8 @@ import { stopTheClock } from '../../waiting.ts';
 async function orderOf(firstMilliseconds: number): Promise<readonly string[]> {
   const pass = stopTheClock();
   const order: string[] = [];
-  const [one, other] = [nodeEnvironment(), nodeEnvironment()];
+  const one = nodeEnvironment();
+  const other = nodeEnvironment();
   await new Promise<void>((resolve) => {
     one.defer(() => {
       order.push('section');

@@ -56,7 +56,9 @@ describe('the scheduler', () => {
     async function run(durations: readonly number[]) {
       const { environment } = makeWorld();
       const seen = { clockReads: 0, slices: [] as number[], heartbeats: [] as number[] };
-      let [now, position, sliceStart] = [0, 0, 0];
+      let now = 0;
+      let position = 0;
+      let sliceStart = 0;
       const clock = Object.assign(environment.clock, {
         nowMilliseconds: () => ((seen.clockReads += 1), now),
       });

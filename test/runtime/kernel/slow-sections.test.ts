@@ -70,7 +70,8 @@ function setUp() {
 describe('a section', () => {
   it('reads one time in all its attempts', async () => {
     const { time, environment, startBody } = setUp();
-    const [clock, readings] = [rt.newClock({ environment }), [] as unknown[]];
+    const clock = rt.newClock({ environment });
+    const readings = [] as unknown[];
     startBody((iface) => {
       iface.choose(0, 3);
       readings.push(iface.read(clock));
@@ -135,7 +136,8 @@ describe('a section', () => {
     'gets nothing from a load during which %s',
     async (event) => {
       const { startBody, pass, sleep } = setUp();
-      let [text, seen]: [string, rt.Value | undefined] = ['old', undefined];
+      let text: string = 'old';
+      let seen: rt.Value | undefined = undefined;
       const files = rt.newFileSystem(tmpdir(), {
         read: (_, found = text) => sleep(50).then(() => found),
         stage: (_, content) =>
@@ -250,7 +252,8 @@ describe('a slow commit', () => {
       consumer: () => sleep(20).then(() => Promise.reject(new Error('away'))),
     });
     const api = rt.newEndpoint();
-    const [run, call] = [start(spec.newATill, { api, ledger, log }), follow(api.call(1))];
+    const run = start(spec.newATill, { api, ledger, log });
+    const call = follow(api.call(1));
     await pass(50);
     expect([run.outcome, call.outcome, api.owner]).toEqual([
       expect.stringContaining('away'),
@@ -292,7 +295,8 @@ describe('a fair branch', () => {
     const directory = mkdtempSync(join(tmpdir(), 'fair-file-'));
     onTestFinished(() => rmSync(directory, { recursive: true }));
     writeFileSync(join(directory, 'flag'), 'down');
-    const [node, seen] = [await testNode(), new Shared('')];
+    const node = await testNode();
+    const seen = new Shared('');
     const running = node.run(spec.newALook, { params: { files: rt.newFileSystem(directory), seen } });
     await until(() => seen.aborts > 0);
     writeFileSync(join(directory, 'flag'), 'up');
@@ -302,7 +306,8 @@ describe('a fair branch', () => {
 
   it('delays the others only once if its answer never comes', async () => {
     const { environment, start, pass, slowRegister } = setUp();
-    const [ticks, timer] = [new Shared(0), rt.newElectionTimer(10, 0, environment)];
+    const ticks = new Shared(0);
+    const timer = rt.newElectionTimer(10, 0, environment);
     start(spec.newATurns, { x: slowRegister(1e9), timer, ticks, writes: false });
     await pass(1_000);
     expect(ticks.value).toBe(91);

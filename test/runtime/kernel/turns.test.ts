@@ -17,7 +17,8 @@ async function answeredAtOnce(sources: readonly object[]): Promise<boolean[]> {
 }
 
 it('a lone peer gets immediate replies until a second peer sends input', async () => {
-  const [a, b] = [{}, {}];
+  const a = {};
+  const b = {};
   expect(await answeredAtOnce([a, a, a, a, a, b, a])).toEqual([
     false,
     false,

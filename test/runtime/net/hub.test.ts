@@ -348,7 +348,8 @@ describe('a hub', () => {
 
   it('routes by address even if it has a local mailbox with the same id', async () => {
     const world = new HubWorld();
-    const [a, b] = [await world.hub(A), await world.hub(B)];
+    const a = await world.hub(A);
+    const b = await world.hub(B);
     const boxes = { here: new TextInbox(), there: new TextInbox() };
     a.register(1, boxes.here);
     b.register(1, boxes.there);

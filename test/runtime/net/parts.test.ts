@@ -41,7 +41,8 @@ describe('a deque', () => {
     );
     fc.assert(
       fc.property(fc.array(operation, { maxLength: 300 }), (operations) => {
-        const [deque, model] = [new Deque<number>(), [] as number[]];
+        const deque = new Deque<number>();
+        const model = [] as number[];
         for (const { kind, item } of operations) {
           if (kind === 'push') {
             deque.push(item);

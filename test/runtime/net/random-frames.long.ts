@@ -11,7 +11,8 @@ import { retainedMegabytes } from '../../retained-memory.ts';
 import { channelOptions, sendText } from './hub-world.ts';
 import { ScriptedTime } from './scripted-network.ts';
 
-const [count, seed] = [Number(process.env['COUNT'] ?? 50_000), Number(process.env['SEED'] ?? 1)];
+const count = Number(process.env['COUNT'] ?? 50_000);
+const seed = Number(process.env['SEED'] ?? 1);
 const time = new ScriptedTime(seed);
 const { random, environment } = time;
 const below = (limit: number): number => Math.floor(random() * limit);
@@ -153,7 +154,8 @@ it(`${count} random frames from seed ${seed} crash nothing, and memory stays bou
   );
   detector.watch(1, () => undefined);
   const harness = new Harness();
-  const [before, growth] = [retainedMegabytes(), [] as number[]];
+  const before = retainedMegabytes();
+  const growth = [] as number[];
   for (let frame = 1; frame <= count; frame += 1) {
     while (strangers.size < 16) {
       const protocol = 1 + below(3);

@@ -75,7 +75,8 @@ describe('over TCP', () => {
   itInBulk(
     'many messages arrive exactly once and in order through a proxy that keeps breaking connections',
     async () => {
-      const [a, b] = [await hub(), await hub()];
+      const a = await hub();
+      const b = await hub();
       const proxy = new Proxy(b.address ?? '');
       open.push(proxy);
       const through = await proxy.listen();
@@ -101,7 +102,8 @@ describe('over TCP', () => {
   );
 
   it('a 16 MB message arrives, followed by a small one', async () => {
-    const [a, b] = [await hub(), await hub()];
+    const a = await hub();
+    const b = await hub();
     const inbox = new TextInbox();
     b.register(2, inbox);
     const channel = a.openReliable(b.address ?? '', 2, channelOptions);
@@ -161,7 +163,8 @@ describe('over TCP', () => {
   });
 
   it('a writer that is faster than the reader is held up, and memory stays bounded', async () => {
-    const [a, b] = [await hub(), await hub()];
+    const a = await hub();
+    const b = await hub();
     const inbox = new TextInbox({
       capacityMessages: 1_000,
       capacityBytes: 1024 * 1024,

@@ -8,8 +8,10 @@ const urgentOptions = { ...channelOptions, isUrgent: true };
 
 async function pair(): Promise<{ world: HubWorld; a: Hub; b: Hub; here: TextInbox; there: TextInbox }> {
   const world = new HubWorld();
-  const [a, b] = [await world.hub(A), await world.hub(B)];
-  const [here, there] = [new TextInbox({ capacityMessages: 100 }), new TextInbox({ capacityMessages: 100 })];
+  const a = await world.hub(A);
+  const b = await world.hub(B);
+  const here = new TextInbox({ capacityMessages: 100 });
+  const there = new TextInbox({ capacityMessages: 100 });
   a.register(1, here);
   b.register(2, there);
   return { world, a, b, here, there };

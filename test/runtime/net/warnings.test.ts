@@ -59,11 +59,9 @@ describe.each(['reliable', 'relaxed'] as const)('a %s link', (kind) => {
 
   it('is silent if the mailbox opens a little later, or the hub closes first', async () => {
     const world = new WarnedWorld();
-    const [sender, late, closing] = [
-      await world.hub('a:1'),
-      await world.warnedHub('b:1'),
-      await world.warnedHub('c:1'),
-    ];
+    const sender = await world.hub('a:1');
+    const late = await world.warnedHub('b:1');
+    const closing = await world.warnedHub('c:1');
     for (const address of ['b:1', 'c:1']) sendText(world[kind](sender, address, 2), 'hello');
     world.time.advance(3_000);
     late.register(2, new TextInbox());
@@ -74,7 +72,8 @@ describe.each(['reliable', 'relaxed'] as const)('a %s link', (kind) => {
 
   it('cannot fill the log with made-up ids', async () => {
     const world = new WarnedWorld();
-    const [sender] = [await world.hub('a:1'), await world.warnedHub('b:1')];
+    const sender = await world.hub('a:1');
+    await world.warnedHub('b:1');
     for (let id = 0; id < 100; id++) sendText(world[kind](sender, 'b:1', id), 'hello');
     world.time.advance(60_000);
     expect(world.warnings).toHaveLength(8);

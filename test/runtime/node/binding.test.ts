@@ -65,7 +65,8 @@ it.each<[string, string, string, unknown, unknown]>([
   ['Crdt', 'DurableCrdt(NewGrowOnlyCounter)', 'r := 2; out := r', undefined, 2],
   ['Crdt', 'NewLastWriterWinsSet', 'r := AddElement(2); out := r', undefined, new Set([2])],
 ])('a node binds "%s" from %s, and the run conforms', async (macro, initial, code, r, expected) => {
-  const [{ newA, recorded, validate }, node] = [single(macro, initial, code), await strictNode()];
+  const { newA, recorded, validate } = single(macro, initial, code);
+  const node = await strictNode();
   const outputs: unknown[] = [];
   await node.run(newA, { params: { r, out: (value: unknown) => outputs.push(value) } }, recorded);
   expect([outputs, node.warnings]).toEqual([[expected], []]);
@@ -74,14 +75,16 @@ it.each<[string, string, string, unknown, unknown]>([
 
 it('a single output takes one committed value', async () => {
   const code = 'either { r := 0; await self = 0 } or { r := 1 }; m: r := 2';
-  const [{ newA }, node] = [single('SingleOutputChannel', '<<>>', code), await strictNode()];
+  const { newA } = single('SingleOutputChannel', '<<>>', code);
+  const node = await strictNode();
   const r = vi.fn();
   await expect(node.run(newA, { params: { r, out: r } })).rejects.toThrow('single output channel');
   expect(r.mock.calls).toEqual([[1]]);
 });
 
 it('a node binds files, a failure detector, and outputs with indices', async () => {
-  const [node, seen] = [await strictNode(), [] as unknown[]];
+  const node = await strictNode();
+  const seen = [] as unknown[];
   const out = (...args: unknown[]): unknown => seen.push(args);
   const files = single('FileSystem', 'NewFiles({"a"})', 'r["a"] := "text"');
   await node.run(files.newA, { params: { r: files.folder, out } });
@@ -137,10 +140,8 @@ it.each([
 });
 
 it('processes on one node get one resource for a shared variable', async () => {
-  const [{ newA }, node] = [
-    single('Persistent', '0', 'r := r + 1; out := r', '\\in 1..2'),
-    await strictNode(),
-  ];
+  const { newA } = single('Persistent', '0', 'r := r + 1; out := r', '\\in 1..2');
+  const node = await strictNode();
   const outputs: unknown[] = [];
   const run = (self: number, r: unknown) =>
     node.run(newA, { self, params: { r, out: (n: unknown) => outputs.push(n) } });
@@ -182,7 +183,8 @@ it.each(['Persistent', ''])(
   'neither a refused nor a finished start leaves its initial value behind (%s)',
   async (macro) => {
     const { newA } = single(macro, 'N', 'out := r; r := 9', '= 1', 'CONSTANT N ASSUME N > 0');
-    const [node, outputs] = [await strictNode(), [] as unknown[]];
+    const node = await strictNode();
+    const outputs = [] as unknown[];
     const run = (N: number) =>
       node.run(newA, { self: 1, constants: { N }, params: { out: (n: unknown) => outputs.push(n) } });
     await expect(run(-5)).rejects.toThrow(rt.AssumptionError);
@@ -203,10 +205,8 @@ it('the host must bind a split endpoint, and name the replicas of a node with se
 });
 
 it('a run that begins with a stored replica gets no verdict instead of a wrong one', async () => {
-  const [{ newA, recorded, validate }, storage] = [
-    single('Replicated', '0', 'r := r + 1'),
-    rt.newMemoryStorage(),
-  ];
+  const { newA, recorded, validate } = single('Replicated', '0', 'r := r + 1');
+  const storage = rt.newMemoryStorage();
   const params = { out: () => {} };
   await (await strictNode({ storage })).run(newA, { params });
   await (await strictNode({ storage: storage.crash() })).run(newA, { params }, recorded);
@@ -224,7 +224,8 @@ describe('mailboxes', () => {
       mapping @2[_] via TcpMailbox mapping @3[_] via TcpMailbox mapping @5 via SingleOutputChannel;`);
 
   it("keep two variables apart, have the host's ids, and test the annotated type", async () => {
-    const [{ newA, newB }, receiver] = [pair(), await strictNode({ self: 2 })];
+    const { newA, newB } = pair();
+    const receiver = await strictNode({ self: 2 });
     const { resources } = await receiver.start(newB, { params: { me: 7 } });
     await (await strictNode({ peers: () => receiver.address })).run(newA, { params: { to: 7 } });
     expect(await (resources as { out: rt.OutputChannel }).out.receive()).toEqual([2, 1]);
@@ -245,7 +246,8 @@ describe('mailboxes', () => {
       'r[3 - self] := self; m: out := r[self]',
       '\\in 1..2',
     );
-    const [node, outputs] = [await testNode(), [] as unknown[]];
+    const node = await testNode();
+    const outputs = [] as unknown[];
     await Promise.all(
       [1, 2].map((self) => node.run(newA, { self, params: { out: (n: unknown) => outputs.push(n) } })),
     );

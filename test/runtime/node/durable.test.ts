@@ -25,7 +25,8 @@ async function life(
 
 describe('a durable archetype', () => {
   const pay = async (node: rt.SystemNode, passes: number, durable: boolean): Promise<rt.Value[]> => {
-    const [a, b] = [await node.persistent('a', 10), await node.persistent('b', 0)];
+    const a = await node.persistent('a', 10);
+    const b = await node.persistent('b', 0);
     await node.run(spec.newAPay, { durable, params: { a, b, gate: gateFor(passes) } });
     return [a.value, b.value];
   };

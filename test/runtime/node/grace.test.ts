@@ -41,7 +41,11 @@ async function open(storage: rt.Storage = rt.newMemoryStorage()) {
     new Promise((end) => calls.push({ input, signal, end }));
   const results: rt.Plain[] = [];
   return {
-    ...{ clock, node, calls, work, results },
+    clock,
+    node,
+    calls,
+    work,
+    results,
     inputs: () => calls.map(({ input }) => input),
     async run(factory: Factory, task: rt.Resource = node.task(work)): Promise<void> {
       void node.run(factory, { durable: true, params: { work: task, out: outputTo(results) } });

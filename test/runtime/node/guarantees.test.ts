@@ -150,7 +150,9 @@ describe('no outsider sees state that a crash could undo', () => {
     ['a log of another store', (store) => rt.newPersistentLog('x', store), entry, []],
   ])('if other archetypes pass it on through %s', async (_, open, value, old) => {
     const { start, storage, older, other, kept } = await setUp();
-    const [gate, between, seen] = [rt.newLocalSharedVariable(0), await open(other, older), [] as rt.Plain[]];
+    const gate = rt.newLocalSharedVariable(0);
+    const between = await open(other, older);
+    const seen = [] as rt.Plain[];
     const runs = [
       start(spec.newATogether, { kept, effect: gate }),
       start(spec.newAPut, { gate, to: between, value }),
@@ -165,7 +167,9 @@ describe('no outsider sees state that a crash could undo', () => {
 
   it('if another archetype reads it from a file that is not replaced yet', async () => {
     const { start, storage, kept } = await setUp();
-    const [gate, files, seen] = [rt.newChannel(1), rt.newFileSystem(temporaryFolder()), [] as rt.Plain[]];
+    const gate = rt.newChannel(1);
+    const files = rt.newFileSystem(temporaryFolder());
+    const seen = [] as rt.Plain[];
     void start(spec.newATogether, { kept, effect: gate });
     void start(spec.newAPutFile, { gate, to: files });
     await eventually(() => storage.heldBatches === 1 && gate.length === 0);
@@ -275,7 +279,8 @@ describe('a restart of a durable archetype', () => {
 });
 
 it('run resolves only when the last task of its archetype has ended', async () => {
-  const [node, order] = [await testNode(), [] as string[]];
+  const node = await testNode();
+  const order = [] as string[];
   const effect = node.task(() => settle().then(() => order.push('task')));
   await node.run(spec.newATogether, { params: { kept: rt.newDummy(), effect } });
   expect(order).toEqual(['task']);

@@ -5,7 +5,8 @@ import { shop } from '../../cli/state-fixture.ts';
 import { settle } from './fixtures.ts';
 
 async function scraped() {
-  const [clock, storage] = [new ManualClock(), newMemoryStorage()];
+  const clock = new ManualClock();
+  const storage = newMemoryStorage();
   const { node, open } = await shop({ storage, environment: { ...nodeEnvironment(), clock } });
   clock.advance(2000);
   await settle();

@@ -19,7 +19,9 @@ describe('a node with several instances', () => {
 
   it("stops the host's waits when the node's own archetype finishes, until the next one starts", async () => {
     const node = await testNode();
-    const [out, api, single] = [rt.newOutputChannel(), rt.newEndpoint(), rt.newSingleOutputChannel()];
+    const out = rt.newOutputChannel();
+    const api = rt.newEndpoint();
+    const single = rt.newSingleOutputChannel();
     const closed = { code: 'RESOURCE_CLOSED' };
     const work = rt.newHashMap([
       [1, api],
@@ -55,7 +57,8 @@ describe('a node with several instances', () => {
   });
 
   it('lets the host wait for the output of the next instance', async () => {
-    const [node, out] = [await testNode(), rt.newOutputChannel()];
+    const node = await testNode();
+    const out = rt.newOutputChannel();
     const both = Promise.all([out.receive(), out.receive()]);
     for (const self of [1, 2])
       await node.run(spec.newACaller, { self, params: { work: rt.newTask(() => 1), out } });
@@ -69,7 +72,8 @@ describe('a node with several instances', () => {
   }
 
   it('goes on after a refused start, which rejects its calls and may be tried again', async () => {
-    const [start, api] = [await counters(), rt.newEndpoint()];
+    const start = await counters();
+    const api = rt.newEndpoint();
     const early = expect(api.call('add')).rejects.toThrow('step');
     await expect(start('a', api, {})).rejects.toThrow('step');
     await early;
@@ -81,7 +85,8 @@ describe('a node with several instances', () => {
   it.each(['the same', 'another'])(
     'refuses a second start of a running name with %s endpoint',
     async (which) => {
-      const [start, api] = [await counters(), rt.newEndpoint()];
+      const start = await counters();
+      const api = rt.newEndpoint();
       void start('a', api);
       await expect(start('a', which === 'another' ? rt.newEndpoint() : api)).rejects.toThrow('its own name');
       expect(await api.call('add')).toEqual({ count: 1, left: 8 });
@@ -101,7 +106,8 @@ describe('a node with several instances', () => {
   });
 
   it('rejects the calls to an endpoint in a map, if its start is refused', async () => {
-    const [node, api] = [await testNode(), rt.newEndpoint()];
+    const node = await testNode();
+    const api = rt.newEndpoint();
     const params = { net: rt.newHashMap([[1, api]]) };
     await expect(node.run(spec.newASender, { self: 2, params })).rejects.toThrow(rt.ContextConfigError);
     await expect(api.call('add')).rejects.toThrow('no archetype answers');

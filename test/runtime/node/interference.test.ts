@@ -33,7 +33,9 @@ it('inspect changes no variable of a section that has just been woken', async ()
 
 it('inspect keeps the write of a commit that another section waits for', async () => {
   const node = await testNode();
-  const [a, b, slow] = [rt.newLocalSharedVariable(5), rt.newLocalSharedVariable(0), new SlowGate()];
+  const a = rt.newLocalSharedVariable(5);
+  const b = rt.newLocalSharedVariable(0);
+  const slow = new SlowGate();
   const runs = [slow, rt.newImmutableResource(true)].map((gate) =>
     node.run(spec.newAPay, { params: { a, b, gate } }),
   );
@@ -45,7 +47,9 @@ it('inspect keeps the write of a commit that another section waits for', async (
 });
 
 it('a caller that gives up while its call is being committed does not lose the next call', async () => {
-  const [api, harness, controller] = [rt.newEndpoint(), new Harness(), new AbortController()];
+  const api = rt.newEndpoint();
+  const harness = new Harness();
+  const controller = new AbortController();
   const outcomes = Promise.allSettled([api.call('first', { signal: controller.signal }), api.call('second')]);
   const attempt = harness.attempt();
   api.read(attempt);

@@ -27,7 +27,8 @@ async function received(node: rt.SystemNode, net: rt.Resource): Promise<rt.Plain
 
 describe('a node', () => {
   it('takes its address as its id, and delivers its messages before it closes', async () => {
-    const [sender, receiver] = [await testNode({ listen }), await testNode({ listen })];
+    const sender = await testNode({ listen });
+    const receiver = await testNode({ listen });
     expect(receiver.self).toMatch(/^127\.0\.0\.1:[1-9]/);
     const message = received(receiver, receiver.tcpMailboxes());
     await sender.run(spec.newASender, {
@@ -64,7 +65,8 @@ describe('a node', () => {
   });
 
   it('drops a message of the wrong type, and one to an id without an address, and keeps running', async () => {
-    const [sender, receiver] = [await testNode({ listen }), await testNode({ listen })];
+    const sender = await testNode({ listen });
+    const receiver = await testNode({ listen });
     const message = received(receiver, receiver.tcpMailboxes(schema.natural));
     const net = sender.tcpMailboxes();
     for (const [to, message] of [
@@ -197,7 +199,8 @@ describe('inspect', () => {
 
   it('sees every access of a section that is being recorded', async () => {
     const node = await testNode();
-    const [api, gate] = [node.endpoint(), rt.newInputChannel()];
+    const api = node.endpoint();
+    const gate = rt.newInputChannel();
     const params = { a: gate, b: api, gate: rt.newImmutableResource(true) };
     void node.run(spec.newAPay, { params }, rt.withTracing({ directory: temporaryFolder() }));
     await settle();
@@ -230,7 +233,8 @@ describe('inspect', () => {
 describe('the directory of a node', () => {
   async function count(options: rt.NodeOptions<rt.Plain>): Promise<rt.Plain> {
     const node = await testNode(options);
-    const [a, b] = [await node.persistent('a', 0), await node.persistent('b', 0)];
+    const a = await node.persistent('a', 0);
+    const b = await node.persistent('b', 0);
     await node.run(spec.newAPay, { params: { a, b, gate: rt.newImmutableResource(true) } });
     await node.close();
     return b.data;

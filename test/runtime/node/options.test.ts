@@ -19,7 +19,8 @@ it('sleep ends at its time or when its signal aborts, and leaves no timer or lis
   const controller = new AbortController();
   const { signal } = controller;
   const timers = clock.timersPending;
-  const [short, long] = [node.sleep(100, { signal }), node.sleep(101, { signal })];
+  const short = node.sleep(100, { signal });
+  const long = node.sleep(101, { signal });
   clock.advance(100);
   await short;
   expect(getEventListeners(signal, 'abort')).toHaveLength(1);

@@ -13,11 +13,9 @@ const callerWith = async (parameter: string, access: string): Promise<Factory> =
   );
   return ((await loadCompiled('fixtures', text)) as Factories).newACaller;
 };
-const [nested, renamed, own] = [
-  await callerWith('work[_][_]', 'work[[id |-> "a]"]][2]'),
-  await callerWith('job', 'job'),
-  await callerWith('work[_]', 'work[self]'),
-];
+const nested = await callerWith('work[_][_]', 'work[[id |-> "a]"]][2]');
+const renamed = await callerWith('job', 'job');
+const own = await callerWith('work[_]', 'work[self]');
 
 const interrupted = [{ ok: false, error: 'interrupted' }];
 const endless = (): rt.Resource => rt.newTask(() => new Promise<never>(() => undefined));

@@ -62,7 +62,8 @@ async function deploy(
   return seen.join(' ');
 }
 
-const [plain, added] = ['a:pay c:ship', 'a:pay b:screen c:ship'];
+const plain = 'a:pay c:ship';
+const added = 'a:pay b:screen c:ship';
 const nested = 'm: call Outer(ref work); n:end |';
 const unnamed = (code: string): string => code.replace(/(\w):\w+/g, '$1: call Do(ref work, 1);');
 

@@ -88,7 +88,13 @@ export async function openAccounts(database: TestDatabase, options: AccountsOpti
     params,
   });
   return {
-    ...{ node, storage, relay, accounts, warnings, paid, params },
+    node,
+    storage,
+    relay,
+    accounts,
+    warnings,
+    paid,
+    params,
     startAll: (ids: readonly string[]) => Promise.all(ids.map((id) => accounts.start(id))),
     ask: (id: string, op: string, signal?: AbortSignal) => accounts.call(id, 'api', { op }, { signal }),
   };

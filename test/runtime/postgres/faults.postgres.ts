@@ -48,7 +48,8 @@ it(
   { timeout: 120_000 + 20_000 * faults },
   async () => {
     // Timing decides the order of the draws from `noise`.
-    const [plan, noise] = [seededRandom(seed), seededRandom(seed + 1)];
+    const plan = seededRandom(seed);
+    const noise = seededRandom(seed + 1);
     const cluster = await startCluster(seed, Math.min(2000 + 200 * faults, 8000));
     const { shop, sites, sql } = cluster;
     const test = { isOver: false };
@@ -73,7 +74,8 @@ it(
       return { status: 503, reply: undefined, refusals };
     };
     const customer = async (number: number): Promise<Outcome> => {
-      const [id, op] = [`order-${number}`, ['confirm', 'cancel', undefined][number % 3]];
+      const id = `order-${number}`;
+      const op = ['confirm', 'cancel', undefined][number % 3];
       await sleep(1500 * noise());
       const start = await send(sites, id);
       return { id, op, start, signal: op === undefined ? undefined : await send(sites, id, op) };
@@ -169,7 +171,8 @@ async function audit({ postgres, shop, sql }: Cluster, outcomes: readonly Outcom
   const tally: Record<string, number> = {};
   for (const { id, op, start, signal } of outcomes) {
     const { variables = {}, version } = stored.get(id) ?? {};
-    const [state, told] = [String(variables['state']), JSON.stringify({ id, start, signal })];
+    const state = String(variables['state']);
+    const told = JSON.stringify({ id, start, signal });
     expect(variables['order'], id).toEqual(orderOf(id, version));
     expectSettled(shop.books, id, orderOf(id), state);
     const steps = variables['deadline'] === 0 ? [state] : ['paid', state];

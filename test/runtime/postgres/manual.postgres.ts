@@ -49,7 +49,8 @@ it("the manual's program adds one row however often it runs, and its queries wor
 it('without pg, opening says how to install it', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'mpcal-without-pg-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  const [entry, outfile] = [join(root, 'runtime/postgres/index.ts'), join(folder, 'postgres.mjs')];
+  const entry = join(root, 'runtime/postgres/index.ts');
+  const outfile = join(folder, 'postgres.mjs');
   await build({
     entryPoints: [entry],
     outfile,

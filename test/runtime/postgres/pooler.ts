@@ -14,7 +14,8 @@ export interface Pooler {
  * @param host The server's address, or the folder of its socket.
  */
 export async function startPooler(host: string, serverPort: number, poolSize = 40): Promise<Pooler> {
-  const [folder, port] = [serverFolder(), await freePort()];
+  const folder = serverFolder();
+  const port = await freePort();
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const settings = [
     '[databases]',

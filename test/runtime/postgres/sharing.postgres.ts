@@ -165,10 +165,8 @@ it('a lost connection aborts the tasks of its process', async () => {
 
 it('a request to an owner that has died goes to its successor', async () => {
   const database = testDatabase();
-  const [dying, other] = [
-    await openAccounts(database, { timeoutMilliseconds: 2000 }),
-    await openAccounts(database),
-  ];
+  const dying = await openAccounts(database, { timeoutMilliseconds: 2000 });
+  const other = await openAccounts(database);
   await eventually(() => sharesIn(database)).toEqual([32, 32]);
   await other.startAll(ids);
   await dying.relay.close();

@@ -23,7 +23,9 @@ const { newALoan, newADesk } = (await loadCompiled('loans', text)) as Record<
   Factory
 >;
 
-const [oddId, note, longKey] = ['Küche "1"\\\'😀', 'a\0b\ud800\n', `own/${'ü'.repeat(700)}`];
+const oddId = 'Küche "1"\\\'😀';
+const note = 'a\0b\ud800\n';
+const longKey = `own/${'ü'.repeat(700)}`;
 const limit = { constants: { Limit: 20_000 } };
 
 async function restoreDump() {

@@ -184,7 +184,8 @@ it('a context outlives a wrong result of a constant operator', async () => {
   const { environment, scheduler } = makeWorld();
   const warnings: string[] = [];
   Object.assign(environment, { warn: ({ message }: Error) => warnings.push(message) });
-  const [n, out] = [new Gauge(), rt.newLocalSharedVariable(0)];
+  const n = new Gauge();
+  const out = rt.newLocalSharedVariable(0);
   const running = rt
     .newMPCalContext(
       1,

@@ -36,7 +36,8 @@ describe('channels with a schema', () => {
   const order = { seats: 2, extras: {} };
 
   it('refuse wrong input, and carry on with plain data', async () => {
-    const [input, out] = [rt.newInputChannel({ schema: Order }), rt.newOutputChannel({ schema: Order })];
+    const input = rt.newInputChannel({ schema: Order });
+    const out = rt.newOutputChannel({ schema: Order });
     const running = copy(input, out);
     // @ts-expect-error The schema gives the channel its type.
     await expect(input.send({ ...order, seats: 'two' })).rejects.toThrow(
@@ -69,7 +70,8 @@ describe('channels with a schema', () => {
 });
 
 it('without a schema, an input takes plain data and an output gives a Value', async () => {
-  const [input, out] = [rt.newInputChannel(), rt.newOutputChannel()];
+  const input = rt.newInputChannel();
+  const out = rt.newOutputChannel();
   input.push({ tags: new Set(['a']) });
   await copy(input, out);
   expectTypeOf(out.receive).returns.resolves.toEqualTypeOf<Value>();
@@ -80,7 +82,8 @@ it('a mailbox with a schema drops a bad message with a warning, and takes the ne
   const world = new HubWorld();
   const warnings: string[] = [];
   const environment = { ...world.time.environment, warn: ({ message }: Error) => warnings.push(message) };
-  const [sender, hub] = [await world.hub('a:1'), await world.hub('b:1', { environment })];
+  const sender = await world.hub('a:1');
+  const hub = await world.hub('b:1', { environment });
   rt.newTcpMailboxes({ hub, local: [2], addressOf: () => undefined, schema: Order });
   const channel = sender.openReliable('b:1', 2, channelOptions);
   for (const seats of ['two', 2]) {

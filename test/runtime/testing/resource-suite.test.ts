@@ -107,14 +107,18 @@ class Job extends Interruptible {
   override commit(scope: CommitScope): void {
     const { input, isTaken } = this;
     this.abort();
-    if (isTaken) [this.isBusy, this.result] = [false, undefined];
+    if (isTaken) {
+      this.isBusy = false;
+      this.result = undefined;
+    }
     if (input === undefined) return;
     this.isBusy = true;
     scope.release(() => this.started.push(input));
   }
 
   override abort(): void {
-    [this.isTaken, this.input] = [false, undefined];
+    this.isTaken = false;
+    this.input = undefined;
   }
 
   protected override readValue(): Value | undefined {

@@ -5,7 +5,8 @@ import type { Value } from '../../../runtime/index.ts';
 import * as tla from '../../../runtime/tla/index.ts';
 import { nonValues } from './values.ts';
 
-const [one, set] = [rt.makeTuple(1), rt.makeSet([1])];
+const one = rt.makeTuple(1);
+const set = rt.makeSet([1]);
 type Library = Pick<typeof rt, keyof typeof rt & keyof typeof tla>;
 
 /** For each checked function, the path that it reports and a call that hands it `x`. */

@@ -48,7 +48,8 @@ describe('a persistent tree', () => {
       height === 0
         ? treeFromSorted([first], [first])
         : branch([built(height - 1, first), built(height - 1, first + 2 ** height)]);
-    const [tree, keys] = [built(7, 0), evens(128)];
+    const tree = built(7, 0);
+    const keys = evens(128);
     expect(keys.map((key) => lookUp(tree, key))).toEqual(keys);
     const grown = keys.reduce((before, key) => insertKey(before, key - 1, 0), tree);
     expect(listTree(grown, 'keys')).toEqual(keys.flatMap((key) => [key - 1, key]));
@@ -94,7 +95,8 @@ describe('a persistent tree', () => {
 
   it('stays balanced as a window that slides in steps of any size', () => {
     const random = seededRandom(84);
-    let [first, next] = [0, 1];
+    let first = 0;
+    let next = 1;
     let tree = treeFromSorted([0], [0]);
     for (let step = 0; step < 600; step += 1) {
       const count = Math.floor(4_000 ** random());

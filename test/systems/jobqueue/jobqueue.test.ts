@@ -21,7 +21,8 @@ itInBulk(
     ]);
     await queue.stop(first, 'SIGKILL');
 
-    const [broker, worker] = [await queue.startBroker(), queue.start('worker')];
+    const broker = await queue.startBroker();
+    const worker = queue.start('worker');
     await expect
       .poll(() => queue.status('b'))
       .toEqual({ state: 'failed', error: 'there is nothing to shout' });

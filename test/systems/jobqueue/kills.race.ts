@@ -4,7 +4,8 @@ import { seededRandom } from '../../seeded-random.ts';
 import { JobQueue } from './programs.ts';
 
 const seed = Number(process.env['SEED'] ?? 1);
-const [jobs, kills] = [1000, 50];
+const jobs = 1000;
+const kills = 50;
 
 it(`the job queue loses none of ${jobs} jobs in ${kills} kills (seed ${seed})`, async () => {
   const random = seededRandom(seed);

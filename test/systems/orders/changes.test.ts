@@ -22,7 +22,8 @@ const changed = (...edits: (readonly [string, string])[]): string =>
 const between = (from: string, to: string): string =>
   original.slice(original.indexOf(from), original.indexOf(to));
 
-const [charging, waiting] = [between('    pay:', '    paid:'), between('    paid:', '    send:')];
+const charging = between('    pay:', '    paid:');
+const waiting = between('    paid:', '    send:');
 const confirmedFirst = changed([
   charging + waiting,
   `open: state := "paid"; deadline := clock + Patience;\n${waiting}${edited(charging, 'state := "paid"; deadline := clock + Patience;', 'skip;')}`,
@@ -111,14 +112,14 @@ const changes: readonly Change[] = [
 
 async function checked(text: string, deployment?: SpecTexts['deployment']): Promise<CheckReport> {
   const { value, diagnostics } = prepareModel({
-    ...{ source: new Source('orders.tla', text), findModule: () => undefined, deployment },
+    source: new Source('orders.tla', text),
+    findModule: () => undefined,
+    deployment,
     config: new Source('LIVE.cfg', specText('orders/models/LIVE.cfg')),
-    ...{
-      invariants: ['RightAmount'],
-      constants: ['EndOfTime = 3'],
-      durable: ['AOrder'],
-      restarts: text === original ? sized(0, 1) : 0,
-    },
+    invariants: ['RightAmount'],
+    constants: ['EndOfTime = 3'],
+    durable: ['AOrder'],
+    restarts: text === original ? sized(0, 1) : 0,
   });
   if (value === undefined) throw new SpecProblem(diagnostics);
   return (await checkModel(value)).report;
@@ -137,7 +138,8 @@ const ids = ['silent', 'confirm', 'cancel'].flatMap((signal) =>
 async function deployed(from: string, to: string, options: DurableStateOptions): Promise<readonly string[]> {
   const storage = Object.assign(rt.newMemoryStorage(), { close: () => Promise.resolve() });
   const clock = new ManualClock();
-  const [done, findings] = [new Set<string>(), new Set<string>()];
+  const done = new Set<string>();
+  const findings = new Set<string>();
   for (const text of [from, to]) {
     if (!modules.has(text)) modules.set(text, loadCompiled('orders', text));
     const { newAOrder } = (await modules.get(text)) as { newAOrder: Factory };
@@ -149,8 +151,10 @@ async function deployed(from: string, to: string, options: DurableStateOptions):
       return text === from && key.endsWith(`${action} hangs`) ? new Promise(() => undefined) : 'done';
     };
     const node = await testNode({ storage, environment: { ...rt.nodeEnvironment(), clock } });
+    const untyped = { constants: { Attempts: 3, Pause: 500, Patience: 60_000 } };
     const orders = await node.instances('order', newAOrder, {
-      ...{ constants: { Attempts: 3, Pause: 500, Patience: 60_000 }, ...(text === to && options) },
+      ...untyped,
+      ...(text === to && options),
       params: () =>
         Object.fromEntries(
           actions.map((action) => [action, { work: (command: Command) => provide(action, command) }]),

@@ -5,7 +5,8 @@ import { Books } from '../../../systems/orders/books.ts';
 import { deliver } from '../../../systems/orders/feed.ts';
 import { openOrders } from '../../../systems/orders/host.ts';
 
-const [tea, confirm] = ['{"item": "tea", "cents": 450}', '{"op": "confirm"}'];
+const tea = '{"item": "tea", "cents": 450}';
+const confirm = '{"op": "confirm"}';
 
 async function openShop() {
   const books = new Books();

@@ -30,7 +30,8 @@ export async function shopUnderKills(plan: Plan, env: Readonly<Record<string, st
   };
 
   const customer = async (number: number) => {
-    const [id, order] = [`order-${number}`, { item: 'tea', cents: 1 + number }];
+    const id = `order-${number}`;
+    const order = { item: 'tea', cents: 1 + number };
     const op = ['confirm', 'cancel', undefined][number % 3];
     await sleep(250 * random());
     await send('PUT', id, order);

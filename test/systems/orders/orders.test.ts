@@ -9,7 +9,8 @@ import { itInBulk } from '../../bulk.ts';
 import { Shop } from './shop.ts';
 
 const tea = { item: 'tea', cents: 450 };
-const [confirm, cancel] = [{ op: 'confirm' }, { op: 'cancel' }];
+const confirm = { op: 'confirm' };
+const cancel = { op: 'cancel' };
 
 itInBulk('the server ships, refunds and declines orders, and refuses bad requests', async () => {
   const shop = await Shop.create();

@@ -12,7 +12,8 @@ import { peerOf, stubConfig, StubNetwork, StubStore } from './server-stubs.ts';
 describe('a server that is asked for a backup', () => {
   /** The clients 1 to 3 have sessions. */
   function supplier(attached = '<<>>') {
-    const [network, store] = [new StubNetwork(), new StubStore()];
+    const network = new StubNetwork();
+    const store = new StubStore();
     const machine = parseTlaValue(`[sessions |-> <<0, 0, 0>>, revision |-> 2, data |-> [a |-> "1"],
       created |-> [a |-> 2], updated |-> <<>>, leases |-> [granted |-> <<>>, attached |-> ${attached}]]`);
     new BackupSource(1, {

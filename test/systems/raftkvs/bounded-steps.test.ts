@@ -155,12 +155,14 @@ describe('a leader', () => {
 
   it('answers its watchers and writers when it is deposed', async (context) => {
     const cluster = await TestCluster.during(context, { servers: 2, settings: patient });
-    const [{ operations }, { id }] = [await cluster.open(), await cluster.leader()];
+    const { operations } = await cluster.open();
+    const { id } = await cluster.leader();
     const held = operations.changes(only('b'), 2, never);
     await until('the watch', () => cluster.statusOf(id).heldWatches === 1);
     await operations.execute(plainPut('a', '1'));
     await cluster.stopServer(3 - id);
-    const [start, written] = [performance.now(), operations.execute(plainPut('a', '2'))];
+    const start = performance.now();
+    const written = operations.execute(plainPut('a', '2'));
     await until('the step down', () => cluster.statusOf(id).role !== 'leader');
     await cluster.startServer(3 - id);
     expect([await held, await written]).toMatchObject([{ revision: 2, changes: [] }, { revision: 3 }]);
@@ -210,7 +212,8 @@ describe('the state machine', () => {
   });
 
   it('gets the expiry of heavy leases in several entries', () => {
-    const [machine, overdue] = [filled(1_000_000), toValue(times(3, (n) => [0, n + 1]))];
+    const machine = filled(1_000_000);
+    const overdue = toValue(times(3, (n) => [0, n + 1]));
     expect(
       [1, 1e6, 2e6].map((most) => asTuple(spec.bearable(iface, overdue, machine, 0, most)).length),
     ).toEqual([1, 2, 3]);

@@ -50,7 +50,8 @@ it('all bytes survive their stored form, and text stands for itself', () => {
 
 it('stored forms sort like their bytes', () => {
   const sortAlike = (start: Buffer, left: Buffer, right: Buffer): boolean => {
-    const [a, b] = [Buffer.concat([start, left]), Buffer.concat([start, right])];
+    const a = Buffer.concat([start, left]);
+    const b = Buffer.concat([start, right]);
     return Math.sign(compare(storedForm(a), storedForm(b))) === a.compare(b);
   };
   fc.assert(fc.property(bytes, bytes, bytes, sortAlike), { ...runs, numRuns: 5_000 });
@@ -65,7 +66,8 @@ it('no two strings are stored forms of the same bytes', () => {
 
 it('the range of a prefix has exactly the keys that begin with its bytes', () => {
   const matches = (start: Buffer, rest: Buffer, other: Buffer): boolean => {
-    const [prefix, key] = [Buffer.concat([start, rest]), Buffer.concat([start, other])];
+    const prefix = Buffer.concat([start, rest]);
+    const key = Buffer.concat([start, other]);
     const {
       key: from,
       end: [end = ''],

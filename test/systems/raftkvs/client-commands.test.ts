@@ -55,7 +55,8 @@ describe('a command on the command line', () => {
   );
 
   it('takes a value from standard input unchanged, but not after --, and only as UTF-8', async () => {
-    const [store, value] = [new MapStore(), '\uFEFF é\r\n'];
+    const store = new MapStore();
+    const value = '\uFEFF é\r\n';
     for (const line of ['put a -', 'put b', 'cas c -', 'put -- d -', 'put - -- e'])
       await run(line, store, value);
     expect(await run('put f -', store, Buffer.of(0xe9))).toMatchObject({ code: 1 });

@@ -8,12 +8,11 @@ import { Standing } from '../../../systems/raftkvs/client/standing.ts';
 const contact = (description: object, rest: Partial<Contact> = {}): Contact =>
   ({ isListed: true, isCurrent: true, description: { hasLeader: true, ...description }, ...rest }) as Contact;
 
-const [a, b] = [contact({ cluster: 'a' }), contact({ cluster: 'b' })];
+const a = contact({ cluster: 'a' });
+const b = contact({ cluster: 'b' });
 const leaderless = contact({ cluster: 'a', hasLeader: false });
-const [silent, unlisted] = [
-  { ...b, isCurrent: false },
-  { ...b, isListed: false },
-];
+const silent = { ...b, isCurrent: false };
+const unlisted = { ...b, isListed: false };
 
 it.each([
   ['has the most addresses', [b, a, a], true, 'chosen'],
@@ -34,7 +33,8 @@ it('the status names the leader of the latest term', () => {
 });
 
 it('a minority that refuses the credentials counts only after a second in which nobody accepts them', () => {
-  const [standing, refusing] = [new Standing(), { ...silent, refusal: 'revoked' }];
+  const standing = new Standing();
+  const refusing = { ...silent, refusal: 'revoked' };
   const isRefused = (milliseconds: number, other: Contact): boolean => {
     standing.update([refusing, silent, other], milliseconds);
     return standing.errorFor('get') !== undefined;

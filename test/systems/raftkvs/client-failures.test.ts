@@ -34,8 +34,11 @@ it.each([false, true])(
   async (isInDoubt) => {
     const harness = new Harness();
     const resources = {
-      ...{ config: { clientRequestTimeout: 1_000 }, net: {}, backlog: { bytes: 0 } },
-      ...{ servers: { standing: new Standing() }, environment: harness.environment },
+      config: { clientRequestTimeout: 1_000 },
+      net: {},
+      backlog: { bytes: 0 },
+      servers: { standing: new Standing() },
+      environment: harness.environment,
     };
     const lane = new ClientLane({ node: 1, start: configuredStart(harness.environment) }, resources as never);
     const answer = lane.send(put);

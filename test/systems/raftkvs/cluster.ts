@@ -204,7 +204,8 @@ export async function testConfig(options: TestClusterOptions, directory: string)
   const { servers, clients, settings = sharedMachineSettings } = options;
   const ports = await unusedPorts(2 * servers + 1);
   const entries = Array.from({ length: servers }, (_, index) => {
-    const [mailbox, monitor] = [ports[2 * index], ports[2 * index + 1]];
+    const mailbox = ports[2 * index];
+    const monitor = ports[2 * index + 1];
     return `  ${index + 1}: { mailboxAddr: "127.0.0.1:${mailbox}", monitorAddr: "127.0.0.1:${monitor}" }`;
   });
   const range = clients === 1 ? '1' : `1-${clients}`;

@@ -90,7 +90,8 @@ it.each([
 });
 
 it('a store with many keys takes a snapshot after a tenth of the bytes', () => {
-  const [policy, value] = [new Policy(1_000, memoryBudget(2 ** 32), new ManualClock()), 'x'.repeat(2 ** 20)];
+  const policy = new Policy(1_000, memoryBudget(2 ** 32), new ManualClock());
+  const value = 'x'.repeat(2 ** 20);
   policy.observeKeys(100_000);
   expect([policy.upTo(0, 3, value), policy.upTo(0, 4, value)]).toEqual([undefined, 1]);
 });

@@ -24,7 +24,8 @@ function openAsEarlierRelease(cluster: TestCluster): Promise<string> {
 describe('a data directory', () => {
   it('does not vote after it was copied or moved back, unless it is trusted by its name', async (context) => {
     const cluster = await TestCluster.during(context, { servers: 1 });
-    const [directory, aside] = [cluster.directoryOf(1), cluster.directoryOf(99)];
+    const directory = cluster.directoryOf(1);
+    const aside = cluster.directoryOf(99);
     const statusAtStart = async () => {
       const status = (await cluster.startServer(1)).status();
       await cluster.stopServers();
@@ -87,11 +88,9 @@ describe('a data directory', () => {
   it('is restored only for a founder without notes, and is then closed to earlier releases', async (context) => {
     const cluster = await TestCluster.during(context, { servers: 1, running: [] });
     const { config } = cluster;
-    const [path, directory, encoder] = [
-      `${config.dataDir}.backup`,
-      cluster.directoryOf(1),
-      new BackupEncoder(),
-    ];
+    const path = `${config.dataDir}.backup`;
+    const directory = cluster.directoryOf(1);
+    const encoder = new BackupEncoder();
     writeFileSync(
       path,
       Buffer.concat([encoder.header({ cluster: 'old', index: 1, keys: 0 }), encoder.end().bytes]),

@@ -8,7 +8,8 @@ import { addressesOf, peerOf, stubConfig, StubNetwork, StubStore } from './serve
 const description = { id: 2, incarnation: 'new', cluster: 'ours', hasLeader: true, index: 1, members: [] };
 
 describe('if the file and the membership give different addresses, a server', () => {
-  const [listed, learned] = [addressesOf(2), addressesOf(7)];
+  const listed = addressesOf(2);
+  const learned = addressesOf(7);
 
   function choice(atListed: object | undefined, atLearned: object | undefined, peer = peerOf(2)) {
     const network = new StubNetwork();
@@ -43,7 +44,8 @@ describe('if the file and the membership give different addresses, a server', ()
 });
 
 it('a server describes only what is on disk, to the owner of an id, for ten seconds', () => {
-  const [network, store] = [new StubNetwork(), new StubStore()];
+  const network = new StubNetwork();
+  const store = new StubStore();
   const describer = new Describer({
     hub: network.hub,
     link: linkOptions(stubConfig(1)),

@@ -44,7 +44,8 @@ async function compiled(...edits: readonly Edit[]): Promise<string> {
 
 async function newConfig(): Promise<ReturnType<typeof parseConfig>> {
   const [mailboxAddr, monitorAddr] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`);
-  const [dataDir, servers] = [join(folderWith({}), 'data'), { 1: { mailboxAddr, monitorAddr } }];
+  const dataDir = join(folderWith({}), 'data');
+  const servers = { 1: { mailboxAddr, monitorAddr } };
   return parseConfig(JSON.stringify({ numServers: 1, persist: true, dataDir, servers }), 'one.yaml');
 }
 

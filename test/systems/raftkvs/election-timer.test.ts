@@ -5,7 +5,8 @@ import { ManualClock } from '../../../runtime/testing/index.ts';
 import { newLeaderTimeout } from '../../../systems/raftkvs/server/election-timer.ts';
 
 function twoTimeoutsAfter(loadingMilliseconds: number): number[] {
-  const [clock, attempt] = [new ManualClock(), { touch: () => true } as unknown as Attempt];
+  const clock = new ManualClock();
+  const attempt = { touch: () => true } as unknown as Attempt;
   const config = { leaderElection: { timeout: 100, timeoutOffset: 100 }, appendEntriesSendInterval: 10 };
   const timer = newLeaderTimeout(config, loadingMilliseconds, {
     ...nodeEnvironment(),

@@ -65,14 +65,13 @@ function portOf(
       'content-type': 'application/grpc',
     };
     const receiver = dispatcher.accept({
-      ...{
-        connection,
-        headers: new Map(Object.entries({ ...grpc, ...headers })),
-        headerBytes: Object.values<string>(headers).join('').length,
-        isClosed: false,
-        sentBytes: 0,
-      },
-      ...{ respond: () => undefined, end: () => undefined },
+      connection,
+      headers: new Map(Object.entries({ ...grpc, ...headers })),
+      headerBytes: Object.values<string>(headers).join('').length,
+      isClosed: false,
+      sentBytes: 0,
+      respond: () => undefined,
+      end: () => undefined,
       allow: (bytes) => (stream.allowedBytes = bytes),
       write: (parts, onSent) => {
         written.push(...parts);
@@ -98,7 +97,9 @@ function portOf(
 
 function newConnection() {
   const connection = {
-    ...{ socket: {} as Socket, close: () => undefined, isThrottled: false },
+    socket: {} as Socket,
+    close: () => undefined,
+    isThrottled: false,
     throttle: (isOn: boolean): void => void (connection.isThrottled = isOn),
   };
   return connection;

@@ -18,7 +18,8 @@ import { access, tlsSection, tokens } from './secure-cluster.ts';
 useVirtualTime();
 
 const folder = mkdtempSync(join(tmpdir(), 'raftkvs-etcd-'));
-const [authority, former] = [new Authority(folder), new Authority(folder, 'former', 'former-ca')];
+const authority = new Authority(folder);
+const former = new Authority(folder, 'former', 'former-ca');
 const ca = Buffer.from(authority.pem);
 const endings: (() => unknown)[] = [];
 let cluster: TestCluster;
@@ -104,7 +105,8 @@ it('gives a caller of the JSON gateway its role, in both versions of HTTP', asyn
     socket.write(`${line} HTTP/1.1\r\nHost: etcd\r\n${header}\r\nContent-Length: 14\r\n\r\n{"key":"YQ=="}`);
     return String(await once(socket, 'data')).slice(9, 12);
   };
-  const [put, viewer] = ['POST /v3/kv/put', pairOf('viewer')];
+  const put = 'POST /v3/kv/put';
+  const viewer = pairOf('viewer');
   expect([
     await statusOf('GET /version', {}),
     await statusOf('GET /version', viewer),
@@ -145,8 +147,11 @@ it('closes although a client never ends its connection', async (context) => {
 });
 
 it('gives each certificate and token its role', async () => {
-  const [app, viewer, nobody] = [clientOf(pairOf('app')), clientOf(pairOf('viewer')), clientOf()];
-  const [pair, denied] = [{ key: 'a' }, etcdRefusal(status.PERMISSION_DENIED, 'permission denied')];
+  const app = clientOf(pairOf('app'));
+  const viewer = clientOf(pairOf('viewer'));
+  const nobody = clientOf();
+  const pair = { key: 'a' };
+  const denied = etcdRefusal(status.PERMISSION_DENIED, 'permission denied');
   await app.call('Put', { ...pair, value: 'x'.repeat(200_000) });
   expect(await viewer.call('Txn', { success: [{ requestRange: pair }] })).toMatchObject({ succeeded: true });
   await expect(viewer.call('Txn', { failure: [{ requestPut: pair }] })).rejects.toMatchObject(denied);
@@ -162,8 +167,10 @@ it('gives each certificate and token its role', async () => {
 });
 
 it('ends the connections of a removed authority, also those that have not begun HTTP/2', async () => {
-  const [early, late] = [secure(former), secure(former)];
-  const [earlyReceives, lateReceives] = [listen(early), listen(late)];
+  const early = secure(former);
+  const late = secure(former);
+  const earlyReceives = listen(early);
+  const lateReceives = listen(late);
   early.write(opening);
   late.write(Buffer.concat([opening, acknowledgement, statusCall]));
   await once(early, 'data');

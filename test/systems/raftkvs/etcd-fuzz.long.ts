@@ -13,7 +13,9 @@ import { lineOfLeader } from './full-line.ts';
 
 const firstSeed = Number(process.env['SEED'] ?? 1);
 const count = Number(process.env['COUNT'] ?? 2_000);
-const [callsPerRound, connections, concurrentCalls] = [2_000, 4, 256];
+const callsPerRound = 2_000;
+const connections = 4;
+const concurrentCalls = 256;
 
 /** A round that takes longer has a call that hangs. */
 const roundMilliseconds = 60_000;

@@ -68,7 +68,8 @@ async function replies(...frames: Buffer[]): Promise<{ type: number | undefined;
 }
 
 it(`reads compressed headers with any bytes and any authority, from seed ${seed}`, async () => {
-  const [session, random] = [dial({ headerTableSize: 0 }), seededRandom(seed)];
+  const session = dial({ headerTableSize: 0 });
+  const random = seededRandom(seed);
   for (let byte = 32; byte < 256; byte += 1) {
     const headers = {
       ':path': '/headers',

@@ -143,7 +143,8 @@ it('refuses web pages', async () => {
 });
 
 it('finds the objects of a body that arrives byte by byte', () => {
-  const [reader, objects] = [new ObjectReader(), ['{"a":"}\\"\\\\"}', ' {"b":[{}]}']];
+  const reader = new ObjectReader();
+  const objects = ['{"a":"}\\"\\\\"}', ' {"b":[{}]}'];
   expect(
     [...Buffer.from(objects.join(''))].flatMap((byte) => reader.read(Buffer.of(byte), 9)).map(String),
   ).toEqual(objects);

@@ -101,7 +101,8 @@ describe('the Watch service', () => {
       while (last < startRevision + 60) last = await put('p');
     })();
     for (let seen = startRevision - 1; seen < startRevision + 60;) {
-      const [least, responses] = [last, await call.untilProgress()];
+      const least = last;
+      const responses = await call.untilProgress();
       for (const { kv } of responses.flatMap(({ events }) => events)) expect(kv?.modified).toBe(++seen);
       expect(responses.at(-1)?.header?.revision).toBe(seen);
       expect(seen).toBeGreaterThanOrEqual(least);
@@ -113,7 +114,7 @@ describe('the Watch service', () => {
     const { call, put } = await served(context, { progressMilliseconds: 20 });
     await call.create({ key: 'quiet' });
     await call.create({ key: 'quiet', progressNotify: true });
-    for (let [revision, seen] = [await put('other'), 0]; seen < revision;) {
+    for (let revision = await put('other'), seen = 0; seen < revision;) {
       const response = await call.next();
       expect(response).toMatchObject({ watchId: 1n, events: [] });
       seen = response.header?.revision ?? 0;
@@ -176,7 +177,8 @@ describe('the Watch service', () => {
 
   it('waits for clients that do not read, and resets the oldest when their responses fill the memory', async (context) => {
     const { call, open, put } = await served(context, { unreadBytes: 1.5 * large.length });
-    const [oldest, sharing] = [open(), [open(), open(), open()]];
+    const oldest = open();
+    const sharing = [open(), open(), open()];
     await Promise.all([oldest.create({ key: 's0' }), call.create({ key: 's', rangeEnd: 't' })]);
     for (const slow of sharing) await slow.create({ key: 's1' });
     const reset = new Promise((resolve) => oldest.stream.on('close', resolve));

@@ -50,7 +50,10 @@ export async function startWithEtcd(
 ): Promise<{ readonly cluster: LocalCluster; readonly address: string; readonly client: EtcdClient }> {
   const address = `127.0.0.1:${(await freePorts(1))[0]}`;
   const cluster = await LocalCluster.start({
-    ...{ numServers: 1, numClients: 1, nodeArguments, serverProgram: programArguments('server') },
+    numServers: 1,
+    numClients: 1,
+    nodeArguments,
+    serverProgram: programArguments('server'),
     serverFlags: () => ['--etcd', address, '--etcd-timeout', '1m'],
   });
   const client = new EtcdClient(address);

@@ -14,7 +14,8 @@ import { dial, framed, openCall, outcomeOf } from './etcd-wire.ts';
 
 useVirtualTime();
 
-const [someLease, noSuchLease] = ['ffffffffffffffff', '0000000000000001'];
+const someLease = 'ffffffffffffffff';
+const noSuchLease = '0000000000000001';
 const invalid = (text: string): object => etcdRefusal(status.INVALID_ARGUMENT, text);
 const put = (key: string, value = '') => ({ requestPut: { key, value } });
 
@@ -94,7 +95,8 @@ describe('the etcd API of one server', () => {
     const large = client.call('Range', { key: 'large' }).then(onAnswer);
     await client.call('Put', { key: 'small', value: '1' });
     expect(await client.call('Range', { key: 'small', rangeEnd: 'small0' })).toMatchObject({ count: 1 });
-    const [renewals, watch] = [client.stream('LeaseKeepAlive'), client.stream('Watch')];
+    const renewals = client.stream('LeaseKeepAlive');
+    const watch = client.stream('Watch');
     renewals.write({ id: someLease });
     expect(await renewals.end().toArray()).toMatchObject([{ id: someLease, ttl: 600 }]);
     watch.write({ createRequest: { key: 'a' } });
@@ -153,7 +155,8 @@ describe('the etcd API of one server', () => {
   it('accepts eight levels of transactions, unknown fields and the extreme numbers', async () => {
     expect(await client.call('Txn', nested(8))).toMatchObject({ succeeded: true });
     await client.call('Put', Buffer.concat([methods.Put.request.encode({ key: 'e' }), Buffer.of(0x78, 1)]));
-    const [least, most] = [-(2 ** 63), 2 ** 63 - 1024];
+    const least = -(2 ** 63);
+    const most = 2 ** 63 - 1024;
     const request = {
       key: 'e',
       limit: most,
@@ -237,7 +240,8 @@ describe('the etcd API of one server', () => {
     onTestFinished(() => session.destroy());
     const outcome = (path: string, body: Buffer, headers = {}) =>
       outcomeOf(openCall(session, path, headers).end(body));
-    const [range, request] = [pathOf('Range'), framed(methods.Range.request.encode({ key: 'a' }))];
+    const range = pathOf('Range');
+    const request = framed(methods.Range.request.encode({ key: 'a' }));
     expect(await outcome('/etcdserverpb.Auth/UserAdd', request)).toMatch(/^12 .*UserAdd is not implemented/u);
     expect(await outcome(range, request, { 'grpc-encoding': 'gzip' })).toMatch(/^12 /u);
     expect(await outcome(range, request, { 'content-type': 'text/plain' })).toBe('HTTP 404');
@@ -285,7 +289,8 @@ it('lists the URL of each member, and ends the calls that require a leader when 
   expect(error).toMatchObject(etcdRefusal(status.UNAVAILABLE, 'server stopped'));
   expect(cluster.servers.get(2)?.health().isReady).toBe(false);
 
-  const [needsLeader, noLeader] = [{ hasleader: 'true' }, etcdRefusal(status.UNAVAILABLE, 'no leader')];
+  const needsLeader = { hasleader: 'true' };
+  const noLeader = etcdRefusal(status.UNAVAILABLE, 'no leader');
   const ended = once(one.client.stream('LeaseKeepAlive', needsLeader).resume(), 'error');
   await cluster.stopServer(2);
   expect(await ended).toMatchObject([noLeader]);
@@ -333,7 +338,8 @@ it('drops a write whose deadline passes while it waits for a leader', async (con
   context.onTestFinished(() => session.destroy());
   const write = (key: string, headers = {}): Promise<string> =>
     outcomeOf(openCall(session, pathOf('Put'), headers).end(framed(methods.Put.request.encode({ key }))));
-  const [hasty, patient] = [write('hasty', { 'grpc-timeout': '200m' }), write('patient')];
+  const hasty = write('hasty', { 'grpc-timeout': '200m' });
+  const patient = write('patient');
   expect(await hasty).toBe('4 context deadline exceeded');
   await cluster.startServer(2);
   expect(await patient).toBe('0');

@@ -20,7 +20,9 @@ class Reader {
   error: unknown = undefined;
 
   constructor(stub: HistoryStub, range: KeyRange, start: number, isEager = true) {
-    [this.range, this.start, this.isEager] = [range, start, isEager];
+    this.range = range;
+    this.start = start;
+    this.isEager = isEager;
     this.watcher = stub.feed.watch(
       range,
       start,
@@ -70,16 +72,19 @@ describe('a feed', () => {
       const newKey = (): string => `${'abcdef'[below(6)]}${'xyz'.slice(below(4))}`;
       const stub = new HistoryStub();
       stub.span = 1 + below(20);
-      const [value, trims] = [seed % 2 === 0 ? megabyte : '', seed % 3 === 0];
+      const value = seed % 2 === 0 ? megabyte : '';
+      const trims = seed % 3 === 0;
       const readers: Reader[] = [];
       const check = (reader: Reader): void =>
         expect(reader.seen, `seed ${seed}`).toEqual(reader.expected(stub, reader.watcher.position));
       for (let step = 0; step < 500; step++) {
-        const [choice, reader] = [below(100), readers[below(readers.length)]];
+        const choice = below(100);
+        const reader = readers[below(readers.length)];
         const request = [...stub.requests][below(stub.requests.size)];
         if (choice < 20) stub.write([...new Set([newKey(), newKey(), newKey()].slice(below(3)))], value);
         else if (choice < 28) {
-          const [key, end] = [newKey(), newKey()];
+          const key = newKey();
+          const end = newKey();
           const range = below(2) === 0 ? only(key) : { key, end: [end > key ? end : ''] };
           const { revision, first } = await stub.feed.history();
           const start = below(2) === 0 ? revision + 1 : first + below(revision + 5 - first);
@@ -108,7 +113,8 @@ describe('a feed', () => {
   });
 
   it('serves thousands of watchers with a few requests, also when they start in the past', async () => {
-    const [stub, keys] = [new HistoryStub(), numbered(2_000)];
+    const stub = new HistoryStub();
+    const keys = numbered(2_000);
     for (const key of keys) stub.write([key]);
     await stub.feed.history();
     const readers = keys.map((key, n) => new Reader(stub, only(key), n + 1));
@@ -151,9 +157,11 @@ describe('a feed', () => {
   });
 
   it('ends only the watchers whose own keys a large delete has touched', async () => {
-    const [stub, keys] = [new HistoryStub(), numbered(200)];
+    const stub = new HistoryStub();
+    const keys = numbered(200);
     const readers = await readersOf(stub, keys);
-    [stub.oldest, stub.swept] = [3, 'key/77'];
+    stub.oldest = 3;
+    stub.swept = 'key/77';
     stub.write(['key/77']);
     await stub.settle();
     stub.write(keys);
@@ -174,8 +182,10 @@ describe('a feed', () => {
   });
 
   it('bounds the memory of thousands of slow watchers, which catch up or fall off later', async () => {
-    const [stub, keys] = [new HistoryStub(), numbered(100)];
-    [stub.span, stub.receive] = [1, (value) => Buffer.from(value).toString()];
+    const stub = new HistoryStub();
+    const keys = numbered(100);
+    stub.span = 1;
+    stub.receive = (value) => Buffer.from(value).toString();
     const slow = await readersOf(stub, Array.from({ length: 30 }, () => keys).flat(), false);
     const [fast] = await readersOf(stub, ['key/99']);
     const before = retainedMegabytes();

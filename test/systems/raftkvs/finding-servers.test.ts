@@ -53,10 +53,8 @@ describe('a client', () => {
 
   it('gets no answer to requests that name another cluster', async (context) => {
     const cluster = await TestCluster.during(context);
-    const [servers, server] = [
-      new Gauge(),
-      makeRecordFromObject({ isMember: true, isOld: false, cluster: 'other' }),
-    ];
+    const servers = new Gauge();
+    const server = makeRecordFromObject({ isMember: true, isOld: false, cluster: 'other' });
     servers.show(makeTuple(server, server, server));
     const store = await cluster.connect({
       requestTimeoutMilliseconds: 1_500,

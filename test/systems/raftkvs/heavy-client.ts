@@ -14,7 +14,8 @@ export interface HeavyClient extends Connection {
   readonly sleep: (milliseconds: number) => Promise<void>;
 }
 
-const [small, everything] = [prefixRange('heavy/small/'), { prefix: 'heavy/' }];
+const small = prefixRange('heavy/small/');
+const everything = { prefix: 'heavy/' };
 const leaseId = (number: number): string => `1${String(number).padStart(15, '0')}`;
 
 function times<T>(count: number, call: (number: number) => Promise<T>): Promise<T[]> {
@@ -84,7 +85,9 @@ export const deeds: Readonly<Record<string, Deed>> = {
     while ((await countOf(client)) > 0) await client.sleep(200);
   },
   'a long queue for a lock': async (client) => {
-    const [{ store }, count, long] = [client, Math.floor(client.size / 20), { ttlSeconds: 3_600 }];
+    const { store } = client;
+    const count = Math.floor(client.size / 20);
+    const long = { ttlSeconds: 3_600 };
     await store.lock('heavy/lock', long);
     const waits = times(count, () => store.lock('heavy/lock', long).catch(codeOf));
     while ((await countOf(client, prefixRange('heavy/lock/'))) <= count) await client.sleep(100);

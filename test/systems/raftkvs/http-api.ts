@@ -123,7 +123,10 @@ export async function startWithApi(
   const { nodeArguments = [], flags = [] } = options;
   const ports = await freePorts(numServers);
   const cluster = await LocalCluster.start({
-    ...{ numServers, numClients: 1, nodeArguments, serverProgram: programArguments('server') },
+    numServers,
+    numClients: 1,
+    nodeArguments,
+    serverProgram: programArguments('server'),
     serverFlags: (id) => ['--http', `127.0.0.1:${ports[id - 1]}`, ...flags],
   });
   onTestFinished(() => cluster.stop());

@@ -50,7 +50,8 @@ describe('the HTTP API', () => {
     const free = fillRoom(line);
     const join = vi.spyOn(line, 'join');
     const head = 'GET /v1/keys/large HTTP/1.1\r\nHost: localhost\r\n';
-    const [staying, leaving] = [connect(api.port, '127.0.0.1'), connect(api.port, '127.0.0.1')];
+    const staying = connect(api.port, '127.0.0.1');
+    const leaving = connect(api.port, '127.0.0.1');
     for (const socket of [staying, leaving])
       socket.write(`${head}\r\n${head}\r\n${head}Connection: close\r\n\r\n`);
     await until(

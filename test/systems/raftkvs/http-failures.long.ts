@@ -36,7 +36,8 @@ function resultOf({ kind }: Request, { status, body }: Reply): unknown {
 it(`writes that go to two servers each are linearizable while leaders crash (seed ${seed})`, async () => {
   const { cluster, ports } = await startWithApi(3, { flags: ['--http-timeout', '500ms'] });
   const history = newHistory();
-  let [answered, isOver] = [0, false];
+  let answered = 0;
+  let isOver = false;
   const user = async (number: number): Promise<void> => {
     const random = seededRandom(seed + number);
     const untilAnswered = async (request: Request, serial: string): Promise<Reply> => {
@@ -84,7 +85,8 @@ it('a server without a majority says that a write may take effect, and answers i
   const { cluster, ports } = await startWithApi(2, { flags: ['--http-timeout', '1s'] });
   const [port = 0] = ports;
   await cluster.stopServer(2, 'SIGKILL');
-  const [read, write] = [send(port, 'GET /v1/keys/a'), send(port, 'PUT /v1/keys/a', { value: '1' })];
+  const read = send(port, 'GET /v1/keys/a');
+  const write = send(port, 'PUT /v1/keys/a', { value: '1' });
   // The server has accepted both connections when it answers a later one.
   await send(port, 'GET /v1/openapi.json', undefined, { agent: false });
   expect(await cluster.stopServer(1, 'SIGTERM')).toBe(0);

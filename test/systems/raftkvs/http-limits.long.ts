@@ -112,7 +112,8 @@ function damagedRequest(random: Random): Buffer {
 async function converse(port: number, random: Random, length: number): Promise<string[]> {
   const socket = connect(port, '127.0.0.1').setEncoding('latin1');
   socket.write(Array.from({ length: length - 1 }, () => randomRequest(random)).join(''), 'latin1');
-  const [last, statuses] = [damagedRequest(random), [] as string[]];
+  const last = damagedRequest(random);
+  const statuses = [] as string[];
   let rest = '';
   socket.on('data', (chunk: string) => {
     // Every answer ends with a line of JSON, unless it is a 304.
@@ -132,7 +133,8 @@ it(
   async () => {
     const { cluster, ports } = await startWithApi(1, { nodeArguments, flags: ['--http-timeout', '1m'] });
     const [port = 0] = ports;
-    const [length, seen] = [25, new Map<string, number>()];
+    const length = 25;
+    const seen = new Map<string, number>();
     let next = 0;
     const user = async (): Promise<void> => {
       while (next * length < count)

@@ -67,7 +67,8 @@ describe('an ETag', () => {
       (_, n) => `${head(n)}\r\nContent-Length: 12\r\n\r\n{"value":""}`,
     );
     await put('packed', '');
-    const [socket, before] = [connect(api.port, '127.0.0.1'), cluster.statusOf(1).logLength];
+    const socket = connect(api.port, '127.0.0.1');
+    const before = cluster.statusOf(1).logLength;
     socket.write(requests.join(''));
     expect(new Set((await text(socket)).match(/^etag: "\d+"/gmu)).size).toBe(20);
     expect(cluster.statusOf(1).logLength - before).toBeLessThan(10);

@@ -105,7 +105,8 @@ describe('the HTTP API', () => {
     for (const key of keys) await store.put(key, '');
     const page = (after: string): Promise<Reply> =>
       send(`GET /v1/keys?${new URLSearchParams({ prefix: 'long/', limit: '1', after })}`);
-    const [seen, cursors]: [string[], (string | null)[]] = [[], ['']];
+    const seen: string[] = [];
+    const cursors: (string | null)[] = [''];
     while (cursors.at(-1) !== null) {
       const { pairs, next } = (await page(cursors.at(-1) ?? '')).body as {
         pairs: { key: string }[];
@@ -280,7 +281,8 @@ describe('the HTTP API', () => {
 
 it('HTTPS gives each certificate and token its role, and names the cause of a refusal', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'raftkvs-https-'));
-  const [authority, other] = [new Authority(folder), new Authority(folder, 'other', 'other-ca')];
+  const authority = new Authority(folder);
+  const other = new Authority(folder, 'other', 'other-ca');
   const sections = `tls: ${JSON.stringify(tlsSection(authority, 1))}\naccess: ${JSON.stringify(access)}`;
   const secure = await TestCluster.start({
     servers: 1,

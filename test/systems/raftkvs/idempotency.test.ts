@@ -10,7 +10,8 @@ const guest = { clientIds: [], concurrentRequests: 4 };
 describe('a write with an idempotency key', () => {
   it('takes effect once, across clients, leaders, snapshots and restarts', async (context) => {
     const cluster = await TestCluster.during(context);
-    const [first, second] = [await cluster.connect(guest), await cluster.connect(guest)];
+    const first = await cluster.connect(guest);
+    const second = await cluster.connect(guest);
     const writeAll = async (store: typeof first): Promise<unknown[]> => [
       await store.compareAndSet('lock', undefined, 'mine', { idempotencyKey: 'take' }),
       await store.compareAndSet('lock', 'later', 'never', { idempotencyKey: 'miss' }),

@@ -122,7 +122,8 @@ export const jumpClocks: Incident = async (site) => {
 /** A client stands still or is cut off, often for longer than its leases last. */
 export const strandClient: Incident = async (site) => {
   await site.leader();
-  const [client, milliseconds] = [pick(site, site.clients), 500 + 2_500 * site.world.random()];
+  const client = pick(site, site.clients);
+  const milliseconds = 500 + 2_500 * site.world.random();
   if (site.world.random() < 0.5) client.fault('pause', { milliseconds });
   else site.world.partition([client], [...site.servers.values()], { milliseconds });
 };

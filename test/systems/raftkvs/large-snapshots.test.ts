@@ -29,7 +29,8 @@ describe('large snapshots', () => {
     expect(await (await cluster.connect()).list()).toEqual(pairs);
     await cluster.stopServers();
     for (const id of [1, 2, 3]) {
-      const [directory, identity] = [cluster.directoryOf(id), `raftkvs server ${id} of 3`];
+      const directory = cluster.directoryOf(id);
+      const identity = `raftkvs server ${id} of 3`;
       const opening = openLevelStorage(directory, { identity, aliases: [identity + marks[0]] });
       expect(await opening.then((storage) => storage.close().then(() => 'opened'), String)).toContain(
         'start version 0.3.0',
@@ -44,7 +45,8 @@ describe('large snapshots', () => {
   it('are measured for the quota in slices, which any exact measurement may overtake', () => {
     const machine = (length: number) =>
       toValue({ data: new Map(Array.from({ length }, (_, index) => [`${100_000 + index}`, ''])) });
-    const [sm, unused] = [newLocalSharedVariable(machine(2_000)), newLocalSharedVariable(0)];
+    const sm = newLocalSharedVariable(machine(2_000));
+    const unused = newLocalSharedVariable(0);
     const quota = new Quota(1, { sm, log: unused, commitIndex: unused });
     const slices: (() => void)[] = [];
     for (const length of [3_000, 100]) {

@@ -126,7 +126,8 @@ scenario('another client lists the leases, and revokes one by its id', async (sc
   await scene.keys();
   const owner = scene.client('owner');
   const lock = await owner.call(({ store }) => store.lock('job', { ttlSeconds: 600 }));
-  const [{ id }, short] = [lock.lease, await owner.call(({ store }) => store.lease(60))];
+  const { id } = lock.lease;
+  const short = await owner.call(({ store }) => store.lease(60));
   await world.sleep(1_100);
   const listed = await scene.look((store) => runCommand({ kind: 'leases' }, store, {}));
   expect(listed.text).toBe(`${short.id} 58 60\n${id} 598 600`);

@@ -16,7 +16,8 @@ it('a server that listens behind a proxy serves at the addresses in the configur
     settings: 'persist: false',
   });
   onTestFinished(() => cluster.stop());
-  const [advertised, listen] = [cluster.config.servers.get(1) as ServerAddresses, await freeAddresses()];
+  const advertised = cluster.config.servers.get(1) as ServerAddresses;
+  const listen = await freeAddresses();
   for (const port of ['mailboxAddr', 'monitorAddr'] as const) {
     const proxy = createServer((near) => {
       const far = connect(parseAddress(listen[port]));

@@ -50,7 +50,8 @@ it('lock gives its command the input, the key and the revision, and exits with i
 it('lock waits for its turn, and leaves the queue at a signal or after --wait', async () => {
   const lock = await store.lock('busy', { ttlSeconds: 600 });
   const words = (...flags: string[]) => [...lockWords('busy'), ...flags, '--', 'echo', 'ran'];
-  const [quitter, patient] = [start(words()), start(words())];
+  const quitter = start(words());
+  const patient = start(words());
   await until('the queue', async () => (await queueOf('busy')).length === 3);
   quitter.child.kill('SIGINT');
   expect(await quitter.ended).toEqual({ code: 130, stdout: '', stderr: '' });

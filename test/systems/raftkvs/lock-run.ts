@@ -87,7 +87,8 @@ export class LockRun {
       };
     };
     const operations: Operations = { changes, execute: () => Promise.reject(new Error('no contender asks')) };
-    const [ended, environment] = [new AbortController().signal, { ...nodeEnvironment(), clock, random }];
+    const ended = new AbortController().signal;
+    const environment = { ...nodeEnvironment(), clock, random };
     return {
       operations,
       ended,
@@ -158,7 +159,8 @@ export class LockRun {
     if (operation.op === 'grant') self.lease = operation.id;
     if (operation.op === 'revoke' && result.kind === 'done') this.log('EndLease', self);
     if (operation.op !== 'txn') return result;
-    const [first, isOk] = [operation.success[0], result.kind === 'txn' && result.ok];
+    const first = operation.success[0];
+    const isOk = result.kind === 'txn' && result.ok;
     if (first === undefined) {
       if (isOk) this.log('Write', self);
       return result;

@@ -107,7 +107,8 @@ it('a signal after the end of the command stops the rest of its group', async ()
 
 it('a lost lock sends SIGTERM, and SIGKILL a tenth of the time to live later', async () => {
   const { ended, lose } = await startScript('trap "" TERM; : >ready; exec sleep 60', '1');
-  const [stop, send] = [vi.spyOn(Supervised.prototype, 'stop'), vi.spyOn(Supervised.prototype, 'send')];
+  const stop = vi.spyOn(Supervised.prototype, 'stop');
+  const send = vi.spyOn(Supervised.prototype, 'send');
   onTestFinished(() => [stop, send].forEach((spy) => spy.mockRestore()));
   lose();
   expect(await ended).toEqual({ code: 7, stdout: '', stderr: 'raftkvs-client: lost\n' });

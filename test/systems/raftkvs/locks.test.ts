@@ -143,7 +143,8 @@ scenario('waitMilliseconds limits only the wait behind another contender', async
 scenario(
   'a timed wait gets a lock that was freed in time, although no event said so',
   async (scene, world) => {
-    const [holder, client] = [scene.client('holder'), scene.client('client')];
+    const holder = scene.client('holder');
+    const client = scene.client('client');
     const lock = await (await scene.contend(holder)).lock;
     (await client.result()).operations.changes = () => new Promise(() => undefined);
     const waiter = await scene.contend(client, { waitMilliseconds: 1_000 });
@@ -337,7 +338,8 @@ it('large writes and a lock move on from a leader that is cut off', () =>
       client.call(({ store }) => Promise.all([...'abc'].map((key) => store.put(key, 'x'.repeat(size)))));
     await write(70_000);
     const lock = await client.call(({ store }) => store.lock('job', { ttlSeconds: 4 }));
-    const [old, start] = [site.server((await site.leader()).id), world.nowMilliseconds];
+    const old = site.server((await site.leader()).id);
+    const start = world.nowMilliseconds;
     world.partition(
       [old],
       [...site.servers.values()].filter((one) => one !== old),

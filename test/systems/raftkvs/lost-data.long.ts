@@ -7,7 +7,8 @@ import { silentLogger, TestCluster, until } from './cluster.ts';
 /** Servers 1 and 2 acknowledge a write. Then server 2 loses it and server 1 stays away, while server 3 returns. */
 async function afterLoss(context: TestContext, isRestored: boolean): Promise<TestCluster> {
   const cluster = await TestCluster.during(context);
-  const [directory, backup] = [cluster.directoryOf(2), cluster.directoryOf(99)];
+  const directory = cluster.directoryOf(2);
+  const backup = cluster.directoryOf(99);
   const store = await cluster.connect();
   await store.put('order', 'placed');
   await cluster.settled();

@@ -10,7 +10,8 @@ import {
 import { plainPut, wholeRange } from '../../../systems/raftkvs/protocol/operations.ts';
 import { requestLimitBytes } from '../../../systems/raftkvs/protocol/requests.ts';
 
-const [toServer, toClient] = [serverMessageSchema(2), clientMessageSchema()];
+const toServer = serverMessageSchema(2);
+const toClient = clientMessageSchema();
 const isForServer = (message: Value): boolean => toServer.accepts(message) && suitsServer(1, message);
 
 const command = '[session |-> 5, idx |-> 1, type |-> "put", key |-> "k", value |-> "v"]';

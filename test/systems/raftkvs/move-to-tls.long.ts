@@ -11,7 +11,8 @@ function keepCounting(
   store: Pick<RaftkvsClient, 'compareAndSet' | 'close'>,
   key: string,
 ): () => Promise<number> {
-  let [count, isStopped] = [0, false];
+  let count = 0;
+  let isStopped = false;
   const counting = (async (): Promise<void> => {
     for (; !isStopped; count += 1) {
       expect(await store.compareAndSet(key, count === 0 ? undefined : `${count}`, `${count + 1}`)).toBe(true);
@@ -64,7 +65,8 @@ it('a cluster of the second version moves to TLS and roles, and no request fails
   await restartAll(configIn('prefer'));
   const counts = { old: await stopOld(), guest: 0, configured: 0 };
   await restartAll(configIn('require'));
-  [counts.guest, counts.configured] = [await stops.guest(), await stops.configured()];
+  counts.guest = await stops.guest();
+  counts.configured = await stops.configured();
 
   const reader = await cluster.connect({ token: tokens.reader }, configIn('require'));
   expect(Object.fromEntries((await reader.list()).map(([key, count]) => [key, Number(count)]))).toEqual(

@@ -68,9 +68,11 @@ async function standBy(
 // Work takes no simulated time, so this finds what the protocol loses or delays.
 it.for(seeds)('in simulated time, also when the leader restarts (seed %i)', limit, (seed) =>
   withSite({ quota, snapshotEntries: 2_000 }, async (site) => {
-    const [{ world }, random] = [site, seededRandom(seed)];
+    const { world } = site;
+    const random = seededRandom(seed);
     const start = (name: string) => world.start(name, () => openConnection(site.config, guest));
-    const [heavy, quiet] = [start('heavy'), start('quiet')];
+    const heavy = start('heavy');
+    const quiet = start('quiet');
     const during = await quiet.call((connection) =>
       standBy(connection, {
         ttlSeconds: 3,
@@ -106,8 +108,10 @@ it.for(seeds)(
       settings: `quota: ${quota}\nclientRequestTimeout: 120s`,
     });
     const patient = { requestTimeoutMilliseconds: limit.timeout };
-    const [heavy, quiet] = [await cluster.open(patient), await cluster.open(patient)];
-    const [now, size] = [(): number => process.cpuUsage().user, 40_000 + Math.floor(10_000 * random())];
+    const heavy = await cluster.open(patient);
+    const quiet = await cluster.open(patient);
+    const now = (): number => process.cpuUsage().user;
+    const size = 40_000 + Math.floor(10_000 * random());
     const start = now();
     await fill(heavy, size);
     const unit = now() - start;

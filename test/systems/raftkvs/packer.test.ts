@@ -13,7 +13,9 @@ useVirtualTime();
 
 const put = (key: string, value = ''): Request => ({ type: 'put', key, value });
 const done = (count: number): Answer => ({
-  ...{ ok: true, value: '', found: [] },
+  ok: true,
+  value: '',
+  found: [],
   results: Array.from({ length: count }, () => ({ kind: 'done', revision: 2 })),
 });
 const countOf = (request: Request): number => ('ops' in request ? request.ops.length : 0);
@@ -108,7 +110,8 @@ describe('a packer', () => {
     const { clock, starts, ends, inTurns } = unanswered();
     const range = { key: 'a', end: ['b'] };
     const write = (parts: Partial<Transaction>): Request => ({
-      ...{ type: 'batch', key: '' },
+      type: 'batch',
+      key: '',
       ops: [{ op: 'txn', compare: [], success: [plainPut('a', '')], failure: [], ...parts }],
     });
     const reading = write({ failure: [wholeRange(range)] });

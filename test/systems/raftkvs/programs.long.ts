@@ -71,7 +71,8 @@ describe('raftkvs-server', () => {
       });
       try {
         await cluster.leader();
-        const [own, low] = [getPriority(), Math.min(getPriority() + 10, 19)];
+        const own = getPriority();
+        const low = Math.min(getPriority() + 10, 19);
         const priorities = (): number[] =>
           readdirSync(`/proc/${cluster.pid(1)}/task`).map((id) => getPriority(Number(id)));
         await cluster.waitFor('the priority', 60_000, () =>
@@ -191,7 +192,8 @@ describe.concurrent('three server processes', () => {
         const recovered = await cluster.waitFor('the restart', 60_000, () => cluster.status(leader.id));
         expect(recovered.logLength).toBeGreaterThanOrEqual(leader.logLength);
         await cluster.waitFor('catching up', 60_000, async () => {
-          const [now, led] = [await cluster.status(leader.id), await cluster.leader()];
+          const now = await cluster.status(leader.id);
+          const led = await cluster.leader();
           return now?.commitIndex === led.commitIndex && now.keys === 23 ? now : undefined;
         });
 

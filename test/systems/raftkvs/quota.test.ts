@@ -130,7 +130,8 @@ it('the quota counts the operations that await their commit', () => {
     };
     return new Quota(2_048, variables).read(new Harness().attempt());
   };
-  const [put, remove] = [plainPut('k101', value), { op: 'delete', key: 'k100', end: [] }];
+  const put = plainPut('k101', value);
+  const remove = { op: 'delete', key: 'k100', end: [] };
   const either = (operation: object): object => ({ op: 'txn', success: [], failure: [operation] });
   const grant = { op: 'grant' };
   const filling = [[put], [either(either(put))], [either(remove), put], [grant, grant, grant]];

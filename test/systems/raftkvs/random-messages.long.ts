@@ -15,7 +15,8 @@ import { seededRandom } from '../../seeded-random.ts';
 import { TestCluster, testConfig, until } from './cluster.ts';
 import { access, tlsSection } from './secure-cluster.ts';
 
-const [count, seed] = [Number(process.env['COUNT'] ?? 20_000), Number(process.env['SEED'] ?? 1)];
+const count = Number(process.env['COUNT'] ?? 20_000);
+const seed = Number(process.env['SEED'] ?? 1);
 const random = seededRandom(seed);
 const below = (limit: number): number => Math.floor(random() * limit);
 const pick = <T>(items: readonly T[]): T => items[below(items.length)] as T;
@@ -53,7 +54,8 @@ const counter = (): Record<string, rt.Plain> => ({
 
 function keyRead(): rt.Plain {
   if (random() < 0.3) return { op: 'get', key: key() };
-  const [shows, order] = [pick(['pairs', 'keys', 'count']), pick(['key', 'value', 'modified'])];
+  const shows = pick(['pairs', 'keys', 'count']);
+  const order = pick(['key', 'value', 'modified']);
   const selection = { revision: number(), limit: number(), shows, order, isDescending: flag() };
   return { op: 'range', key: key(), end: end(), ...selection, filters: some(counter) };
 }
@@ -143,14 +145,17 @@ it(`${count} random messages from seed ${seed} by a writer crash no server, and 
   onTestFinished(() => cluster.stop());
   const store = await cluster.connect({ tls: authority.issue('operator') });
   await store.put('kept', 'value');
-  const [server, { term }] = [await cluster.leader(), cluster.statusOf(1)];
+  const server = await cluster.leader();
+  const { term } = cluster.statusOf(1);
   const hub = await rt.startHub({ environment: rt.nodeEnvironment(), tls: authority.issue('client-1') });
   onTestFinished(() => hub.close());
   const address = cluster.config.servers.get(1)?.mailboxAddr ?? '';
   const channelTo = (mailbox: rt.Value): rt.OutgoingChannel =>
     hub.openRelaxed(address, mailbox, linkOptions(cluster.config));
-  const [requests, others] = [channelTo(1), [channelTo('inquiries'), channelTo('backups')]];
-  const [before, growth] = [retainedMegabytes(), [] as number[]];
+  const requests = channelTo(1);
+  const others = [channelTo('inquiries'), channelTo('backups')];
+  const before = retainedMegabytes();
+  const growth = [] as number[];
   for (let sent = 1; sent <= count; sent += 1) {
     (random() < 0.02 ? pick(others) : requests).send(randomMessage());
     if (sent % 200 === 0) await Promise.race([server.failed, setImmediate()]);
@@ -211,7 +216,8 @@ it(`no operation fails on a damaged snapshot from seed ${seed} that a follower a
     mopened: 0,
     mpart: 1,
   };
-  let [source, installed] = [empty, 0];
+  let source = empty;
+  let installed = 0;
   for (let round = 0; round < count / 20; round += 1) {
     if (round % 20 === 0) source = afterBatches(rt.toValue(spec.WithRevisions(empty)), 30);
     const part = damaged(snapshotPart(source, rt.emptyTuple), 0.01);

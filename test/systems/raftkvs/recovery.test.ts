@@ -17,7 +17,8 @@ import { loadFifthVersion } from './second-version.ts';
 
 useVirtualTime();
 
-const [long, compacted] = [{ ttlSeconds: 600 }, { code: 'RAFTKVS_COMPACTED' }];
+const long = { ttlSeconds: 600 };
+const compacted = { code: 'RAFTKVS_COMPACTED' };
 const fifteenDigits = 1e14;
 const beside = (cluster: TestCluster, name: string | number): string =>
   join(dirname(cluster.config.dataDir), `${name}`);

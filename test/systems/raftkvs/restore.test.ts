@@ -24,7 +24,8 @@ const id = '00000000000000ab';
 const lease = { lease: id, ttl: 1 };
 
 function revisedBytes(rows: readonly BackupRow[]): Buffer {
-  const [encoder, leases] = [new BackupEncoder(), rows.filter((row) => 'lease' in row).length];
+  const encoder = new BackupEncoder();
+  const leases = rows.filter((row) => 'lease' in row).length;
   const header = encoder.header({
     cluster: 'old',
     index: 9,
@@ -68,9 +69,11 @@ describe('a restore', () => {
 
   it('keeps revisions, versions, bytes and leases, and starts the history anew', async (context) => {
     const [folder] = folderWith('');
-    const [path, everything] = [join(folder, 'revised'), { key: '', end: [''] }];
+    const path = join(folder, 'revised');
+    const everything = { key: '', end: [''] };
     const { store, operations: source } = await (await TestCluster.during(context, { servers: 1 })).open();
-    const [bytes, short] = [storedForm(Buffer.of(0x61, 0xff, 0)), '00000000000000cd'];
+    const bytes = storedForm(Buffer.of(0x61, 0xff, 0));
+    const short = '00000000000000cd';
     await source.execute({ op: 'grant', id, ttl: 600, at: 0 });
     for (const put of [
       plainPut('once', '1'),
@@ -126,7 +129,8 @@ describe('a restore', () => {
   it('that waits warns against restoring the others, and does not suggest --trust-data', async (context) => {
     const cluster = await TestCluster.start({ servers: 2, clients: 1, running: [], settings: quickSettings });
     context.onTestFinished(() => cluster.stop());
-    const [[, path], { logger, warning }] = [folderWith(backupBytes()), watchedLogger()];
+    const [, path] = folderWith(backupBytes());
+    const { logger, warning } = watchedLogger();
     await restoreBackup(cluster.config, 1, path);
     await cluster.startServer(1, { logger });
     const text = await warning('stillLearner');

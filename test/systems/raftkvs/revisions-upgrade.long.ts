@@ -89,7 +89,8 @@ describe.concurrent('a store with revisions', () => {
     await store.put('a', '1', { idempotencyKey: 'k' });
     await cluster.settled();
     const leader = await cluster.leader();
-    const [{ logLength }, others] = [leader.status(), [1, 2, 3].filter((id) => id !== leader.id)];
+    const { logLength } = leader.status();
+    const others = [1, 2, 3].filter((id) => id !== leader.id);
     await Promise.all(others.map((id) => cluster.stopServer(id)));
     operations.execute(plainPut('b', '1')).catch(() => undefined);
     const hasEntry = (): boolean => leader.status().logLength > logLength;

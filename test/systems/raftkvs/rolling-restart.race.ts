@@ -34,7 +34,9 @@ it.each([3, 5])(
     onTestFinished(() => store.close());
     await Promise.all(Array.from({ length: users }, (_, user) => store.put(`counter${user}`, '0')));
 
-    let [isRunning, requests, longestMilliseconds] = [true, 0, 0];
+    let isRunning = true;
+    let requests = 0;
+    let longestMilliseconds = 0;
     const timed = async <T>(request: Promise<T>): Promise<T> => {
       const start = performance.now();
       const answer = await request;

@@ -28,7 +28,8 @@ export async function runProgram(
   input: string | Buffer = '',
 ): Promise<ProgramResult> {
   const child = spawn(process.execPath, [...programArguments(program), ...args]);
-  let [stdout, stderr] = ['', ''];
+  let stdout = '';
+  let stderr = '';
   child.stdout.setEncoding('utf8').on('data', (chunk: string) => (stdout += chunk));
   child.stderr.setEncoding('utf8').on('data', (chunk: string) => (stderr += chunk));
   child.stdin.on('error', () => undefined).end(input);

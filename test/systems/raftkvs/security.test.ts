@@ -18,7 +18,8 @@ import { access, environmentBehind, recordingLogger, tlsSection, tokens } from '
 useVirtualTime();
 
 const folder = mkdtempSync(join(tmpdir(), 'raftkvs-security-'));
-const [authority, other] = [new Authority(folder), new Authority(folder, 'other', 'other-ca')];
+const authority = new Authority(folder);
+const other = new Authority(folder, 'other', 'other-ca');
 const tls = tlsSection(authority, 2);
 const configPath = join(folder, 'config.yaml');
 const log = recordingLogger();
@@ -179,7 +180,8 @@ describe('a role', () => {
   };
 
   it('read allows a transaction of gets, unless that has an idempotency key', async () => {
-    const [client, reading] = [await connected({ token: tokens.reader }), { then: [{ get: 'key' }] }];
+    const client = await connected({ token: tokens.reader });
+    const reading = { then: [{ get: 'key' }] };
     expect(await client.transaction(reading)).toMatchObject({ ok: true });
     await expect(client.transaction(reading, { idempotencyKey: 'a' })).rejects.toThrow('the role write');
   });
@@ -207,7 +209,8 @@ describe('a role', () => {
   });
 
   it('admin is needed for a backup, and reaches the membership', async () => {
-    const [writer, path] = [await connected({ token: tokens.writer }), join(folder, 'backup')];
+    const writer = await connected({ token: tokens.writer });
+    const path = join(folder, 'backup');
     await expect(writer.backup(path)).rejects.toThrow('backup needs the role admin');
     expect(await operator.backup(path)).toMatchObject({ keys: cluster.statusOf(1).keys });
     await expect(operator.removeServer(2)).rejects.toThrow('it is not a member');

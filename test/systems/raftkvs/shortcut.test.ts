@@ -4,7 +4,8 @@ import type { Connection, TlsTransport, Transport } from '../../../runtime/index
 import { Shortcut } from '../../../systems/raftkvs/server/shortcut.ts';
 import { until } from './cluster.ts';
 
-const [own, other] = [parseAddress('127.0.0.1:1'), parseAddress('127.0.0.1:2')];
+const own = parseAddress('127.0.0.1:1');
+const other = parseAddress('127.0.0.1:2');
 
 /** A shortcut between transports that open no socket, and only note what they should dial. */
 async function setUp() {

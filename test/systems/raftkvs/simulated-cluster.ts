@@ -14,7 +14,8 @@ export const steadyCluster: Trial = [
   { spec: specFile('recorded.tla'), assumptions: specFile('recorded.json'), faults },
   async (world) => {
     const site = new Site(world, [1, 2, 3]);
-    const [first, second] = [site.startClient('client1', 1), site.startClient('client2', 2)];
+    const first = site.startClient('client1', 1);
+    const second = site.startClient('client2', 2);
     await Promise.all([site.work(first, 10), site.work(second, 10)]);
     await site.requireFailover(first);
     site.history.assertLinearizable(keyValueModel);
@@ -62,7 +63,8 @@ export const growingCluster: Trial = [
         .map((id) => ({ id, rank: world.random() }))
         .sort((a, b) => a.rank - b.rank)
         .map(({ id }) => id);
-    const [veteran, operator] = [site.startClient('veteran'), site.startClient('operator')];
+    const veteran = site.startClient('veteran');
+    const operator = site.startClient('operator');
     const grow = async (): Promise<void> => {
       for (const id of [2, 3]) await site.add(id, operator);
     };

@@ -5,7 +5,8 @@ import type { SiteOptions } from './simulated-site.ts';
 
 /** The servers inherit their directories from the first version, and take each other for that version until a time. */
 export function upgradeAt(milliseconds: number, founders: readonly number[]): SiteOptions {
-  const [all, none] = [new Set(founders), new Set<number>()];
+  const all = new Set(founders);
+  const none = new Set<number>();
   const versions = (): Gauge => {
     const { clock } = nodeEnvironment();
     const gauge = new Gauge();

@@ -26,7 +26,8 @@ function table(keyOf: (n: number) => Value, row: Plain, count = 12): Value {
 
 it('each table of a snapshot can be cut into parts, which add up to the state machine', () => {
   const long = 'x'.repeat(100_000);
-  const [named, numbered] = [(n: number): Value => long + n, (n: number): Value => 100 + n];
+  const named = (n: number): Value => long + n;
+  const numbered = (n: number): Value => 100 + n;
   const old = { oldValue: '', oldLease: '', oldRevision: 1, oldVersion: 1 };
   const results = table(numbered, { size: 1, results: [{ kind: 'leases', revision: 1, ids: [long] }] });
   const receipts = table(named, { digest: 'd', ok: true });
@@ -59,12 +60,14 @@ it('each table of a snapshot can be cut into parts, which add up to the state ma
   });
   const { WithPart } = model().operators;
   const cutTables = new Set<Value | undefined>();
-  let [received, cursor]: [Value, Value] = [toValue({ data: [], sessions: [] }), emptyTuple];
+  let received: Value = toValue({ data: [], sessions: [] });
+  let cursor: Value = emptyTuple;
   for (let isLast = false; !isLast;) {
     const part = snapshotPart(whole, cursor);
     expect(encodeValue(part).length).toBeLessThan(1_250_000);
     received = toValue(WithPart(received, part, 1));
-    [cursor, isLast] = [fieldOf(part, 'last'), fieldOf(part, 'isLast') === true];
+    cursor = fieldOf(part, 'last');
+    isLast = fieldOf(part, 'isLast') === true;
     if (!isLast) cutTables.add(asTuple(cursor).at(0));
   }
   expect([cutTables.size, sameValue(received, whole)]).toEqual([12, true]);

@@ -58,7 +58,8 @@ describe('the status port of a server', () => {
 
   it('tells health from readiness, and gives the cause', async () => {
     const address = await serve();
-    const [healthy, ready] = [await fetch(`${address}/health`), await fetch(`${address}/ready`)];
+    const healthy = await fetch(`${address}/health`);
+    const ready = await fetch(`${address}/ready`);
     expect([healthy.status, ready.status, await ready.json()]).toEqual([200, 503, health]);
   });
 

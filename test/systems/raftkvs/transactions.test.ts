@@ -221,10 +221,8 @@ it('connect warns of options that are misplaced or misspelt, and lease refuses a
     requestTimeoutMilliseconds: 1,
   };
   const client = await cluster.connect(options, place);
-  const [config, flat] = [
-    { ...cluster.config, token: 't' },
-    { environment, clientIds: [], ca: 'ca.pem' },
-  ];
+  const config = { ...cluster.config, token: 't' };
+  const flat = { environment, clientIds: [], ca: 'ca.pem' };
   await cluster.connect(flat, config);
   expect(warnings).toEqual([
     'connect ignores the option `token`: write connect(cluster, { token })',

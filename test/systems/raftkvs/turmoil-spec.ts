@@ -13,8 +13,14 @@ import type { Turmoil } from './turmoil.ts';
 
 function invariantsOf({ incidents, upgradeMilliseconds = 0 }: Turmoil): readonly string[] {
   return [
-    ...['LogMatching', 'LeaderCompleteness', 'StateMachineSafety', 'ApplyLogOK', 'SnapshotsOK', 'plogOK'],
-    ...['MembersOK', 'OneChangeAtATime'],
+    'LogMatching',
+    'LeaderCompleteness',
+    'StateMachineSafety',
+    'ApplyLogOK',
+    'SnapshotsOK',
+    'plogOK',
+    'MembersOK',
+    'OneChangeAtATime',
     // A server that has lost its disk breaks these until it has caught up.
     ...(incidents.includes(loseData) ? [] : ['CommittedOnQuorum', 'LeaderStateOK', 'NewVotersCount']),
     // The first version commits entries in a cluster that has no name.

@@ -71,8 +71,14 @@ export const turmoils = {
     hasGuests: true,
     count: 3,
     incidents: [
-      ...[crash, isolateLeader, pauseLeader, muteLeader, promoteLaggard],
-      ...[jumpClocks, restartClient, strandClient],
+      crash,
+      isolateLeader,
+      pauseLeader,
+      muteLeader,
+      promoteLaggard,
+      jumpClocks,
+      restartClient,
+      strandClient,
     ],
   },
 } as const satisfies Record<string, Turmoil>;

@@ -28,7 +28,8 @@ describe('the waiting line', () => {
       const line = newLine(limitBytes);
       const sockets = Array.from({ length: 5 }, newSocket);
       const claims = Array.from({ length: 60 }, (_, n) => callIn(line, sockets[n % sockets.length]).claim);
-      let [finished, mostBytes] = [0, 0];
+      let finished = 0;
+      let mostBytes = 0;
       const grow = async (claim: Claim): Promise<void> => {
         for (let steps = 30 * random(); steps > 0; steps -= 1) {
           const bytes = Math.ceil(2 * megabyte * random());
@@ -54,7 +55,8 @@ describe('the waiting line', () => {
     const line = newLine(limitBytes);
     const { claim, socket } = callIn(line);
     claim.tryTake(limitBytes);
-    const [other, own] = [vi.fn(), vi.fn()];
+    const other = vi.fn();
+    const own = vi.fn();
     callIn(line, socket).claim.waitFor(limitBytes, other);
     claim.waitFor(limitBytes, own);
     expect([other.mock.calls.length, own.mock.calls.length]).toEqual([0, 1]);
@@ -130,7 +132,9 @@ describe('the waiting line', () => {
     vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
     onTestFinished(() => void vi.useRealTimers());
     const line = newLine(limitBytes);
-    const [stalled, slow, running] = [callIn(line), callIn(line), callIn(line)];
+    const stalled = callIn(line);
+    const slow = callIn(line);
+    const running = callIn(line);
     running.caller.awaitsClient = false;
     for (const { claim } of [stalled, slow, running])
       claim.tryTake(claim === stalled.claim ? limitBytes : megabyte);

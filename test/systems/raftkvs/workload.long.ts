@@ -8,9 +8,17 @@ const seeds = idsFrom(Number(process.env['SEED'] ?? 1), Number(process.env['COUN
 
 /** A campaign of a hundred seeds must reach each of these cases. */
 const cases = [
-  ...['crash', 'pause', 'partition', 'clockJump'],
-  ...['RAFTKVS_NO_ANSWER', 'RAFTKVS_COMPACTED', 'RAFTKVS_LOCK_LOST', 'range: compacted', 'renew: no lease'],
-  ...['a guarded write', 'a write of a former holder'],
+  'crash',
+  'pause',
+  'partition',
+  'clockJump',
+  'RAFTKVS_NO_ANSWER',
+  'RAFTKVS_COMPACTED',
+  'RAFTKVS_LOCK_LOST',
+  'range: compacted',
+  'renew: no lease',
+  'a guarded write',
+  'a write of a former holder',
 ];
 
 describe(

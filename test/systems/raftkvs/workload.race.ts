@@ -78,7 +78,8 @@ it.for(['the library', "etcd's API"])(
   { timeout: 600_000 * rounds },
   async (api, { onTestFinished }) => {
     const addresses = (await freePorts(servers.length)).map((port) => `127.0.0.1:${port}`);
-    const [random, faultRandom] = [seededRandom(seed), seededRandom(seed + 1)];
+    const random = seededRandom(seed);
+    const faultRandom = seededRandom(seed + 1);
     const cluster = await LocalCluster.start({
       numServers: servers.length,
       numClients: 1,

@@ -5,7 +5,8 @@ import { expect, it } from 'vitest';
 import { promptWhileOpen } from '../../../systems/shared/prompt.ts';
 
 it('a prompt after Ctrl-D shows nothing and leaves the input paused', async () => {
-  const [input, output] = [new PassThrough(), new PassThrough()];
+  const input = new PassThrough();
+  const output = new PassThrough();
   const lines = createInterface({ input, output, terminal: true, prompt: '> ' });
   const prompt = promptWhileOpen(lines);
   prompt();

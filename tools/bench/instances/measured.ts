@@ -15,7 +15,8 @@ export type Starter = (setup: Omit<Setup, 'modules'>) => Promise<Measured>;
 
 /** Writes the program and its spec into `folder`. */
 export async function starterIn(folder: string): Promise<Starter> {
-  const [program, spec] = [join(folder, 'program.mjs'), join(folder, 'flows.mjs')];
+  const program = join(folder, 'program.mjs');
+  const spec = join(folder, 'flows.mjs');
   writeFileSync(program, javaScriptOf(readFileSync(new URL('program.ts', import.meta.url), 'utf8')));
   writeFileSync(spec, await specCode('dist', 'instances/flows.tla'));
   const modules = { runtime: built('dist', 'runtime'), postgres: built('dist', 'runtime/postgres'), spec };

@@ -162,7 +162,8 @@ async function dbos({ folder, poolSize }: NonNullable<Setup['dbos']>): Promise<O
 const operations = await (setup.dbos === undefined ? ours() : dbos(setup.dbos));
 
 async function measure(command: Command): Promise<Measurement> {
-  const [start, cpuBefore] = [performance.now(), process.cpuUsage()];
+  const start = performance.now();
+  const cpuBefore = process.cpuUsage();
   let done = 0;
   if ('idleMilliseconds' in command) await setTimeout(command.idleMilliseconds);
   else {

@@ -52,7 +52,8 @@ export async function endurance(total: number, keyCount: number, valueBytes: num
     const { running, config } = cluster.servers;
     const results: Stage[] = [];
     for (let puts = 0; puts < total;) {
-      const [begin, before] = [performance.now(), puts];
+      const begin = performance.now();
+      const before = puts;
       for (; puts < before + total / stages; puts += keyCount)
         await fill(cluster.client, clients, keyCount, valueBytes);
       results.push({

@@ -52,7 +52,8 @@ export async function grpcClient(url: string): Promise<GrpcClient> {
       ]);
       const answer = await connection.call('/etcdserverpb.KV/Range', range);
       return [...fieldsOf(answer, 2)].map((pair) => {
-        const [key, value] = [fieldOf(pair as Buffer, 1), fieldOf(pair as Buffer, 5)];
+        const key = fieldOf(pair as Buffer, 1);
+        const value = fieldOf(pair as Buffer, 5);
         return [(key as Buffer).toString(), (value as Buffer).toString()] as const;
       });
     },

@@ -15,9 +15,11 @@ export async function steadyLoad(
   call: (index: number) => Promise<void>,
 ): Promise<Figures> {
   const microseconds = build({ bitBucketSize: 64, numberOfSignificantValueDigits: 3 });
-  const [begin, total] = [performance.now(), Math.ceil(perSecond * seconds)];
+  const begin = performance.now();
+  const total = Math.ceil(perSecond * seconds);
   const failures: unknown[] = [];
-  let [lastAnswer, longestPause] = [begin, 0];
+  let lastAnswer = begin;
+  let longestPause = 0;
   const record = (due: number): void => {
     const now = performance.now();
     microseconds.recordValue(Math.ceil(1000 * (now - due)));

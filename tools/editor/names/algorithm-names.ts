@@ -1,6 +1,12 @@
 /** The names of an algorithm that are in no scope: labels, macros, procedures, archetypes and mapping macros. */
 import { byName, labelsIn, nodesIn, spanText } from '../../../compiler/internals.ts';
-import type { Algorithm, InstanceDeclaration, Name, Statement, TreeNode } from '../../../compiler/internals.ts';
+import type {
+  Algorithm,
+  InstanceDeclaration,
+  Name,
+  Statement,
+  TreeNode,
+} from '../../../compiler/internals.ts';
 import { keyOf } from '../positions.ts';
 import type { NameTable } from './name-table.ts';
 
@@ -45,12 +51,14 @@ export function addAlgorithmNames(
     const useLabel = user(labelsIn(body).map((name) => ({ name })));
     for (const node of nodesIn(body) as readonly Statement[]) if (node.kind === 'goto') useLabel(node.target);
   }
-  const [useMacro, useProcedure] = [user(algorithm.macros), user(algorithm.procedures)];
+  const useMacro = user(algorithm.macros);
+  const useProcedure = user(algorithm.procedures);
   for (const node of written as readonly Statement[]) {
     if (node.kind === 'macroCall') useMacro(node.macro);
     if (node.kind === 'call') useProcedure(node.procedure);
   }
-  const [useArchetype, useMapping] = [user(algorithm.archetypes), user(algorithm.mappingMacros)];
+  const useArchetype = user(algorithm.archetypes);
+  const useMapping = user(algorithm.mappingMacros);
   const meanings = new Map(table.occurrences.map(({ span, declaration }) => [keyOf(span), declaration]));
   for (const instance of algorithm.instances) {
     useArchetype(instance.archetype);

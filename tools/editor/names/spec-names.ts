@@ -17,7 +17,13 @@ import type {
   Entry,
   Expression,
 } from '../../../compiler/internals.ts';
-import type { InstanceUnit, MacroDefinition, Module, Name, NameObserver } from '../../../compiler/internals.ts';
+import type {
+  InstanceUnit,
+  MacroDefinition,
+  Module,
+  Name,
+  NameObserver,
+} from '../../../compiler/internals.ts';
 import type { ParsedModule, Scope, Slot, Slotted, Span } from '../../../compiler/internals.ts';
 import { keyOf, touches } from '../positions.ts';
 import type { Document, Workspace } from '../workspace.ts';

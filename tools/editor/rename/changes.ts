@@ -46,7 +46,8 @@ export class Changes {
   texts(): ReadonlyMap<string, string | undefined> {
     const texts = new Map<string, string | undefined>();
     for (const document of new Set([...this.edits.keys(), ...this.moves.keys()] as Document[])) {
-      let [text, from] = ['', 0];
+      let text = '';
+      let from = 0;
       for (const edit of this.edits.get(document) ?? []) {
         text += document.text.slice(from, edit.span.start) + edit.text;
         from = edit.span.end;

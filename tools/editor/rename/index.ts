@@ -80,7 +80,8 @@ export function rename(
   const moves = movesOf(declarations, newName, documents);
   const taken = [...moves].find(([old, uri]) => (workspace.document(uri) ?? old) !== old);
   if (taken !== undefined) throw refusal(`The file ${workspace.document(taken[1])?.name} exists.`);
-  const [plain, lists] = [new Changes(edits), listsOf(specs)];
+  const plain = new Changes(edits);
+  const lists = listsOf(specs);
   const indentation = [...plain.edits.keys()].flatMap((source) => realignment(source, lists, plain));
   const changes = new Changes([...edits, ...indentation], moves);
   const effect = sideEffectOf(changes, documents, workspace);

@@ -145,7 +145,11 @@ function open(project: Project, stored: Draft | undefined): boolean {
     return false;
   }
   closePane('start');
-  [draft, isUnsaved, mode, path, cursor] = [stored, false, undefined, [], undefined];
+  draft = stored;
+  isUnsaved = false;
+  mode = undefined;
+  path = [];
+  cursor = undefined;
   editors.open(project);
   showMode();
   notify();

@@ -3,7 +3,8 @@ import type { Box, Diagram } from '../../../checker/diagram/diagram.ts';
 
 const firstArgument = 'first argument';
 /** More lanes are drawn only on request. A longer value is data, and no id. */
-const [fewLanes, longestId] = [8, 24];
+const fewLanes = 8;
+const longestId = 24;
 
 function laneOf({ args = [] }: Box, argument: string): string | undefined {
   const [, value] =

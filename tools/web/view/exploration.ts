@@ -162,7 +162,8 @@ export class Exploration {
   reload(): void {
     const isChecking = this.state.activity?.kind === 'check';
     this.reloading ??= async () => {
-      [this.reloading, this.asked] = [undefined, {}];
+      this.reloading = undefined;
+      this.asked = {};
       const { path, selected, expressions } = this.state;
       const old = { finding: undefined, counterexample: undefined, graph: undefined, steps: undefined };
       this.update({ ...old, notice: undefined });
@@ -316,7 +317,11 @@ export class Exploration {
     const diagram = unpackDiagram(packed);
     const misfit = `The path does not fit this spec. It is shown up to state ${path.length} of ${wanted.length}.`;
     this.update({
-      ...{ path, ids, diagram, selected: diagram.boxes.length - 1, mostMoves: movesAtFirst },
+      path,
+      ids,
+      diagram,
+      selected: diagram.boxes.length - 1,
+      mostMoves: movesAtFirst,
       finding,
       ...(path.length < wanted.length && { notice: misfit }),
     });

@@ -23,7 +23,8 @@ interface LanesProps {
 export function Lanes(props: LanesProps): JSX.Element {
   const { diagram, rows, selected, first, end, gutter, laneWidth, topOf } = props;
   const { boxes, loop } = diagram;
-  const [width, height] = [gutter + rows.columns.length * laneWidth, topOf(end) - topOf(first)];
+  const width = gutter + rows.columns.length * laneWidth;
+  const height = topOf(end) - topOf(first);
   const rowOf = (box: number): number => rows.rowOf[box] ?? -1;
   const columnOf = (box: number): number => rows.columnOf[(boxes[box] as Box).lane] ?? 0;
   const xOf = (column: number): number => gutter + (column + 0.5) * laneWidth;
@@ -32,7 +33,10 @@ export function Lanes(props: LanesProps): JSX.Element {
   const arrows = rows.arrows.filter(({ from, to }) => rowOf(from) < end && rowOf(to) >= first);
 
   const arrow = ({ from, to, isMessage }: Arrow, part: 'line' | 'head'): JSX.Element => {
-    const [x1, y1, x2, y2] = [xOf(columnOf(from)), yOf(from), xOf(columnOf(to)), yOf(to)];
+    const x1 = xOf(columnOf(from));
+    const y1 = yOf(from);
+    const x2 = xOf(columnOf(to));
+    const y2 = yOf(to);
     const degrees = (Math.atan2(y2 - y1, x2 - x1) * 180) / Math.PI;
     return (
       <g
@@ -56,7 +60,9 @@ export function Lanes(props: LanesProps): JSX.Element {
     const text = fitted(
       args.length <= 8 && name.length + args.length < mostLetters ? `${name} ${args}` : name,
     );
-    const [x1, x2, half] = [xOf(columnOf(from)), xOf(columnOf(to)), (text.length * letterWidth) / 2];
+    const x1 = xOf(columnOf(from));
+    const x2 = xOf(columnOf(to));
+    const half = (text.length * letterWidth) / 2;
     const onLine = x2 + ((x1 - x2) * rowHeight) / (2 * Math.max(rowHeight, yOf(to) - yOf(from)));
     return (
       <text x={Math.max(gutter + half, Math.min(width - half, onLine))} y={yOf(to) - rowHeight / 2 - 2}>
@@ -79,7 +85,8 @@ export function Lanes(props: LanesProps): JSX.Element {
   // An unread message points inwards, and ends in the air.
   const stubs = rows.rows.slice(first, end).flatMap(({ box }) => {
     const [name] = boxes[box]?.unread?.[0] ?? [];
-    const [x, y] = [xOf(columnOf(box)), yOf(box)];
+    const x = xOf(columnOf(box));
+    const y = yOf(box);
     const side = 2 * columnOf(box) < rows.columns.length ? 1 : -1;
     if (name === undefined) return [];
     // The row names the message too.

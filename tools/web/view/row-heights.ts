@@ -27,7 +27,8 @@ export function useRowHeights(rows: readonly Row[]): RowHeights {
   return {
     topOf,
     rowAt: (y) => {
-      let [low, high] = [0, rows.length];
+      let low = 0;
+      let high = rows.length;
       while (high - low > 1) {
         const middle = (low + high) >> 1;
         if (topOf(middle) <= y) low = middle;

@@ -12,7 +12,8 @@ interface SourceProps {
 export function SourcePanel({ sources, position }: SourceProps): JSX.Element {
   const text = sources.find(({ name }) => name === position?.file)?.text;
   const lines = useMemo(() => text?.split(/\r\n|\n|\r/), [text]);
-  const [scroller, mark] = [useRef<HTMLDivElement>(null), useRef<HTMLElement>(null)];
+  const scroller = useRef<HTMLDivElement>(null);
+  const mark = useRef<HTMLElement>(null);
   useLayoutEffect(() => {
     scroller.current?.scrollTo(0, (mark.current?.offsetTop ?? 0) - scroller.current.clientHeight / 5);
   }, [lines, position?.line]);

@@ -30,7 +30,8 @@ interface TimelineProps {
 /** One row for each step. It draws only the visible rows, so scrolling costs the same for a run of any length. */
 export function Timeline(props: TimelineProps): JSX.Element {
   const { diagram, survey, filters, rows, selected, select, setFilters } = props;
-  const [scroller, sheet] = [useRef<HTMLDivElement>(null), useRef<HTMLDivElement>(null)];
+  const scroller = useRef<HTMLDivElement>(null);
+  const sheet = useRef<HTMLDivElement>(null);
   const [{ top, width, height }, setViewport] = useState({ top: 0, width: 0, height: 0 });
   const id = useId();
   const count = rows.rows.length;

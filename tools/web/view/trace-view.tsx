@@ -59,7 +59,8 @@ interface TraceViewProps extends TraceOptions {
 type Tab = 'Step' | 'Source' | 'Overview';
 
 /** Runs with more events open folded, and runs with more processes open with one lane per node. */
-const [fewEvents, fewLanes] = [60, 8];
+const fewEvents = 60;
+const fewLanes = 8;
 
 export function TraceView({
   diagram,
@@ -75,7 +76,10 @@ export function TraceView({
   const laneArguments = useMemo(() => laneArgumentsOf(diagram), [diagram]);
   const filters = useMemo(
     (): Filters => ({
-      ...{ query: '', hiddenLanes: new Set(), hiddenVariables: new Set(), unfolded: new Set() },
+      query: '',
+      hiddenLanes: new Set(),
+      hiddenVariables: new Set(),
+      unfolded: new Set(),
       showsAborted: false,
       showsDependencies: !survey.hasMessages,
       isGrouped: survey.hasNodes && lanes.length > fewLanes,

@@ -89,7 +89,8 @@ function Parts({
   const [most, setMost] = useState(partsAtOnce);
   const parts = partsOf(text) ?? [];
   const old = before === undefined ? undefined : (partsOf(before) ?? []);
-  const [byName, texts] = [new Map(old), new Set(old?.map(([, value]) => value))];
+  const byName = new Map(old);
+  const texts = new Set(old?.map(([, value]) => value));
   // The elements of a set have no position, and those of a sequence shift when its length changes.
   const isPositional = text.startsWith('<<') ? old?.length === parts.length : !text.startsWith('{');
   const beforeOf = ([name, value]: Detail): string | null | undefined =>

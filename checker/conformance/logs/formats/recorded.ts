@@ -172,8 +172,12 @@ export class RecordedLines {
     ]);
     const reads = [...owners].flatMap(([owner, variables]) =>
       Object.entries(variables).map(([name, value]): LoggedAccess => ({
-        ...{ kind: 'read', variable: `${owner}.${name}`, indices: [], value },
-        ...{ old: undefined, isMessage: false },
+        kind: 'read',
+        variable: `${owner}.${name}`,
+        indices: [],
+        value,
+        old: undefined,
+        isMessage: false,
       })),
     );
     this.locals = [...(this.locals ?? []), ...reads];

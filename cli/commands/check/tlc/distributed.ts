@@ -125,7 +125,9 @@ class Cluster {
       ...this.#networkOptions(),
       `-D${coordinatorClass}.report=${reportMilliseconds}`,
       `-D${coordinatorClass}.expectedFPSetCount=${fingerprintSets}`,
-      ...[this.#launcher, 'coordinator', ...run.specArguments],
+      this.#launcher,
+      'coordinator',
+      ...run.specArguments,
     ];
     const listener = messageListener((number, text) => this.#hear(number, text));
     const onText = (text: string): void => {

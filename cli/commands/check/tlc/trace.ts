@@ -17,7 +17,8 @@ export function agreementsWith(
   const sure = unambiguousNames(variables, told);
   const unsure = (names: readonly string[]): readonly string[] =>
     names.filter((name) => !sure.includes(name) && name !== 'pc' && name !== 'stack');
-  const [own, others] = [unsure(variables), unsure(told)];
+  const own = unsure(variables);
+  const others = unsure(told);
 
   const agreesOnNames: Agreement = (model, state, { values }) =>
     sure.every((name) => sameValue(values.get(name) as Value, model.variableValue(state, name))) &&

@@ -71,7 +71,10 @@ export class ExpressionFlow {
     findings: Findings,
     surroundings: Surroundings,
   ) {
-    [this.types, this.pool, this.findings, this.surroundings] = [types, pool, findings, surroundings];
+    this.types = types;
+    this.pool = pool;
+    this.findings = findings;
+    this.surroundings = surroundings;
     for (const { definition } of spec.operators) this.define(definition, undefined);
   }
 
@@ -494,7 +497,8 @@ export class ExpressionFlow {
       case '@@': {
         const isClosed = (shape: Shape): shape is RecordShape =>
           shape.kind === 'record' && !pool.open.has(shape);
-        const [lefts, rights] = [pool.shapesOf(first), pool.shapesOf(second)];
+        const lefts = pool.shapesOf(first);
+        const rights = pool.shapesOf(second);
         if (lefts.every(isClosed) && rights.every(isClosed) && Math.min(lefts.length, rights.length) === 1)
           return pool.join(
             lefts.flatMap((left) =>

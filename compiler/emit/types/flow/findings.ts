@@ -68,7 +68,9 @@ export class Findings {
     const found = this.suspicions
       .flatMap((judge) => judge() ?? [])
       .filter(({ span }) => !isOfLibrary(span.source));
-    [this.visits, this.suspicions, this.variants] = [new Map(), [], undefined];
+    this.visits = new Map();
+    this.suspicions = [];
+    this.variants = undefined;
     return found.filter((one, at) => found.findIndex(({ span }) => isSame(span, one.span)) === at);
   }
 

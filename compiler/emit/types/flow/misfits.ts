@@ -74,7 +74,8 @@ function ofShape(actual: Shape, expected: readonly Shape[], pool: TypePool): rea
     const { values } = actual;
     if (values.length === 0 || values.some((value) => expected.some((shape) => admits(shape, value))))
       return [];
-    const [word, candidates] = [onlyValueOf(actual), tagsIn(expected)];
+    const word = onlyValueOf(actual);
+    const candidates = tagsIn(expected);
     return [
       typeof word === 'string' && candidates.length > 0 ? { ...whole, kind: 'tag', word, candidates } : whole,
     ];
@@ -169,7 +170,8 @@ function ofRecord(actual: RecordShape, expected: RecordShape, pool: TypePool): r
     misfitsOf(type, pool.valuesOf(expected, field), pool).map((misfit) => ({ field, ...misfit })),
   );
   if (pool.open.has(expected)) return inside;
-  const [given, wanted] = [fieldsIn([actual]), fieldsIn([expected])];
+  const given = fieldsIn([actual]);
+  const wanted = fieldsIn([expected]);
   const extra = given.filter((name) => !wanted.includes(name));
   const missing = wanted.filter((name) => !given.includes(name));
   const common = { actual, expected: [expected], isCertain: true };

@@ -112,7 +112,8 @@ export function soleInstances(instances: readonly LoweredInstance[]): readonly L
 /** For a macro whose read only yields `$variable[self]` or the like, the number of indices. */
 function depthOfView([step, ...rest]: readonly Step[] = []): number | undefined {
   if (step?.kind !== 'yield' || rest.length > 0) return undefined;
-  let [core, depth] = [step.value, 0];
+  let core = step.value;
+  let depth = 0;
   for (; core.kind === 'functionApplication' && core.args[0]?.kind === 'name'; core = core.function)
     depth += 1;
   return core.kind === 'special' ? depth : undefined;
@@ -164,7 +165,8 @@ function stateOf(model: string | undefined, reads: SpecType, writes: SpecType, p
     case 'RelaxedMailbox':
       return having({ unread: set(having({ messages: sequence(both) })) });
     case 'Endpoint': {
-      const [request, reply] = [pool.valuesOf(reads, 'request'), pool.valuesOf(writes, 'reply')];
+      const request = pool.valuesOf(reads, 'request');
+      const reply = pool.valuesOf(writes, 'reply');
       return having({ requests: set(request), calls: sequence(having({ request, reply })) });
     }
     case 'Task':

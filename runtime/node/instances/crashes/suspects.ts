@@ -27,7 +27,8 @@ interface Suspicion {
   until: number;
 }
 
-const [watchedCuts, parkingPoints] = [2, 6];
+const watchedCuts = 2;
+const parkingPoints = 6;
 /** A leak needs three charges, since its true source may run unwatched twice. */
 const causes: Readonly<Record<Cause, { readonly points: number; readonly text: string }>> = {
   exit: { points: 3, text: 'calling process.exit' },
@@ -42,7 +43,8 @@ const probationMilliseconds = 600_000;
 /** An unused thread stays this long, and a failed one is not replaced sooner. */
 const lingerMilliseconds = 5000;
 /** A possible leak keeps the others waiting for as long as it grows by these bytes in each such time. */
-const [aloneBytes, aloneMilliseconds] = [1e6, 3000];
+const aloneBytes = 1e6;
+const aloneMilliseconds = 3000;
 
 let lastAlone: Promise<void> = Promise.resolve();
 
@@ -74,8 +76,10 @@ export class Suspects {
     const stored = suspicion === undefined ? {} : (fromValue(suspicion) as object);
     const before: Suspicion = { cuts: 0, points: 0, charge: '', label: '', until: 0, ...stored };
     const note = { ...before, cuts: Math.min(watchedCuts, before.cuts + Number(wasCut)) };
-    if (asTuple(fieldOf(record.value, 'tasks')).length > 0)
-      [note.label, note.until] = [record.row?.label ?? '', this.home.now() + retryMilliseconds];
+    if (asTuple(fieldOf(record.value, 'tasks')).length > 0) {
+      note.label = record.row?.label ?? '';
+      note.until = this.home.now() + retryMilliseconds;
+    }
     this.use(1);
     try {
       const thread = note.cuts < watchedCuts ? undefined : await (this.thread ??= this.open());
@@ -85,7 +89,10 @@ export class Suspects {
       const cause = isNew
         ? (causes[charge.split(' ')[0] as Cause] as (typeof causes)[Cause] | undefined)
         : undefined;
-      if (isNew) [note.charge, note.points] = [charge, note.points + (cause?.points ?? 0)];
+      if (isNew) {
+        note.charge = charge;
+        note.points += cause?.points ?? 0;
+      }
       if (cause !== undefined && note.points >= parkingPoints) {
         // These share a batch with the failure. After a `retry`, the next charge parks it again.
         record.suspicion = makeRecordFromObject({ ...note, points: parkingPoints - 1 });
@@ -158,7 +165,11 @@ export class Probation {
     home: SuspectsHome,
     onEnd: () => void,
   ) {
-    [this.record, this.note, this.watch, this.home, this.onEnd] = [record, note, watch, home, onEnd];
+    this.record = record;
+    this.note = note;
+    this.watch = watch;
+    this.home = home;
+    this.onEnd = onEnd;
     this.timer = watch && setInterval(() => this.rested(), probationMilliseconds).unref();
   }
 

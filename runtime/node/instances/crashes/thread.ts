@@ -11,8 +11,13 @@ import type { BlackBox } from '../table.ts';
 export type Cause = 'exit' | 'uncaught' | 'heap' | 'leak' | 'crowd';
 
 /** Positions in the shared words. `serial` is odd during a callback of an instance, whose id follows the words. */
-const [serial, allowedKilobytes, idBytes, storedAccusations, wordCount] = [0, 1, 2, 3, 4];
-const [sampleMilliseconds, longestWaitMilliseconds] = [5, 2000];
+const serial = 0;
+const allowedKilobytes = 1;
+const idBytes = 2;
+const storedAccusations = 3;
+const wordCount = 4;
+const sampleMilliseconds = 5;
+const longestWaitMilliseconds = 2000;
 
 const sourceWith = (open: string): string => `
   const { parentPort, workerData: { memory, settings } } = require('node:worker_threads');

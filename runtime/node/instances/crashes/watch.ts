@@ -116,7 +116,8 @@ function leave(): void {
 
 function switchTo(next: Watch | undefined): void {
   if (next === current) return;
-  const [last, { used, old }] = [current, heapUse()];
+  const last = current;
+  const { used, old } = heapUse();
   current = next;
   if (last !== undefined) {
     last.thread.leave();
@@ -130,7 +131,8 @@ function switchTo(next: Watch | undefined): void {
 
 /** In bytes: all, and the old generation. */
 function heapUse(): { readonly used: number; readonly old: number } {
-  let [used, old] = [0, 0];
+  let used = 0;
+  let old = 0;
   for (const { space_name: name, space_used_size: bytes } of getHeapSpaceStatistics()) {
     used += bytes;
     if (!name.startsWith('new_')) old += bytes;

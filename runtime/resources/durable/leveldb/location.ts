@@ -85,7 +85,8 @@ export class Location {
 
   /** Makes all earlier copies recognisable. */
   renameStamp(): void {
-    const [path, name] = [join(this.directory, this.stamp), newStampName()];
+    const path = join(this.directory, this.stamp);
+    const name = newStampName();
     // If somebody deleted the stamp, the next start takes the directory for a copy.
     if (!existsSync(path)) return;
     renameSync(path, join(this.directory, name));

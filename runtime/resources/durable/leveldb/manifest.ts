@@ -77,7 +77,9 @@ function applyEdit(edit: ByteReader, numbers: Map<number, number>, tables: Map<n
         tables.delete(edit.varint());
         break;
       case Tag.NewFile: {
-        const [level, number, size] = [edit.varint(), edit.varint(), edit.varint()];
+        const level = edit.varint();
+        const number = edit.varint();
+        const size = edit.varint();
         edit.take(edit.varint());
         tables.set(number, { level, size, largest: edit.take(edit.varint()) });
         break;

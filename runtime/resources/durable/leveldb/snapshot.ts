@@ -89,7 +89,8 @@ export class Snapshot implements DatabaseVisitor {
 
   /** Yields the entries from `start` on, in the order of their keys' UTF-8 bytes, while they begin with `prefix`. */
   *entries(prefix: string, start: string): Generator<readonly [string, Uint8Array]> {
-    const [wanted, given] = [latin1(Buffer.from(prefix)), latin1(Buffer.from(start))];
+    const wanted = latin1(Buffer.from(prefix));
+    const given = latin1(Buffer.from(start));
     const cursors = this.trees.map((tree) => versionsIn(tree, given > wanted ? given : wanted));
     const heads = cursors.map((cursor) => cursor.next().value);
     for (;;) {
@@ -162,7 +163,8 @@ function versionOf(key: Buffer, keyBytes: number, value: Uint8Array): Version {
 }
 
 function* versionsIn(tree: Tree, start: string): Generator<Version, undefined> {
-  let [low, high] = [0, tree.length];
+  let low = 0;
+  let high = tree.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if ((tree[middle] as Keyed).key < start) low = middle + 1;

@@ -61,7 +61,9 @@ export class Table {
       const entries = new ByteReader(content.subarray(0, content.length - 4 * (wholeKeys + 1)));
       const found: T[] = [];
       for (let key = Buffer.allocUnsafe(128); !entries.isAtEnd;) {
-        const [shared, added, valueBytes] = [entries.varint(), entries.varint(), entries.varint()];
+        const shared = entries.varint();
+        const added = entries.varint();
+        const valueBytes = entries.varint();
         const suffix = entries.take(added);
         if (shared + added > key.length) key = Buffer.concat([key], 2 * (shared + added));
         key.set(suffix, shared);

@@ -152,7 +152,9 @@ export async function loadPages(keys: PageKeys, index: Index, read: ReadRecord):
   const [journalKeys, pageKeys] = recordsOf(keys, { index, pages });
   const edited = pages.map((page) => new EditedPage(page));
   const byNumber = new Map(edited.map((one) => [one.page.number, one]));
-  const [debts, journal, shared] = [new Map<Page, Debt>(), new Map<number, number>(), new SharedKeys()];
+  const debts = new Map<Page, Debt>();
+  const journal = new Map<number, number>();
+  const shared = new SharedKeys();
   await visitRecords(journalKeys, read, (key, record, position) => {
     const since = index.journalStart + position;
     let recordBytes = bytesPerRecord;

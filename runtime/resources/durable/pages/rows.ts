@@ -78,11 +78,9 @@ export class RowChanges {
     let path: Path = [];
     for (const key of from === undefined ? [] : [...from.path, from.key]) {
       this.frames.push({ path, next: changesBetween(old, now, key, mostSkipped) });
-      [old, now, path] = [
-        elementsOf(layoutOf(old.get(key))),
-        elementsOf(layoutOf(now.get(key))),
-        [...path, key],
-      ];
+      old = elementsOf(layoutOf(old.get(key)));
+      now = elementsOf(layoutOf(now.get(key)));
+      path = [...path, key];
       if (old === now) return;
     }
     this.frames.push({ path, next: changesBetween(old, now, undefined, mostSkipped) });

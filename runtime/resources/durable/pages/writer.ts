@@ -91,7 +91,8 @@ export class PageWriter {
     let changes = new RowChanges(before, value);
     for (let row = changes.next(), position = 0; row !== undefined;) {
       position = this.positionOf(row, position);
-      const [page, end] = [this.pages[position] as Page, this.pages[position + 1]?.after];
+      const page = this.pages[position] as Page;
+      const end = this.pages[position + 1]?.after;
       const size = Math.max(page.bytes, this.pageBytes);
       const debt = this.debts.get(page) ?? { since: this.index.journalEnd, bytes: 0 };
       const room = Math.min(journalShare * size, size - debt.bytes);
@@ -161,7 +162,8 @@ export class PageWriter {
     while (fill()) {
       if (full !== undefined) yield this.sealPage(full, added);
       const { path, key } = draft.rows.at(-1) as Row;
-      [full, draft] = [draft, { after: { path, key }, rows: [], bytes: 0 }];
+      full = draft;
+      draft = { after: { path, key }, rows: [], bytes: 0 };
     }
     if (full !== undefined && draft.bytes < pageBytes / 2)
       draft = { after: full.after, rows: full.rows.concat(draft.rows), bytes: full.bytes + draft.bytes };
@@ -205,7 +207,9 @@ export class PageWriter {
   }
 
   private sealJournal(): StorageOperation {
-    const [number, bytes, edits] = [this.index.journalEnd++, this.editBytes + bytesPerRecord, this.edits];
+    const number = this.index.journalEnd++;
+    const bytes = this.editBytes + bytesPerRecord;
+    const edits = this.edits;
     this.journal.set(number, bytes);
     this.journalBytes += bytes;
     this.cleanableBytes += cleanedPerJournaled * bytes;

@@ -37,8 +37,10 @@ const framesPerTurn = 2_048;
 const nothing: Buffer = Buffer.alloc(0);
 
 const ownSettings = Buffer.concat([
-  ...[Buffer.of(0, settings.streams), words(mostStreams)],
-  ...[Buffer.of(0, settings.headerListSize), words(headerLimitBytes)],
+  Buffer.of(0, settings.streams),
+  words(mostStreams),
+  Buffer.of(0, settings.headerListSize),
+  words(headerLimitBytes),
 ]);
 
 /** Whether each type of frame belongs to a stream, and the size of its payload, where those are fixed. */
@@ -232,7 +234,8 @@ export class Http2Connection implements StreamHost {
 
   private onSettings(payload: Buffer): void {
     for (let start = 0; start < payload.length; start += 6) {
-      const [name, value] = [payload.readUInt16BE(start), payload.readUInt32BE(start + 2)];
+      const name = payload.readUInt16BE(start);
+      const value = payload.readUInt32BE(start + 2);
       if (name === settings.tableSize) this.sender.owesTableSize = true;
       if (name === settings.push && value > 1) throw new Violation('protocol', 'ENABLE_PUSH must be 0 or 1');
       if (name === settings.frameSize && (value < payloadLimitBytes || value > mostOf24Bits))

@@ -153,7 +153,8 @@ export class Http2Stream implements Exchange, Source {
       this.creditBytes -= bytes;
       sender.windowBytes -= bytes;
     }
-    let [left, taken] = [Math.max(0, bytes), 0];
+    let left = Math.max(0, bytes);
+    let taken = 0;
     for (const item of queue) {
       if (typeof item === 'function') sender.afterWrite(item);
       else if (item.length <= left) {

@@ -154,7 +154,9 @@ export class JsonDialect implements Dialect {
 
   end(status: Status | undefined): void {
     if (status === undefined) return this.endWith(Buffer.alloc(0));
-    const [{ message }, code, http] = [status, codes[status.code], httpStatuses[status.code]];
+    const { message } = status;
+    const code = codes[status.code];
+    const http = httpStatuses[status.code];
     const body = this.isStream
       ? { error: { grpc_code: code, http_code: http, message, http_status: STATUS_CODES[http] } }
       : { error: message, message, code };

@@ -155,13 +155,17 @@ export function jsonOf(kind: Kind<unknown>, value: unknown): unknown {
 
 /** Translates the consecutive parts of an encoding one by one. Only a list may continue in the next part. */
 export function* textsOf(type: Message<unknown>, parts: readonly Buffer[]): Generator<string, undefined> {
-  let [last, closing, output] = ['', '', '{'];
+  let last = '';
+  let closing = '';
+  let output = '{';
   for (const part of parts) {
     for (const [name, value] of Object.entries(jsonOf(type, type.decode(part)) as Data)) {
-      const [whole, isList] = [JSON.stringify(value), Array.isArray(value)];
+      const whole = JSON.stringify(value);
+      const isList = Array.isArray(value);
       const open = isList ? whole.slice(0, -1) : whole;
       output += name === last ? `,${open.slice(1)}` : `${closing}${last && ','}"${name}":${open}`;
-      [last, closing] = [name, isList ? ']' : ''];
+      last = name;
+      closing = isList ? ']' : '';
     }
     if (output.length < 64 * 1024) continue;
     yield output;

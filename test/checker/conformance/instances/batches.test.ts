@@ -175,7 +175,9 @@ describe('the recording of a durable archetype', () => {
   });
 
   it.each([3, 4])('says that the host has taken %d outputs, even after the end', async (taken) => {
-    const [storage, directory, out] = [rt.newMemoryStorage(), temporaryFolder(), rt.newOutputChannel()];
+    const storage = rt.newMemoryStorage();
+    const directory = temporaryFolder();
+    const out = rt.newOutputChannel();
     const node = await testNode({ self: 'host', storage });
     await Promise.all([
       out.receive(),
@@ -193,7 +195,8 @@ describe('the recording of a durable archetype', () => {
 
   it('says that it had finished before', async () => {
     const storage = rt.newMemoryStorage();
-    const [first, second] = [await record(storage), await record(storage.crash())];
+    const first = await record(storage);
+    const second = await record(storage.crash());
     const { result, notes } = await validateTrace({ spec, logs: second });
     expect([result, notes.join()]).toEqual([
       'nothing-checked',

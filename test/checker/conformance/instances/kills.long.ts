@@ -28,7 +28,9 @@ it('the recording of a real server conforms across kills, and from its last rest
   for (const id of ids) await server.reaches(id, 'refunded');
   await shop.stop(server.child, 'SIGTERM');
   const options = {
-    ...{ spec: pathOf('orders.tla'), config: pathOf('models/MC.cfg'), strict: true },
+    spec: pathOf('orders.tla'),
+    config: pathOf('models/MC.cfg'),
+    strict: true,
     constants: ['Attempts = 3', 'Pause = 500', 'Patience = 500'],
   };
   const folder = join(shop.folder, 'logs');

@@ -54,7 +54,9 @@ export async function openDepot(
     params: () => ({
       api: node.endpoint(),
       charge: node.task(charge, { timeoutMilliseconds: 200 }),
-      ...{ clock: node.clock, ledger, reports },
+      clock: node.clock,
+      ledger,
+      reports,
       ...rebind?.(node),
     }),
     onFailure: () => undefined,

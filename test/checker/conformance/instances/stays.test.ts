@@ -222,10 +222,8 @@ Counts == Len(outputs) = n["x"]
   });
 
   it('conforms if its old owner starts it again in vain', () => {
-    const [first, again] = [
-      stay('a_s1', undefined, 0, [tick(10, 1), end]),
-      stay('c_s1', undefined, 0, [tick(90, 1)]),
-    ];
+    const first = stay('a_s1', undefined, 0, [tick(10, 1), end]);
+    const again = stay('c_s1', undefined, 0, [tick(90, 1)]);
     for (const stays of [
       [again, first, heir],
       [first, again, heir],

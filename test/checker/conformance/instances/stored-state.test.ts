@@ -50,7 +50,9 @@ async function life(
   const node = await rt.openNode({ self: 1, storage });
   const api = node.endpoint();
   const params = {
-    ...{ api, step: 1, work: rt.newHashMap([[1, node.task(() => 0)]]) },
+    api,
+    step: 1,
+    work: rt.newHashMap([[1, node.task(() => 0)]]),
     sales: rt.newHashMap([[1, await node.persistent('sales', 0)]]),
     journal: await rt.newPersistentLog('journal', node.store as rt.DurableStore),
   };
@@ -133,7 +135,10 @@ describe('a recording that starts from stored state', () => {
 
   it('takes the state that migrate returns, also after a recorded life', async () => {
     const migrate = (state: rt.StoredState): rt.StoredState => ({
-      ...{ ...state, label: 'loop', calls: [], tasks: [] },
+      ...state,
+      label: 'loop',
+      calls: [],
+      tasks: [],
       variables: { ...state.variables, sold: 500 },
     });
     const all = await recorded(async () => {

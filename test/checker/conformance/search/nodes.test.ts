@@ -90,7 +90,11 @@ describe('the restart of a node with several archetypes', () => {
 
   it('keeps a local that a procedure has changed by reference', () => {
     const mark = {
-      ...{ label: 'Mark.mark', next: 'ATill.sell', choices: [], clock: { 'ATill(1)@a': 2 }, end: 2 },
+      label: 'Mark.mark',
+      next: 'ATill.sell',
+      choices: [],
+      clock: { 'ATill(1)@a': 2 },
+      end: 2,
       accesses: [['write', 'ATill.isMarked', [], 'TRUE']],
     };
     const call = {

@@ -44,7 +44,8 @@ function randomRun(random: () => number): readonly Attempt[] {
   const counts: Record<string, number> = {};
   const written = ['x = 0', 'y = 0'];
   return Array.from({ length: 9 }, () => {
-    const [of, other] = [pick(['A(1)', 'A(2)', 'A(3)']), pick(['A(1)', 'A(2)', 'A(3)'])];
+    const of = pick(['A(1)', 'A(2)', 'A(3)']);
+    const other = pick(['A(1)', 'A(2)', 'A(3)']);
     const does = random() < 0.6 ? [`read ${pick(written)}`] : [];
     if (random() < 0.75) {
       written.push(`${pick(['x', 'y', 'q', 'p'])} = ${pick([0, 1])}`);

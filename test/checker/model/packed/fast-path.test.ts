@@ -269,7 +269,8 @@ describe('membership is decided on words', () => {
     const { heap } = (model as ExecutableModel).engine.rows;
     const holdsAt = (x: number): boolean | undefined => model.invariants[0]?.holds(model.stateOf([x, 1, 0]));
     holdsAt(0);
-    const [orders, unpacked] = [vi.spyOn(heap.orders, 'get'), vi.spyOn(heap, 'attach')];
+    const orders = vi.spyOn(heap.orders, 'get');
+    const unpacked = vi.spyOn(heap, 'attach');
     for (let x = 1; x < 9; x += 1) expect(holdsAt(x)).toBe(true);
     return {
       orders: orders.mock.calls.filter(([, other]) => other !== 0).length,

@@ -45,10 +45,8 @@ describe('packed code gives the initial states of the generated code, in their o
       24,
     ],
   ])('without a bailout: %s', (_, texts, count) => {
-    const [bailout, choice] = [
-      vi.spyOn(Speculation.prototype, 'recover'),
-      vi.spyOn(NextState.prototype, 'choices'),
-    ];
+    const bailout = vi.spyOn(Speculation.prototype, 'recover');
+    const choice = vi.spyOn(NextState.prototype, 'choices');
     expect(explore(modelOf(texts)).initial).toBe(count);
     expect(bailout).not.toHaveBeenCalled();
     expect(choice).not.toHaveBeenCalled();

@@ -30,7 +30,8 @@ export function randomTypes(draw: Draw): RandomSpec {
       const leaf = one(leaves);
       return draw(15) === 0 ? [leaf[0], one(leaves)[1]] : leaf;
     }
-    const [[A, a], [B, b]] = [typed(depth - 1), typed(depth - 1)];
+    const [A, a] = typed(depth - 1);
+    const [B, b] = typed(depth - 1);
     const parts: Record<string, string> = { A, B, a, b };
     const name = `x${(count += 1)}`;
     const fill = (text: string): string =>

@@ -41,7 +41,8 @@ describe('decisions', () => {
 
   it('forgetting one root keeps the others', () => {
     const decisions = new Decisions(1);
-    const [first, second] = [decisions.add(), decisions.add()];
+    const first = decisions.add();
+    const second = decisions.add();
     decisions.learn(first, [0], [4], 1);
     decisions.learn(second, [0], [4], 2);
     decisions.forget(first);

@@ -23,7 +23,8 @@ describe('a row', () => {
     fc.assert(
       fc.property(states, states, (a, b) => {
         const equal = a.every((each, slot) => sameValue(each, b[slot] as Value));
-        const [left, right] = [rows.rowOf(a), rows.rowOf(b)];
+        const left = rows.rowOf(a);
+        const right = rows.rowOf(b);
         expect(left.every((part, index) => part === right[index])).toBe(equal);
       }),
       { seed: 12, numRuns: 400 },
@@ -35,7 +36,8 @@ describe('a row', () => {
     const fresh = new RowLayout(3, new Map([[1, keys]]), heapOf(largest));
     fc.assert(
       fc.property(states, states, (a, b) => {
-        const [before, after] = [rows.rowOf(a), rows.rowOf(b)];
+        const before = rows.rowOf(a);
+        const after = rows.rowOf(b);
         const [whole, stepped, other] = Array.from({ length: 3 }, () => ({ low: 0, high: 0 }));
         rows.fingerprint(after, whole as { low: number; high: number });
         const moved = before.slice() as MutableRow;
@@ -54,7 +56,8 @@ describe('a row', () => {
   it('a row splits a function into elements and keeps other values whole', () => {
     const rows = new RowLayout(1, new Map([[0, keys]]));
     const f = functionOn(keys, ['x', 'y', 'z']);
-    const [row, next] = [rows.rowOf([f]), rows.rowOf([except(f, 4, 'other')])];
+    const row = rows.rowOf([f]);
+    const next = rows.rowOf([except(f, 4, 'other')]);
     expect(row.slice(0, rows.size).filter((part, index) => part !== next[index])).toHaveLength(1);
     expect(rows.partAt(0, 4)).toBe(2);
     expect(rows.partAt(0, 5)).toBe(-1);

@@ -23,7 +23,8 @@ it.each(['', 'SYMMETRY Swaps'])(
       explore(modelOf({ spec, config: `SPECIFICATION Spec CONSTANT Procs = {a, b, c} ${more} ${view}` }))
         .distinct;
     const project = vi.spyOn(RowProjection.prototype, 'of');
-    const [whole, computed] = [distinct(''), distinct('VIEW Computed')];
+    const whole = distinct('');
+    const computed = distinct('VIEW Computed');
     expect(project).not.toHaveBeenCalled();
     expect(distinct('VIEW Listed')).toBe(computed);
     expect(project).toHaveBeenCalled();

@@ -9,7 +9,9 @@ import { makeSet, makeTuple, modelValue, toTlaString } from '../../../../runtime
 import { sized } from '../../../bulk.ts';
 import { functionOn, heapOf } from './generators.ts';
 
-const [a, b, c]: readonly [Value, Value, Value] = [modelValue('a'), modelValue('b'), modelValue('c')];
+const a: Value = modelValue('a');
+const b: Value = modelValue('b');
+const c: Value = modelValue('c');
 const names: readonly Value[] = [a, b, c];
 
 /** The six ways to arrange three things, as what each becomes. */

@@ -8,7 +8,8 @@ const layout = (largest: number): RowLayout => new RowLayout(3, new Map([[1, key
 
 describe('sending rows', () => {
   it.each([256, 3, 0])('received rows have the values that were sent (boxes above %i items)', (largest) => {
-    const [from, to] = [layout(largest), layout(largest)];
+    const from = layout(largest);
+    const to = layout(largest);
     const sender = new RowSender(from);
     // Gives the receiver other addresses than the sender.
     to.rowOf(['something', 'else', 17]);

@@ -67,7 +67,8 @@ describe('a section that blocks at any moment', () => {
   function waitsOf(body: string) {
     const tries = moments.map((now) => {
       const stage = new Stage();
-      const [zero, one] = [new LocalSharedVariable(0), new LocalSharedVariable(1)];
+      const zero = new LocalSharedVariable(0);
+      const one = new LocalSharedVariable(1);
       const many = newHashMap([zero, stage.clock, one].map((element, index) => [index, element] as const));
       stage.runUntil(now);
       const context = stage.start(archetypes[bodies.indexOf(body)] as MPCalArchetype, { other: zero, many });

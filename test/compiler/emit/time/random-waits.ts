@@ -144,7 +144,8 @@ export function compareWithTick(seed: number, count: number) {
         { other: new LocalSharedVariable(50), many: newHashMap([]) },
         { polls },
       );
-      let [end, sleeps] = [Infinity, false];
+      let end = Infinity;
+      let sleeps = false;
       stage.runUntil(lastMilliseconds, 1, (now) => {
         if (context.currentLabel === undefined) end = Math.min(end, now);
         sleeps ||= (stage.clock.deadlineOf(context) ?? 0) > now + 1;

@@ -3,7 +3,8 @@ import { channelOptions, HubWorld, sendText, TextInbox, texts } from '../hub-wor
 
 it('replies reach every mailbox of a client that has more than fit one announcement', async () => {
   const world = new HubWorld();
-  const [server, client] = [await world.hub('s:1'), world.newHub()];
+  const server = await world.hub('s:1');
+  const client = world.newHub();
   const ids = [...texts(130, 'short '), 'long'.repeat(100)];
   const inboxes = ids.map((id) => {
     const inbox = new TextInbox();

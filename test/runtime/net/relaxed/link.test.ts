@@ -10,7 +10,8 @@ const B = 'b:1';
 describe('a relaxed link', () => {
   it('delivers messages in order while the connection lasts', async () => {
     const world = new HubWorld();
-    const [a, b] = [await world.hub(A), await world.hub(B)];
+    const a = await world.hub(A);
+    const b = await world.hub(B);
     const inbox = new TextInbox({ capacityMessages: 100 });
     b.register(2, inbox);
     for (const text of texts(50)) sendText(world.relaxed(a, B, 2), text);
@@ -43,7 +44,8 @@ describe('a relaxed link', () => {
     async (kind) => {
       const world = new HubWorld();
       world.network.distanceMilliseconds = 50;
-      const [a, b] = [await world.hub(A), await world.hub(B)];
+      const a = await world.hub(A);
+      const b = await world.hub(B);
       const inbox = new TextInbox({ capacityMessages: 1_000 });
       b.register(2, inbox);
       const channel = world[kind](a, B, 2, { dialTimeoutMilliseconds: 50, writeTimeoutMilliseconds: 50 });
@@ -85,7 +87,8 @@ describe('a relaxed link', () => {
 
   it('drops the oldest messages when its queue overflows', async () => {
     const world = new HubWorld();
-    const [a, b] = [await world.hub(A), await world.hub(B)];
+    const a = await world.hub(A);
+    const b = await world.hub(B);
     const inbox = new TextInbox({ capacityMessages: 100 });
     b.register(2, inbox);
     const channel = world.relaxed(a, B, 2, { bufferMessages: 5 });
@@ -97,7 +100,8 @@ describe('a relaxed link', () => {
 
   it('bounds the bytes of its queue', async () => {
     const world = new HubWorld();
-    const [a, b] = [await world.hub(A), await world.hub(B)];
+    const a = await world.hub(A);
+    const b = await world.hub(B);
     const inbox = new TextInbox({ capacityMessages: 100 });
     b.register(2, inbox);
     const channel = world.relaxed(a, B, 2, { bufferBytes: 1_000 });
@@ -109,7 +113,8 @@ describe('a relaxed link', () => {
   it('counts losses on a broken connection, and never duplicates or reorders', async () => {
     const world = new HubWorld(5);
     world.network.faults = { cut: 0.02, garble: 0.01 };
-    const [a, b] = [await world.hub(A), await world.hub(B)];
+    const a = await world.hub(A);
+    const b = await world.hub(B);
     const inbox = new TextInbox({ capacityMessages: 1_000 });
     b.register(2, inbox);
     const channel = world.relaxed(a, B, 2);
@@ -128,7 +133,8 @@ describe('a relaxed link', () => {
 
   it('drops a message of a broken connection that arrives after one of the next connection', async () => {
     const world = new HubWorld();
-    const [a, b] = [await world.hub(A), await world.hub(B)];
+    const a = await world.hub(A);
+    const b = await world.hub(B);
     const inbox = new TextInbox();
     b.register(2, inbox);
     const channel = world.relaxed(a, B, 2);
@@ -148,7 +154,8 @@ describe('a relaxed link', () => {
 
   it('drops and counts messages to a missing or full mailbox', async () => {
     const world = new HubWorld();
-    const [a, b] = [await world.hub(A), await world.hub(B)];
+    const a = await world.hub(A);
+    const b = await world.hub(B);
     sendText(world.relaxed(a, B, 2), 'too early');
     world.time.advance(100);
     const inbox = new TextInbox({ capacityMessages: 2, consumesAtOnce: false });
@@ -163,7 +170,8 @@ describe('a relaxed link', () => {
   it('drops a connection that stalls for the write timeout', async () => {
     const world = new HubWorld();
     world.network.pipeBytes = 100;
-    const [a, b] = [await world.hub(A), await world.hub(B)];
+    const a = await world.hub(A);
+    const b = await world.hub(B);
     const inbox = new TextInbox({ capacityMessages: 1_000 });
     b.register(2, inbox);
     const channel = world.relaxed(a, B, 2);

@@ -97,7 +97,8 @@ describe('replies to processes that do not listen', () => {
   it('go to the process that announced the mailbox last', async () => {
     const world = new HubWorld();
     await server(world);
-    const [first, second] = [client(world, 11), client(world, 11)];
+    const first = client(world, 11);
+    const second = client(world, 11);
     first.ask('1');
     world.time.run(() => first.inbox.texts.length === 1);
     second.ask('2');
@@ -156,7 +157,8 @@ describe('replies to processes that do not listen', () => {
 
   it('return on the same connection to a process with an address', async () => {
     const world = new HubWorld();
-    const [a, b] = [await world.hub('a:1'), await world.hub('b:1')];
+    const a = await world.hub('a:1');
+    const b = await world.hub('b:1');
     const inbox = new TextInbox();
     a.register(1, inbox);
     b.register(2, {
@@ -214,7 +216,8 @@ describe('an older peer', () => {
 });
 
 it('a connection can announce 4,096 mailboxes', () => {
-  const [routes, duplex] = [new Routes(), {} as Duplex];
+  const routes = new Routes();
+  const duplex = {} as Duplex;
   const opened = Array.from({ length: 5_000 }, (_, mailbox) => routes.open(duplex, mailbox));
   expect(opened.indexOf(false)).toBe(4_096);
 });

@@ -8,7 +8,8 @@ const B = 'b:1';
 describe('a reliable link', () => {
   it('delivers messages in order', async () => {
     const world = new HubWorld();
-    const [a, b] = [await world.hub(A), await world.hub(B)];
+    const a = await world.hub(A);
+    const b = await world.hub(B);
     const inbox = new TextInbox();
     b.register(2, inbox);
     const channel = world.reliable(a, B, 2);
@@ -20,7 +21,8 @@ describe('a reliable link', () => {
 
   it('writes the small messages of one turn in one frame', async () => {
     const world = new HubWorld();
-    const [a, b] = [await world.hub(A), await world.hub(B)];
+    const a = await world.hub(A);
+    const b = await world.hub(B);
     const inbox = new TextInbox({ capacityMessages: 1000 });
     b.register(2, inbox);
     const channel = world.reliable(a, B, 2, { bufferMessages: 1000 });
@@ -48,7 +50,8 @@ describe('a reliable link', () => {
 
   it('delivers messages sent before the mailbox was registered', async () => {
     const world = new HubWorld();
-    const [a, b] = [await world.hub(A), await world.hub(B)];
+    const a = await world.hub(A);
+    const b = await world.hub(B);
     sendText(world.reliable(a, B, 2), 'early');
     world.time.advance(5_000);
     const inbox = new TextInbox();
@@ -68,7 +71,8 @@ describe('a reliable link', () => {
 
   it('sets no timer and sends nothing while it is idle', async () => {
     const world = new HubWorld();
-    const [a, b] = [await world.hub(A), await world.hub(B)];
+    const a = await world.hub(A);
+    const b = await world.hub(B);
     const inbox = new TextInbox();
     b.register(2, inbox);
     sendText(world.reliable(a, B, 2), 'hello');
@@ -82,7 +86,8 @@ describe('a reliable link', () => {
 
   it('resends unacknowledged messages after a disconnect, without duplicates', async () => {
     const world = new HubWorld();
-    const [a, b] = [await world.hub(A), await world.hub(B)];
+    const a = await world.hub(A);
+    const b = await world.hub(B);
     const inbox = new TextInbox();
     b.register(2, inbox);
     const channel = world.reliable(a, B, 2);
@@ -148,7 +153,8 @@ describe('a reliable link', () => {
 describe('back-pressure of a reliable link', () => {
   it('blocks writers to an unread mailbox, and notifies them when it is read', async () => {
     const world = new HubWorld();
-    const [a, b] = [await world.hub(A), await world.hub(B)];
+    const a = await world.hub(A);
+    const b = await world.hub(B);
     const inbox = new TextInbox({ capacityMessages: 5, consumesAtOnce: false });
     b.register(2, inbox);
     const channel = world.reliable(a, B, 2, { bufferMessages: 3 });
@@ -174,7 +180,8 @@ describe('back-pressure of a reliable link', () => {
 
   it('does not let an unread mailbox hold up another', async () => {
     const world = new HubWorld();
-    const [a, b] = [await world.hub(A), await world.hub(B)];
+    const a = await world.hub(A);
+    const b = await world.hub(B);
     const unread = new TextInbox({ capacityMessages: 2, consumesAtOnce: false });
     const read = new TextInbox();
     b.register(2, unread);
@@ -194,7 +201,8 @@ describe('back-pressure of a reliable link', () => {
 
   it('bounds the bytes of a mailbox too, but lets a message of any size through', async () => {
     const world = new HubWorld();
-    const [a, b] = [await world.hub(A), await world.hub(B)];
+    const a = await world.hub(A);
+    const b = await world.hub(B);
     const inbox = new TextInbox({ capacityMessages: 100, capacityBytes: 1000, consumesAtOnce: false });
     b.register(2, inbox);
     const channel = world.reliable(a, B, 2);
@@ -211,7 +219,8 @@ describe('back-pressure of a reliable link', () => {
 
   it('acknowledges at once when the sender runs out of room', async () => {
     const world = new HubWorld();
-    const [a, b] = [await world.hub(A), await world.hub(B)];
+    const a = await world.hub(A);
+    const b = await world.hub(B);
     const inbox = new TextInbox({ capacityMessages: 100 });
     b.register(2, inbox);
     const channel = world.reliable(a, B, 2, { bufferMessages: 1 });
@@ -227,7 +236,8 @@ describe('back-pressure of a reliable link', () => {
 
   it('carries one-megabyte messages', async () => {
     const world = new HubWorld();
-    const [a, b] = [await world.hub(A), await world.hub(B)];
+    const a = await world.hub(A);
+    const b = await world.hub(B);
     const inbox = new TextInbox({ capacityBytes: 64 * 1024 * 1024 });
     b.register(2, inbox);
     const large = 'abcdefgh'.repeat(131_072);
@@ -339,7 +349,8 @@ describe('a reliable link to a process that is restarted', () => {
 describe('a reopened mailbox', () => {
   it('receives the unread messages, then those sent while it was closed', async () => {
     const world = new HubWorld();
-    const [a, b] = [await world.hub(A), await world.hub(B)];
+    const a = await world.hub(A);
+    const b = await world.hub(B);
     const first = new TextInbox({ capacityMessages: 4, consumesAtOnce: false });
     const registration = b.register(2, first);
     const channel = world.reliable(a, B, 2);
@@ -388,7 +399,8 @@ describe('a large message over a slow link', () => {
     'arrives, however long it takes, if the link is %s',
     async (kind) => {
       const world = new HubWorld();
-      const [a, b] = [await world.hub(A), await world.hub(B)];
+      const a = await world.hub(A);
+      const b = await world.hub(B);
       const inbox = new TextInbox();
       b.register(2, inbox);
       const channel = world[kind](a, B, 2);
@@ -471,8 +483,10 @@ describe('a peer that is unreachable for a long time', () => {
 describe('a silent peer', () => {
   it('is detected even with a full mailbox or on a relaxed connection', async () => {
     const world = new HubWorld();
-    const [a, b] = [await world.hub(A), await world.hub(B)];
-    const [full, loose] = [new TextInbox({ capacityMessages: 1, consumesAtOnce: false }), new TextInbox()];
+    const a = await world.hub(A);
+    const b = await world.hub(B);
+    const full = new TextInbox({ capacityMessages: 1, consumesAtOnce: false });
+    const loose = new TextInbox();
     b.register(2, full);
     b.register(3, loose);
     for (const text of texts(2)) sendText(world.reliable(a, B, 2), text);
@@ -495,7 +509,8 @@ describe('a silent peer', () => {
 
   it('loses its connection, and everything arrives over the next one', async () => {
     const world = new HubWorld();
-    const [a, b] = [await world.hub(A), await world.hub(B)];
+    const a = await world.hub(A);
+    const b = await world.hub(B);
     const inbox = new TextInbox();
     b.register(2, inbox);
     const channel = world.reliable(a, B, 2);
@@ -512,7 +527,8 @@ describe('a silent peer', () => {
 
   it('is detected when its machine vanishes', async () => {
     const world = new HubWorld();
-    const [a, b] = [await world.hub(A), await world.hub(B)];
+    const a = await world.hub(A);
+    const b = await world.hub(B);
     const inbox = new TextInbox();
     b.register(2, inbox);
     const channel = world.reliable(a, B, 2);
@@ -526,7 +542,8 @@ describe('a silent peer', () => {
 
   it('is not blamed for the time that the link was idle', async () => {
     const world = new HubWorld();
-    const [a, b] = [await world.hub(A), await world.hub(B)];
+    const a = await world.hub(A);
+    const b = await world.hub(B);
     const inbox = new TextInbox();
     b.register(2, inbox);
     const channel = world.reliable(a, B, 2);

@@ -19,10 +19,8 @@ describe('an intermediate authority', () => {
   it('works as ca, and admits only its own certificates', async () => {
     const company = root();
     const own = company.delegate(temporaryFolder(), 'store');
-    const [sibling, team] = [
-      company.delegate(temporaryFolder(), 'printers'),
-      own.delegate(temporaryFolder(), 'team'),
-    ];
+    const sibling = company.delegate(temporaryFolder(), 'printers');
+    const team = own.delegate(temporaryFolder(), 'team');
     const server = await party(own.issue('a'));
     await deliver(await party(own.issue('b')), server, 'its own');
     await deliver(await party(chained(own.issue('c'), own, own, company)), server, 'with the whole chain');
@@ -54,10 +52,8 @@ describe('an intermediate authority', () => {
   it('that is missing from cert is named at the start', async () => {
     const company = root();
     const middle = company.delegate(temporaryFolder(), 'mid');
-    const [lacking, whole] = [
-      chained(middle.issue('a'), company),
-      chained(middle.issue('b'), company, middle),
-    ];
+    const lacking = chained(middle.issue('a'), company);
+    const whole = chained(middle.issue('b'), company, middle);
     expect((await party(lacking)).warnings).toEqual([
       expect.stringMatching(/its issuer "mid" is an intermediate/),
     ]);
@@ -169,7 +165,8 @@ describe('a new certificate', () => {
   });
 
   it('is not adopted if its authority in ca has expired', async () => {
-    const [company, root] = [newAuthority(), newAuthority('root')];
+    const company = newAuthority();
+    const root = newAuthority('root');
     const lapsed = root.delegate(temporaryFolder(), 'lapsed', [-9, -1]);
     appendFileSync(company.path, lapsed.pem);
     const files = company.issue('a');

@@ -38,7 +38,8 @@ describe('mailboxes with TLS', () => {
   it('check the sender of a message that arrived while they were closed', async () => {
     const [app, server] = await pairOf('app', '2');
     const options = { local: [2], senderOf: (message: rt.Value) => message };
-    const [net, first] = [mailboxesOf(app, server), mailboxesOf(server, app, options)];
+    const net = mailboxesOf(app, server);
+    const first = mailboxesOf(server, app, options);
     send(harness, net, 2, 'app');
     await receive(harness, first, 2);
     await first.close();
@@ -51,7 +52,8 @@ describe('mailboxes with TLS', () => {
 
   it('send nothing to a second id on a connection whose peer may act only as the first', async () => {
     const [app, server] = await pairOf('app', '2');
-    const [net, inbox] = [mailboxesOf(app, server), mailboxesOf(server, app, { local: [2, 3] })];
+    const net = mailboxesOf(app, server);
+    const inbox = mailboxesOf(server, app, { local: [2, 3] });
     send(harness, net, 2, 'for 2');
     await receive(harness, inbox, 2);
     send(harness, net, 3, 'private');

@@ -50,7 +50,9 @@ it('an HTTPS server keeps callers under the limits until they authenticate, and 
     socket.write(`PUT / HTTP/1.1\r\nHost: a\r\n${headers}Content-Length: ${body.length}\r\n\r\n${body}`);
     return String(await once(socket, 'data'));
   };
-  const [silent, guessing, bearer] = [open(), open(), open()];
+  const silent = open();
+  const guessing = open();
+  const bearer = open();
   const holder = open({ cert: readFileSync(cert), key: readFileSync(key) });
   onTestFinished(() => [bearer, holder].forEach((socket) => socket.destroy()));
   await Promise.all([silent, holder].map((socket) => once(socket, 'secureConnect')));
@@ -100,7 +102,8 @@ it.each([
 });
 
 it('an HTTPS server resumes no session, and closes its connections when an authority is removed', async () => {
-  const [authority, old] = [newAuthority(), newAuthority('old')];
+  const authority = newAuthority();
+  const old = newAuthority('old');
   writeFileSync(authority.path, authority.pem + old.pem);
   const { port, transport } = await served(authority.issue('server'));
   const { cert, key } = old.issue('app');

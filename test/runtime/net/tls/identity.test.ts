@@ -63,7 +63,8 @@ describe('with TLS', () => {
   it("a client that announces another's mailbox does not get its replies", async () => {
     const authority = newAuthority();
     const server = await nodeWith({ self: 1, listen, tls: authority.issue('1') });
-    const [inbox, peers] = [server.relaxedMailboxes(), { 1: server.address ?? '' }];
+    const inbox = server.relaxedMailboxes();
+    const peers = { 1: server.address ?? '' };
     const own = (await nodeWith({ self: 'ann', peers, tls: authority.issue('ann') })).relaxedMailboxes();
     const later = (await mislabelled(authority, 'bob', { self: 'ann', peers })).relaxedMailboxes();
     for (const net of [own, later]) {
@@ -76,7 +77,8 @@ describe('with TLS', () => {
 
   it("a caller that claims another's address gets neither its messages nor its session", async () => {
     const authority = newAuthority();
-    const [server, owner] = [await party(authority.issue('a')), await party(authority.issue('b'))];
+    const server = await party(authority.issue('a'));
+    const owner = await party(authority.issue('b'));
     const caller = await party(authority.issue('c'), {
       advertisedAddress: owner.address,
       features: ['false'],
@@ -129,10 +131,8 @@ describe('with TLS', () => {
 
   it('nodes whose ids are their addresses need certificates for their hosts', async () => {
     const authority = newAuthority();
-    const [a, b] = [
-      await nodeWith({ listen, tls: authority.issue('a') }),
-      await nodeWith({ listen, tls: authority.issue('b') }),
-    ];
+    const a = await nodeWith({ listen, tls: authority.issue('a') });
+    const b = await nodeWith({ listen, tls: authority.issue('b') });
     const inbox = b.tcpMailboxes(undefined, { senderOf });
     send(harness, a.tcpMailboxes(), b.self as string, rt.toValue({ from: a.self }));
     expect(senderOf(await receive(harness, inbox, b.self as string))).toBe(a.self);
@@ -144,7 +144,8 @@ describe('with TLS', () => {
 
 describe('a node that advertises another address', () => {
   it('takes it as its id, and is reached there', async () => {
-    const [node, sender] = [await nodeWith({ listen, advertise: 'localhost:0' }), await nodeWith({ listen })];
+    const node = await nodeWith({ listen, advertise: 'localhost:0' });
+    const sender = await nodeWith({ listen });
     expect(node.self).toBe(node.address?.replace('127.0.0.1', 'localhost'));
     const inbox = node.tcpMailboxes();
     send(harness, sender.tcpMailboxes(), node.self as string, 'hello');

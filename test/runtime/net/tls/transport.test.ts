@@ -29,7 +29,8 @@ const closed = (socket: Socket): Promise<unknown> => new Promise((resolve) => so
 describe('mutual TLS', () => {
   it('carries small and large messages in order, and tells the mailbox who sent them', async () => {
     const authority = newAuthority();
-    const [a, b] = [await party(authority.issue('a')), await party(authority.issue('b'))];
+    const a = await party(authority.issue('a'));
+    const b = await party(authority.issue('b'));
     const accept = vi.spyOn(b.inbox, 'accept');
     const texts = ['small', 'x'.repeat(300_000), 'last'];
     const channel = a.hub.openReliable(b.address, 1, channelOptions);
@@ -62,7 +63,8 @@ describe('mutual TLS', () => {
     'refuses a caller %s, and tells both sides why',
     async (_, [open, cause]) => {
       const authority = newAuthority();
-      const [server, caller] = [await party(authority.issue('a', { days: [-9, 9] })), await open(authority)];
+      const server = await party(authority.issue('a', { days: [-9, 9] }));
+      const caller = await open(authority);
       expect(await refusal(caller, server)).toMatch(cause);
       expect(server.warnings).toEqual([expect.stringMatching(cause)]);
       expect(server.hub.counters.droppedConnections.refused).toBeGreaterThan(0);
@@ -115,10 +117,8 @@ describe('mutual TLS', () => {
   });
 
   it('never falls back to a listener without TLS', async () => {
-    const [caller, plain] = [
-      await party({ ...newAuthority().issue('a'), mode: 'prefer' }),
-      await party(undefined),
-    ];
+    const caller = await party({ ...newAuthority().issue('a'), mode: 'prefer' });
+    const plain = await party(undefined);
     expect(await refusal(caller, plain)).toMatch(/does not use TLS/);
     expect(plain.inbox.texts).toEqual([]);
   });
@@ -142,10 +142,8 @@ describe('mutual TLS', () => {
       ...authority.issue('a', { days: [-9, 9] }),
       nameOfToken: (token) => tokens.get(token),
     });
-    const [guest, peer] = [
-      await party({ ca: authority.path, token: 'secret' }),
-      await party(authority.issue('b')),
-    ];
+    const guest = await party({ ca: authority.path, token: 'secret' });
+    const peer = await party(authority.issue('b'));
     await Promise.all([deliver(guest, server, 'guest'), deliver(peer, server, 'peer')]);
     tokens.clear();
     server.skew.milliseconds = 2 * dayMilliseconds;
@@ -158,7 +156,8 @@ describe('mutual TLS', () => {
 
 describe('credential files', () => {
   it('are reloaded, so that a system can change its authority while it runs', async () => {
-    const [old, next] = [newAuthority('old'), newAuthority('next')];
+    const old = newAuthority('old');
+    const next = newAuthority('next');
     const files = old.issue('a');
     const server = await party(files);
     const stale = await party({ ...old.issue('stale'), ca: newAuthorityFile(old, next) });
@@ -250,7 +249,8 @@ describe('credential files', () => {
 describe('before it has authenticated, a caller is dropped', () => {
   it('when its time is up', async () => {
     const server = await party(newAuthority().issue('a'), { handshakeTimeoutMilliseconds: 20 });
-    const [silent, slow] = [rawSocket(server), rawSocket(server)];
+    const silent = rawSocket(server);
+    const slow = rawSocket(server);
     slow.write(Buffer.from([0x16, 3, 1]));
     await Promise.all([closed(silent), closed(slow)]);
     expect(server.hub.counters.droppedConnections.handshakeTimeout).toBe(2);

@@ -49,7 +49,8 @@ it('the functions of instances see the async context of no request', async () =>
 
 it.each([0, 1])('a call is answered once the refused one at place %i has given up', async (refused) => {
   const node = await testNode();
-  const [api, caller] = [node.endpoint(), new AbortController()];
+  const api = node.endpoint();
+  const caller = new AbortController();
   const answered: number[] = [];
   void node.run(newAPair, { params: { api } });
   for (const at of [0, 1, 2])

@@ -30,7 +30,10 @@ export function crashesSuite(newPlace: () => Place, ids: readonly (keyof typeof 
     await build({
       stdin: { contents, loader: 'ts', resolveDir: here },
       outfile: join(folder, 'host.mjs'),
-      ...{ bundle: true, packages: 'external', platform: 'node', format: 'esm' },
+      bundle: true,
+      packages: 'external',
+      platform: 'node',
+      format: 'esm',
     });
   });
   afterAll(() => rmSync(folder, { recursive: true }));
@@ -47,7 +50,8 @@ export function crashesSuite(newPlace: () => Place, ids: readonly (keyof typeof 
     { timeout: 300_000 },
     async (id) => {
       const place = newPlace();
-      let [out, crashes] = ['', -1];
+      let out = '';
+      let crashes = -1;
       for (; out === '' && crashes < 12; crashes += 1) out = await live(place, id);
       expect(crashes).toBeGreaterThanOrEqual(4);
       expect(JSON.parse(out || '[]')).toMatchObject([

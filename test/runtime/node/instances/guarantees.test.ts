@@ -45,7 +45,8 @@ it('a wait ends when its signal aborts, and other waits go on', async () => {
   const { orders, start } = await openShop();
   const controller = new AbortController();
   await start('a');
-  const [impatient, patient] = [orders.wait('a', { signal: controller.signal }), orders.wait('a')];
+  const impatient = orders.wait('a', { signal: controller.signal });
+  const patient = orders.wait('a');
   await settle();
   controller.abort(new Error('enough'));
   await expect(Promise.race([impatient, settle()])).rejects.toThrow('enough');

@@ -35,8 +35,9 @@ export async function main(
     self: 'jobs',
     ...('url' in place ? { storage: await openPostgresStorage(place.url, { schema: place.schema }) } : place),
   });
+  const untyped = { constants: { Compute: (self: string) => self === 'section' && exhaust() } };
   const jobs = await node.instances('job', factory, {
-    ...{ constants: { Compute: (self: string) => self === 'section' && exhaust() } },
+    ...untyped,
     params: (self) => ({ work: node.task(() => tasks[self]?.()), clock: node.clock }),
   });
   await jobs.start('healthy', { due: 0 });

@@ -63,7 +63,8 @@ class Database {
 /** The first has the instance `a`. */
 async function twoShops() {
   const database = new Database();
-  const [first, second] = [await openShop(database.storage()), await openShop(database.storage())];
+  const first = await openShop(database.storage());
+  const second = await openShop(database.storage());
   await first.start('a');
   await first.pass(0);
   return { database, first, second };
@@ -232,7 +233,8 @@ describe('between two versions', () => {
   });
 
   it('convert translates the input, the request and the reply', async () => {
-    const [input, request] = [() => ({ order: { cents: 50 } }), () => ({ op: 'end' })];
+    const input = () => ({ order: { cents: 50 } });
+    const request = () => ({ op: 'end' });
     const { newer, old } = await beside({ 1: { input, request, reply: (...given: unknown[]) => given } });
     expect([await old.start('b'), await old.ask('b', 'get')]).toEqual([true, [0, 'api']]);
     expect(await newer.orders.wait('b')).toMatchObject({ version: 3, variables: { share: 2 } });

@@ -74,8 +74,9 @@ export async function openShop(storage: rt.Storage = lasting(), options: object 
   const environment = { ...rt.nodeEnvironment(), clock };
   const node = await testNode({ storage, environment });
   const { warnings } = node;
+  const untyped = { constants: { Patience: day } };
   const orders = await node.instances('order', spec.newAOrder, {
-    ...{ constants: { Patience: day } },
+    ...untyped,
     params: (id) => ({
       api: node.endpoint(spec.Request),
       pay: node.task((_, signal) => new Promise<void>((end) => payments.push({ id, signal, end }))),
@@ -91,7 +92,13 @@ export async function openShop(storage: rt.Storage = lasting(), options: object 
   };
   await pass(0);
   return {
-    ...{ node, orders, storage, warnings, failures, payments, pass },
+    node,
+    orders,
+    storage,
+    warnings,
+    failures,
+    payments,
+    pass,
     start: (id: string | number, cents = 5) => orders.start(id, { order: { cents } }),
     ask: (id: string | number, op: string, signal?: AbortSignal) =>
       orders.call(id, 'api', { op }, { signal }),

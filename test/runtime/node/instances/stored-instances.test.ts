@@ -21,7 +21,8 @@ const { newAParcel } = (await load('parcel')) as { newAParcel: Factory };
 
 const day = 86_400_000;
 const year = 365 * day;
-const [writtenAt, lastDeadline] = [Date.UTC(2027, 0, 1), Date.UTC(2100, 0, 1)];
+const writtenAt = Date.UTC(2027, 0, 1);
+const lastDeadline = Date.UTC(2100, 0, 1);
 
 interface Listed {
   readonly id: string | number;

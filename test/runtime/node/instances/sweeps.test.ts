@@ -131,7 +131,8 @@ const text = `---- MODULE nap ----
   ====`;
 const factoryOf = async (source: string) =>
   ((await loadCompiled('nap', source)) as { newANap: Factory }).newANap;
-const [newANap, newALongerNap] = [await factoryOf(text), await factoryOf(edited(text, '== 0', '== 7'))];
+const newANap = await factoryOf(text);
+const newALongerNap = await factoryOf(edited(text, '== 0', '== 7'));
 
 describe('instances that wait in a procedure', () => {
   /** More than fit the first page of a sweep. */

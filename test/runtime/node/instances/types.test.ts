@@ -15,7 +15,8 @@ const walletOf = (cents: string): Factory =>
       { before: `CONSTANTS Most, Fee\nCents == ${cents}` },
     ),
   )['newAWallet'] as Factory;
-const [wallet, retyped] = [walletOf('0..Most'), walletOf('1..Most')];
+const wallet = walletOf('0..Most');
+const retyped = walletOf('1..Most');
 
 it.each(['an instance', 'a durable archetype'])(
   '%s resumes outside its type until the type changes',
@@ -23,17 +24,18 @@ it.each(['an instance', 'a durable archetype'])(
     const directory = temporaryFolder();
     const pay = async (factory: Factory, constants: object): Promise<rt.Plain> => {
       const node = await testNode({ directory });
+      const untyped = { constants };
       try {
         if (kind === 'an instance') {
           const all = await node.instances('wallet', factory, {
-            ...{ constants },
+            ...untyped,
             params: () => ({ api: node.endpoint() }),
           });
           await all.start('a');
           return await all.call('a', 'api', 1);
         }
         const api = node.endpoint();
-        node.run(factory, { ...{ constants }, durable: true, params: { api } }).catch(() => {});
+        node.run(factory, { ...untyped, durable: true, params: { api } }).catch(() => {});
         return await api.call(1);
       } finally {
         await node.close();

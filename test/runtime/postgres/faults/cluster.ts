@@ -42,7 +42,8 @@ export async function startCluster(seed: number, patienceMilliseconds: number): 
   onTestFinished(() => postgres.close());
   const { sql } = testDatabase(postgres.url);
   await sql(ledgerTables);
-  const [poolerHost, latency] = [seed % 2 === 1 ? sockets : '127.0.0.1', [20, 2, 6][seed % 3]];
+  const poolerHost = seed % 2 === 1 ? sockets : '127.0.0.1';
+  const latency = [20, 2, 6][seed % 3];
   const pooler = await startPooler(poolerHost, postgres.port);
   const shop = await Shop.create({ PATIENCE: String(patienceMilliseconds) });
   await Promise.all([1, 2].map((version) => bundleVersion(shop, version)));

@@ -14,7 +14,8 @@ export const wrongAccounts = `select * from accounts where cents <>
 
 export async function book(transaction: Transaction, entry: unknown): Promise<void> {
   const [id, step, cents] = entry as [string, string, number];
-  const [debit, credit] = [cents % accounts, Math.floor(cents / accounts) % accounts];
+  const debit = cents % accounts;
+  const credit = Math.floor(cents / accounts) % accounts;
   await transaction.query('update accounts set cents = cents - $2 where number = $1', [debit, cents]);
   await transaction.query('update accounts set cents = cents + $2 where number = $1', [credit, cents]);
   await transaction.query('insert into journal values ($1, $2, $3, $4, $5)', [

@@ -18,7 +18,8 @@ export async function openBills(
   version: number,
   options: object | ((node: rt.SystemNode) => object) = {},
 ) {
-  const [warnings, failures]: [Error[], unknown[]] = [[], []];
+  const warnings: Error[] = [];
+  const failures: unknown[] = [];
   const environment = { ...release.nodeEnvironment(), warn: (warning: Error) => void warnings.push(warning) };
   const storage = await release.openPostgresStorage(url, place);
   const node = await release.openNode({ self: 'shop', storage, environment });
@@ -34,7 +35,10 @@ export async function openBills(
     ...(typeof options === 'function' ? (options(node) as object) : options),
   });
   return {
-    ...{ node, bills, warnings, failures },
+    node,
+    bills,
+    warnings,
+    failures,
     /** A bill of five euros. */
     start: (id: string) => bills.start(id, { amount: 5 * euro }),
     /** Adds a euro, and gives the sum in euros. */

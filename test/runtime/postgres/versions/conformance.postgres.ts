@@ -77,7 +77,8 @@ it('the log of three versions under a kill, a pause and rollbacks is a behaviour
     }
   };
   const strike = async (child: ChildProcess, member: number, signal: NodeJS.Signals, version: number) => {
-    const [end, { length }] = [span(log), await sharesIn(database)];
+    const end = span(log);
+    const { length } = await sharesIn(database);
     child.kill(signal);
     end('pause', member);
     await call(version);

@@ -16,7 +16,8 @@ it('the newest of three versions runs all instances, and refuses the input of th
   await forAll(first.start);
   const second = await open(present, place, 2);
   expect([await forAll(second.start, 'new'), await forAll(second.add)]).toEqual([[true], [6]]);
-  const [third] = [await open(present, place, 3), await open(present, place, 3)];
+  const third = await open(present, place, 3);
+  await open(present, place, 3);
   await shares(0, 0, 32, 32);
   for (const old of [first, second])
     expect([await forAll(old.start, 'late'), await forAll(old.add)]).toEqual([refused, refused]);
@@ -26,7 +27,8 @@ it('the newest of three versions runs all instances, and refuses the input of th
 
 it('after a rollback, the old version serves its own instances, and the newer ones wait', async () => {
   const { place, shares } = site();
-  const [old, newer] = [await open(present, place, 1), await open(present, place, 2)];
+  const old = await open(present, place, 1);
+  const newer = await open(present, place, 2);
   await forAll(newer.start);
   await newer.node.close();
   await shares(64);
@@ -60,8 +62,10 @@ describe('beside release 0.2.0', () => {
   it.each([1, 3])(
     'a process of the same version %i shares the instances, also after restarts',
     async (version) => {
-      const [{ place, shares }, elder] = [site(), await loadElder()];
-      const [old, upgraded] = [await open(elder, place, version), await open(present, place, version)];
+      const { place, shares } = site();
+      const elder = await loadElder();
+      const old = await open(elder, place, version);
+      const upgraded = await open(present, place, version);
       expect(await forAll(old.start)).toEqual([true]);
       await shares(32, 32);
       expect([await forAll(upgraded.add), await forAll(old.add)]).toEqual([[6], [7]]);
@@ -73,7 +77,8 @@ describe('beside release 0.2.0', () => {
   );
 
   it('a script leaves it all shards, and can wait for long', async () => {
-    const [{ place, shares }, elder] = [site(), await loadElder()];
+    const { place, shares } = site();
+    const elder = await loadElder();
     await open(elder, place, 1);
     const script = await open(present, place, 1, { share: false });
     await forAll(script.start);
@@ -84,7 +89,8 @@ describe('beside release 0.2.0', () => {
   });
 
   it('a newer version waits until it has gone, and lets it have nothing when it returns', async () => {
-    const [{ place, impatient, shares }, elder] = [site(), await loadElder()];
+    const { place, impatient, shares } = site();
+    const elder = await loadElder();
     const old = await open(elder, place, 1);
     await forAll(old.start);
     const newer = await open(present, impatient, 2);
@@ -92,14 +98,16 @@ describe('beside release 0.2.0', () => {
     await old.node.close();
     await shares(64);
     expect(await forAll(newer.add)).toEqual([7]);
-    const [again, next] = [await open(elder, place, 1), await open(present, place, 2)];
+    const again = await open(elder, place, 1);
+    const next = await open(present, place, 2);
     expect([await forAll(again.add), await forAll(again.start, 'late')]).toEqual([refused, refused]);
     await newer.node.close();
     expect([await forAll(next.add), again.failures]).toEqual([[8], []]);
   });
 
   it('its input is never converted, since it may have the newer version', async () => {
-    const [{ place }, elder] = [site(), await loadElder()];
+    const { place } = site();
+    const elder = await loadElder();
     await (await open(present, place, 1)).node.close();
     const input = ({ amount }: { amount: number }) => ({ amount: 100 * amount });
     await open(present, place, 2, { convert: { 1: { input } } });
@@ -107,7 +115,8 @@ describe('beside release 0.2.0', () => {
   });
 
   it('a newer version takes its instances back', async () => {
-    const [{ place }, elder] = [site(), await loadElder()];
+    const { place } = site();
+    const elder = await loadElder();
     const newer = await open(present, place, 2);
     await forAll(newer.start);
     await newer.node.close();

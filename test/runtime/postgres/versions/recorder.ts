@@ -56,7 +56,8 @@ export function recordMembers(log: string, first: number): void {
   const add = Reflect.get(Writer.prototype, 'add');
   Writer.prototype.add = function (write) {
     if (write.id !== recordedId || write.after === undefined) return add.call(this, write);
-    const [end, { version, variables }] = [span(log), instanceOf(write.after)];
+    const end = span(log);
+    const { version, variables } = instanceOf(write.after);
     const resolve = (): void => {
       end('commit', self, version, Number(variables['calls']));
       write.resolve();

@@ -59,7 +59,8 @@ export interface Launcher {
 
 export function launcherOf(release: 'present' | '0.2.0'): Launcher {
   const folder = folderWithElder();
-  const [log, outfile] = [`${folder}/log`, `${folder}/host.mjs`];
+  const log = `${folder}/log`;
+  const outfile = `${folder}/host.mjs`;
   const { value } = compile(new Source('bill.tla', spec), {
     fileName: 'bill.ts',
     findModule: () => undefined,
@@ -80,7 +81,9 @@ export function launcherOf(release: 'present' | '0.2.0'): Launcher {
     console.log('ready');`;
   const runtime = pathOf('../../../../runtime');
   buildSync({
-    ...{ stdin: { contents, resolveDir: folder }, outfile, bundle: true },
+    stdin: { contents, resolveDir: folder },
+    outfile,
+    bundle: true,
     ...({ format: 'esm', platform: 'node', packages: 'external', logLevel: 'error' } as const),
     alias: {
       'mpcal-ts/runtime': `${runtime}/index.ts`,

@@ -43,7 +43,8 @@ async function expectSetAside({ bills, failures }: Process): Promise<void> {
 describe('two specs under one version', () => {
   it('never share: the one that came first serves both, until its last process has gone', async () => {
     const { place, shares } = site();
-    const [old, other] = [await open(present, place, 1), await open(present, place, 1)];
+    const old = await open(present, place, 1);
+    const other = await open(present, place, 1);
     const next = await open(reviewing, place, 1);
     await forAll(old.start);
     expect(await forAll(next.add)).toEqual([6]);
@@ -65,7 +66,8 @@ describe('two specs under one version', () => {
 
   it('an old process gets no instance while a new one runs, and keeps them waiting while none does', async () => {
     const { place, shares } = site();
-    const [first, second] = [await open(reviewing, place, 1), await open(reviewing, place, 1)];
+    const first = await open(reviewing, place, 1);
+    const second = await open(reviewing, place, 1);
     await leaveInReview(first);
     const old = await open(present, place, 1, unmigrated);
     await first.node.close();
@@ -268,7 +270,8 @@ describe('a higher version', () => {
     const { place } = site();
     const owner = await open(present, place, 1);
     await forAll(owner.start);
-    const [spare, broken] = [await open(reviewing, place, 1), await open(present, place, 2, unmigrated)];
+    const spare = await open(reviewing, place, 1);
+    const broken = await open(present, place, 2, unmigrated);
     await eventually(() => broken.warnings).toHaveLength(1);
     await owner.node.close();
     expect([await forAll(spare.add), broken.failures]).toEqual([[6], []]);

@@ -196,7 +196,8 @@ describe('a task', () => {
       { ok: false, error: expect.stringContaining('0.5') },
     ],
   ])('gives the spec %s, once', async (_, work, result) => {
-    const [harness, task] = [new Harness(), newTask(work, options)];
+    const harness = new Harness();
+    const task = newTask(work, options);
     section(harness, task, { write: 2 });
     expect(section(harness, task, 'read')).toEqual([undefined]);
     await setImmediate();
@@ -206,7 +207,8 @@ describe('a task', () => {
   });
 
   it('is under way again if one section takes a result and starts the next call', async () => {
-    const [harness, task] = [new Harness(), newTask(() => 1)];
+    const harness = new Harness();
+    const task = newTask(() => 1);
     section(harness, task, { write: 1 });
     await setImmediate();
     section(harness, task, 'read', { write: 2 });
@@ -215,7 +217,8 @@ describe('a task', () => {
 
   it('starts only on commit, and only when the last result is taken', async () => {
     const inputs: Plain[] = [];
-    const [harness, task] = [new Harness(), newTask((input) => void inputs.push(input))];
+    const harness = new Harness();
+    const task = newTask((input) => void inputs.push(input));
     const attempt = harness.attempt();
     task.write(attempt, 'undone');
     attempt.abort();
@@ -252,7 +255,8 @@ describe('a task', () => {
 });
 
 it('a task that runs in this process is not interrupted by an archetype that resumes', async () => {
-  const [harness, task] = [new Harness(), newTask(() => 'done')];
+  const harness = new Harness();
+  const task = newTask(() => 'done');
   section(harness, task, { write: 1 });
   await setImmediate();
   task.interrupt();

@@ -34,7 +34,8 @@ it('a clock stands still within a section, follows a jump forward, and keeps goi
 });
 
 describe('when the time of day is wrong', () => {
-  const [hour, year] = [3_600_000, 365 * 86_400_000];
+  const hour = 3_600_000;
+  const year = 365 * 86_400_000;
 
   function machine() {
     const harness = new Harness();

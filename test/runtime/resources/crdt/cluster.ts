@@ -62,7 +62,8 @@ export function startMember<State, View, Command>(
       peers: (id) => (clients.includes(Number(id)) ? undefined : `n${Number(id)}:1`),
       directory: 'data',
     });
-    const [api, crdt] = [node.endpoint(), await node.crdt('state', type, { peers, durable })];
+    const api = node.endpoint();
+    const crdt = await node.crdt('state', type, { peers, durable });
     void node.run(newAServe, { params: { api, crdt } });
     return { node, crdt, call: (request) => api.call(request) };
   };

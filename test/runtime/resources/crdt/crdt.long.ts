@@ -143,7 +143,8 @@ describe('the macro Crdt', () => {
     const { result, message } = await checked(text, `SPECIFICATION Spec ${checks}`, { restarts, durable });
     return result === 'ok' ? result : message;
   };
-  const [counter, set] = ['NewGrowOnlyCounter', 'NewAddWinsSet'];
+  const counter = 'NewGrowOnlyCounter';
+  const set = 'NewAddWinsSet';
   const fails = /assert/iu;
   const polling = 'p: while (r = 0) { q: skip }';
 

@@ -122,7 +122,9 @@ describe("a spec in PGo's shape", () => {
   );
 
   it('applies commands from a channel, and outputs the set after each', async () => {
-    const [node, outputs, input] = [await testNode(), [] as Plain[], rt.newInputChannel()];
+    const node = await testNode();
+    const outputs = [] as Plain[];
+    const input = rt.newInputChannel();
     const crdt = rt.newHashMap([[1, await node.crdt('cart', rt.addWinsSet(), { peers: [] })]]);
     void node.run(spec.newAApply, { params: { crdt, in: input, out: outputTo(outputs) } });
     for (const command of [add('a'), add('b'), remove('a'), remove('c')]) input.push(command);
@@ -142,7 +144,8 @@ describe('a section', () => {
       ['abort', 10],
       ['commit', 21],
     ] as const) {
-      const [attempt, before] = [new Harness().attempt(), a.data];
+      const attempt = new Harness().attempt();
+      const before = a.data;
       a.write(attempt, 1);
       attempt.lock();
       commit(b, 10);
@@ -213,7 +216,8 @@ describe('the peers of a replica', () => {
     const { at } = await network(3);
     const replica = (self: number, ...peers: number[]) =>
       closing(rt.newCrdt(rt.addWinsSet(), { ...at(self), peers }));
-    const [a, b] = [replica(1, 2), replica(2, 1, 3)];
+    const a = replica(1, 2);
+    const b = replica(2, 1, 3);
     commit(a, add('question'));
     await b.caughtUp({ peers: [1] });
     commit(b, add('answer'));
@@ -280,7 +284,8 @@ describe('a malformed message', () => {
       ...highest,
       merge: (a: number, b: number) => (b === 13 ? expect.unreachable() : Math.max(a, b)),
     };
-    const [a, b] = [closing(rt.newCrdt(picky, at(1))), closing(rt.newCrdt(highest, at(2)))];
+    const a = closing(rt.newCrdt(picky, at(1)));
+    const b = closing(rt.newCrdt(highest, at(2)));
     for (const number of [1, 13]) commit(b, number);
     await until(() => warnings.length > 0);
     expect([warnings[0], a.data]).toEqual([expect.stringContaining('refused'), 0]);
@@ -299,7 +304,8 @@ it('a counter whose shares overflow together stays at the largest integer everyw
 describe.each([rt.addWinsSet, rt.lastWriterWinsSet])('a set', (type) => {
   it('stays in step after replicas have added elements that cannot be compared', async () => {
     const { at, warnings } = await network(2);
-    const [a, b] = [closing(rt.newCrdt(type(), at(1))), closing(rt.newCrdt(type(), at(2)))];
+    const a = closing(rt.newCrdt(type(), at(1)));
+    const b = closing(rt.newCrdt(type(), at(2)));
     commit(a, add({ sku: 7 }));
     commit(b, add({ sku: '7b' }));
     await Promise.all([a.caughtUp(), b.caughtUp()]);
@@ -316,7 +322,8 @@ describe.each([rt.addWinsSet, rt.lastWriterWinsSet])('a set', (type) => {
 
   it('leaves out the odd element, and not the many that are like each other', async () => {
     const { at } = await network(2);
-    const [a, b] = [closing(rt.newCrdt(type(), at(1))), closing(rt.newCrdt(type(), at(2)))];
+    const a = closing(rt.newCrdt(type(), at(1)));
+    const b = closing(rt.newCrdt(type(), at(2)));
     commit(a, add(7));
     for (const name of ['x', 'y']) commit(b, add(name));
     await Promise.all([a.caughtUp(), b.caughtUp()]);
@@ -427,7 +434,9 @@ describe('a durable replica', () => {
   it('keeps its disk small however often an element comes and goes', async () => {
     const storage = rt.newMemoryStorage();
     const { node, crdt } = await open(rt.addWinsSet(), storage);
-    const [input, outputs, element] = [rt.newInputChannel(), [] as Plain[], 'x'.repeat(4_000)];
+    const input = rt.newInputChannel();
+    const outputs = [] as Plain[];
+    const element = 'x'.repeat(4_000);
     void node.run(spec.newAApply, {
       params: { crdt: rt.newHashMap([[1, crdt]]), in: input, out: outputTo(outputs) },
     });
@@ -564,7 +573,8 @@ describe('a state for which `read` throws', () => {
 
   it("does not arise from a peer's change during a commit", async () => {
     const { at, warnings } = await network(2);
-    const [a, b] = [closing(rt.newCrdt(flags, at(1))), closing(rt.newCrdt(flags, at(2)))];
+    const a = closing(rt.newCrdt(flags, at(1)));
+    const b = closing(rt.newCrdt(flags, at(2)));
     const attempt = new Harness().attempt();
     a.write(attempt, 1);
     commit(b, 2);
@@ -587,7 +597,8 @@ it.each([1, 30_000])(
   'a refused element of %d letters blocks nothing once it is removed, however late',
   async (length) => {
     const { at, warnings } = await network(2, { frameLimitBytes: 40_000 });
-    const [lax, odd] = [closing(rt.newCrdt(rt.addWinsSet(), at(1))), 'x'.repeat(length)];
+    const lax = closing(rt.newCrdt(rt.addWinsSet(), at(1)));
+    const odd = 'x'.repeat(length);
     const strict = closing(rt.newCrdt(rt.addWinsSet(schema.oneOf('fits')), at(2)));
     commit(lax, add(odd));
     await until(() => warnings.length > 0);

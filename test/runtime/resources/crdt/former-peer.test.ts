@@ -23,7 +23,8 @@ async function setUp() {
   const { any, natural, oneOf, record, sequence, string } = schema;
   const header = { kind: oneOf('push', 'ack', 'bye'), from: any, life: string, to: string, round: natural };
   const changes: string[] = [];
-  let [life, position]: [string, Plain] = ['', ['', 0]];
+  let life: string = '';
+  let position: Plain = ['', 0];
   const send = (fields: object): void =>
     commit(
       net,

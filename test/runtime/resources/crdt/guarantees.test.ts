@@ -179,7 +179,8 @@ describe('a replica without a disk', () => {
     const storage = rt.newMemoryStorage();
     const node = await testNode({ storage });
     const x = await node.crdt('x', rt.growOnlyCounter(), { peers: [] });
-    const [other, seen] = [await node.persistent('other', 0), [] as rt.Plain[]];
+    const other = await node.persistent('other', 0);
+    const seen = [] as rt.Plain[];
     storage.holdSyncs();
     const writing = node.run(
       updating(() => 1),

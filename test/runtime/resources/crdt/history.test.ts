@@ -16,7 +16,8 @@ it('a backlog that needs several messages arrives whole and in order', async () 
     const hub = await world.hub(`n${self}:1`, { frameLimitBytes: 1 << 17 });
     return rt.newCrdt(rt.addWinsSet(), { self, hub, peers: [1, 2], addressOf: (id) => `n${Number(id)}:1` });
   };
-  const [writer, reader] = [await open(1), await open(2)];
+  const writer = await open(1);
+  const reader = await open(2);
   const harness = new Harness();
   for (const letter of 'abcde') {
     const attempt = harness.attempt();

@@ -5,7 +5,8 @@ import { Assembly, nextPiece } from '../../../../runtime/resources/crdt/pieces.t
 
 describe('a wait to catch up with a peer', () => {
   function setUp() {
-    const [peer, ends] = [new Peer(2), [] as unknown[]];
+    const peer = new Peer(2);
+    const ends = [] as unknown[];
     peer.catchUps.add({ firstRound: 1, target: undefined, end: (failure) => ends.push(failure) });
     peer.reports(1, 5, 0);
     return { peer, ends };

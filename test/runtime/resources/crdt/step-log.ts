@@ -95,7 +95,11 @@ export class StepLog {
     const writesIn = (change: Value): number[] =>
       entriesOf(partOf(change, 1) as Value).map(([key]) => this.writes.indexOf(partOf(key, 2)) + 1);
     return {
-      ...{ kind, from, to: receiver, life: this.lives.get(life), for: this.lives.get(to) },
+      kind,
+      from,
+      to: receiver,
+      life: this.lives.get(life),
+      for: this.lives.get(to),
       position: this.positionOf(position),
       changes: kind === 'ack' ? [] : changes.map(writesIn),
       isValid: asker?.['replica'].life === asking && round >= firstValidRound,

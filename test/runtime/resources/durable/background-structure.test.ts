@@ -4,7 +4,8 @@ import { storedVariables } from '../../../../runtime/resources/durable/stored-va
 import { Harness } from '../../../../runtime/testing/index.ts';
 import { settle } from '../../../waiting.ts';
 
-const [writer, other] = [1, 2];
+const writer = 1;
+const other = 2;
 /** 2 MB. */
 const table = (text: string): rt.Value => rt.makeFunction(rt.interval(2, 501), () => text.padEnd(4_000));
 
@@ -28,7 +29,8 @@ async function open(storage = rt.newMemoryStorage()) {
 describe('a structure with a background writer', () => {
   it('holds back no output, and other changes only for one small batch', async () => {
     const { storage, store, write, sync } = await open();
-    const [batches, effect] = [vi.spyOn(storage, 'write'), vi.fn()];
+    const batches = vi.spyOn(storage, 'write');
+    const effect = vi.fn();
     expect(write(writer, table('a'))).toBe(false);
     await settle();
     store.release(effect);

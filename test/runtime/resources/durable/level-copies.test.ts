@@ -6,11 +6,14 @@ import { Level } from 'level';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { openLevelStorage } from '../../../../runtime/resources/durable/level-storage.ts';
 
-let [root, directory, backup] = ['', '', ''];
+let root = '';
+let directory = '';
+let backup = '';
 
 beforeEach(() => {
   root = fs.mkdtempSync(join(tmpdir(), 'mpcal-copies-'));
-  [directory, backup] = [join(root, 'data'), join(root, 'backup')];
+  directory = join(root, 'data');
+  backup = join(root, 'backup');
 });
 
 afterEach(() => fs.rmSync(root, { recursive: true }));
@@ -30,7 +33,8 @@ async function run(): Promise<string> {
 /** Writes the backup into the existing files, as `cp -a` does. */
 function overwrite(skipsEqualFiles = false): void {
   for (const name of fs.readdirSync(backup)) {
-    const [path, bytes] = [join(directory, name), fs.readFileSync(join(backup, name))];
+    const path = join(directory, name);
+    const bytes = fs.readFileSync(join(backup, name));
     if (!skipsEqualFiles || !fs.existsSync(path) || !bytes.equals(fs.readFileSync(path)))
       fs.writeFileSync(path, bytes);
   }

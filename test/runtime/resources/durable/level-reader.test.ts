@@ -56,7 +56,8 @@ describe(`a reader of a LevelDB directory (seed ${seed})`, () => {
     const levels = new Set<number>();
     for (let round = 0; round < 4; round += 1) {
       await change(7);
-      const [reader, expected] = [await openLevelReader(directory), new Map(model)];
+      const reader = await openLevelReader(directory);
+      const expected = new Map(model);
       for (const { level } of tablesIn(directory).values()) levels.add(level);
       await change(25);
       const all = sorted(expected);

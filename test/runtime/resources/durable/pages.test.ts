@@ -64,7 +64,8 @@ class Disk {
   }
 
   async commit(value: Value): Promise<void> {
-    const [ahead, last]: [StorageOperation[], StorageOperation[]] = [[], []];
+    const ahead: StorageOperation[] = [];
+    const last: StorageOperation[] = [];
     Array.from(
       this.records.collect(this.value, value, {
         putAhead: (key, record) => ahead.push({ kind: 'put', key, value: record }),
@@ -115,9 +116,11 @@ describe('a structure in pages', () => {
   });
 
   it('bounds its disk and its writes under scattered changes, with restarts', async () => {
-    const [random, rounds] = [seededRandom(7), 300];
+    const random = seededRandom(7);
+    const rounds = 300;
     let value = table(2, 1_001);
-    const [disk, once] = [await diskWith(value), encodeValue(value).length];
+    const disk = await diskWith(value);
+    const once = encodeValue(value).length;
     for (let round = 0; round < rounds; round += 1) {
       for (let count = 0; count < 10; count += 1)
         value = changedAt(

@@ -31,7 +31,8 @@ it.each([1, 2, 3])('random changes of a collection survive restarts (seed %i)', 
   const below = (limit: number): number => Math.floor(random() * limit);
   const scheduler = new rt.Scheduler(rt.nodeEnvironment());
   let storage = rt.newMemoryStorage();
-  let [items, isSet] = [numbers(200), false];
+  let items = numbers(200);
+  let isSet = false;
   let expected: rt.Value = false;
   for (let life = 0; life < 12; life += 1) {
     const store = new rt.DurableStore(storage, scheduler);

@@ -17,7 +17,8 @@ storageSuite(it, 'a memory storage', capabilities, () => {
 
 storageSuite(it, 'a LevelDB database', capabilities, async () => {
   const directory = await mkdtemp(join(tmpdir(), 'mpcal-storage-'));
-  const [database, moved] = [join(directory, 'database'), join(directory, 'moved')];
+  const database = join(directory, 'database');
+  const moved = join(directory, 'moved');
   return {
     async open() {
       if (existsSync(moved)) await rename(moved, database);

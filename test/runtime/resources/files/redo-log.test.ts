@@ -102,7 +102,8 @@ describe('a committed write to a file', () => {
     ['absolute', (path: string) => path],
     ['relative', (path: string) => relative('', path)],
   ])('follows a copied data directory with %s paths, and spares the original', async (_, given) => {
-    const [original, copy] = [newFolder(), newFolder()];
+    const original = newFolder();
+    const copy = newFolder();
     const run = async (home: string, access: rt.FileAccess | undefined): Promise<void> => {
       const node = await rt.openNode({ self: 1, directory: join(home, 'data') });
       const params = { files: rt.newFileSystem(given(home), access), text: 'committed' };
@@ -116,7 +117,8 @@ describe('a committed write to a file', () => {
   });
 
   it('is only reported when a node opens another data directory than the one that logged it', async () => {
-    const [folder, directory] = [newFolder(), join(newFolder(), 'data')];
+    const folder = newFolder();
+    const directory = join(newFolder(), 'data');
     const records = await (await crashedWhileWriting(folder)).entries('');
     const copy = await rt.openLevelStorage(directory);
     await copy.write(records.map(([key, value]) => ({ kind: 'put', key, value })));
@@ -128,13 +130,15 @@ describe('a committed write to a file', () => {
   });
 
   it('is not redone by a file system on another directory', async () => {
-    const [folder, other] = [newFolder(), newFolder()];
+    const folder = newFolder();
+    const other = newFolder();
     await start(await crashedWhileWriting(folder), 'AWrite', rt.newFileSystem(other), 'other');
     expect(existsSync(join(other, 'b'))).toBe(false);
   });
 
   it('is refused before the commit if the path is a directory', async () => {
-    const [folder, storage] = [newFolder(), rt.newMemoryStorage()];
+    const folder = newFolder();
+    const storage = rt.newMemoryStorage();
     mkdirSync(join(folder, 'b'));
     await expect(start(storage, 'AWrite', rt.newFileSystem(folder), 'text')).rejects.toThrow(
       'it is a directory',
@@ -143,7 +147,8 @@ describe('a committed write to a file', () => {
   });
 
   it('stays in the storage when an earlier write has replaced the file', async () => {
-    const [folder, storage] = [newFolder(), rt.newMemoryStorage()];
+    const folder = newFolder();
+    const storage = rt.newMemoryStorage();
     const store = new rt.DurableStore(storage, new rt.Scheduler(rt.nodeEnvironment()));
     const [onPublished] = ['first', 'second'].map((content) =>
       RedoLog.of(store).add({ directory: folder, isReal: true }, join(folder, 'b'), content),

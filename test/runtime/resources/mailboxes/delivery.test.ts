@@ -73,10 +73,8 @@ describe.each([
     const [hubA, hubB] = world.hubs;
     const addressOf = (id: Value): string | undefined =>
       id === 'a' || id === 'b' ? hubA.address : hubB.address;
-    const [a, b] = [
-      make({ hub: hubA, local: ['a'], addressOf }),
-      make({ hub: hubA, local: ['b'], addressOf }),
-    ];
+    const a = make({ hub: hubA, local: ['a'], addressOf });
+    const b = make({ hub: hubA, local: ['b'], addressOf });
     open.push(a, b);
     send(world, world.near, 2, 'from 1');
     send(world, a, 2, 'from a');

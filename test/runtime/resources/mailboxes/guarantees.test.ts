@@ -71,7 +71,8 @@ describe.each([
 ] as const)('%s mailboxes', (_, make) => {
   it('skip a message that does not fit the schema, and report that at most once a minute', async () => {
     const world = new World(make);
-    const [sender, receiver] = [await world.process(1), await world.process(2, { schema: schema.natural })];
+    const sender = await world.process(1);
+    const receiver = await world.process(2, { schema: schema.natural });
     world.send(sender, 2, 1, 'wrong', 'wrong', 2);
     expect([world.drain(receiver, 2), world.warnings.length]).toEqual([[1, 2], 1]);
     world.time.advance(minute);
@@ -84,7 +85,8 @@ describe.each([
     const world = new World(make);
     let address = 'n2:1';
     const sender = await world.process(1, { addressOf: () => address });
-    const [old, moved] = [await world.process(2), world.open(await world.start(3), 2)];
+    const old = await world.process(2);
+    const moved = world.open(await world.start(3), 2);
     world.send(sender, 2, 'first');
     address = 'n3:1';
     world.send(sender, 2, 'second');
@@ -209,7 +211,8 @@ describe('mailboxes without options', () => {
 });
 
 it('onSent does not see the messages of a section that aborts', async () => {
-  const [world, seen] = [new World(), [] as rt.Value[]];
+  const world = new World();
+  const seen = [] as rt.Value[];
   const sender = await world.process(1, { onSent: (message) => void seen.push(message) });
   const attempt = world.harness.attempt();
   sender.writeAt(attempt, 2, 'aborted');

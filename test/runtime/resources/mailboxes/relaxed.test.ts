@@ -38,7 +38,8 @@ describe('relaxed mailboxes', () => {
 describe('the options of relaxed mailboxes', () => {
   it('replyRoutes reaches clients that do not listen, and drops messages without a route', async () => {
     const environment = nodeEnvironment();
-    const [serverHub, clientHub] = [await hub(), await startHub({ environment, features: ['one'] })];
+    const serverHub = await hub();
+    const clientHub = await startHub({ environment, features: ['one'] });
     const addressOf = (id: Value): string | undefined => (id === 1 ? serverHub.address : undefined);
     const far = newRelaxedMailboxes({ hub: serverHub, local: [1], addressOf, replyRoutes: true });
     const near = newRelaxedMailboxes({ hub: clientHub, local: ['client'], addressOf });

@@ -13,7 +13,8 @@ const sender = archetypeOf(
   ),
   'ASender',
 );
-const [near, far] = ['10.0.0.1:7000', '10.0.0.2:7000'];
+const near = '10.0.0.1:7000';
+const far = '10.0.0.2:7000';
 
 let world: HubWorld;
 let hub: rt.Hub;

@@ -71,7 +71,8 @@ describe('a nested archetype', () => {
     ['answers a request that it has not read', readRequest, false, [ack], 'Read a request first'],
   ])('fails if it %s', (_, request, isRead, messages, remedy) => {
     const requests = new RequestChannel();
-    const [answers, attempt] = [new AnswerChannel(requests), new Harness().attempt()];
+    const answers = new AnswerChannel(requests);
+    const attempt = new Harness().attempt();
     requests.offer(request, () => undefined);
     if (isRead) requests.read(attempt);
     expect(() => messages.map((message) => answers.write(attempt, rt.toValue(message)))).toThrow(remedy);
@@ -82,7 +83,8 @@ describe('a nested archetype', () => {
 async function stillNode() {
   const clock = new ManualClock();
   const node = await testNode({ environment: { ...rt.nodeEnvironment(), clock } });
-  const [heard, outputs]: [rt.Plain[], rt.Plain[]] = [[], []];
+  const heard: rt.Plain[] = [];
+  const outputs: rt.Plain[] = [];
   const stored = rt.newLocalSharedVariable(0);
   const pass = async (milliseconds = 0): Promise<void> => {
     await settle();

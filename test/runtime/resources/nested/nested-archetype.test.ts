@@ -20,7 +20,8 @@ resourceSuite(it, 'a nested archetype', { ...defaults, suspends: true, timersWhi
 async function setUp(refused: readonly number[] = []) {
   const clock = new ManualClock();
   const node = await testNode({ environment: { ...rt.nodeEnvironment(), clock } });
-  const [heard, outputs]: [Plain[], Plain[]] = [[], []];
+  const heard: Plain[] = [];
+  const outputs: Plain[] = [];
   const stored = rt.newLocalSharedVariable(0);
   const x = node.nested(register(stored, heard, refused));
   const pass = async (milliseconds: number): Promise<void> => {
@@ -65,10 +66,8 @@ describe('a nested archetype', () => {
       const node = await testNode();
       const balance = () =>
         node.nested((requests, out) => spec.newABalance({ self: 'balance', params: { in: requests, out } }));
-      const [from, to] = [
-        balance(),
-        other === 'a shared variable' ? rt.newLocalSharedVariable(0) : balance(),
-      ];
+      const from = balance();
+      const to = other === 'a shared variable' ? rt.newLocalSharedVariable(0) : balance();
       const transfer = node.run(spec.newATransfer, { params: { from, to } });
       await settle();
       const amount = deposit === 'newASet' ? { value: 1 } : { times: 1 };
@@ -92,7 +91,8 @@ describe('a nested archetype', () => {
 
   it('may take any time to answer, even with ABORTED', async () => {
     const { node, stored, heard, pass } = await setUp();
-    const [late, gate] = [rt.newChannel(1), rt.newChannel(1)];
+    const late = rt.newChannel(1);
+    const gate = rt.newChannel(1);
     const x = node.nested((requests, answers) => [
       register(stored, heard, [1])(requests, late),
       spec.newAForward({ self: 'last', params: { from: gate, to: answers } }),
@@ -164,7 +164,9 @@ describe('a section that awaits a nested archetype', () => {
 
   it('asks no more often if the archetypes pass requests on', async () => {
     const { node, stored, heard, out, pass } = await setUp();
-    const [inward, outward, inputs] = [rt.newChannel(1), rt.newChannel(1), rt.newInputChannel()];
+    const inward = rt.newChannel(1);
+    const outward = rt.newChannel(1);
+    const inputs = rt.newInputChannel();
     const x = node.nested((requests, answers) => [
       spec.newAForward({ self: 'first', params: { from: requests, to: inward } }),
       register(stored, heard)(inward, outward),
@@ -249,7 +251,8 @@ describe('the transactions of nested archetypes', () => {
 
   it('a branch that reads is not starved by one that is always enabled', async () => {
     // A slice of this loop ends only if time passes.
-    const [node, outputs] = [await testNode(), [] as Plain[]];
+    const node = await testNode();
+    const outputs = [] as Plain[];
     const out = outputTo(outputs);
     await node.run(spec.newAPoll, { params: { x: node.nested(ids), out } });
     expect(outputs).toHaveLength(1);
@@ -282,7 +285,8 @@ describe('the transactions of nested archetypes', () => {
 
   it('a section may use a variable that the archetypes need to answer its write', async () => {
     const { node, pass } = await setUp();
-    const [y, stored] = [rt.newLocalSharedVariable(0), rt.newLocalSharedVariable(0)];
+    const y = rt.newLocalSharedVariable(0);
+    const stored = rt.newLocalSharedVariable(0);
     const x = node.nested((from, out) =>
       spec.newAChecked({ self: 0, params: { in: from, out, stored, limit: y } }),
     );
@@ -385,7 +389,8 @@ describe('a faulty nested archetype', () => {
   });
 
   it('never sees a write of the wrong type', async () => {
-    const [node, heard] = [await testNode(), [] as Plain[]];
+    const node = await testNode();
+    const heard = [] as Plain[];
     const x = node.nested(register(rt.newLocalSharedVariable(0), heard), { writes: spec.Count });
     await expect(node.run(spec.newASet, { params: { x, value: -1 } })).rejects.toThrow(
       /a write to a nested/u,

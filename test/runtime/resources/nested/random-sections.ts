@@ -14,7 +14,8 @@ type Step = readonly ['read' | 'write', Name] | readonly [Ending | 'await stage'
 type Ending = 'block' | 'refused' | 'fail';
 type Access = readonly ['read' | 'write', Name, number];
 
-const [contexts, sectionsEach] = [3, 8];
+const contexts = 3;
+const sectionsEach = 8;
 
 export async function runRandomSections(seed: number): Promise<void> {
   const random = seededRandom(seed);

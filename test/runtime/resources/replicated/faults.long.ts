@@ -10,10 +10,8 @@ import type { Update } from './fixtures.ts';
 
 const { seeds, limit } = campaign(10);
 const forEver = { milliseconds: Infinity };
-const [newANode, newAServer] = [
-  await factoryOf('shcounter', 'ANode'),
-  await factoryOf('register', 'AServer'),
-];
+const newANode = await factoryOf('shcounter', 'ANode');
+const newAServer = await factoryOf('register', 'AServer');
 
 interface Setup extends Partial<ReplicationOptions> {
   readonly count?: number;
@@ -53,7 +51,9 @@ async function scripted(
   const options = { spec: false, seeds: 3, faults: [] } as const;
   await simulate({ ...options, onRun: (run) => (output = run.output.join('\n')) }, async (world) => {
     const start = (self: number) => world.start(`n${self}`, () => openReplica(self, setup));
-    const [a, b, c] = [start(1), start(2), start(3)];
+    const a = start(1);
+    const b = start(2);
+    const c = start(3);
     await world.sleep(1000);
     await scenario(world, a, b, c);
   });

@@ -80,7 +80,9 @@ it('a write that breaks the type fails its section only if the value that it rea
         const x = await node.replicated('x', 0, { replicas: [1, 2, 3], schema: schema.natural });
         return (change: Update) => update(node, x, change).then(() => x.value, String);
       });
-    const [a, b, c] = [start(1), start(2), start(3)];
+    const a = start(1);
+    const b = start(2);
+    const c = start(3);
     await world.sleep(1_000);
     world.partition([a], [b, c], { milliseconds: 3_000 });
     await b.call((change) => change(() => 5));
@@ -145,13 +147,16 @@ describe('closing one of two replicas', () => {
           };
           const warn = (problem: Error): void => void (self === 1 && result.push(Object(problem).code));
           const node = await rt.openNode({
-            ...{ self, listen: `n${self}:1`, peers: (id) => `n${String(id)}:1` },
+            self,
+            listen: `n${self}:1`,
+            peers: (id) => `n${String(id)}:1`,
             environment: { ...usual, simulation, warn },
             closeTimeoutMilliseconds: 2_000,
           });
           return { node, x: await node.replicated('x', 0, { replicas: [1, 2] }) };
         });
-      const [first, second] = [start(1), start(2)];
+      const first = start(1);
+      const second = start(2);
       for (const member of secondAdds ? [first, second] : [first])
         await member.call(({ node, x }) => update(node, x));
       result.unshift(await scene(world, first, second));

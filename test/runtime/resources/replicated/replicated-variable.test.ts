@@ -29,7 +29,13 @@ async function replicasOf(count: number, options: Options = {}) {
   const addressOf = (id: rt.Value) => hubs[(id as number) - 1]?.address;
   const open = (self: number, more: Options = {}) =>
     rt.newReplicatedVariable<number>({
-      ...{ hub: hubs[self - 1] as rt.Hub, self, replicas, addressOf, initial: 0, ...options, ...more },
+      hub: hubs[self - 1] as rt.Hub,
+      self,
+      replicas,
+      addressOf,
+      initial: 0,
+      ...options,
+      ...more,
       scheduler: new rt.Scheduler(environment),
     });
   const variables = await Promise.all(replicas.map((self) => open(self)));

@@ -26,7 +26,8 @@ function found(before: Value, after: Value, from?: Value): Changes {
 
 /** A reference implementation that compares every key. */
 function expected(before: Value, after: Value, from = -Infinity): Changes {
-  const [old, now] = [asFunction(before), asFunction(after)];
+  const old = asFunction(before);
+  const now = asFunction(after);
   const keys = Array.from({ length: 2_000 }, (_none, key) => key);
   return keys
     .filter((key) => key > from && old.get(key) !== now.get(key))

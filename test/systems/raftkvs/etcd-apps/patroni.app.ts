@@ -9,19 +9,20 @@ import { launch, patiently, prepare, restartEach } from './programs.ts';
 
 async function startMember(name: string, folder: string, hosts: readonly string[]) {
   const [rest = '', database] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`);
-  const [user, postgres] = [unprivileged(), programPath('postgres')];
+  const user = unprivileged();
+  const postgres = programPath('postgres');
   const config = {
-    ...{ scope: 'test', name, watchdog: { mode: 'off' } },
+    scope: 'test',
+    name,
+    watchdog: { mode: 'off' },
     etcd3: { hosts, username: 'ignored', password: 'ignored' },
     restapi: { listen: rest, connect_address: rest },
     bootstrap: { dcs: { ttl: 45, loop_wait: 2, retry_timeout: 20 }, initdb: [{ auth: 'trust' }, 'no-sync'] },
     postgresql: {
-      ...{
-        listen: database,
-        connect_address: database,
-        data_dir: join(folder, name),
-        pgpass: join(folder, `${name}.pgpass`),
-      },
+      listen: database,
+      connect_address: database,
+      data_dir: join(folder, name),
+      pgpass: join(folder, `${name}.pgpass`),
       ...(isAbsolute(postgres) && { bin_dir: dirname(postgres) }),
       authentication: { superuser: { username: 'postgres' }, replication: { username: 'replicator' } },
       parameters: { unix_socket_directories: folder },

@@ -31,7 +31,8 @@ describe.for([
   beforeAll(async () => {
     store = await start();
     const connect = (hosts = ''): Etcd3 => new Etcd3({ hosts, grpcOptions: { 'grpc.enable_http_proxy': 0 } });
-    [one, other] = [connect(store.addresses[0]), connect(store.addresses.at(-1))];
+    one = connect(store.addresses[0]);
+    other = connect(store.addresses.at(-1));
   }, 120_000);
 
   afterAll(() => {
@@ -40,7 +41,8 @@ describe.for([
   });
 
   it('reads, sorts, counts and deletes within a namespace', async () => {
-    const [space, inner] = [one.namespace('space/'), other.namespace('space/').namespace('in/')];
+    const space = one.namespace('space/');
+    const inner = other.namespace('space/').namespace('in/');
     await one.put('space0').value('outside');
     await space.put('b').value(1);
     await inner.put('a').value(Buffer.from([0xff, 0]));
@@ -92,7 +94,8 @@ describe.for([
     const space = other.namespace('watch/');
     const all = await space.watch().prefix('').withPreviousKV().create();
     const deletes = await space.watch().key('a').only('delete').create();
-    const [allEvents, deleteEvents] = [eventsOf(all), eventsOf(deletes)];
+    const allEvents = eventsOf(all);
+    const deleteEvents = eventsOf(deletes);
     const { header } = await one.put('watch/a').value(1);
     await one
       .if('watch/a', 'Value', '==', '1')
@@ -134,7 +137,8 @@ describe.for([
     await one.if('from', 'Create', '==', 0).then(one.put('from').value(100), one.put('to').value(0)).commit();
     const transfer = (client: Etcd3, amount: number): Promise<void> =>
       client.stm({ retries: 100 }).transact(async (view) => {
-        const [from, to] = [await view.get('from').number(), await view.get('to').number()];
+        const from = await view.get('from').number();
+        const to = await view.get('to').number();
         await view.put('from').value(Number(from) - amount);
         await view.put('to').value(Number(to) + amount);
       });

@@ -45,7 +45,8 @@ auth/authenticate {"name":"a","password":"b"}`;
 // cspell:enable
 
 async function firstTwo(...parts: Parameters<typeof open>): Promise<unknown[]> {
-  const [response, found] = [await open(...parts), [] as unknown[]];
+  const response = await open(...parts);
+  const found = [] as unknown[];
   const lines = createInterface(response).on('line', (line) => found.push(JSON.parse(line)));
   while (found.length < 2) await once(lines, 'line');
   lines.on('error', () => undefined);

@@ -8,7 +8,8 @@ import { startEtcdStore, startOurProcesses } from './stores.ts';
 
 it("moves etcd's pairs, and lets no client go on with one of etcd's revisions", async () => {
   const [etcd, ours] = await Promise.all([startEtcdStore(1), startOurProcesses(1)]);
-  const [from, to] = [new Terminal(etcd.addresses[0] as string), new Terminal(ours.addresses[0] as string)];
+  const from = new Terminal(etcd.addresses[0] as string);
+  const to = new Terminal(ours.addresses[0] as string);
   onTestFinished(
     async () => void (await Promise.all([from.finish(), to.finish(), etcd.stop(), ours.stop()])),
   );
@@ -26,7 +27,8 @@ it("moves etcd's pairs, and lets no client go on with one of etcd's revisions", 
   await from.end(mirror, 'SIGINT');
 
   const { cluster } = ours;
-  const [config, file] = [['-c', cluster.configPath], join(cluster.directory, 'moved.backup')];
+  const config = ['-c', cluster.configPath];
+  const file = join(cluster.directory, 'moved.backup');
   expect(await runProgram('client', [...config, 'backup', file])).toMatchObject({ code: 0 });
   await cluster.stopServer(1);
   renameSync(cluster.config.dataDir, join(cluster.directory, 'former'));

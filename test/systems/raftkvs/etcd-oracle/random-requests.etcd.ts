@@ -28,7 +28,8 @@ it(
     const kinds = new AnswerKinds();
     const recorded: (readonly Exchange[])[] = [];
     const differences = new Map<number, Comparison>();
-    let [started, compared] = [0, 0];
+    let started = 0;
+    let compared = 0;
     const work = async (): Promise<void> => {
       while (differences.size === 0 && started * sequenceLength < count) {
         const index = started++;

@@ -7,37 +7,37 @@ import type { Random } from '../../../seeded-random.ts';
 import { numberOf, revisionOf } from './steps.ts';
 import type { Field, Message, Step } from './steps.ts';
 
-const [minInt64, maxInt64] = [String(-(2n ** 63n)), String(2n ** 63n - 1n)];
+const minInt64 = String(-(2n ** 63n));
+const maxInt64 = String(2n ** 63n - 1n);
 const extremes = ['-1', '-2', minInt64, maxInt64, '2147483648', '4294967297', '9007199254740993'];
 
 const texts = ['a', 'a/', 'a/1', 'a/10', 'a/2', 'a0', 'b', 'ba', 'B', '9', '10', '__proto__', 'z'.repeat(40)];
 
 /** Bytes at the edges of UTF-8, and text that UTF-16 would sort differently. */
 const edges = [
-  ...[
-    '\0',
-    '\0\0',
-    'a\0',
-    '\x7f',
-    '\x80',
-    '\xff',
-    '\xff\xff',
-    'a\xff',
-    'a\xffb',
-    '\xc3',
-    '\xc3\xa9',
-    '\xc3\xa9\xff',
-  ],
-  ...[
-    '\xc0\x80',
-    '\xed\x9f\xbf',
-    '\xed\xa0\x80',
-    '\xed\xbf\xbf',
-    '\xee\x80\x80',
-    '\xef\xbb\xbfa',
-    '\xef\xbf\xbd',
-  ],
-  ...['\xf0\x9f\x98', '\xf0\x9f\x98\x80', '\xf4\x8f\xbf\xbf', '\xf4\x90\x80\x80'],
+  '\0',
+  '\0\0',
+  'a\0',
+  '\x7f',
+  '\x80',
+  '\xff',
+  '\xff\xff',
+  'a\xff',
+  'a\xffb',
+  '\xc3',
+  '\xc3\xa9',
+  '\xc3\xa9\xff',
+  '\xc0\x80',
+  '\xed\x9f\xbf',
+  '\xed\xa0\x80',
+  '\xed\xbf\xbf',
+  '\xee\x80\x80',
+  '\xef\xbb\xbfa',
+  '\xef\xbf\xbd',
+  '\xf0\x9f\x98',
+  '\xf0\x9f\x98\x80',
+  '\xf4\x8f\xbf\xbf',
+  '\xf4\x90\x80\x80',
 ];
 
 const leaseIds = ['1', '2', '255', '-1', '-7', minInt64, maxInt64, '9007199254740993'];
@@ -125,7 +125,8 @@ class Chooser {
 
   private put(key = this.chance(0.01) ? '' : this.pick(this.keys)): Message {
     const mayKeep = !this.deletes.some((range) => contains(range, key));
-    const [keepsValue, keepsLease] = [mayKeep && this.chance(0.1), mayKeep && this.chance(0.1)];
+    const keepsValue = mayKeep && this.chance(0.1);
+    const keepsLease = mayKeep && this.chance(0.1);
     return {
       key,
       ...(this.chance(keepsValue ? 0.2 : 0.95) && { value: this.value() }),

@@ -14,7 +14,8 @@ interface Watch {
   reached: number;
 }
 
-const [noPut, noDelete] = [0, 1];
+const noPut = 0;
+const noDelete = 1;
 const idOf = (message: Message): string => String(message['watch_id'] ?? '0');
 
 /** Performs steps on one store, one at a time. Its answers do not depend on timing. */
@@ -86,7 +87,8 @@ export class Session {
       revisionOf(
         await this.wire.call('KV', 'Txn', { success: [...keys].map((key) => ({ [kind]: { key } })) }),
       );
-    const [put, deleted] = [await write('request_put'), await write('request_delete_range')];
+    const put = await write('request_put');
+    const deleted = await write('request_delete_range');
     for (const watch of this.watches.values()) {
       const filters = (watch.request['filters'] ?? []) as readonly number[];
       const last = !filters.includes(noDelete) ? deleted : !filters.includes(noPut) ? put : -Infinity;

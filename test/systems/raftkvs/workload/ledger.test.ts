@@ -5,7 +5,8 @@ import type { Operation, Operations, Result } from '../../../../systems/raftkvs/
 import { fencedKey, Ledger } from './ledger.ts';
 import { absent } from './reference-store.ts';
 
-const [key, id] = ['a', '1'];
+const key = 'a';
+const id = '1';
 const range = { key, end: [] };
 const get = { op: 'get', key } as const;
 const done = (revision: number): Result => ({ kind: 'done', revision });

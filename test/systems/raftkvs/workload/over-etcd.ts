@@ -55,7 +55,8 @@ function requestOf(operation: KeyOperation): Draft<RequestOp> {
     target: compareTargets.indexOf(test.field),
     [names[test.field]]: test.operand,
   }));
-  const [success, failure] = [operation.success.map(requestOf), operation.failure.map(requestOf)];
+  const success = operation.success.map(requestOf);
+  const failure = operation.failure.map(requestOf);
   return { requestTxn: { compare, success, failure } };
 }
 
@@ -63,7 +64,10 @@ function resultOf(operation: KeyOperation, response: Partial<ResponseOp>): Resul
   const { responseRange: range, responsePut: put, responseDeleteRange: gone, responseTxn: txn } = response;
   const revision = (range ?? put ?? gone ?? txn)?.header?.revision ?? 0;
   const found = (pairs: readonly StoredPair[], count = pairs.length, more = false): Result => ({
-    ...{ kind: 'pairs', revision, count, more },
+    kind: 'pairs',
+    revision,
+    count,
+    more,
     pairs: pairs.map((pair) => ({ ...pair })),
   });
   if (range !== undefined) return found(range.kvs, range.count, range.more);
@@ -189,8 +193,10 @@ class EtcdOperations {
       if (response.canceled) throw new Error(`a server has cancelled a watch: ${response.cancelReason}`);
       if (response.created) continue;
       const changes = response.events.map(({ kv = absent, prevKv = absent }) => ({
-        ...{ offset: 0, revision: kv.modified },
-        ...{ before: { ...prevKv }, pair: { ...kv } },
+        offset: 0,
+        revision: kv.modified,
+        before: { ...prevKv },
+        pair: { ...kv },
       }));
       return {
         kind: 'changes',

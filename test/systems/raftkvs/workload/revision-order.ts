@@ -83,7 +83,8 @@ class Search {
   run(): Revision | string {
     const doubts = this.evidence.calls.filter(({ result }) => result === undefined);
     let best: Prefix = { store: emptyStore, open: [], next: 0, doubts, guesses: '' };
-    const [stack, seen] = [[best], new Set<string>()];
+    const stack = [best];
+    const seen = new Set<string>();
     const lengthOf = ({ store, open, next }: Prefix): number => store.latest.number + next - open.length;
     for (let top = stack.pop(); top !== undefined; top = stack.pop()) {
       const prefix = this.withReads(top);

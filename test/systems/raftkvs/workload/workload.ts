@@ -100,7 +100,8 @@ export class Workload {
   private async lease(connection: Access): Promise<void> {
     const { choose, stage } = this;
     while (!this.isOver) {
-      const [id, ttl] = [(this.leases += 1).toString(16).padStart(16, '0'), this.ttlSeconds()];
+      const id = (this.leases += 1).toString(16).padStart(16, '0');
+      const ttl = this.ttlSeconds();
       if ((await this.attempt(connection, { op: 'grant', id, ttl, at: Date.now() })) === undefined) continue;
       await this.attempt(connection, choose.bulk(stage.random() < 0.1 ? 17 : 2, id));
       await this.attempt(connection, choose.put(id));
@@ -184,8 +185,12 @@ export class Workload {
 
 function changeOf({ pair, previous }: WatchEvent): KeyChange {
   const stored = ({ key, value, created, modified, version, lease = '' }: Pair): StoredPair => ({
-    ...{ key, value, lease },
-    ...{ created, modified, version },
+    key,
+    value,
+    lease,
+    created,
+    modified,
+    version,
   });
   return { before: previous === undefined ? absent : stored(previous), pair: stored(pair) };
 }
