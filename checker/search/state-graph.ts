@@ -70,5 +70,19 @@ export function expandedPart(graph: StateGraph): StateGraph {
     const target = edgeTargets[edge] as number;
     if (target < expanded.length && expanded[target] === 0) edgeTargets[edge] = OUTSIDE;
   }
-  return { ...graph, edgeTargets, initialStates: initialStates.filter((state) => expanded[state] === 1) };
+  // These are the fields of a GraphBuilder's graph in their order. V8 would give a spread another hidden class, and the
+  // check of the whole graph would then discard all the optimised code of the early checks.
+  const part: StateGraph = {
+    stateCount: graph.stateCount,
+    initialStates: initialStates.filter((state) => expanded[state] === 1),
+    parents: graph.parents,
+    figures: graph.figures,
+    firstEdge: graph.firstEdge,
+    edgeCount: graph.edgeCount,
+    expanded,
+    edgeTargets,
+    edgeSteps: graph.edgeSteps,
+    stateAt: (id, into) => graph.stateAt(id, into),
+  };
+  return graph.successorAt === undefined ? part : { ...part, successorAt: graph.successorAt };
 }
