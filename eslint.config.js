@@ -34,6 +34,15 @@ const arrows = {
     'compiler/diagnostics',
     'compiler/source',
   ],
+  'compiler/warnings': [
+    'catalogue',
+    'compiler/emit',
+    'compiler/lower',
+    'compiler/resolve',
+    'compiler/syntax',
+    'compiler/diagnostics',
+    'compiler/source',
+  ],
   'compiler/print': [
     'compiler/layout',
     'compiler/resolve',

@@ -8,10 +8,6 @@ import { failed, hasErrors, inSourceOrder } from './diagnostics/index.ts';
 import { emitTypeScript } from './emit/emit.ts';
 import { readyToEmit } from './emit/on-demand.ts';
 import { specDigest } from './emit/spec-digest.ts';
-import { unknownMailboxIds } from './emit/system/mailbox-ids.ts';
-import { repeatedReads } from './emit/system/repeated-reads.ts';
-import { pollingWaits } from './emit/time/polling-waits.ts';
-import { typeWarnings } from './emit/types/flow/statements.ts';
 import type { EmitOptions, EmittedModule } from './emit/index.ts';
 import { lower } from './lower/index.ts';
 import type { LoweredSpec } from './lower/index.ts';
@@ -22,6 +18,7 @@ import type { Source } from './source/index.ts';
 import { parseModule, parseModuleOnce } from './syntax/index.ts';
 import type { Module, ParsedModule, Unit } from './syntax/index.ts';
 import { withoutUnneededFormulas } from './unneeded-formulas.ts';
+import { findWarnings } from './warnings/index.ts';
 
 export interface FrontEndOptions {
   /** Returns the source of a user module that the spec extends or instantiates, or undefined if there is none. */
@@ -81,8 +78,7 @@ function checkParsed(
 /** The warnings that need the lowered form, and so a spec without errors. */
 function loweredWarnings(resolved: ResolvedSpec): readonly Diagnostic[] {
   if (resolved.annotations.length === 0 && resolved.algorithm?.dialect !== 'mpcal') return [];
-  const spec = lower(resolved);
-  return [...typeWarnings(spec), ...unknownMailboxIds(spec), ...repeatedReads(spec), ...pollingWaits(spec)];
+  return findWarnings(lower(resolved));
 }
 
 /** True if the module has an algorithm and its only errors concern translation markers. */

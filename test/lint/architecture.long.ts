@@ -14,6 +14,7 @@ async function rulesBrokenBy(path: string, text: string): Promise<readonly (stri
 describe('the architecture lint', () => {
   it.each([
     ['compiler/emit/x.ts', '../../runtime/kernel/index.ts'],
+    ['compiler/emit/x.ts', '../warnings/index.ts'],
     ['runtime/kernel/x.ts', '../../compiler/source/index.ts'],
     ['runtime/tla/x.ts', '../kernel/index.ts'],
     ['runtime/net/x.ts', '../kernel/index.ts'],

@@ -87,7 +87,7 @@ export const deadlinesMutants: readonly CodeMutant[] = [
     edit: ['this.isFleeting = true', 'this.isFleeting = false'],
     caughtBy: [
       [
-        'compiler/emit/time/polling-waits.test.ts',
+        'compiler/warnings/polling-waits.test.ts',
         'the compiler and the node agree on whether a wait polls: %s',
       ],
     ],

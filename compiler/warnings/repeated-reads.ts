@@ -1,7 +1,7 @@
 /** Each read of a mailbox takes another message, which `if (net[self].type = "a") x := net[self].from` overlooks. */
-import { relatedAt, warningAt } from '../../diagnostics/index.ts';
-import type { Diagnostic } from '../../diagnostics/index.ts';
-import { anyCore, coreNodes, definitionChildren, endsPath, findInCore } from '../../lower/index.ts';
+import { relatedAt, warningAt } from '../diagnostics/index.ts';
+import type { Diagnostic } from '../diagnostics/index.ts';
+import { anyCore, coreNodes, definitionChildren, endsPath, findInCore } from '../lower/index.ts';
 import type {
   CoreArgument,
   LoweredAlgorithm,
@@ -9,15 +9,15 @@ import type {
   LoweredSpec,
   ReadStep,
   Step,
-} from '../../lower/index.ts';
-import { isOfLibrary } from '../../resolve/index.ts';
-import { spanText } from '../../source/index.ts';
-import { stepExpressions, stepsWithin } from '../definitions.ts';
-import { withPassedOn } from '../program/called-procedures.ts';
-import { shortText } from '../program/site-table.ts';
-import { reachableOperators } from '../reachable-operators.ts';
-import { standardName } from '../types/value-types.ts';
-import { archetypeOf } from './processes.ts';
+} from '../lower/index.ts';
+import { isOfLibrary } from '../resolve/index.ts';
+import { spanText } from '../source/index.ts';
+import { stepExpressions, stepsWithin } from '../emit/definitions.ts';
+import { withPassedOn } from '../emit/program/called-procedures.ts';
+import { shortText } from '../emit/program/site-table.ts';
+import { reachableOperators } from '../emit/reachable-operators.ts';
+import { standardName } from '../emit/types/value-types.ts';
+import { archetypeOf } from '../emit/system/processes.ts';
 
 const consumingModels: readonly string[] = [
   'TcpMailbox',

@@ -1,13 +1,13 @@
 /** `net["Shop"] := m` fails if the network has only "shop". The checker notices that only in a step that its model takes. */
-import { bindableModelOf, isMailbox } from '../../../catalogue/resource-models.ts';
-import { closest, relatedAt, warningAt } from '../../diagnostics/index.ts';
-import type { Diagnostic } from '../../diagnostics/index.ts';
-import type { Core, LoweredAlgorithm, LoweredSpec } from '../../lower/index.ts';
-import { isOfLibrary } from '../../resolve/index.ts';
-import { spanText } from '../../source/index.ts';
-import { stepsWithin } from '../definitions.ts';
-import { mappedParameters } from './processes.ts';
-import type { MappedParameter } from './processes.ts';
+import { bindableModelOf, isMailbox } from '../../catalogue/resource-models.ts';
+import { closest, relatedAt, warningAt } from '../diagnostics/index.ts';
+import type { Diagnostic } from '../diagnostics/index.ts';
+import type { Core, LoweredAlgorithm, LoweredSpec } from '../lower/index.ts';
+import { isOfLibrary } from '../resolve/index.ts';
+import { spanText } from '../source/index.ts';
+import { stepsWithin } from '../emit/definitions.ts';
+import { mappedParameters } from '../emit/system/processes.ts';
+import type { MappedParameter } from '../emit/system/processes.ts';
 
 /** The strings of a set. Undefined stands for a part that is no literal, and may have any string. */
 type Strings = readonly (string | undefined)[];

@@ -2,19 +2,19 @@
  * An operator, a macro or a procedure may serve several types, so a field or a tag in it is wrong only if it fits none of
  * them. In doubt, only an evident misspelling counts: a word that is close to a right one and occurs nowhere else.
  */
-import { editDistance } from '../../../../catalogue/edit-distance.ts';
-import { closest, relatedAt, warningAt } from '../../../diagnostics/index.ts';
-import type { Diagnostic, RelatedSpan } from '../../../diagnostics/index.ts';
-import { mapSpec } from '../../../lower/index.ts';
-import type { Core, LoweredSpec } from '../../../lower/index.ts';
-import { isOfLibrary } from '../../../resolve/index.ts';
-import { spanText, startsIn } from '../../../source/index.ts';
-import type { Span } from '../../../source/index.ts';
-import { shortText } from '../../program/site-table.ts';
-import { typesIn } from '../spec-type.ts';
-import type { SpecType } from '../spec-type.ts';
-import { any } from '../value-types.ts';
-import type { Shape } from '../value-types.ts';
+import { editDistance } from '../../../catalogue/edit-distance.ts';
+import { closest, relatedAt, warningAt } from '../../diagnostics/index.ts';
+import type { Diagnostic, RelatedSpan } from '../../diagnostics/index.ts';
+import { mapSpec } from '../../lower/index.ts';
+import type { Core, LoweredSpec } from '../../lower/index.ts';
+import { isOfLibrary } from '../../resolve/index.ts';
+import { spanText, startsIn } from '../../source/index.ts';
+import type { Span } from '../../source/index.ts';
+import { shortText } from '../../emit/program/site-table.ts';
+import { typesIn } from '../../emit/types/spec-type.ts';
+import type { SpecType } from '../../emit/types/spec-type.ts';
+import { any } from '../../emit/types/value-types.ts';
+import type { Shape } from '../../emit/types/value-types.ts';
 import { fieldsIn, listedKeys, misfitsOf, tagsIn } from './misfits.ts';
 import type { Misfit } from './misfits.ts';
 import { nothing, placeholder } from './type-pool.ts';

@@ -1,7 +1,7 @@
-import { primitiveOf } from '../spec-type.ts';
-import type { Literal, SpecType } from '../spec-type.ts';
-import { any, onlyValueOf, valuesIn } from '../value-types.ts';
-import type { Shape } from '../value-types.ts';
+import { primitiveOf } from '../../emit/types/spec-type.ts';
+import type { Literal, SpecType } from '../../emit/types/spec-type.ts';
+import { any, onlyValueOf, valuesIn } from '../../emit/types/value-types.ts';
+import type { Shape } from '../../emit/types/value-types.ts';
 import { placeholder } from './type-pool.ts';
 import type { RecordShape, TypePool } from './type-pool.ts';
 

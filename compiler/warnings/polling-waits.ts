@@ -1,14 +1,14 @@
 /** Warns of a step that may wait after it has read a `Clock`, and cannot sleep until a deadline. */
-import { warningAt } from '../../diagnostics/index.ts';
-import type { Diagnostic } from '../../diagnostics/index.ts';
-import { coreNodes, endsPath } from '../../lower/index.ts';
-import type { Core, LoweredAlgorithm, LoweredSpec, ReadStep, Section, Step } from '../../lower/index.ts';
-import { isOfLibrary } from '../../resolve/index.ts';
-import type { Span } from '../../source/index.ts';
-import { expressionsIn, stepExpressions } from '../definitions.ts';
-import { consumingParameters, parametersVia } from '../system/repeated-reads.ts';
-import { exactRate } from './drift.ts';
-import { timedSections } from './timed-sections.ts';
+import { warningAt } from '../diagnostics/index.ts';
+import type { Diagnostic } from '../diagnostics/index.ts';
+import { coreNodes, endsPath } from '../lower/index.ts';
+import type { Core, LoweredAlgorithm, LoweredSpec, ReadStep, Section, Step } from '../lower/index.ts';
+import { isOfLibrary } from '../resolve/index.ts';
+import type { Span } from '../source/index.ts';
+import { expressionsIn, stepExpressions } from '../emit/definitions.ts';
+import { consumingParameters, parametersVia } from './repeated-reads.ts';
+import { exactRate } from '../emit/time/drift.ts';
+import { timedSections } from '../emit/time/timed-sections.ts';
 
 type Read = Pick<ReadStep, 'parameter' | 'span'>;
 type Parameters = ReturnType<typeof parametersVia>;

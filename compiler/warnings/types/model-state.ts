@@ -1,12 +1,12 @@
 /** Properties read the variables of the model. The annotations of the archetypes tell what those hold. */
-import { bindableModelOf, isMailbox } from '../../../../catalogue/resource-models.ts';
-import type { Core, LoweredAlgorithm, LoweredInstance, Step } from '../../../lower/index.ts';
-import { stepsWithin } from '../../definitions.ts';
-import { archetypeOf } from '../../system/processes.ts';
-import type { MappedParameter } from '../../system/processes.ts';
-import type { SpecTypes } from '../derive.ts';
-import type { SpecType } from '../spec-type.ts';
-import { any } from '../value-types.ts';
+import { bindableModelOf, isMailbox } from '../../../catalogue/resource-models.ts';
+import type { Core, LoweredAlgorithm, LoweredInstance, Step } from '../../lower/index.ts';
+import { stepsWithin } from '../../emit/definitions.ts';
+import { archetypeOf } from '../../emit/system/processes.ts';
+import type { MappedParameter } from '../../emit/system/processes.ts';
+import type { SpecTypes } from '../../emit/types/derive.ts';
+import type { SpecType } from '../../emit/types/spec-type.ts';
+import { any } from '../../emit/types/value-types.ts';
 import { placeholder } from './type-pool.ts';
 import type { TypePool } from './type-pool.ts';
 

@@ -1,8 +1,8 @@
-import type { Core } from '../../../lower/index.ts';
-import { typesIn } from '../spec-type.ts';
-import type { Literal, SpecType } from '../spec-type.ts';
-import { any, elementsIn, keysIn, valuesIn } from '../value-types.ts';
-import type { Shape } from '../value-types.ts';
+import type { Core } from '../../lower/index.ts';
+import { typesIn } from '../../emit/types/spec-type.ts';
+import type { Literal, SpecType } from '../../emit/types/spec-type.ts';
+import { any, elementsIn, keysIn, valuesIn } from '../../emit/types/value-types.ts';
+import type { Shape } from '../../emit/types/value-types.ts';
 
 export type RecordShape = Extract<Shape, { kind: 'record' }>;
 

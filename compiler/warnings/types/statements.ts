@@ -1,5 +1,5 @@
-import type { Diagnostic } from '../../../diagnostics/index.ts';
-import { anyCore, endsPath } from '../../../lower/index.ts';
+import type { Diagnostic } from '../../diagnostics/index.ts';
+import { anyCore, endsPath } from '../../lower/index.ts';
 import type {
   CallStep,
   Core,
@@ -9,19 +9,19 @@ import type {
   LoweredVariable,
   Step,
   WriteStep,
-} from '../../../lower/index.ts';
-import { isOfLibrary } from '../../../resolve/index.ts';
-import type { AnnotationRole, Symbol } from '../../../resolve/index.ts';
-import { startsIn } from '../../../source/index.ts';
-import type { Span } from '../../../source/index.ts';
-import { stepExpressions, stepsWithin } from '../../definitions.ts';
-import { specialNames } from '../../expressions/block.ts';
-import { mappedParameters } from '../../system/processes.ts';
-import type { MappedParameter } from '../../system/processes.ts';
-import { SpecTypes } from '../derive.ts';
-import type { TypedAnnotation } from '../derive.ts';
-import type { SpecType } from '../spec-type.ts';
-import { any, onlyValueOf } from '../value-types.ts';
+} from '../../lower/index.ts';
+import { isOfLibrary } from '../../resolve/index.ts';
+import type { AnnotationRole, Symbol } from '../../resolve/index.ts';
+import { startsIn } from '../../source/index.ts';
+import type { Span } from '../../source/index.ts';
+import { stepExpressions, stepsWithin } from '../../emit/definitions.ts';
+import { specialNames } from '../../emit/expressions/block.ts';
+import { mappedParameters } from '../../emit/system/processes.ts';
+import type { MappedParameter } from '../../emit/system/processes.ts';
+import { SpecTypes } from '../../emit/types/derive.ts';
+import type { TypedAnnotation } from '../../emit/types/derive.ts';
+import type { SpecType } from '../../emit/types/spec-type.ts';
+import { any, onlyValueOf } from '../../emit/types/value-types.ts';
 import { ExpressionFlow } from './expressions.ts';
 import type { Scope, Surroundings } from './expressions.ts';
 import { Findings } from './findings.ts';

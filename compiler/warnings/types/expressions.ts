@@ -1,4 +1,4 @@
-import { coreChildren, isExpression, isPatternTuple } from '../../../lower/index.ts';
+import { coreChildren, isExpression, isPatternTuple } from '../../lower/index.ts';
 import type {
   Core,
   CoreApply,
@@ -10,12 +10,12 @@ import type {
   CorePattern,
   CorePrimitive,
   LoweredSpec,
-} from '../../../lower/index.ts';
-import { specialNames } from '../../expressions/block.ts';
-import type { SpecTypes } from '../derive.ts';
-import type { Literal, SpecType } from '../spec-type.ts';
-import { any, boolean, integer, onlyValueOf, standardName } from '../value-types.ts';
-import type { Shape } from '../value-types.ts';
+} from '../../lower/index.ts';
+import { specialNames } from '../../emit/expressions/block.ts';
+import type { SpecTypes } from '../../emit/types/derive.ts';
+import type { Literal, SpecType } from '../../emit/types/spec-type.ts';
+import { any, boolean, integer, onlyValueOf, standardName } from '../../emit/types/value-types.ts';
+import type { Shape } from '../../emit/types/value-types.ts';
 import type { Expectation, Findings } from './findings.ts';
 import { admits, tagsIn } from './misfits.ts';
 import { nothing, placeholder } from './type-pool.ts';

@@ -1,10 +1,10 @@
 /** The records of a task or an endpoint have known fields, even if no annotation gives the types of their contents. */
-import { bindableModelOf } from '../../../../catalogue/resource-models.ts';
-import type { BindableModel } from '../../../../catalogue/resource-models.ts';
-import type { LoweredSpec } from '../../../lower/index.ts';
-import { mappedParameters } from '../../system/processes.ts';
-import type { SpecType } from '../spec-type.ts';
-import { any } from '../value-types.ts';
+import { bindableModelOf } from '../../../catalogue/resource-models.ts';
+import type { BindableModel } from '../../../catalogue/resource-models.ts';
+import type { LoweredSpec } from '../../lower/index.ts';
+import { mappedParameters } from '../../emit/system/processes.ts';
+import type { SpecType } from '../../emit/types/spec-type.ts';
+import { any } from '../../emit/types/value-types.ts';
 
 export interface ImpliedTypes {
   readonly reads: SpecType;

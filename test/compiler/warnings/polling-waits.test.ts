@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { check, Source } from '../../../../compiler/index.ts';
-import { testNode, settle } from '../../../runtime/node/fixtures.ts';
-import type { Factory } from '../../../runtime/node/fixtures.ts';
-import { newClock, newMemoryStorage, nodeEnvironment } from '../../../../runtime/index.ts';
-import { ManualClock } from '../../../../runtime/testing/index.ts';
-import { load, spec } from '../harness.ts';
+import { check, Source } from '../../../compiler/index.ts';
+import { testNode, settle } from '../../runtime/node/fixtures.ts';
+import type { Factory } from '../../runtime/node/fixtures.ts';
+import { newClock, newMemoryStorage, nodeEnvironment } from '../../../runtime/index.ts';
+import { ManualClock } from '../../../runtime/testing/index.ts';
+import { load, spec } from '../emit/harness.ts';
 
 const specWith = (body: string): string =>
   spec(
