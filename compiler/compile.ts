@@ -5,8 +5,7 @@ import { checkArguments, rule } from './diagnostics/arguments.ts';
 import type { Diagnostic, PhaseResult } from './diagnostics/index.ts';
 import { failed, hasErrors, inSourceOrder } from './diagnostics/index.ts';
 // Bypass emit/index.ts, so that compiling does not load the emitters of models and single expressions.
-import { emitTypeScript } from './emit/emit.ts';
-import { readyToEmit } from './emit/on-demand.ts';
+import { emitTypeScript, readyToEmit } from './emit/emit.ts';
 import { specDigest } from './emit/spec-digest.ts';
 import type { EmitOptions, EmittedModule } from './emit/index.ts';
 import { lower } from './lower/index.ts';

@@ -1,3 +1,10 @@
+/**
+ * Lists the steps, expressions and definitions in a lowered spec. Nearly every analysis of this folder starts from one
+ * of these lists, so the common ones are cached by the identity of their input. That is safe because a lowered spec
+ * never changes.
+ *
+ * A *body* is an archetype or a procedure. A *step* is one lowered statement.
+ */
 import type {
   Core,
   CoreArgument,
@@ -44,7 +51,7 @@ export function stepExpressions(step: Step): readonly Core[] {
 
 const allSteps = new WeakMap<readonly Step[], readonly Step[]>();
 
-/** All steps of a body, outer ones first. */
+/** The given steps and all those nested in them. A step comes before the steps inside it. */
 export function stepsWithin(steps: readonly Step[]): readonly Step[] {
   const known = allSteps.get(steps);
   if (known !== undefined) return known;
@@ -83,7 +90,7 @@ export function bodyExpressions(
   return initials.concat(inSections);
 }
 
-/** The definitions of a module and of the expressions given. */
+/** The definitions in `topLevel`, and those of every LET inside them or inside `expressions`. */
 export function collectDefinitions(
   topLevel: readonly CoreDefinition[],
   expressions: readonly CoreArgument[],

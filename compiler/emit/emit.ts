@@ -1,16 +1,25 @@
+/**
+ * Turns a lowered spec into the TypeScript module that a program imports. This is the entry of `mpcal-ts compile`.
+ *
+ * Not everything that can be checked can also run. So `emitTypeScript` first drops the procedures that only a model
+ * needs, and reports any construct without a meaning in a program, such as a primed variable. Only then does
+ * program/module.ts write the code. The emitters can therefore assume valid input, and throw only for bugs of the
+ * compiler.
+ */
 import { errorAt } from '../diagnostics/index.ts';
 import type { Diagnostic, PhaseResult } from '../diagnostics/index.ts';
-import { coreNodes } from '../lower/index.ts';
-import type { LoweredAlgorithm, LoweredArchetype, LoweredSpec } from '../lower/index.ts';
+import { coreNodes, withValuesOnDemand } from '../lower/index.ts';
+import type { LoweredAlgorithm, LoweredArchetype, LoweredOperator, LoweredSpec } from '../lower/index.ts';
 import type { Source } from '../source/index.ts';
 import { unavailableOperators, unsupportedInBody } from './program/availability.ts';
 import type { Unavailable } from './program/availability.ts';
 import { withoutProceduresOfProcesses } from './program/called-procedures.ts';
 import { bodyExpressions, stepsWithin } from './definitions.ts';
+import { hasEffects, impureDefinitions } from './impurity.ts';
 import { modulePassages } from './program/module.ts';
 import { specDigest } from './spec-digest.ts';
 import { assertSyntax } from './text/morph.ts';
-import { fileNameOf } from './program/landmarks.ts';
+import { fileNameOf } from './text/spans.ts';
 import { sourceMapOf, textOf } from './text/source-map.ts';
 import { SpecTypes } from './types/derive.ts';
 
@@ -33,9 +42,22 @@ export interface EmittedModule {
 }
 
 /**
+ * Prepares a spec for any emitter, by marking the sets and functions that need not be built (lower/on-demand.ts). That
+ * pass runs from here because it must know which expressions have effects. Call it last, after the constants are bound.
+ */
+export function readyToEmit(
+  spec: LoweredSpec,
+  added: readonly LoweredOperator[] = [],
+): ReturnType<typeof withValuesOnDemand> {
+  const definitions = new Map(spec.operators.map(({ symbol, definition }) => [symbol, definition]));
+  const impure = impureDefinitions(definitions);
+  return withValuesOnDemand(spec, added, (core) => hasEffects(core, definitions, impure));
+}
+
+/**
  * Emits a spec's TypeScript module. It has a function for each critical section and constant-level operator, and a
- * descriptor and a factory for each archetype. It imports only `mpcal-ts/runtime/generated`. Returns diagnostics instead if an
- * archetype or procedure uses a construct that cannot run.
+ * descriptor and a factory for each archetype. It imports only `mpcal-ts/runtime/generated`. Returns diagnostics
+ * instead if an archetype or procedure uses a construct that cannot run.
  */
 export function emitTypeScript(
   whole: LoweredSpec,
@@ -56,6 +78,7 @@ export function emitTypeScript(
   return { value: { typescript, sourceMap }, diagnostics: [] };
 }
 
+/** The spec without the procedures that serve only its plain processes and cannot be compiled. */
 function compiledPart(spec: LoweredSpec, unavailable: Unavailable): LoweredSpec {
   const { algorithm } = spec;
   if (algorithm === undefined) return spec;
@@ -67,8 +90,8 @@ function unsupportedConstructs(spec: LoweredSpec, unavailable: Unavailable): rea
   const { algorithm } = spec;
   if (algorithm === undefined) return [];
   // In a spec with archetypes, plain processes only model the environment.
-  const alone = algorithm.archetypes.length === 0 ? algorithm.processes : [];
-  const processes = alone.map((process) =>
+  const mainProcesses = algorithm.archetypes.length === 0 ? algorithm.processes : [];
+  const processes = mainProcesses.map((process) =>
     errorAt(
       'MP801',
       process.nameSpan,
@@ -92,13 +115,16 @@ function problemsIn(
 
 /** PlusCal procedures may use global variables, but those that archetypes call may not. */
 function globalsIn(body: LoweredArchetype, { globals }: LoweredAlgorithm): readonly Diagnostic[] {
-  const symbols = new Map<object, string>(globals.map(({ symbol }) => [symbol, symbol.name]));
+  const names = new Map<object, string>(globals.map(({ symbol }) => [symbol, symbol.name]));
   const used = new Set<string>();
+  const noteUse = (symbol: object): void => {
+    const name = names.get(symbol);
+    if (name !== undefined) used.add(name);
+  };
   for (const step of body.sections.flatMap((section) => stepsWithin(section.body)))
-    if (step.kind === 'set') used.add(symbols.get(step.target) ?? '');
+    if (step.kind === 'set') noteUse(step.target);
   for (const node of coreNodes(bodyExpressions(body.variables, body.sections)))
-    if (node.kind === 'name') used.add(symbols.get(node.symbol) ?? '');
-  used.delete('');
+    if (node.kind === 'name') noteUse(node.symbol);
   return [...used].map((name) =>
     errorAt(
       'MP801',

@@ -1,6 +1,13 @@
 /**
- * Builds the two files of `compile --program`, which then belong to the user. The program passes settings to `launch`.
- * The module has a typed entry for each parameter or constant operator that needs code, and also serves `run --module`.
+ * A compiled module does not run by itself: a host program must start its archetypes. `compile --program` writes the
+ * first version of that host, as two files that then belong to the user.
+ *
+ * - The *program file* passes the factories and the settings to `launch`.
+ * - The *module file* has a typed, empty entry for each parameter or constant operator that needs the user's code. It
+ *   also serves `run --module`.
+ *
+ * The command line decides what the files say, and passes that in as a `ProgramOutline`. This file only turns the
+ * outline into text, with ts-morph.
  */
 import type {
   CodeBlockWriter,
@@ -36,8 +43,9 @@ export interface OutlinedArchetype {
   readonly entries: readonly OutlinedEntry[];
 }
 
-/** All that the two files say about one spec. */
+/** The contents of the two files for one spec. */
 export interface ProgramOutline {
+  /** The name by which the files' comments refer to the spec. */
   readonly spec: string;
   /** The specifier of the compiled module. */
   readonly compiled: string;
@@ -60,6 +68,7 @@ const examples = {
   operator: '(...args) => result',
 };
 
+/** True if the spec needs code from the user, and so a module file. */
 export function needsModule({ operators, archetypes }: ProgramOutline): boolean {
   return operators.length > 0 || archetypes.some(({ entries }) => entries.length > 0);
 }
@@ -114,6 +123,7 @@ function archetypeSettings({ name, params, entries }: OutlinedArchetype): readon
   return section(name, [property('durable', 'false'), ...section('params', all)]);
 }
 
+/** The text of the module file. Every entry is `undefined`, below a comment that shows what to write. */
 export function moduleFileText({ spec, compiled, operators, archetypes }: ProgramOutline): string {
   const open = archetypes.filter(({ entries }) => entries.length > 0);
   const needs = open.flatMap(({ entries }) => entries.map((entry) => entry.needs));
@@ -145,6 +155,7 @@ export function moduleFileText({ spec, compiled, operators, archetypes }: Progra
   });
 }
 
+/** Adds the export with an archetype's entries. Their types are derived from its factory, so they follow the spec. */
 function addArchetype(file: SourceFile, { name, factory, entries }: OutlinedArchetype): void {
   const prefix = identifierFor(name);
   const types = {

@@ -1,3 +1,12 @@
+/**
+ * Most TLA+ operators are pure, and the emitters rely on that to cache, skip and reorder evaluations. A few are not:
+ * `Print` writes, `RandomElement` draws, and `TLCGet` reads a register. Caching `Pick == RandomElement(S)` would make
+ * it draw only once.
+ *
+ * The catalogue says which standard operators are impure. This file extends that to the definitions that use them,
+ * directly or indirectly. It ignores conditions, so an expression counts as impure even if it never reaches the impure
+ * operator.
+ */
 import type { Impurity } from '../../catalogue/index.ts';
 import type { CoreArgument, CoreDefinition, LoweredOperator } from '../lower/index.ts';
 import { referencesIn, definitionChildren, definitionUsedBy, operatorUsedBy } from '../lower/index.ts';
@@ -45,7 +54,10 @@ export function hasEffects(
   });
 }
 
-/** The definitions that print, draw at random or read the clock, directly or through other definitions. */
+/**
+ * The definitions that use an impure operator, directly or through other definitions. Impurity of the kind `ignored`
+ * does not count.
+ */
 export function impureDefinitions(definitions: Definitions, ignored?: Impurity): ReadonlySet<CoreDefinition> {
   const users = new Map<CoreDefinition, CoreDefinition[]>();
   const impure = new Set<CoreDefinition>();

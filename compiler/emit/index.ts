@@ -1,10 +1,10 @@
 /**
- * Emitting: a lowered spec as TypeScript, and single expressions as JavaScript. The only door to ts-morph.
+ * The last phase of the compiler: it turns a lowered spec into code. Programs get a TypeScript module, and the checker
+ * and `eval` get the same code as JavaScript. README.md has a worked example and a reading order.
  *
- * expressions/ compiles TLA+, program/ the archetypes and their module, and model/ what only the checker runs. text/
- * lays the code out.
+ * This folder is the only door to ts-morph.
  */
-export { emitTypeScript } from './emit.ts';
+export { emitTypeScript, readyToEmit } from './emit.ts';
 export type { EmitOptions, EmittedModule } from './emit.ts';
 export { commonJsOf } from './text/morph.ts';
 export { moduleFileText, needsModule, programFileText } from './host-files.ts';
@@ -43,7 +43,6 @@ export type { ModelAnalysis } from './model/analysis.ts';
 export { SpecTypes } from './types/derive.ts';
 export { specDigest, variableTypesOf } from './spec-digest.ts';
 export { modelLabel, withDistinctLabels } from './model/distinct-labels.ts';
-export { readyToEmit } from './on-demand.ts';
 export { assumptionsOf } from './system/assumptions.ts';
 export type { AssumptionCode } from './system/assumptions.ts';
 export { Computable } from './system/computable.ts';

@@ -1,11 +1,21 @@
+/**
+ * Finds the definitions that some expressions need. A spec and its libraries define far more than one program, model or
+ * expression uses, and an unused definition must neither be emitted nor cause an error.
+ */
 import type { CoreArgument, DefinitionSymbol, LoweredOperator } from '../lower/index.ts';
 import { definitionChildren, definitionUsedBy, operatorUsedBy, referencesIn } from '../lower/index.ts';
 import type { ConstantSymbol } from '../resolve/index.ts';
 
-/** Each part of each annotated type is a query, so the cost of one must not grow with the number of definitions. */
+/**
+ * The position of each definition in its list. It is cached because every part of every annotated type causes a query,
+ * so a query must not take time in proportion to the whole list.
+ */
 const positionsOf = new WeakMap<readonly LoweredOperator[], ReadonlyMap<DefinitionSymbol, number>>();
 
-/** The definitions that the expressions use, directly or through others, in their order. */
+/**
+ * The definitions that `roots` use, directly or through others, in the order of `operators`. A constant in
+ * `replacements` counts as a use of the definition that replaces it.
+ */
 export function reachableOperators(
   roots: readonly CoreArgument[],
   operators: readonly LoweredOperator[],

@@ -1,3 +1,11 @@
+/**
+ * Logs and stored states outlive the program that wrote them. To notice that the spec has changed since, they carry a
+ * checksum of its text.
+ *
+ * The checksum covers only text that affects a program, and ignores comments and white space. So a new invariant or a
+ * reformatted archetype keeps the digest, while a renamed local changes it. Digests are stored, so the way in which
+ * they are computed must never change.
+ */
 import type { LoweredSpec } from '../lower/index.ts';
 import { spanText } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
@@ -21,6 +29,7 @@ export function specDigest({ algorithm, operators }: LoweredSpec): string {
   const spans = [
     ...bodies.flatMap(({ span: own, sections }) => [
       own,
+      // A step that lies outside its body comes from a macro.
       ...stepsWithin(sections.flatMap(({ body }) => body))
         .map(({ span }) => span)
         .filter(({ source, start }) => source !== own.source || start < own.start || start >= own.end),
@@ -30,7 +39,10 @@ export function specDigest({ algorithm, operators }: LoweredSpec): string {
   return digestOf(spans);
 }
 
-/** The same for the types of variables, with the constants that they use. Undefined if no variable has one. */
+/**
+ * A checksum of the annotated types of locals and value parameters, with the names of the constants that those types
+ * read. Undefined if no such variable has a type.
+ */
 export function variableTypesOf(
   spec: LoweredSpec,
 ): { digest: string; constants: readonly string[] } | undefined {
@@ -45,9 +57,11 @@ export function variableTypesOf(
   return { digest: checksumOf([...names, digestOf(spans)].join()), constants: constantNamesIn(sets, spec) };
 }
 
+/** Matches a string literal, which is kept as group 1, or else a line comment, a block comment or white space. */
+const stringOrLayout = /("(?:[^"\\]|\\.)*")|\\\*.*|\(\*[^]*?\*\)|\s+/g;
+
+/** A checksum of some text of a spec, without its comments and white space. */
 export function digestOf(spans: readonly Span[]): string {
-  const texts = spans.map((span) =>
-    spanText(span).replace(/("(?:[^"\\]|\\.)*")|\\\*.*|\(\*[^]*?\*\)|\s+/g, '$1'),
-  );
+  const texts = spans.map((span) => spanText(span).replace(stringOrLayout, '$1'));
   return checksumOf(texts.join(''));
 }

@@ -1,3 +1,10 @@
+/**
+ * Compiles one constant expression to JavaScript, for `eval` and for the values of constants. There is no interpreter:
+ * the expression goes through the same emitter as a program's code, so both give the same values and the same errors.
+ *
+ * The result is source text that includes the definitions which the expression uses. The caller runs it. The expression
+ * cannot read variables; model/program.ts emits those that do.
+ */
 import type { ConstantSymbol } from '../resolve/index.ts';
 import type { Core, DefinitionSymbol, LoweredOperator } from '../lower/index.ts';
 import type { Diagnostic, PhaseResult } from '../diagnostics/index.ts';
@@ -21,8 +28,9 @@ export interface ExpressionSurroundings {
 
 export interface StandaloneExpression {
   /**
-   * The body of a JavaScript function whose parameter `runtime` is the namespace of `mpcal-ts/runtime/generated`; it returns a function of `iface`
-   * that evaluates the expression. Of `iface` it uses `constants`, `constantOperators` and `memo` only.
+   * The body of a JavaScript function whose parameter `runtime` is the namespace of `mpcal-ts/runtime/generated`. It
+   * returns a function of `iface` that evaluates the expression. That function uses only `iface.constants`,
+   * `iface.constantOperators` and `iface.memo`.
    */
   readonly source: string;
   /** The constants that the evaluation may read, by index in `iface.constants`. Replaced ones are excluded. */
@@ -33,6 +41,7 @@ export interface StandaloneExpression {
 
 export interface UsedConstant {
   readonly name: string;
+  /** The index at which the generated code expects the constant's value. */
   readonly place: number;
   readonly symbol: ConstantSymbol;
 }

@@ -15,6 +15,7 @@
  * This phase changes nothing and emits nothing. It imports the analyses of compiler/emit, such as the derivation of types
  * and deadlines, so that a warning agrees with the generated code. compiler/emit never imports this folder.
  */
+// cspell:ignore tpye
 import type { Diagnostic } from '../diagnostics/index.ts';
 import type { LoweredSpec } from '../lower/index.ts';
 import { unknownMailboxIds } from './mailbox-ids.ts';

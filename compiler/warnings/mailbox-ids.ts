@@ -1,4 +1,10 @@
-/** `net["Shop"] := m` fails if the network has only "shop". The checker notices that only in a step that its model takes. */
+/**
+ * `net["Shop"] := m` fails if the network has only "shop". The checker notices that only in a step that its model
+ * takes.
+ *
+ * This warning (MP919) compares each string literal that indexes a set of mailboxes with the ids from which that set is
+ * made. If some ids are not literals, such as those of a constant, only an evident misspelling is reported.
+ */
 import { bindableModelOf, isMailbox } from '../../catalogue/resource-models.ts';
 import { closest, relatedAt, warningAt } from '../diagnostics/index.ts';
 import type { Diagnostic } from '../diagnostics/index.ts';
@@ -36,7 +42,7 @@ export function unknownMailboxIds(spec: LoweredSpec): readonly Diagnostic[] {
     if (ids.includes(index.value)) continue;
     const near = closest(index.value, ids);
     const isCertain = !strings.includes(undefined);
-    if (!isCertain && (near === undefined || !isEvidentSlip(index.value, near))) continue;
+    if (!isCertain && (near === undefined || !isEvidentMisspelling(index.value, near))) continue;
     const hint =
       near === undefined
         ? 'Use an id that exists, or add this one to the mailboxes.'
@@ -53,8 +59,8 @@ export function unknownMailboxIds(spec: LoweredSpec): readonly Diagnostic[] {
   return [...warnings.values()];
 }
 
-/** Numbered ids, such as "node1" and "node2", differ on purpose. */
-function isEvidentSlip(id: string, near: string): boolean {
+/** False if the ids differ only in digits. Numbered ids, such as "node1" and "node2", differ on purpose. */
+function isEvidentMisspelling(id: string, near: string): boolean {
   return id.replace(/\d/gu, '') !== near.replace(/\d/gu, '');
 }
 

@@ -1,4 +1,11 @@
-/** Warns of a step that may wait after it has read a `Clock`, and cannot sleep until a deadline. */
+/**
+ * A step that waits for the time normally sleeps until its deadline. If the compiler cannot derive that deadline, the
+ * step polls the clock instead. It still works, so the author would notice only the wasted CPU time.
+ *
+ * This warning (MP921) runs the same analysis as the emitter (emit/time/timed-sections.ts), and names the cause, such
+ * as the expression in `await clock * clock > 99`. The emitter tries every parameter, but the warning concerns only
+ * those that are mapped via `Clock`.
+ */
 import { warningAt } from '../diagnostics/index.ts';
 import type { Diagnostic } from '../diagnostics/index.ts';
 import { coreNodes, endsPath } from '../lower/index.ts';
@@ -7,7 +14,7 @@ import { isOfLibrary } from '../resolve/index.ts';
 import type { Span } from '../source/index.ts';
 import { expressionsIn, stepExpressions } from '../emit/definitions.ts';
 import { consumingParameters, parametersVia } from './repeated-reads.ts';
-import { exactRate } from '../emit/time/drift.ts';
+import { exactRate } from '../emit/time/growth.ts';
 import { timedSections } from '../emit/time/timed-sections.ts';
 
 type Read = Pick<ReadStep, 'parameter' | 'span'>;

@@ -1,4 +1,12 @@
-/** Each read of a mailbox takes another message, which `if (net[self].type = "a") x := net[self].from` overlooks. */
+/**
+ * Each read of a mailbox takes another message. A variable's syntax hides that, so this step looks at the type of one
+ * message and the sender of the next:
+ *
+ *     if (net[self].type = "a") x := net[self].from;
+ *
+ * This warning (MP920) follows each path of a section, and finds two reads of the same element of a consuming resource.
+ * Reading twice may be intended, so it warns only if the uses suggest that one value was meant (`seemsOneValue`).
+ */
 import { relatedAt, warningAt } from '../diagnostics/index.ts';
 import type { Diagnostic } from '../diagnostics/index.ts';
 import { anyCore, coreNodes, definitionChildren, endsPath, findInCore } from '../lower/index.ts';
@@ -14,7 +22,7 @@ import { isOfLibrary } from '../resolve/index.ts';
 import { spanText } from '../source/index.ts';
 import { stepExpressions, stepsWithin } from '../emit/definitions.ts';
 import { withPassedOn } from '../emit/program/called-procedures.ts';
-import { shortText } from '../emit/program/site-table.ts';
+import { shortText } from '../emit/text/spans.ts';
 import { reachableOperators } from '../emit/reachable-operators.ts';
 import { standardName } from '../emit/types/value-types.ts';
 import { archetypeOf } from '../emit/system/processes.ts';
@@ -84,6 +92,7 @@ function warning(first: ReadStep, { access }: ReadStep, macro: string | undefine
   );
 }
 
+/** Finds out how the value of a read is used, by the first of the `later` steps that mentions it. */
 function readOf(step: ReadStep, later: readonly Step[]): Read {
   const isValue = (node: CoreArgument): boolean =>
     node.kind === 'temporary' && node.temporary === step.temporary;
@@ -99,7 +108,10 @@ function readOf(step: ReadStep, later: readonly Step[]): Read {
   return { step, user, selection: selections[0] };
 }
 
-/** `a := in; b := in` and `await in = 1; await in = 2` treat both values alike, so they mean two. */
+/**
+ * True if the uses of two reads suggest one value: they select different parts, or only the first is a test.
+ * `a := in; b := in` and `await in = 1; await in = 2` treat both values alike, so they mean two.
+ */
 function seemsOneValue(first: Read, second: Read): boolean {
   const isTest = ({ user }: Read): boolean => user !== undefined && 'condition' in user;
   if (first.selection !== second.selection) return true;
@@ -109,6 +121,7 @@ function seemsOneValue(first: Read, second: Read): boolean {
 
 type Access = Pick<ReadStep, 'parameter' | 'indices'>;
 
+/** The parameter and the parts of the indices. Two accesses with equal parts reach the same element. */
 function partsOf({ parameter, indices }: Access): readonly unknown[] {
   const parts = coreNodes(indices).map((node) =>
     node.kind === 'name'

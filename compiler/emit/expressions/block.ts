@@ -1,7 +1,17 @@
+/**
+ * The scope of generated code. A `Block` stands for one pair of braces in the output. It keeps JavaScript names apart,
+ * and knows which of them holds each name of the spec.
+ *
+ * It also collects statements, because a TLA+ expression may need some. For `x := LET y == Len(q) IN y + y`, the
+ * emitter of the LET adds `const y = len(q);` to the block, and the assignment follows it.
+ *
+ * Bindings count their uses. An emitter can thus emit a body first, and then leave out the declarations that it did not
+ * need.
+ */
 import type { Temporary } from '../../lower/index.ts';
 import type { Doc } from '../../layout/index.ts';
 import { identifierFor, uniqueName } from '../text/names.ts';
-import type { StaticType } from './types.ts';
+import type { StaticType } from './static-types.ts';
 
 /** The keys under which `$variable` and `$value` are bound. */
 export const specialNames = { variable: { name: '$variable' }, value: { name: '$value' } } as const;
@@ -9,17 +19,19 @@ export const specialNames = { variable: { name: '$variable' }, value: { name: '$
 /** A name of the spec that has a value in the generated code. */
 export interface ValueBinding {
   readonly kind: 'value';
+  /** The JavaScript that denotes it, such as `n` or `frame.n`. */
   readonly text: string;
   /** True if the value is a thunk, evaluated on first use. */
   readonly lazy: boolean;
   readonly type: StaticType;
+  /** The number of uses emitted so far. Code that emits `text` must increase it. */
   uses: number;
 }
 /** An operator defined in a LET, or an operator parameter: a function without `iface`. */
 export interface FunctionBinding {
   readonly kind: 'function';
   readonly text: string;
-  /** The variant that takes functions for parameters it may not evaluate. */
+  /** The name of the variant that takes thunks for the parameters that it may not evaluate. See calls.ts. */
   readonly lazyText: string;
   uses: number;
   lazyUses: number;
@@ -29,19 +41,17 @@ export type Binding = ValueBinding | FunctionBinding;
 /** The keys of bindings: symbols and temporaries, compared by identity. */
 export type Bindable = object | Temporary;
 
-/**
- * A block of generated code, with its statements, declared names and bindings. An expression that needs statements adds
- * them here, before the statement that contains it.
- */
+/** A block of generated code, with its statements, declared names and bindings. */
 export class Block {
   readonly parent: Block | undefined;
   statements: Doc[] = [];
-  /** The binding of `@`. */
+  /** The binding of `@`, inside the new value of an EXCEPT. */
   atSign: ValueBinding | undefined;
   /** Most blocks declare and bind nothing, so these tables are created at first use. */
   private names: Set<string> | undefined;
   private nextNumbers: Map<string, number> | undefined;
   private bindings: Map<Bindable, Binding> | undefined;
+  /** The parameters that the enclosing function uses. All blocks of that function share this set. */
   private readonly used: Set<string>;
   private readonly isTaken: (name: string) => boolean;
 
@@ -69,6 +79,7 @@ export class Block {
     return false;
   }
 
+  /** Makes `text` the code for a symbol, in this block and in those inside it. */
   bind(symbol: Bindable, text: string, type: StaticType = 'value', lazy = false): ValueBinding {
     const binding: ValueBinding = { kind: 'value', text, lazy, type, uses: 0 };
     this.alias(symbol, binding);

@@ -1,3 +1,17 @@
+/**
+ * Emits applications of operators, and operators that are passed as arguments.
+ *
+ * TLA+ evaluates an argument only when it is needed, but JavaScript evaluates it before the call. That matters if the
+ * argument can fail:
+ *
+ *     First(s, default) == IF s = <<>> THEN default ELSE Head(s)
+ *
+ * A thunk for every argument would be slow and hard to read. So an operator has two variants. `first` takes values, and
+ * `first$lazy` takes thunks for the parameters that it may not evaluate (strictness.ts). A call uses the lazy variant
+ * only if such an argument is costly or can fail. A lazy variant is emitted only if something calls it.
+ *
+ * An operator parameter has just one calling convention, which suits all the operators that are passed for it.
+ */
 import { isExpression } from '../../lower/index.ts';
 import { arityOf as arityOfSymbol } from '../../resolve/index.ts';
 import type { OperatorDefinitionSymbol, OperatorParameterSymbol } from '../../resolve/index.ts';
@@ -13,10 +27,10 @@ import { atom } from './emitted.ts';
 import type { ClosureParameter, Emitted, ExpressionEmitting } from './emitted.ts';
 import type { Doc } from '../../layout/index.ts';
 import { callOf } from '../../layout/index.ts';
+import type { ModuleContext } from '../program/module-context.ts';
 import { isLiteral } from './literals.ts';
 import { standardOperator } from './standard-operators.ts';
 
-/** Emits applications of operators, and operators given as arguments. */
 export class CallEmitter {
   private readonly emitter: ExpressionEmitting;
 
@@ -72,6 +86,7 @@ export class CallEmitter {
     }
   }
 
+  /** A use of a function definition `f[x \in S] == e`, which denotes the whole function. */
   private definedFunction(core: CoreApply, block: Block): Emitted {
     const { operator } = core;
     const binding = block.lookup(operator);
@@ -91,6 +106,7 @@ export class CallEmitter {
     const { module } = this.emitter;
     const type = module.types.ofDefinition(operator);
     const binding = block.lookup(operator);
+    // A LET definition without parameters.
     if (binding?.kind === 'value') {
       binding.uses += 1;
       return atom(binding.lazy ? `${binding.text}()` : binding.text, type);
@@ -106,6 +122,7 @@ export class CallEmitter {
         ? this.thunk(argument, block)
         : this.argument(argument, block, operator.params[position]),
     );
+    // A LET definition with parameters is a closure, so it takes no `iface`.
     if (binding !== undefined) {
       if (needsLazy) binding.lazyUses += 1;
       else binding.uses += 1;
@@ -133,7 +150,10 @@ export class CallEmitter {
 
   // --- arguments ---
 
-  /** `parameter` receives the argument, if known. It determines which arguments an operator argument takes as thunks. */
+  /**
+   * Emits an argument of any kind. If it is an operator, the receiving `parameter` determines which of its own
+   * arguments it takes as thunks.
+   */
   argument(argument: CoreArgument, block: Block, parameter?: OperatorParameterSymbol): Doc {
     const strict = parameter === undefined ? [] : this.emitter.module.strictness.ofParameter(parameter);
     switch (argument.kind) {
@@ -146,6 +166,10 @@ export class CallEmitter {
     }
   }
 
+  /**
+   * Emits an operator that is passed by name. Unless it is a local function of the right form, it is wrapped in a
+   * lambda.
+   */
   private reference(reference: CoreOperatorReference, block: Block, strict: readonly boolean[]): Doc {
     const { operator, span } = reference;
     if (typeof operator !== 'string') {
@@ -191,6 +215,7 @@ function asParameter(
   return (symbol, position) => ({ symbol, hint: symbol.name, lazy: strict[position] === false });
 }
 
+/** Fresh parameters with the names `a`, `b` and so on. */
 function parametersFor(arity: number): readonly OperatorParameterSymbol[] {
   return Array.from({ length: arity }, (_, position) => ({
     kind: 'parameter',
@@ -200,6 +225,24 @@ function parametersFor(arity: number): readonly OperatorParameterSymbol[] {
   }));
 }
 
+/** The TypeScript type of an operator's parameter: a value, a thunk or a function. */
+export function parameterType(
+  parameter: OperatorParameterSymbol,
+  isLazy: boolean,
+  module: ModuleContext,
+): Doc {
+  const value = module.useType('Value');
+  if (parameter.arity > 0) {
+    const strict = module.strictness.ofParameter(parameter);
+    const params = strict.map(
+      (isStrict, position) => `x${position + 1}: ${isStrict ? value : `() => ${value}`}`,
+    );
+    return `(${params.join(', ')}) => ${value}`;
+  }
+  return isLazy ? `() => ${value}` : value;
+}
+
+/** The number of parameters of an operator that is passed as an argument. */
 export function arityOf(argument: Exclude<CoreArgument, Core>): number {
   if (argument.kind === 'lambda') return argument.params.length;
   const { operator } = argument;

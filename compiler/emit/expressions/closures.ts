@@ -1,3 +1,12 @@
+/**
+ * Emits the arrow functions that quantifiers, set constructors, LAMBDA and EXCEPT pass to the runtime.
+ *
+ * Generated code should pass TypeScript's checks for unused names. So the body is emitted first, and the parameters
+ * afterwards: unused ones at the end are left out, and other unused ones get a `_`. A tuple pattern is one parameter,
+ * which the body destructures:
+ *
+ *     \E <<a, b>> \in edges : P    (a_b) => { const [a, b] = tupleComponents(a_b, 2); return P; }
+ */
 import type { CorePattern } from '../../lower/index.ts';
 import { isPatternTuple } from '../../lower/index.ts';
 import { Block } from './block.ts';
@@ -16,7 +25,6 @@ interface Parameter {
   readonly type: Doc;
 }
 
-/** Emits arrow functions. Parameters the body does not use are left out where possible, for TypeScript's sake. */
 export class ClosureEmitter {
   private readonly module: ModuleContext;
 
@@ -37,35 +45,36 @@ export class ClosureEmitter {
   /** A function of elements that match patterns, one parameter each. */
   ofPatterns(patterns: readonly CorePattern[], block: Block, emitBody: EmitBody): Doc {
     const inner = new Block(block);
-    const takeApart: (() => Doc)[] = [];
+    const unpacking: (() => Doc)[] = [];
     const parameters = patterns.map((pattern): Parameter => ({
-      binding: this.component(pattern, inner, takeApart),
+      binding: this.component(pattern, inner, unpacking),
       type: '',
     }));
-    return this.finishPatterns(parameters, takeApart, inner, emitBody);
+    return this.finishPatterns(parameters, unpacking, inner, emitBody);
   }
 
   /** A function of one key; several patterns together match a tuple. */
   ofKey(patterns: readonly CorePattern[], block: Block, emitBody: EmitBody): Doc {
     if (patterns.length === 1) return this.ofPatterns(patterns, block, emitBody);
     const inner = new Block(block);
-    const takeApart: (() => Doc)[] = [];
+    const unpacking: (() => Doc)[] = [];
     const whole = inner.bind({}, inner.declare('key'));
-    takeApart.push(this.destructuring(patterns, whole, inner, takeApart));
-    return this.finishPatterns([{ binding: whole, type: '' }], takeApart.reverse(), inner, emitBody);
+    unpacking.push(this.destructuring(patterns, whole, inner, unpacking));
+    return this.finishPatterns([{ binding: whole, type: '' }], unpacking.reverse(), inner, emitBody);
   }
 
+  /** Like `finish`, but begins the body with the statements that destructure the parameters. */
   private finishPatterns(
     parameters: readonly Parameter[],
-    takeApart: readonly (() => Doc)[],
+    unpacking: readonly (() => Doc)[],
     inner: Block,
     emitBody: EmitBody,
   ): Doc {
     return this.finish(parameters, inner, (place) => {
       const only = emitBody(place);
-      if (takeApart.length === 0) return only;
+      if (unpacking.length === 0) return only;
       if (only !== undefined) place.add(['return ', only, ';']);
-      place.statements.unshift(...takeApart.map((statement) => statement()));
+      place.statements.unshift(...unpacking.map((statement) => statement()));
       return undefined;
     });
   }
@@ -78,6 +87,7 @@ export class ClosureEmitter {
     return this.finish([{ binding, type: '' }], inner, emitBody);
   }
 
+  /** Emits the body, and then the parameters that it turned out to need. */
   private finish(parameters: readonly Parameter[], inner: Block, emitBody: EmitBody, result?: Doc): Doc {
     const only = emitBody(inner);
     const lastUsed = parameters.findLastIndex(({ binding, type }) => binding.uses > 0 || type !== '');
@@ -98,20 +108,24 @@ export class ClosureEmitter {
   }
 
   /** Declares the names in a pattern. The statements that destructure a tuple are requested after the body is emitted. */
-  private component(pattern: CorePattern, inner: Block, takeApart: (() => Doc)[]): ValueBinding {
+  private component(pattern: CorePattern, inner: Block, unpacking: (() => Doc)[]): ValueBinding {
     if (!isPatternTuple(pattern)) return inner.bind(pattern, inner.declare(pattern.name));
     const whole = inner.bind(pattern, inner.declare(pattern.map((symbol) => symbol.name).join('_')));
-    takeApart.push(this.destructuring(pattern, whole, inner, takeApart));
+    unpacking.push(this.destructuring(pattern, whole, inner, unpacking));
     return whole;
   }
 
+  /**
+   * Binds `patterns` to the components of `whole`. Returns a function that writes the statement, once their uses are
+   * known.
+   */
   private destructuring(
     patterns: readonly CorePattern[],
     whole: ValueBinding,
     inner: Block,
-    takeApart: (() => Doc)[],
+    unpacking: (() => Doc)[],
   ): () => Doc {
-    const components = patterns.map((pattern) => this.component(pattern, inner, takeApart));
+    const components = patterns.map((pattern) => this.component(pattern, inner, unpacking));
     whole.uses += 1;
     return () => {
       const [first] = patterns;

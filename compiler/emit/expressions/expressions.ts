@@ -1,3 +1,19 @@
+/**
+ * Translates a TLA+ expression into a JavaScript expression. Programs, models and `eval` all use this one translation.
+ *
+ * TLA+ has no static types, so most operators become calls of runtime/tla, which check their operands. The last
+ * argument of such a call is its *site*, the position in the spec that an error reports. Boolean operators and IF
+ * become JavaScript's own, which skip operands in the same way:
+ *
+ *     IF s = <<>> THEN 0 ELSE Head(s)
+ *     equals(s, emptyTuple, $Sum_0bc1) ? 0 : head(s, $Sum_d160)
+ *
+ * `dispatch` has one case for each kind of expression. Before those, it tries the special forms: literals.ts,
+ * fusing.ts, removals.ts and time/timed-code.ts.
+ *
+ * Only a model can evaluate primes, ENABLED and the like, which it does through `ModuleContext.state`. Unsupported
+ * constructs must already have been reported, so meeting one here is a bug.
+ */
 import type { ConstantSymbol } from '../../resolve/index.ts';
 import type { Core, CoreBound, CoreExcept, CoreName, CorePattern } from '../../lower/index.ts';
 import { anyCore } from '../../lower/index.ts';
@@ -15,7 +31,7 @@ import { LetEmitter } from './lets.ts';
 import { isLiteral, literalOf } from './literals.ts';
 import type { ModuleContext, RuntimeValue } from '../program/module-context.ts';
 import { quote } from '../text/names.ts';
-import { shortText } from '../program/site-table.ts';
+import { shortText } from '../text/spans.ts';
 import { timedOperation } from '../time/timed-code.ts';
 import { recordMakerFor } from './record-makers.ts';
 import { removal } from './removals.ts';
@@ -42,7 +58,6 @@ const primitiveFunctions: Readonly<Record<string, RuntimeValue>> = {
  */
 const nestingLimit = 32;
 
-/** Emits expressions. Unsupported constructs, such as primes and temporal formulas, must already have been reported. */
 export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
   readonly module: ModuleContext;
   private readonly calls: CallEmitter;
@@ -62,7 +77,7 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
     const outside = this.nesting;
     const isTooDeep = outside >= nestingLimit;
     this.nesting = isTooDeep ? 0 : outside + 1;
-    const emitted = isTooDeep ? this.named(core, block) : this.dispatch(core, block);
+    const emitted = isTooDeep ? this.inSeparateFunction(core, block) : this.dispatch(core, block);
     this.nesting = outside;
     // A name or a literal cannot fail, so no stack trace points to it.
     if (typeof emitted.doc === 'string' && !emitted.doc.endsWith(')')) return emitted;
@@ -70,7 +85,7 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
   }
 
   /** Moves the expression to a separate function and emits a call to it. */
-  private named(core: Core, block: Block): Emitted {
+  private inSeparateFunction(core: Core, block: Block): Emitted {
     const inner = new Block(block);
     const emitted = this.dispatch(core, inner);
     const name = block.declare('part');
@@ -94,10 +109,11 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
     return this.asCondition(this.emit(core, block), core);
   }
 
-  private conditionApart(core: Core, block: Block): Emitted {
-    return this.asCondition(this.emitApart(core, block), core);
+  private selfContainedCondition(core: Core, block: Block): Emitted {
+    return this.asCondition(this.emitSelfContained(core, block), core);
   }
 
+  /** Wraps an expression in a run-time check, unless it is known to be a Boolean. */
   private asCondition(emitted: Emitted, core: Core): Emitted {
     return emitted.type === 'boolean'
       ? emitted
@@ -113,6 +129,7 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
     return onDemand === true ? [this.module.site(span), 'true'] : [this.module.site(span)];
   }
 
+  /** An expression that throws when it is evaluated. */
   private failure(code: string, message: string, core: Core): Emitted {
     return atom(this.call('fail', [quote(code), quote(message), '[]', this.module.site(core.span)]));
   }
@@ -120,6 +137,7 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
   // --- one case per kind ---
 
   private dispatch(core: Core, block: Block): Emitted {
+    // A test of membership may never reach this part of its set, so the part becomes a closure.
     if (core.isSkippable === true && !(core.kind === 'set' && isLiteral(core))) {
       const set = this.closure([], { ...core, isSkippable: false }, block);
       return atom(this.call('setOnDemand', [set, this.module.site(core.span)]));
@@ -234,8 +252,8 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
       case 'if':
         return this.conditional(
           this.condition(core.condition, block),
-          this.emitApart(core.then, block),
-          this.emitApart(core.else, block),
+          this.emitSelfContained(core.then, block),
+          this.emitSelfContained(core.else, block),
           this.module.types.of(core),
         );
       case 'case':
@@ -275,6 +293,7 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
     }
   }
 
+  /** A name that has a binding in the block. `name` serves only the error message. */
   private bound(symbol: object, block: Block, name: string): Emitted {
     const binding = block.lookup(symbol);
     if (binding?.kind !== 'value') throw new Error(`emitting: ${name} is not in scope`);
@@ -286,8 +305,8 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
 
   private primitive(core: Extract<Core, { kind: 'primitive' }>, block: Block): Emitted {
     const { operator, args } = core;
-    const aboutSteps = this.module.state?.primitive(core, block);
-    if (aboutSteps !== undefined) return aboutSteps;
+    const ofState = this.module.state?.primitive(core, block);
+    if (ofState !== undefined) return ofState;
     const fused = fusedPrimitive(core, this, block);
     if (fused !== undefined) return fused;
     const name = primitiveFunctions[operator];
@@ -307,7 +326,7 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
       case '=>': {
         const [left, right] = pair(args);
         const negated: Doc = ['!', atLeast(this.condition(left, block), level.unary)];
-        const then = atLeast(this.conditionApart(right, block), level.and);
+        const then = atLeast(this.selfContainedCondition(right, block), level.and);
         return { doc: group([negated, ' ||', indent([line, then])]), type: 'boolean', level: level.or };
       }
       case '<=>':
@@ -336,7 +355,8 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
     const [only] = args;
     if (args.length === 1 && only !== undefined) return this.condition(only, block);
     const operands = args.map((operand, position) => {
-      const emitted = position === 0 ? this.condition(operand, block) : this.conditionApart(operand, block);
+      const emitted =
+        position === 0 ? this.condition(operand, block) : this.selfContainedCondition(operand, block);
       // JavaScript does not need the brackets, but they make mixed chains readable.
       return emitted.level === own && position === 0 ? emitted.doc : atLeast(emitted, level.unary);
     });
@@ -362,11 +382,13 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
 
   private caseExpression(core: Extract<Core, { kind: 'case' }>, block: Block): Emitted {
     const type = this.module.types.of(core);
-    const other = core.other === undefined ? this.noArm(core) : this.emitApart(core.other, block);
+    const other = core.other === undefined ? this.noArm(core) : this.emitSelfContained(core.other, block);
     return core.arms.reduceRight<Emitted>((rest, arm, position) => {
       const condition =
-        position === 0 ? this.condition(arm.condition, block) : this.conditionApart(arm.condition, block);
-      return this.conditional(condition, this.emitApart(arm.value, block), rest, type);
+        position === 0
+          ? this.condition(arm.condition, block)
+          : this.selfContainedCondition(arm.condition, block);
+      return this.conditional(condition, this.emitSelfContained(arm.value, block), rest, type);
     }, other);
   }
 
@@ -376,6 +398,7 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
 
   // --- functions, records, sets ---
 
+  /** The argument of a function application. `f[a, b]` means `f[<<a, b>>]`. */
   private key(args: readonly Core[], block: Block): Doc {
     const [only] = args;
     return args.length === 1 && only !== undefined
@@ -396,6 +419,8 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
       (base, update) => {
         const keys = this.values(update.path, block);
         const usesOld = anyCore(update.value, (node) => node.kind === 'atSign');
+        // EXCEPT does not evaluate the new value if the key is outside the domain. So only a safe value is passed
+        // directly.
         const isValue = !usesOld && this.isSafe(update.value, block);
         const change = isValue
           ? this.value(update.value, block)
@@ -410,6 +435,7 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
     return atom(doc);
   }
 
+  /** A quantifier with several names becomes nested calls, one for each name. */
   private quantifier(core: Extract<Core, { kind: 'quantifier' }>, block: Block): Emitted {
     const name = core.quantifier === '\\A' ? 'forAll' : 'exists';
     const ranges = this.ranges(core.bounds, block);
@@ -424,6 +450,7 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
     return atom(nest(0, block), 'boolean');
   }
 
+  /** `{e : x \in S}` or `[x \in S |-> e]`. The runtime has a function for `one` bound name, and another for `many`. */
   private mapping(
     core: Extract<Core, { kind: 'setMap' | 'function' }>,
     [one, many]: readonly [RuntimeValue, RuntimeValue],
@@ -501,11 +528,11 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
       if (place === inner && place.statements.length === 0) only = atLeast(result, level.conditional);
       else place.add(['return ', result.doc, ';']);
     };
-    this.emitTo(body, inner, returnLeaf, { leaves: true });
+    this.emitTo(body, inner, returnLeaf, { leafReturns: true });
     return only;
   }
 
-  emitApart(core: Core, block: Block): Emitted {
+  emitSelfContained(core: Core, block: Block): Emitted {
     const inner = new Block(block);
     const emitted = this.emit(core, inner);
     if (inner.statements.length === 0) return emitted;
@@ -526,7 +553,7 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
     };
     // The last alternative needs no braces if the earlier ones return.
     const last = (head: Doc, emitLast: (place: Block) => void): void => {
-      if (options.leaves === true) {
+      if (options.leafReturns === true) {
         block.add(head);
         emitLast(block);
         return;
@@ -548,10 +575,12 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
     } else if (core.kind === 'case' && structured(core)) {
       const arms = core.arms.map((arm, position): Doc => {
         const condition =
-          position === 0 ? this.condition(arm.condition, block) : this.conditionApart(arm.condition, block);
+          position === 0
+            ? this.condition(arm.condition, block)
+            : this.selfContainedCondition(arm.condition, block);
         return ['if (', condition.doc, ') ', branch(arm.value)];
       });
-      last(join(arms, options.leaves === true ? hardLine : ' else '), (place) => {
+      last(join(arms, options.leafReturns === true ? hardLine : ' else '), (place) => {
         if (core.other === undefined) place.add(['return ', this.noArm(core).doc, ';']);
         else this.emitTo(core.other, place, leaf, options);
       });
@@ -592,6 +621,7 @@ function pair(args: readonly Core[]): readonly [Core, Core] {
   return [left, right];
 }
 
+/** Emits the statement that consumes a value. See `ExpressionEmitting.emitTo`. */
 type Leaf = (core: Core, block: Block) => void;
 
 /** True if a branch of the expression has a definition, so that it reads better as statements. */

@@ -1,3 +1,9 @@
+/**
+ * Emits a function definition, `f[x \in S] == e`, at the top level or in a LET.
+ *
+ * Without recursion it is just `[x \in S |-> e]`. With recursion, the body needs the function before that exists. It
+ * then becomes `makeRecursiveFunction(S, (f) => (x) => e)`, and the runtime supplies `f`.
+ */
 import type { Core, CoreFunctionDefinition } from '../../lower/index.ts';
 import { anyCore } from '../../lower/index.ts';
 import { Block } from './block.ts';

@@ -1,3 +1,10 @@
+/**
+ * Fuses two operators into one call of the runtime, so that the inner value is never built. Taken literally,
+ * `Cardinality({x \in S : P})` would build a set only to count it. It becomes `countWhere(S, (x) => P)`.
+ *
+ * Each function here matches a few fixed patterns, and returns undefined for anything else. If both operators can fail,
+ * the call gets both sites, so an error still names the right expression.
+ */
 import { isExpression } from '../../lower/index.ts';
 import type { Core, CoreApply } from '../../lower/index.ts';
 import type { Block } from './block.ts';
@@ -21,8 +28,8 @@ export interface FusingEmitter extends ExpressionEmitting {
 }
 
 /**
- * Fuses two operators into one runtime call that avoids building the inner set: `S \cup {x}`, `S \ {x}`, `UNION {e : x
- * \in S}`, `x \in {y \in S : P}`, `x \in DOMAIN f` and `x \in a..b`. Undefined for everything else.
+ * Fuses `S \cup {x}`, `S \ {x}`, `UNION {e : x \in S}`, `x \in {y \in S : P}`, `x \in DOMAIN f`, `x \in a..b`, and the
+ * equality of two prefixes.
  */
 export function fusedPrimitive(core: Primitive, emitter: FusingEmitter, block: Block): Emitted | undefined {
   const [left, right] = core.args;
@@ -51,7 +58,7 @@ export function fusedPrimitive(core: Primitive, emitter: FusingEmitter, block: B
   }
 }
 
-/** `SubSeq(s, 1, m) = SubSeq(t, 1, n)` in a model, whose machine compares them without making them. */
+/** Fuses `SubSeq(s, 1, m) = SubSeq(t, 1, n)`. Only a model's machine can compare the prefixes without building them. */
 function equalPrefixes(core: Primitive, emitter: FusingEmitter, block: Block): Emitted | undefined {
   const operands = core.args.flatMap((side) => {
     if (side.kind !== 'apply' || !isStandard(side, 'subSeq')) return [];
@@ -139,17 +146,18 @@ export function fusedEnvironment(core: Core, emitter: FusingEmitter, block: Bloc
     : undefined;
 }
 
+/** A call with the values of `operands`, followed by the sites of `operators`. */
 function fusedCall(
   name: RuntimeValue,
   operands: readonly Core[],
-  places: readonly Core[],
+  operators: readonly Core[],
   emitter: FusingEmitter,
   block: Block,
 ): Doc {
   const { module } = emitter;
   return callOf(module.use(name), [
     ...operands.map((operand) => emitter.value(operand, block)),
-    ...places.map(({ span }) => module.site(span)),
+    ...operators.map(({ span }) => module.site(span)),
   ]);
 }
 

@@ -1,3 +1,15 @@
+/**
+ * Emits a LET as `const` statements before the expression that uses them.
+ *
+ * TLA+ evaluates a definition only when it is needed. Here, `Head(q)` must not fail for an empty `q`:
+ *
+ *     LET first == Head(q)                            const first = lazy(() => head(q));
+ *         size == Len(q)                              const size = len(q);
+ *     IN IF size = 0 THEN Nil ELSE first + size       return equals(size, 0) ? nil(iface) : add(first(), size);
+ *
+ * A definition is evaluated at once if the body certainly needs it (strictness.ts), or if it is cheap and cannot fail.
+ * Any other becomes a thunk. An unused definition is left out.
+ */
 import type {
   CoreDefinition,
   CoreFunctionDefinition,
@@ -9,9 +21,8 @@ import { functionValue } from './function-definitions.ts';
 import type { Emitted, ExpressionEmitting } from './emitted.ts';
 import type { Doc } from '../../layout/index.ts';
 import { callOf } from '../../layout/index.ts';
-import { parameterType } from './parameter-types.ts';
+import { parameterType } from './calls.ts';
 
-/** Emits LETs: their definitions become statements before the expression. */
 export class LetEmitter {
   private readonly emitter: ExpressionEmitting;
 
@@ -24,8 +35,8 @@ export class LetEmitter {
   }
 
   /**
-   * Declares the definitions in `block` around what `emitBody` adds. A definition that nothing uses is left out; one that the body
-   * certainly evaluates is evaluated at once, others when first used.
+   * Adds the definitions to `block`, followed by the statements of `emitBody`. The body is emitted first, because its
+   * uses decide which definitions are needed.
    */
   around<T>(core: CoreLet, block: Block, emitBody: () => T): T {
     const certain = this.emitter.module.strictness.evaluatedBy(core.body);
@@ -54,6 +65,7 @@ export class LetEmitter {
     return body.result;
   }
 
+  /** Binds the name of a definition, without emitting it. `certain` has the names that the body always evaluates. */
   private declare(definition: CoreDefinition, certain: ReadonlySet<object>, block: Block): Binding {
     const { module } = this.emitter;
     const { symbol } = definition;
@@ -65,6 +77,7 @@ export class LetEmitter {
     return block.bind(symbol, name, module.types.ofDefinition(symbol), !isEager);
   }
 
+  /** Emits the variants of a definition that are in use. */
   private define(definition: CoreDefinition, binding: Binding, block: Block): void {
     if (binding.kind === 'function') {
       if (definition.kind !== 'operator') throw new Error('emitting: a function is not an operator');
@@ -111,6 +124,7 @@ export class LetEmitter {
   }
 }
 
+/** A key for the variants of a definition that are in use so far. It is empty if the definition is unused. */
 function wantedVariants(binding: Binding): string {
   if (binding.kind === 'value') return binding.uses > 0 ? 'value' : '';
   return `${binding.uses > 0 ? 'strict' : ''}${binding.lazyUses > 0 ? 'lazy' : ''}`;

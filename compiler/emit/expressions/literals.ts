@@ -1,3 +1,12 @@
+/**
+ * Emits literals. A tuple, record or set of literals always has the same value, so it is built once, when the module
+ * loads. `{"read", "write"}` becomes a constant that all its occurrences share:
+ *
+ *     const literal$82f3 = makeSet(['read', 'write']);
+ *
+ * Building a set compares its elements, which may fail. Such an error belongs to the evaluation and not to loading the
+ * module. So a set counts as a literal only if its elements are all integers, all strings or all Booleans.
+ */
 import type { Core } from '../../lower/index.ts';
 import { atom, level } from './emitted.ts';
 import type { Emitted } from './emitted.ts';
@@ -7,8 +16,8 @@ import type { ModuleContext } from '../program/module-context.ts';
 import { quote } from '../text/names.ts';
 
 /**
- * Emits an atom inline, or a tuple, record or set of literals as a module constant. Undefined for everything else, and
- * for sets whose elements might not be comparable.
+ * Emits an integer, string or Boolean inline, and any other literal as a module constant. Undefined if the expression
+ * is no literal.
  */
 export function literalOf(core: Core, module: ModuleContext): Emitted | undefined {
   switch (core.kind) {
@@ -64,6 +73,7 @@ function isAtom(core: Core): boolean {
 /** The maximum nesting within one constant. Parsers of generated code need a lot of stack for each level. */
 const nestingLimit = 32;
 
+/** The code that builds a literal. A part that is nested too deeply becomes a constant of its own. */
 function initializer(core: Core, module: ModuleContext, depth = 0): Doc {
   if (depth > nestingLimit) return literalOf(core, module)?.doc ?? '';
   switch (core.kind) {

@@ -1,3 +1,17 @@
+/**
+ * Emits each top-level definition as a function of `iface` and its parameters. `iface` supplies the constants, since
+ * one loaded module may serve contexts with different values for them.
+ *
+ * Two cases get special code:
+ *
+ * - A definition without parameters is evaluated once per context, as in
+ *   `return (iface.memo[memo$of$majority] ??= ...)`. This does not apply if it is a literal, is impure or reads the
+ *   state.
+ * - TLA+ has no loops, so specs recurse deeply. A call of the operator itself in tail position becomes the next round
+ *   of a loop, which needs no stack. Other recursion, including mutual recursion, uses JavaScript's stack.
+ *
+ * `SumTo` in test/golden/Expressions.ts shows such a loop.
+ */
 import { isExpression, passesOn } from '../../lower/index.ts';
 import type { OperatorDefinitionSymbol } from '../../resolve/index.ts';
 import type { Core, CoreApply, CoreDefinition, LoweredOperator } from '../../lower/index.ts';
@@ -9,15 +23,14 @@ import { functionValue } from './function-definitions.ts';
 import type { Doc } from '../../layout/index.ts';
 import { blockOf, callOf, hardLine, join, list, mark } from '../../layout/index.ts';
 import { isLiteral } from './literals.ts';
-import { fileNameOf } from '../program/landmarks.ts';
+import { fileNameOf } from '../text/spans.ts';
 import type { ModuleContext } from '../program/module-context.ts';
 import { quote } from '../text/names.ts';
-import { parameterType } from './parameter-types.ts';
+import { parameterType } from './calls.ts';
 
 /** The checker and `eval` treat a longer recursion as infinite. TLC overflows its stack much earlier. */
 const MOST_ROUNDS = 10_000_000;
 
-/** Emits the definitions of a module as functions of `iface` and the operator's parameters. */
 export class OperatorEmitter {
   private readonly emitter: ExpressionEmitting;
   private readonly module: ModuleContext;
@@ -34,7 +47,7 @@ export class OperatorEmitter {
     return this.memoised.length;
   }
 
-  /** Declares the indices that a module's code uses for `iface.memo`. */
+  /** Declares the indices that a module's code uses for `iface.memo`. The module counts them when it loads. */
   memoIndices(): readonly Doc[] {
     const indices = this.memoised.map(
       (symbol) => `const memo$of$${this.module.operator(symbol).name} = next$memo++;`,
@@ -53,7 +66,10 @@ export class OperatorEmitter {
     return [docComment(symbol.name, symbol.definition.span, comment), text];
   }
 
-  /** Emits the lazy variants that the code so far calls, except the first `skipped`. Emitting one may ask for another. */
+  /**
+   * Emits the lazy variants that the code so far calls, except the first `skipped`. Emitting one may require another,
+   * which the iteration then reaches too.
+   */
   emitLazyVariants(skipped = 0): readonly Doc[] {
     return Array.from(this.module.lazyOperators, (symbol, position) =>
       position < skipped ? '' : this.emitLazy(symbol),
@@ -83,7 +99,7 @@ export class OperatorEmitter {
     const isPlain = definition.kind === 'operator' && isLiteral(definition.body);
     const memoised = isConstant && !isPlain && !module.isImpure(definition);
     const { name } = module.operator(definition.symbol);
-    // In a module, a number would change with each new definition above.
+    // A TypeScript module names the index, because a number would change with each new definition above this one.
     const index = module.typed ? `memo$of$${name}` : this.memoised.length;
     if (memoised) {
       this.memoised.push(definition.symbol);
@@ -103,10 +119,12 @@ export class OperatorEmitter {
     return this.function(definition, name, [], block, isExported);
   }
 
+  /** The assertion that a cached Boolean needs, because `iface.memo` holds values of any type. */
   private memoType(definition: CoreDefinition, memoised: boolean): Doc {
     return memoised && this.resultType(definition) === 'boolean' ? this.module.assertion('boolean') : '';
   }
 
+  /** Emits the body of a definition without parameters. `deliver` emits the statement for each possible result. */
   private bodyOf(
     definition: CoreDefinition,
     block: Block,
@@ -119,7 +137,7 @@ export class OperatorEmitter {
     const deliverLeaf = (leaf: Core, target: Block): void => {
       deliver(this.emitter.value(leaf, target), target);
     };
-    this.emitter.emitTo(definition.body, block, deliverLeaf, { leaves: true });
+    this.emitter.emitTo(definition.body, block, deliverLeaf, { leafReturns: true });
   }
 
   private withParameters(
@@ -144,7 +162,7 @@ export class OperatorEmitter {
       const returnLeaf = (leaf: Core, target: Block): void => {
         target.add(['return ', this.emitter.value(leaf, target), ';']);
       };
-      this.emitter.emitTo(body, block, returnLeaf, { leaves: true });
+      this.emitter.emitTo(body, block, returnLeaf, { leafReturns: true });
     }
     const docs = parameters.map(({ binding, type }): Doc => [
       binding.uses > 0 ? binding.text : block.declare(`_${binding.text}`),
@@ -185,6 +203,7 @@ export class OperatorEmitter {
     });
   }
 
+  /** Emits a tail-recursive body as a loop. Each of `calls` assigns the next round's arguments and continues. */
   private loop(
     definition: Extract<CoreDefinition, { kind: 'operator' }>,
     calls: readonly CoreApply[],
@@ -223,11 +242,15 @@ export class OperatorEmitter {
         for (const { variable, value } of args) target.add([`${variable} = `, value, ';']);
         target.add('continue;');
       },
-      { structured: (core) => definesInside(core) || tailCallsOf(symbol, core).length > 0, leaves: true },
+      {
+        structured: (core) => definesInside(core) || tailCallsOf(symbol, core).length > 0,
+        leafReturns: true,
+      },
     );
     const constants = next.map(({ variable, text }) => `const ${text} = ${variable};`);
     const counted = this.module.recursionCounter === undefined ? [] : [`${this.module.recursionCounter};`];
     const statements = blockOf([...counted, ...constants, ...round.statements]);
+    // A program's loop has no limit. That of the checker and `eval` ends after `MOST_ROUNDS`.
     if (this.module.typed) {
       block.add(['for (;;) ', statements]);
       return;

@@ -1,3 +1,20 @@
+/**
+ * TLA+ has no operator that removes a key from a function, so specs rebuild the function without it:
+ *
+ *     [k \in {j \in DOMAIN f : j # x} |-> f[k]]
+ *
+ * Taken literally, that visits every key, however large a server's table is. This file recognises such idioms, and
+ * emits calls that let the runtime share the unchanged rest:
+ *
+ * | idiom | call |
+ * | --- | --- |
+ * | `[k \in S \|-> f[k]]` | `makeRestriction` |
+ * | `{k \in S : k # x}` and `{k \in S : k \notin T}` | `filterWithout` |
+ * | `RestrictDomain` with such a test | `restrict` of `filterWithout` |
+ *
+ * Each call also gets the literal body, so that the runtime can fall back on it. Models have small values, and do not
+ * use these calls.
+ */
 import type { Core, CoreLambda, CorePattern } from '../../lower/index.ts';
 import { anyCore, isPatternTuple, passesOn } from '../../lower/index.ts';
 import { callOf } from '../../layout/index.ts';
@@ -6,14 +23,12 @@ import { atom } from './emitted.ts';
 import type { Emitted, ExpressionEmitting } from './emitted.ts';
 import { standardUsedBy } from './standard-operators.ts';
 
-/**
- * Emits the ways in which specs remove a key, so that a program does not copy the rest: `[k \in S |-> f[k]]`,
- * `{k \in S : k # x}`, `{k \in S : k \notin T}`, and `RestrictDomain` with such a test. Undefined for everything else.
- */
+/** Emits an expression that is one of the idioms. Undefined for everything else. */
 export function removal(core: Core, emitter: ExpressionEmitting, block: Block): Emitted | undefined {
   const { module } = emitter;
-  // The values of a model are small.
   if (!module.typed || core.onDemand === true) return undefined;
+  // `fixed` is the function that is copied, or the set that is removed. It is evaluated once instead of once per
+  // element, so it must be pure and must not mention the element.
   const call = (
     name: 'makeRestriction' | 'filterWithout',
     set: Core,

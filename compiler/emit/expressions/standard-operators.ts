@@ -1,3 +1,7 @@
+/**
+ * Looks up standard operators, such as `Len`, in the catalogue. An operator's row names the runtime function that
+ * implements it, and says whether that can fail, returns a Boolean or is impure.
+ */
 import { builtInModules } from '../../../catalogue/index.ts';
 import type { StandardOperator } from '../../../catalogue/index.ts';
 import type { StandardOperatorSymbol } from '../../resolve/index.ts';

@@ -1,3 +1,7 @@
+/**
+ * The expression emitter knows nothing of states. A model plugs in this interface, as `ModuleContext.state`, to give
+ * variables, primes and actions a meaning. model/state.ts implements it.
+ */
 import type { ArchetypeParameterSymbol, TranslationSymbol, VariableSymbol } from '../../resolve/index.ts';
 import type { CoreAction, CoreFunctionApplication, CorePrimitive } from '../../lower/index.ts';
 import type { Span } from '../../source/index.ts';

@@ -1,3 +1,15 @@
+/**
+ * Strictness analysis. Arguments and LET definitions are lazy in TLA+, but thunks are slow and hard to read. A value
+ * that is certainly needed can be evaluated at once instead.
+ *
+ *     First(s, default) == IF s = <<>> THEN default ELSE Head(s)
+ *
+ * `First` is *strict* in `s`, since every path evaluates it. It is not strict in `default`.
+ *
+ * Operators may be recursive, so the analysis first assumes that all parameters are strict. It then removes those that
+ * some body does not certainly evaluate, until nothing changes. This gives the greatest fixed point. A parameter that
+ * is wrongly taken to be lazy only costs a thunk.
+ */
 import type { OperatorDefinitionSymbol, OperatorParameterSymbol } from '../../resolve/index.ts';
 import type { Core, CoreArgument, CoreOperatorDefinition } from '../../lower/index.ts';
 import { coreChildren, referencesIn } from '../../lower/index.ts';
@@ -8,21 +20,22 @@ const nothing: Symbols = new Set();
 /** Operators of the language that may not evaluate their second operand. */
 const shortCircuit: ReadonlySet<string> = new Set(['/\\', '\\/', '=>']);
 
-/**
- * Finds the names that an expression always evaluates. Arguments and LET definitions are lazy in TLA+, but one that is
- * always needed can be evaluated eagerly.
- */
+/** Finds the names that an expression always evaluates. */
 export class Strictness {
   private readonly definitions: Definitions;
-  /** The strict parameters of each operator. It starts with all and shrinks to the greatest fixed point. */
+  /** For each operator, the positions at which it is strict. An entry only ever changes from true to false. */
   private readonly strict = new Map<OperatorDefinitionSymbol, readonly boolean[]>();
   /** For each operator parameter, the positions at which every operator passed for it is strict. */
   private readonly strictParameters = new Map<OperatorParameterSymbol, readonly boolean[]>();
   /** The operators given for each parameter. */
   private readonly given = new Map<OperatorParameterSymbol, CoreArgument[]>();
+  /**
+   * The cached results of `evaluatedBy`. They depend on the two tables of positions, so any change there resets them.
+   */
   private known = new Map<CoreArgument, Symbols>();
   private readonly singletons = new Map<object, Symbols>();
-  private readonly underWay = new Set<object>();
+  /** The definitions that `fromBody` is visiting, which stops it at a recursive use. */
+  private readonly inProgress = new Set<object>();
 
   /** `cores` must include every application that passes an operator as an argument. */
   constructor(definitions: Definitions, cores: readonly CoreArgument[]) {
@@ -52,6 +65,10 @@ export class Strictness {
     }
   }
 
+  /**
+   * Removes the positions at which an operator that is passed for this parameter is lazy. Returns true if any was
+   * removed.
+   */
   private shrinkParameter(parameter: OperatorParameterSymbol): boolean {
     const before = this.ofParameter(parameter);
     const after = before.map(
@@ -83,6 +100,7 @@ export class Strictness {
     return this.strictParameters.get(parameter) ?? Array.from({ length: parameter.arity }, () => true);
   }
 
+  /** Removes the parameters that the operator's body may not evaluate. Returns true if any was removed. */
   private shrink(operator: CoreOperatorDefinition): boolean {
     const before = this.strict.get(operator.symbol) ?? [];
     // Call `evaluatedBy` even if the result is unused. Visiting definitions in order keeps its recursion shallow.
@@ -122,6 +140,7 @@ export class Strictness {
     return set;
   }
 
+  /** The names that are evaluated if all of these expressions are. */
   private all(cores: readonly CoreArgument[]): Symbols {
     let found = nothing;
     for (let index = 0; index < cores.length; index += 1)
@@ -129,6 +148,7 @@ export class Strictness {
     return found;
   }
 
+  /** The names that are evaluated if any one of these expressions is. */
   private common(cores: readonly Core[]): Symbols {
     const [first, ...rest] = cores.map((core) => this.evaluatedBy(core));
     if (first === undefined) return nothing;
@@ -190,17 +210,18 @@ export class Strictness {
   private fromBody(operator: Extract<Core, { kind: 'apply' }>['operator']): Symbols {
     if (operator.kind !== 'operator' && operator.kind !== 'function') return nothing;
     const definition = this.definitions.get(operator);
-    if (definition === undefined || this.underWay.has(operator)) return nothing;
-    this.underWay.add(operator);
+    if (definition === undefined || this.inProgress.has(operator)) return nothing;
+    this.inProgress.add(operator);
     const found =
       definition.kind === 'operator'
         ? this.evaluatedBy(definition.body)
         : this.all(definition.bounds.map((bound) => bound.set));
-    this.underWay.delete(operator);
+    this.inProgress.delete(operator);
     return found;
   }
 }
 
+/** Returns one of its operands if it can, to avoid a copy. */
 function union(a: Symbols, b: Symbols): Symbols {
   if (a === b || a.size === 0 || b.size === 0) return a.size === 0 ? b : a;
   let result: Set<object> | undefined;

@@ -1,3 +1,17 @@
+/**
+ * Emits the algorithm of a model: the ids of its processes, its initial values, its sections and its mapping macros.
+ *
+ * The sections come from program/sections.ts, as a program's do. But a model has no frames and no real resources. Its
+ * variables are slots of a state array (layout.ts), and this file tells the section emitter where they are:
+ *
+ * | access | program | model |
+ * | --- | --- | --- |
+ * | load a local | `frame.n` | `iface.state[iface.base + 1]` |
+ * | store a local | `frame.n` | `iface.next[iface.base + 1]` |
+ * | a ref parameter | `frame.net` | `iface.references[0]` |
+ *
+ * The offset 1 is an example. `iface.base` is the first slot of the process that takes the step.
+ */
 import type { CoreArgument, LoweredArchetype, LoweredVariable } from '../../lower/index.ts';
 import { anyCore, coreNodes } from '../../lower/index.ts';
 import { Block } from '../expressions/block.ts';
@@ -11,14 +25,13 @@ import type { StateEmitter } from './state.ts';
 import type { ModuleContext } from '../program/module-context.ts';
 import { quote } from '../text/names.ts';
 import { emitMappingBody, emitSection } from '../program/sections.ts';
-import type { BodyContext, SectionPlaces } from '../program/section-context.ts';
+import type { BodyContext, SectionSlots } from '../program/section-context.ts';
 import { checkedValue } from '../types/checked-accesses.ts';
-import { expressionFunction, lines } from './fragments.ts';
+import { expressionFunction, arrayOf } from './fragments.ts';
 
 /** Callbacks that number the choices, waits and refusals that sections report. */
 export type SectionNotes = Pick<BodyContext, 'noteChoice' | 'noteWait' | 'noteRefusal'>;
 
-/** Emits the algorithm of a model: process identities, initial values, sections and mapping macros. */
 export class AlgorithmEmitter {
   private readonly layout: ModelLayout;
   private readonly module: ModuleContext;
@@ -42,7 +55,7 @@ export class AlgorithmEmitter {
     return [
       [
         'ids',
-        lines(
+        arrayOf(
           layout.declarations.map(({ id }) =>
             id === undefined ? 'undefined' : expressionFunction(this.emitter, id),
           ),
@@ -60,11 +73,11 @@ export class AlgorithmEmitter {
           this.initProcedures(block);
         }),
       ],
-      ['initArguments', lines(layout.declarations.map((declaration) => this.initArguments(declaration)))],
-      ['initOwn', lines(layout.declarations.map((declaration) => this.initOwn(declaration)))],
-      ['initCalled', lines(layout.procedures.map((procedure) => this.initCalled(procedure)))],
-      ['sections', lines(this.sections())],
-      ['mappings', lines(this.mappings())],
+      ['initArguments', arrayOf(layout.declarations.map((declaration) => this.initArguments(declaration)))],
+      ['initOwn', arrayOf(layout.declarations.map((declaration) => this.initOwn(declaration)))],
+      ['initCalled', arrayOf(layout.procedures.map((procedure) => this.initCalled(procedure)))],
+      ['sections', arrayOf(this.sections())],
+      ['mappings', arrayOf(this.mappings())],
     ];
   }
 
@@ -77,6 +90,10 @@ export class AlgorithmEmitter {
     return sections;
   }
 
+  /**
+   * For each mapping macro, an array of its bodies: read, write, and then the optional operators such as `M_Restart`.
+   * The checker's machine expects them in this order.
+   */
   private mappings(): readonly Doc[] {
     return this.layout.mappingMacros.map((macro): Doc => {
       const body: LoweredArchetype = {
@@ -120,10 +137,11 @@ export class AlgorithmEmitter {
   }
 
   private contextOf(body: LoweredArchetype): BodyContext {
-    return { body, frameClass: '', procedure: withoutFrame, places: this.places(body), ...this.notes };
+    return { body, frameClass: '', procedure: withoutFrame, slots: this.slots(body), ...this.notes };
   }
 
-  private places(body: LoweredArchetype): SectionPlaces {
+  /** Tells the sections of a body where its variables and references are. */
+  private slots(body: LoweredArchetype): SectionSlots {
     const { layout } = this;
     const isProcedure = layout.procedures.includes(body);
     const placeOf = (symbol: object): ModelVariable | undefined => ownVariable(layout, body, symbol);
@@ -142,7 +160,7 @@ export class AlgorithmEmitter {
           throw new Error(`emitting: ${symbol.name} is not a variable of ${body.name}`);
         return slotAccess(variable, 'next', block);
       },
-      handOn: (parameter, block) => {
+      forwardReference: (parameter, block) => {
         if (!isProcedure) return quote(parameter.name);
         const value = slotAccess(layout.bySymbol.get(parameter) as ModelVariable, 'state', block);
         const name = `${body.name}.${parameter.name}`;
@@ -170,13 +188,16 @@ export class AlgorithmEmitter {
     return [`(${block.parameterName('iface')}) => `, blockOf(block.statements)];
   }
 
-  /** Follows pcal.trans. Before a call, a ref parameter has no target, so a variable that reads one has no value yet. */
+  /**
+   * The values that procedures' variables have before any call, as in pcal.trans. A ref parameter has no target then,
+   * so a variable that reads one has no value yet.
+   */
   private initProcedures(block: Block): void {
     for (const procedure of this.layout.procedures) {
       const inner = new Block(block);
       const unknown = new Set<object>();
       for (const { symbol, initial } of procedure.variables)
-        // The choice is made at the call. PlusCal procedures have no such initial values.
+        // A variable `x \in S` gets its value at the call. pcal.trans has no such variables in procedures.
         if (
           initial?.relation === '\\in' ||
           (initial !== undefined && anyCore(initial.value, (node) => isUnknown(node, unknown)))
@@ -190,7 +211,10 @@ export class AlgorithmEmitter {
     }
   }
 
-  /** The initial values see the new parameters, and whatever the calling step has assigned. */
+  /**
+   * Initialises a procedure's variables at a call. The initial values see the new parameters, and whatever the calling
+   * step has assigned.
+   */
   private initCalled(procedure: LoweredArchetype): Doc {
     const { params, variables } = procedure;
     const read = coreNodes(variables.flatMap(({ initial }) => initial?.value ?? [])).flatMap((node) =>
@@ -207,11 +231,15 @@ export class AlgorithmEmitter {
     });
   }
 
-  /** The variables that an instance creates by passing an expression to a ref parameter. They may outlive a restart. */
+  /**
+   * Initialises the variables that an instance creates by passing an expression to a ref parameter. They stand for
+   * resources, which may outlive a restart, so they are separate from `initOwn`.
+   */
   private initArguments(declaration: ModelDeclaration): Doc {
     return this.initialisation((block) => this.initialise(givenValues(declaration, true), block));
   }
 
+  /** Initialises the value parameters and the locals of one process. */
   private initOwn(declaration: ModelDeclaration): Doc {
     const { body } = declaration;
     return this.initialisation((block) => {
@@ -223,6 +251,10 @@ export class AlgorithmEmitter {
     });
   }
 
+  /**
+   * Assigns initial values in order, so that each can read the earlier ones. With `hasTypes`, they are tested against
+   * their annotations.
+   */
   private initialise(
     variables: readonly { readonly symbol: object; readonly initial: LoweredVariable['initial'] }[],
     block: Block,
@@ -273,10 +305,12 @@ function referenceIn({ index }: ModelVariable, block: Block): string {
   return `${block.use('iface')}.reference(${index})`;
 }
 
+/** Only a program's calls need the names of a procedure's frame, so a model never asks for them. */
 function withoutFrame(name: string): never {
   throw new Error(`emitting: procedure ${name} has no frame`);
 }
 
+/** The code for a variable's slot in the current or the next state. */
 function slotAccess(variable: ModelVariable, array: 'state' | 'next', block: Block): string {
   const iface = block.use('iface');
   const { place } = variable;

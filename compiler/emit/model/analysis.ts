@@ -1,3 +1,8 @@
+/**
+ * The checker has a second compiler, for its packed code. That code must evaluate exactly what the generated code does,
+ * or the two would differ in their errors. So the emitter hands over its analyses, instead of letting the checker
+ * repeat them.
+ */
 import type { StandardOperator } from '../../../catalogue/index.ts';
 import type {
   CoreLambda,
@@ -8,9 +13,8 @@ import type {
 import type { ConstantSymbol } from '../../resolve/index.ts';
 import type { Definitions } from '../definitions.ts';
 import type { Strictness } from '../expressions/strictness.ts';
-import type { Determination } from './determined.ts';
+import type { Determination } from './determination.ts';
 
-/** The emitter's findings about a model. The checker's packed code follows them, so that both evaluate the same things. */
 export interface ModelAnalysis {
   /** All definitions that the model uses, those of LETs included. */
   readonly definitions: Definitions;

@@ -1,11 +1,14 @@
 /**
- * In Modular PlusCal each body has its own labels, but in a model `pc` alone says where a process is. So a procedure's
- * label that another body has too gets a new name, as in the PlusCal form.
+ * In Modular PlusCal each body has its own labels, but in a model `pc` alone says where a process is. If an archetype
+ * and a procedure both have a label `start`, that value would be ambiguous.
+ *
+ * So the procedure's label gets a new name, as in the PlusCal form. `Section.written` keeps the name from the spec.
  */
 import type { JumpTarget, LoweredArchetype, LoweredSpec, Section, Step } from '../../lower/index.ts';
 import type { ModelLayout } from './layout.ts';
 import { distinctNames } from './names.ts';
 
+/** The spec with each clashing label of a procedure renamed, together with the jumps to it. */
 export function withDistinctLabels(spec: LoweredSpec): LoweredSpec {
   const { algorithm } = spec;
   if (algorithm?.isModular !== true || algorithm.procedures.length === 0) return spec;

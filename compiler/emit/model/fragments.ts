@@ -1,4 +1,4 @@
-// Pieces of JavaScript shared by the emitters of models and of single expressions.
+/** Pieces of plain JavaScript that the emitters of models and of single expressions share. */
 import type { Core } from '../../lower/index.ts';
 import { Block } from '../expressions/block.ts';
 import type { ExpressionEmitter } from '../expressions/expressions.ts';
@@ -7,7 +7,9 @@ import { blockOf, hardLine, indent, list } from '../../layout/index.ts';
 import type { ModuleContext } from '../program/module-context.ts';
 import { quote } from '../text/names.ts';
 
-/** `(iface) => value` */
+/**
+ * The code `(iface) => { return value; }`. The symbols in `bound` take their values from `iface.bound`, in that order.
+ */
 export function expressionFunction(
   emitter: ExpressionEmitter,
   core: Core,
@@ -18,15 +20,17 @@ export function expressionFunction(
   const returnLeaf = (leaf: Core, place: Block): void => {
     place.add(['return ', emitter.value(leaf, place), ';']);
   };
-  emitter.emitTo(core, block, returnLeaf, { leaves: true });
+  emitter.emitTo(core, block, returnLeaf, { leafReturns: true });
   return [`(${block.parameterName('iface')}) => `, blockOf(block.statements)];
 }
 
-export function objectOf(properties: readonly (readonly [name: string, value: Doc])[]): Doc {
+/** An object literal whose keys are all quoted. */
+export function quotedObjectOf(properties: readonly (readonly [name: string, value: Doc])[]): Doc {
   return blockOf(properties.map(([name, value]): Doc => [`${quote(name)}: `, value, ',']));
 }
 
-export function lines(items: readonly Doc[]): Doc {
+/** An array literal with one item per line. */
+export function arrayOf(items: readonly Doc[]): Doc {
   return ['[', indent(items.map((item): Doc => [hardLine, item, ','])), hardLine, ']'];
 }
 

@@ -1,3 +1,21 @@
+/**
+ * The checker stores a state as one flat array of values. This file assigns each variable its *slot* there.
+ *
+ * In pcal.trans' translation, a local of a set of processes is one function from ids to values. That would make each
+ * step rebuild the function. Here each process has slots of its own instead. With `variables g` and
+ * `process (P \in {1, 2}) variables x`:
+ *
+ *     slot     0    1       2      3       4
+ *     holds    g    pc[1]   x[1]   pc[2]   x[2]
+ *
+ * `g` has the fixed slot 0. `pc` and `x` have the offsets 0 and 1 from the *base* of their process, which is 1 or 3.
+ * The ids may depend on constants, so the checker computes the bases.
+ *
+ * The local of a single process, `process (Q = 3)`, is no function in the translation, so it gets a fixed slot. The
+ * variables keep the names that pcal.trans would give them, because properties and traces use those.
+ *
+ * A variable is *beside* the algorithm if the module declares it with VARIABLES.
+ */
 import type { ArchetypeParameterSymbol, VariableSymbol } from '../../resolve/index.ts';
 import { shownName } from '../../resolve/modular-names.ts';
 import type { Span } from '../../source/index.ts';
@@ -30,7 +48,10 @@ export interface ModelVariable {
   readonly place: ModelPlace;
   /** The indices of the process declarations that have the variable. Undefined for shared variables. */
   readonly owners: readonly number[] | undefined;
-  /** True if VARIABLES declares it. It is then not in `vars`, and the algorithm's steps do not constrain it. */
+  /**
+   * True if the spec has an algorithm, and VARIABLES declares this variable outside it. It is then not in `vars`, and
+   * the algorithm's steps do not constrain it.
+   */
   readonly isBeside: boolean;
 }
 
@@ -62,8 +83,9 @@ export interface ModelDeclaration {
 export interface ModelLayout {
   readonly variables: readonly ModelVariable[];
   readonly globals: readonly LoweredVariable[];
+  /** The number of fixed slots. The first process has its base here. */
   readonly sharedSize: number;
-  /** The number of shared variables that belong to the algorithm. */
+  /** The number of fixed slots that belong to the algorithm. They come first, so this is at most `sharedSize`. */
   readonly ownSharedSize: number;
   /** A shared slot without a variable, in which the checker keeps the history of restarts. */
   readonly historySlot?: number;
@@ -84,6 +106,7 @@ export interface ModelLayout {
   readonly pc: ModelVariable | undefined;
   /** Undefined without procedures. */
   readonly stack: ModelVariable | undefined;
+  /** The variable of each symbol. `pc` and `stack` have no symbol. */
   readonly bySymbol: ReadonlyMap<object, ModelVariable>;
 }
 
@@ -174,15 +197,20 @@ class LayoutBuilder {
   build(): ModelLayout {
     const { algorithm, isSequential } = this;
     const bodies = this.bodies();
-    const everybody = isSequential ? undefined : bodies.map((_, number) => number);
+    const allOwners = isSequential ? undefined : bodies.map((_, number) => number);
     for (const { symbol } of algorithm.globals) this.shared(symbol.name, symbol);
-    const pc = this.common(this.isOwnName('pc') ? 'pc_' : 'pc', undefined, everybody);
-    const stack = algorithm.procedures.length === 0 ? undefined : this.common('stack', undefined, everybody);
+    const pc = this.perProcess(this.isOwnName('pc') ? 'pc_' : 'pc', undefined, allOwners);
+    const stack =
+      algorithm.procedures.length === 0 ? undefined : this.perProcess('stack', undefined, allOwners);
     for (const procedure of algorithm.procedures) {
       for (const { symbol } of parameterVariables(procedure))
-        this.local(this.common(shownName(symbol), symbol, everybody), 'parameter', procedure.name);
+        this.local(this.perProcess(shownName(symbol), symbol, allOwners), 'parameter', procedure.name);
       for (const { symbol } of procedure.variables)
-        this.local(this.common(shownName(symbol), symbol, everybody), 'procedure variable', procedure.name);
+        this.local(
+          this.perProcess(shownName(symbol), symbol, allOwners),
+          'procedure variable',
+          procedure.name,
+        );
     }
     const sizes = this.ownVariables(bodies);
     const ownSharedSize = this.sharedSize;
@@ -210,7 +238,10 @@ class LayoutBuilder {
     };
   }
 
-  /** True if the algorithm declares a variable of this name. `pc` is available when each process is one endless loop. */
+  /**
+   * True if the algorithm declares a variable of this name. It may use the name `pc` if each process is one endless
+   * loop, since pcal.trans then omits its own.
+   */
   private isOwnName(name: string): boolean {
     const { globals, processes } = this.algorithm;
     return [...globals, ...processes.flatMap(({ variables }) => variables)].some(
@@ -218,6 +249,7 @@ class LayoutBuilder {
     );
   }
 
+  /** The plain processes, followed by the instances of archetypes. */
   private bodies(): readonly Omit<ModelDeclaration, 'size'>[] {
     const { processes, instances } = this.algorithm;
     const archetypes = new Map(this.algorithm.archetypes.map((body) => [body.name, body]));
@@ -267,6 +299,7 @@ class LayoutBuilder {
     return sizes;
   }
 
+  /** Notes a variable that may have to be renamed, because its name is only local to its owner. */
   private local(variable: Draft, kind: LocalName['kind'], owner: string): void {
     this.locals.push({ variable, local: { written: variable.name, kind, owner } });
   }
@@ -281,7 +314,11 @@ class LayoutBuilder {
     for (const [index, { variable }] of this.locals.entries()) variable.name = names[index] ?? variable.name;
   }
 
-  private common(
+  /**
+   * Adds a variable that every process has. Without `owners` the algorithm has no processes, and the variable gets a
+   * fixed slot.
+   */
+  private perProcess(
     name: string,
     symbol: StateSymbol | undefined,
     owners: readonly number[] | undefined,

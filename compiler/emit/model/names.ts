@@ -1,3 +1,7 @@
+/**
+ * Locals of different processes and procedures may have the same name, but a model's variables share one namespace.
+ * This file renames them as pcal.trans does, so that properties and traces mean the same with either tool.
+ */
 import type { Declared } from '../../resolve/index.ts';
 import { disambiguate } from '../../resolve/index.ts';
 

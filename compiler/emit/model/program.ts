@@ -1,3 +1,14 @@
+/**
+ * Emits the JavaScript that the checker runs. This is the counterpart of program/module.ts. Nobody reads this code, so
+ * it has no types and no source map, and it contains only the definitions that the model reaches.
+ *
+ * The checker lists the formulas and actions that it wants to evaluate, and gets one function for each. A request may
+ * also ask for the algorithm (algorithm.ts).
+ *
+ * The checker runs most formulas as packed code, and then rarely needs their generated code. So a request may *defer*
+ * them. A deferred entry is `undefined` in the source. At its first call the checker asks for a *supplement*, a further
+ * source that defines the entry and any definitions that are still missing.
+ */
 import type { Diagnostic, PhaseResult } from '../../diagnostics/index.ts';
 import type { ConstantSymbol } from '../../resolve/index.ts';
 import type { Span } from '../../source/index.ts';
@@ -10,12 +21,12 @@ import { hardLine, join, renderText } from '../../layout/index.ts';
 import type { ModelLayout } from './layout.ts';
 import type { ImpureUse } from '../impurity.ts';
 import { impureUses } from '../impurity.ts';
-import { foreignWrites, initialReadsBeside, modelObstacles } from './obstacles.ts';
+import { foreignWrites, initialReadsOfModuleVariables, modelObstacles } from './unsupported.ts';
 import { reachableOperators } from '../reachable-operators.ts';
 import { arityOf } from '../expressions/calls.ts';
 import { standardOperator } from '../expressions/standard-operators.ts';
 import type { ModelAnalysis } from './analysis.ts';
-import { Determination } from './determined.ts';
+import { Determination } from './determination.ts';
 import { StateEmitter, keyOfInstance } from './state.ts';
 import { ModuleContext } from '../program/module-context.ts';
 import { OperatorEmitter } from '../expressions/operators.ts';
@@ -23,7 +34,7 @@ import type { NotedChoice, NotedWait } from '../program/section-context.ts';
 import type { ChoiceRecording, Transition } from './transitions.ts';
 import type { SectionNotes } from './algorithm.ts';
 import { AlgorithmEmitter } from './algorithm.ts';
-import { expressionFunction, lines, objectOf, preamble } from './fragments.ts';
+import { expressionFunction, arrayOf, quotedObjectOf, preamble } from './fragments.ts';
 import type { SpecTypes } from '../types/derive.ts';
 import { typesFunction } from '../types/checked-accesses.ts';
 import { checkedParameters, emitTypeSets, typeRoots } from './type-checks.ts';
@@ -102,7 +113,10 @@ export interface ModelProgram {
   readonly analysis: ModelAnalysis;
 }
 
-/** Emits a model, or expressions about its states. Undefined, with diagnostics, if something in it cannot be evaluated. */
+/**
+ * Emits a model, or only expressions about its states. The value is undefined, and there are diagnostics, if something
+ * cannot be evaluated.
+ */
 export function emitModelProgram(request: ModelProgramRequest): PhaseResult<ModelProgram | undefined> {
   const roots = [
     ...request.expressions.map(({ core }) => core),
@@ -114,7 +128,7 @@ export function emitModelProgram(request: ModelProgramRequest): PhaseResult<Mode
     ...modelObstacles(roots, operators),
     ...(request.types?.diagnostics ?? []),
     ...(request.withBodies ? foreignWrites(request.layout) : []),
-    ...(request.withBodies ? initialReadsBeside(beginningRoots(request.layout), operators) : []),
+    ...(request.withBodies ? initialReadsOfModuleVariables(beginningRoots(request.layout), operators) : []),
   ];
   if (diagnostics.length > 0) return { value: undefined, diagnostics };
   return { value: new ProgramEmitter(request, roots, operators).emit(), diagnostics: [] };
@@ -124,7 +138,10 @@ function algorithmRoots({ withBodies, layout, types }: ModelProgramRequest): rea
   return [...(withBodies ? bodyRoots(layout) : []), ...(types === undefined ? [] : typeRoots(types))];
 }
 
-/** Deeper code may overflow the stack when it is emitted or loaded. That must be reported before a search starts. */
+/**
+ * The deepest code that may be deferred. Deeper code may overflow the stack when it is emitted or loaded, and that must
+ * be reported before a search starts.
+ */
 const deepestDeferred = 400;
 
 /** Estimates how deeply the code nests. A conjunct of an action encloses all later ones, and an arm or a bound does too. */
@@ -148,10 +165,11 @@ class ProgramEmitter {
   private readonly waits: NotedWait[] = [];
   private readonly guards: Span[] = [];
   private readonly refusals: Span[] = [];
-  /** The definitions that some source has, and the number of lazy variants among them. */
+  /** The definitions that some source already has. */
   private readonly emitted = new Set<LoweredOperator>();
+  /** The number of lazy variants that some source already has. They are the first ones of `module.lazyOperators`. */
   private lazyCount = 0;
-  /** By list and index, in the order of emission. */
+  /** The sources of the supplements by list and index, in the order of their emission. */
   private readonly supplements = new Map<string, string>();
 
   constructor(
@@ -192,7 +210,7 @@ class ProgramEmitter {
     const algorithmProperties = algorithm?.emit() ?? [];
     const { types, layout } = this.request;
     const typeSets = types === undefined ? [] : [emitTypeSets(types, layout, this.emitter)];
-    // The constant definitions get their places in `iface.memo` now.
+    // The source fixes the size of `iface.memo`, so the constant definitions cannot wait for a supplement.
     const constants = this.operators.filter(
       ({ params, dependsOn }) => params.length === 0 && dependsOn === undefined,
     );
@@ -203,14 +221,14 @@ class ProgramEmitter {
     const analysis = this.analysis();
     const result: Doc = [
       'return ',
-      objectOf([
+      quotedObjectOf([
         ['memoSize', String(this.operatorEmitter.memoSize)],
-        ['expressions', lines(expressions)],
+        ['expressions', arrayOf(expressions)],
         [
           'constantDefinitions',
-          lines(analysis.constantDefinitions.map((symbol) => module.operator(symbol).name)),
+          arrayOf(analysis.constantDefinitions.map((symbol) => module.operator(symbol).name)),
         ],
-        ['transitions', lines(transitions)],
+        ['transitions', arrayOf(transitions)],
         ...algorithmProperties,
         ['typeSets', types === undefined ? 'undefined' : typesFunction],
       ]),
@@ -229,7 +247,7 @@ class ProgramEmitter {
     };
   }
 
-  /** Adds the expressions that the entry evaluates to `roots`. */
+  /** Emits one expression or transition, and adds the expressions that it evaluates to `roots`. */
   private entry(list: EntryList, index: number, roots: CoreArgument[]): Doc {
     if (list === 'expressions') {
       const { core, bound } = this.request.expressions[index] as ModelExpression;
@@ -281,6 +299,7 @@ class ProgramEmitter {
     return source;
   }
 
+  /** The names of the functions that the sources pass to each other through `$shared`. */
   private functionNames(operators: Iterable<LoweredOperator>, lazyCount: number): string {
     const { module } = this;
     return [
@@ -321,6 +340,7 @@ class ProgramEmitter {
     };
   }
 
+  /** Declares a function for each constant. */
   private accessors(): readonly Doc[] {
     const { module } = this;
     const accessor = (constant: ConstantSymbol, params: string, value: string): Doc =>

@@ -1,4 +1,7 @@
-// The roots of a model are the expressions that it evaluates. Only definitions reachable from them are emitted.
+/**
+ * The *roots* of a model are the expressions that it evaluates. Only the definitions that they reach are emitted, so a
+ * definition that the checker cannot evaluate is no error unless the model uses it.
+ */
 import type { Core } from '../../lower/index.ts';
 import { bodyExpressions, expressionsIn } from '../definitions.ts';
 import type { ModelLayout } from './layout.ts';
@@ -8,6 +11,7 @@ export function transitionRoots(transitions: readonly Transition[] = []): readon
   return transitions.flatMap(({ core, ranges }) => [...ranges.map(({ set }) => set), core]);
 }
 
+/** All expressions of the algorithm. */
 export function bodyRoots(layout: ModelLayout): readonly Core[] {
   return [...initialRoots(layout), ...stepRoots(layout)];
 }

@@ -1,3 +1,13 @@
+/**
+ * Emits the parts of an expression that refer to states: variables, primes, UNCHANGED and ENABLED.
+ *
+ * A variable is a slot of `iface.state`, and its primed form is the same slot of `iface.next`. A formula sees a
+ * per-process variable as a function of the ids, but the state has only its elements (layout.ts). `iface.whole` builds
+ * that function. Usually one element is enough, so `pc[p]` becomes a call of `iface.at` instead.
+ *
+ * ENABLED and `\cdot` cannot be computed from two given states. They search for a successor, with code from
+ * transitions.ts.
+ */
 import { isExpression, isTranslation } from '../../lower/index.ts';
 import type { ArchetypeParameterSymbol, TranslationSymbol, VariableSymbol } from '../../resolve/index.ts';
 import type { Core, CoreAction, CoreFunctionApplication, CorePrimitive } from '../../lower/index.ts';
@@ -9,15 +19,11 @@ import type { Doc } from '../../layout/index.ts';
 import { callOf, join } from '../../layout/index.ts';
 import type { ModelLayout, ModelVariable } from './layout.ts';
 import { quote } from '../text/names.ts';
-import type { ActionVariables } from './determined.ts';
+import type { ActionVariables } from './determination.ts';
 import type { StateEmitting } from '../expressions/state-emitting.ts';
 import type { ChoiceRecording, Transition } from './transitions.ts';
 import { TransitionEmitter, next } from './transitions.ts';
 
-/**
- * Emits variables as slots of `iface.state` and `iface.next`, and actions in terms of both. A per-process variable is a
- * function of processes (`iface.whole`), though usually only one element is needed (`iface.at`).
- */
 export class StateEmitter implements StateEmitting {
   /** True while a body is emitted. There, another process's variable is indexed with the reader's own `self`. */
   inBody = false;
@@ -148,7 +154,10 @@ export class StateEmitter implements StateEmitting {
     return this.translatedBy(core) ?? this.layout.bySymbol.get(core.symbol);
   }
 
-  /** Outside of sections, either state may be one that an action is still building. */
+  /**
+   * Reads a variable. Outside sections, either state may be one that an action is still building. An empty slot is then
+   * left to `iface.actions.resolve`.
+   */
   private read({ place, index }: ModelVariable, array: 'state' | 'next', block: Block, span?: Span): string {
     const iface = block.use('iface');
     if (place.kind !== 'shared') return `${iface}.${array === 'state' ? 'whole' : 'wholeNext'}(${index})`;
@@ -190,6 +199,7 @@ export class StateEmitter implements StateEmitting {
     return atom(this.inNextState('isSame', operand, block), 'boolean');
   }
 
+  /** Lets the machine evaluate an expression in the next state, or compare its values in both states. */
   private inNextState(method: 'primed' | 'isSame', operand: Core, block: Block): Doc {
     return callOf(`${block.use('iface')}.${method}`, [this.emitter.closure([], operand, block)]);
   }

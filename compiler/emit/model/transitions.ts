@@ -1,3 +1,22 @@
+/**
+ * Compiles a TLA+ action to a function that enumerates its successors by backtracking, in TLC's order.
+ *
+ * The function builds each successor in `next`, the checker's `NextState`, and calls `found`. It returns true as soon
+ * as `found` does. A conjunct either assigns a next value or tests a condition (determination.ts). A disjunction or
+ * `\E` tries each alternative, and undoes the assignments in between. In outline:
+ *
+ *     /\ \/ \E i \in S : i > x /\ x' = i
+ *        \/ x' = 0
+ *     /\ y' = x'
+ *
+ *     const then = () => { if (!next.assign(y, x')) return false; return found(); };
+ *     for (const i of S) { next.undo(mark); if (!(i > x) || !next.assign(x, i)) continue; then(); }
+ *     next.undo(mark); if (next.assign(x, 0)) then();
+ *
+ * The emitter works in continuation-passing style. Each method gets `rest`, which emits all the conjuncts to the right,
+ * and calls it where its own part has succeeded. If several alternatives lead to the same `rest`, that becomes a
+ * function such as `then`. Copying it instead would make the code grow exponentially.
+ */
 import type { OperatorDefinitionSymbol } from '../../resolve/index.ts';
 import type {
   Core,
@@ -14,8 +33,8 @@ import { conjunctsOf, anyCore, isPatternTuple, patternSymbols } from '../../lowe
 import type { Span } from '../../source/index.ts';
 import { Block } from '../expressions/block.ts';
 import { CallEmitter } from '../expressions/calls.ts';
-import type { ActionVariables } from './determined.ts';
-import { Determination, isVariable } from './determined.ts';
+import type { ActionVariables } from './determination.ts';
+import { Determination, isVariable } from './determination.ts';
 import { atLeast, level } from '../expressions/emitted.ts';
 import type { ExpressionEmitting } from '../expressions/emitted.ts';
 import type { Doc } from '../../layout/index.ts';
@@ -54,35 +73,30 @@ export interface ChoiceRecording {
   definitionAt(span: Span): string | undefined;
 }
 
-/** The block that receives code, and the statement that abandons the current branch. */
+/**
+ * The block that receives code, and the statement that abandons the current alternative: a `return`, a `continue` or a
+ * `break`.
+ */
 interface Branch {
   readonly block: Block;
   readonly exit: string;
 }
 
-/** Emits the conjuncts to the right. It is called once, unless it comes from `shared`. */
-type Rest = (place: Branch) => void;
+/** Emits the conjuncts to the right. It may be called only once, unless it is in `TransitionEmitter.repeatable`. */
+type Continuation = (branch: Branch) => void;
 
 /** Parameters of the emitted function. Names in a spec have no `$`. */
 export const next = 'next$';
 const found = 'found$';
 const ranges = 'ranges$';
 
-/**
- * Emits an action as a function that enumerates its successors by backtracking, in TLC's order. The function builds each successor in `next` (the
- * checker's `NextState`) and calls `found`. It returns true as soon as `found` does.
- *
- *     /\ \/ \E i \in S : i > x /\ x' = i      const then = () => { if (!next.assign(y, x')) return false; return found(); };
- *        \/ x' = 0                            for (const i of S) { next.undo(mark); if (!(i > x) || !next.assign(x, i)) continue; then(); }
- *     /\ y' = x'                              next.undo(mark); if (next.assign(x, 0)) then();
- */
 export class TransitionEmitter {
   private readonly emitter: ExpressionEmitting;
   private readonly variables: ActionVariables;
   private readonly determination: Determination;
   private readonly options: TransitionOptions;
   /** Continuations that are short enough to be emitted more than once. */
-  private readonly short = new WeakSet<Rest>();
+  private readonly repeatable = new WeakSet<Continuation>();
   /** The keys under which blocks know the functions of recursive actions. */
   private readonly functionKeys = new Map<OperatorDefinitionSymbol, object>();
 
@@ -95,174 +109,181 @@ export class TransitionEmitter {
 
   /** `(iface, next, found, ranges) => boolean`, a closure within `outer`. */
   emit(transition: Transition, outer: Block): Doc {
-    const within = (position: number, place: Branch): void => {
+    const within = (position: number, branch: Branch): void => {
       const range = transition.ranges[position];
       if (range === undefined) {
-        this.action(transition.core, place, this.calling(`${found}()`));
+        this.action(transition.core, branch, this.calling(`${found}()`));
         return;
       }
-      const all = this.elements(range, this.emitter.emitApart(range.set, place.block).doc);
-      this.loop(range, [`${ranges}[${position}] ?? `, all], place, (inner) => {
+      const all = this.elements(range, this.emitter.emitSelfContained(range.set, branch.block).doc);
+      this.loop(range, [`${ranges}[${position}] ?? `, all], branch, (inner) => {
         within(position + 1, inner);
       });
     };
-    return this.function(['iface', next, found, ranges], new Block(outer), (place) => {
-      within(0, place);
+    return this.function(['iface', next, found, ranges], new Block(outer), (branch) => {
+      within(0, branch);
     });
   }
 
-  private action(core: Core, place: Branch, rest: Rest): void {
+  private action(core: Core, branch: Branch, rest: Continuation): void {
     if (!this.determination.determines(core)) {
-      this.guard(core, place);
-      rest(place);
+      this.guard(core, branch);
+      rest(branch);
       return;
     }
     switch (core.kind) {
       case 'primitive':
-        return this.primitive(core, place, rest);
+        return this.primitive(core, branch, rest);
       case 'quantifier':
-        if (core.quantifier === '\\E') return this.branching(core, place, rest);
-        return this.every(rangesOf(core), core.body, place, rest);
+        if (core.quantifier === '\\E') return this.branching(core, branch, rest);
+        return this.every(rangesOf(core), core.body, branch, rest);
       case 'if':
-        return this.conditional(core.condition, core.then, core.else, place, rest);
+        return this.conditional(core.condition, core.then, core.else, branch, rest);
       case 'case':
-        return this.firstArm(core, place, rest);
+        return this.firstArm(core, branch, rest);
       case 'let':
-        return this.within(core, place, (inner) => this.action(core.body, inner, rest));
+        return this.within(core, branch, (inner) => this.action(core.body, inner, rest));
       case 'action':
-        return this.action(withoutSubscript(core), place, rest);
+        return this.action(withoutSubscript(core), branch, rest);
       case 'name':
-        return this.delegate('step', [quote(core.symbol.name), 'undefined'], place, rest);
+        return this.delegate('step', [quote(core.symbol.name), 'undefined'], branch, rest);
       case 'apply':
-        return this.application(core, place, rest);
+        return this.application(core, branch, rest);
       default:
         throw new Error(`emitting: ${core.kind} is not an action`);
     }
   }
 
-  private primitive(core: CorePrimitive, place: Branch, rest: Rest): void {
+  private primitive(core: CorePrimitive, branch: Branch, rest: Continuation): void {
     const [left, right] = core.args as readonly [Core, Core];
     switch (core.operator) {
       case '/\\':
-        return this.conjunction(core.args, place, rest);
+        return this.conjunction(core.args, branch, rest);
       case '\\/':
-        return this.branching(core, place, rest);
+        return this.branching(core, branch, rest);
       case '=>':
-        return this.conditional(left, right, { kind: 'boolean', value: true, span: core.span }, place, rest);
+        return this.conditional(left, right, { kind: 'boolean', value: true, span: core.span }, branch, rest);
       case 'UNCHANGED':
-        this.unchanged(left, place);
-        return rest(place);
+        this.unchanged(left, branch);
+        return rest(branch);
       case "'":
-        return this.delegate('begin', [], place, rest);
+        return this.delegate('begin', [], branch, rest);
       case '\\cdot': {
-        const parts = [left, right].map((part) => this.emit({ core: part, ranges: [] }, place.block));
-        return this.delegate('compose', parts, place, rest);
+        const parts = [left, right].map((part) => this.emit({ core: part, ranges: [] }, branch.block));
+        return this.delegate('compose', parts, branch, rest);
       }
       default:
-        return this.assignment(core, place, rest);
+        return this.assignment(core, branch, rest);
     }
   }
 
-  /** Guards and plain assignments do not branch, so a loop emits them. Thousands would overflow the stack. */
-  private conjunction(parts: readonly Core[], place: Branch, rest: Rest): void {
+  /**
+   * Emits a conjunction. Guards and plain assignments do not branch, so a loop emits them. With a continuation for
+   * each, thousands of them would overflow the stack.
+   */
+  private conjunction(parts: readonly Core[], branch: Branch, rest: Continuation): void {
     for (const [position, part] of parts.entries()) {
-      if (position === parts.length - 1) return this.action(part, place, rest);
+      if (position === parts.length - 1) return this.action(part, branch, rest);
       const isPlain = part.kind === 'primitive' && (part.operator === '=' || part.operator === 'UNCHANGED');
       if (!isPlain && this.determination.determines(part))
-        return this.action(part, place, (inner) => this.conjunction(parts.slice(position + 1), inner, rest));
-      this.action(part, place, () => undefined);
+        return this.action(part, branch, (inner) => this.conjunction(parts.slice(position + 1), inner, rest));
+      this.action(part, branch, () => undefined);
     }
-    rest(place);
+    rest(branch);
   }
 
   // --- next values ---
 
   /** `x' = e`, `x' \in S` and `x' \subseteq S`. They are tests if x' has a value already. */
-  private assignment({ operator, args, span }: CorePrimitive, place: Branch, rest: Rest): void {
+  private assignment({ operator, args, span }: CorePrimitive, branch: Branch, rest: Continuation): void {
     const [left, right] = args as readonly [Core, Core];
-    const { block } = place;
+    const { block } = branch;
     const target = this.determination.target(left);
     if (target === undefined) throw new Error(`emitting: ${operator} determines nothing`);
     const key = isVariable(target) ? String(target.index) : this.emitter.value(target, block);
     const site = this.emitter.module.site(span);
     if (operator === '=') {
-      if (this.variables.variableOf(right) === target) this.unchanged(right, place);
-      else this.require(callOf(`${next}.assign`, [key, this.emitter.value(right, block), site]), span, place);
-      rest(place);
+      if (this.variables.variableOf(right) === target) this.unchanged(right, branch);
+      else
+        this.require(callOf(`${next}.assign`, [key, this.emitter.value(right, block), site]), span, branch);
+      rest(branch);
       return;
     }
     const set: Core =
       operator === '\\in' ? right : { kind: 'primitive', operator: 'SUBSET', args: [right], span };
     const candidates = callOf(`${next}.candidates`, [key, this.emitter.value(set, block), site]);
-    this.forEach(candidates, place, (inner, element) => {
+    this.forEach(candidates, branch, (inner, element) => {
       inner.block.add([callOf(`${next}.assign`, [key, element, site]), ';']);
       rest(inner);
     });
   }
 
-  private unchanged(operand: Core, place: Branch): void {
+  private unchanged(operand: Core, branch: Branch): void {
     for (const part of this.determination.unchangedParts(operand))
-      if (isVariable(part)) exitUnless(`${next}.keep(${part.index})`, place);
-      else this.test({ kind: 'primitive', operator: 'UNCHANGED', args: [part], span: part.span }, place);
+      if (isVariable(part)) exitUnless(`${next}.keep(${part.index})`, branch);
+      else this.test({ kind: 'primitive', operator: 'UNCHANGED', args: [part], span: part.span }, branch);
   }
 
   // --- guards ---
 
   /** A conjunct that determines nothing. The rest of the action runs once, however many of its disjuncts hold. */
-  private guard(core: Core, place: Branch): void {
+  private guard(core: Core, branch: Branch): void {
     for (const part of conjunctsOf(core)) {
       if (part.kind === 'let') {
-        this.within(part, place, (inner) => this.guard(part.body, inner));
+        this.within(part, branch, (inner) => this.guard(part.body, inner));
         continue;
       }
       if (!this.options.triesAllDisjuncts || !isBranching(part)) {
-        this.test(part, place);
+        this.test(part, branch);
         continue;
       }
-      const holds = place.block.declare('holds');
-      const note: Rest = ({ block }) => block.add(`${holds} = true;`);
-      place.block.add(`let ${holds} = false;`);
+      const holds = branch.block.declare('holds');
+      const note: Continuation = ({ block }) => block.add(`${holds} = true;`);
+      branch.block.add(`let ${holds} = false;`);
       // The choices of a guard do not belong in a trace.
       const silent = new TransitionEmitter(this.variables, this.emitter, { triesAllDisjuncts: true });
-      silent.short.add(note);
-      this.labelled(place, (inner) => silent.branching(part, inner, note));
-      this.require(holds, part.span, place);
+      silent.repeatable.add(note);
+      this.labelled(branch, (inner) => silent.branching(part, inner, note));
+      this.require(holds, part.span, branch);
     }
   }
 
-  private test(core: Core, place: Branch): void {
-    this.require(atLeast(this.emitter.condition(core, place.block), level.unary), core.span, place);
+  private test(core: Core, branch: Branch): void {
+    this.require(atLeast(this.emitter.condition(core, branch.block), level.unary), core.span, branch);
   }
 
   /** Abandons the branch unless the condition holds. Recording code reports the guard, to explain deadlocks. */
-  private require(condition: Doc, span: Span, place: Branch): void {
+  private require(condition: Doc, span: Span, branch: Branch): void {
     const number = this.options.recording?.guard(span);
-    exitUnless(number === undefined ? condition : callOf(`${next}.passes`, [`${number}`, condition]), place);
+    exitUnless(number === undefined ? condition : callOf(`${next}.passes`, [`${number}`, condition]), branch);
   }
 
   // --- branches ---
 
-  /** `\/` or `\E`. Once all variables have values, TLC evaluates what is left as a Boolean, so it stops at the first branch that holds. */
-  private branching(core: CorePrimitive | CoreQuantifier, place: Branch, rest: Rest): void {
-    const { block } = place;
+  /**
+   * Emits `\/` or `\E`. Once all variables have values, TLC evaluates the remainder as a Boolean, so it stops at the
+   * first alternative that holds. `isTest` and `isDecided` do the same here.
+   */
+  private branching(core: CorePrimitive | CoreQuantifier, branch: Branch, rest: Continuation): void {
+    const { block } = branch;
     const isTest = block.declare('isTest');
     const isDecided = block.declare('isDecided');
     block.add(`const ${isTest} = ${next}.isComplete;`);
     block.add(`let ${isDecided} = false;`);
-    const after = core.kind === 'primitive' ? this.shared(rest, place) : rest;
-    const decide: Rest = (inner) => {
+    const after = core.kind === 'primitive' ? this.asFunction(rest, branch) : rest;
+    const decide: Continuation = (inner) => {
       inner.block.add(`${isDecided} = ${isTest};`);
       after(inner);
     };
-    if (this.short.has(after)) this.short.add(decide);
+    if (this.repeatable.has(after)) this.repeatable.add(decide);
     if (core.kind === 'quantifier') {
-      this.some(core, isDecided, place, decide);
+      this.some(core, isDecided, branch, decide);
       return;
     }
     const undo = undoTo(block);
     core.args.forEach((part, position) => {
-      if (position > 0) block.add(`if (${isDecided}) ${place.exit} ${undo}`);
-      this.labelled(place, (inner) => {
+      if (position > 0) block.add(`if (${isDecided}) ${branch.exit} ${undo}`);
+      this.labelled(branch, (inner) => {
         const name = this.definitionOf(part);
         if (name !== undefined) this.record({ kind: 'either', name, span: part.span }, `${position}`, inner);
         this.action(part, inner, decide);
@@ -270,12 +291,15 @@ export class TransitionEmitter {
     });
   }
 
-  /** `\E`. Leading guards move out of the loops whose names they do not mention. They are not evaluated if a set is empty. */
-  private some(core: CoreQuantifier, isDecided: string, place: Branch, rest: Rest): void {
+  /**
+   * Emits `\E` as nested loops. Leading guards move out of the loops whose names they do not mention. They are still
+   * not evaluated if one of the sets is empty.
+   */
+  private some(core: CoreQuantifier, isDecided: string, branch: Branch, rest: Continuation): void {
     const { module } = this.emitter;
     const all = rangesOf(core);
     const sets = all.map(({ set }) =>
-      this.constant('range', this.emitter.value(set, place.block), place.block),
+      this.constant('range', this.emitter.value(set, branch.block), branch.block),
     );
     const within = (position: number, conjuncts: readonly Core[], outer: Branch): void => {
       const range = all[position];
@@ -309,16 +333,24 @@ export class TransitionEmitter {
         within(position + 1, conjuncts.slice(guards.length), inner);
       });
     };
-    within(0, conjunctsOf(core.body), place);
+    within(0, conjunctsOf(core.body), branch);
   }
 
-  /** `\A`: the conjunction of the body for all elements. */
-  private every([range, ...others]: readonly TransitionRange[], body: Core, place: Branch, rest: Rest): void {
+  /**
+   * Emits `\A`, the conjunction of the body for all elements. The body may branch, so the code is a recursive function,
+   * in which each element continues with the next.
+   */
+  private every(
+    [range, ...others]: readonly TransitionRange[],
+    body: Core,
+    branch: Branch,
+    rest: Continuation,
+  ): void {
     if (range === undefined) {
-      this.action(body, place, rest);
+      this.action(body, branch, rest);
       return;
     }
-    const { block } = place;
+    const { block } = branch;
     const all = this.constant('all', this.elements(range, this.emitter.value(range.set, block)), block);
     const each = block.declare('each');
     const position = block.declare('position');
@@ -330,39 +362,46 @@ export class TransitionEmitter {
       inner.block.add([`if (${position} < ${all}.length) `, step, ' else ', this.nested(inner, rest)]);
     });
     block.add([`const ${each} = `, code, ';']);
-    this.calling(`${each}(0)`)(place);
+    this.calling(`${each}(0)`)(branch);
   }
 
-  private conditional(condition: Core, then: Core, otherwise: Core, place: Branch, rest: Rest): void {
-    const after = this.shared(rest, place);
-    const holds = this.emitter.condition(condition, place.block).doc;
-    const branch = (core: Core): Doc => this.nested(place, (inner) => this.action(core, inner, after));
-    place.block.add(['if (', holds, ') ', branch(then), ' else ', branch(otherwise)]);
+  private conditional(
+    condition: Core,
+    then: Core,
+    otherwise: Core,
+    branch: Branch,
+    rest: Continuation,
+  ): void {
+    const after = this.asFunction(rest, branch);
+    const holds = this.emitter.condition(condition, branch.block).doc;
+    const arm = (core: Core): Doc => this.nested(branch, (inner) => this.action(core, inner, after));
+    branch.block.add(['if (', holds, ') ', arm(then), ' else ', arm(otherwise)]);
   }
 
-  private firstArm({ arms, other, span }: CoreCase, place: Branch, rest: Rest): void {
-    const after = this.shared(rest, place);
+  /** Emits a CASE, which takes the first arm whose condition holds. */
+  private firstArm({ arms, other, span }: CoreCase, branch: Branch, rest: Continuation): void {
+    const after = this.asFunction(rest, branch);
     for (const { condition, value } of arms) {
-      const holds = this.emitter.condition(condition, place.block).doc;
-      const arm = this.nested(place, (inner) => {
+      const holds = this.emitter.condition(condition, branch.block).doc;
+      const arm = this.nested(branch, (inner) => {
         this.action(value, inner, after);
         inner.block.add(inner.exit);
       });
-      place.block.add(['if (', holds, ') ', arm]);
+      branch.block.add(['if (', holds, ') ', arm]);
     }
     // A CASE without arms reports that none applies.
-    this.action(other ?? { kind: 'case', arms: [], other, span }, place, after);
+    this.action(other ?? { kind: 'case', arms: [], other, span }, branch, after);
   }
 
   // --- applications ---
 
   /** A step of the algorithm, or a recursive action. The checker has unfolded all other definitions. */
-  private application({ operator, args }: CoreApply, place: Branch, rest: Rest): void {
-    const { block } = place;
+  private application({ operator, args }: CoreApply, branch: Branch, rest: Continuation): void {
+    const { block } = branch;
     const calls = new CallEmitter(this.emitter);
     if (operator.kind !== 'operator') {
       const self = args[0] === undefined ? 'undefined' : calls.argument(args[0], block);
-      this.delegate('step', [quote(operator.name), self], place, rest);
+      this.delegate('step', [quote(operator.name), self], branch, rest);
       return;
     }
     const name = this.functionOf(operator, block);
@@ -371,7 +410,7 @@ export class TransitionEmitter {
         ? calls.argument(argument, block, operator.params[position])
         : callOf(`${next}.argument`, [this.emitter.closure([], argument, block)]),
     );
-    this.calling(callOf(name, [...docs, next, this.function([], new Block(block), rest)]))(place);
+    this.calling(callOf(name, [...docs, next, this.function([], new Block(block), rest)]))(branch);
   }
 
   /** Declares a recursive action as a function of its arguments and its continuation, unless it is in scope. */
@@ -387,28 +426,29 @@ export class TransitionEmitter {
       (parameter) =>
         inner.bind(parameter, inner.declare(parameter.name), 'value', parameter.arity === 0).text,
     );
-    const code = this.function([...names, next, found], inner, (place) =>
-      this.action(body, place, this.calling(`${found}()`)),
+    const code = this.function([...names, next, found], inner, (branch) =>
+      this.action(body, branch, this.calling(`${found}()`)),
     );
     block.add([`const ${text} = `, code, ';']);
     return text;
   }
 
   /** Lets a method of the checker's `Actions` enumerate the branches. */
-  private delegate(method: string, args: readonly Doc[], place: Branch, rest: Rest): void {
-    const then = this.function([], new Block(place.block), rest);
-    this.calling(callOf(`iface.actions.${method}`, [next, ...args, then]))(place);
+  private delegate(method: string, args: readonly Doc[], branch: Branch, rest: Continuation): void {
+    const then = this.function([], new Block(branch.block), rest);
+    this.calling(callOf(`iface.actions.${method}`, [next, ...args, then]))(branch);
   }
 
   // --- loops ---
 
+  /** The code that lists the elements of a range. With the method `hasChoices`, it only tests whether there are any. */
   private elements({ pattern, set }: TransitionRange, value: Doc, method = 'choices'): Doc {
     const names = patternSymbols(pattern).map(({ name }) => name);
     return callOf(`${next}.${method}`, [value, quote(names.join(', ')), this.emitter.module.site(set.span)]);
   }
 
-  private loop(range: TransitionRange, elements: Doc, place: Branch, emitBody: Rest): void {
-    this.forEach(elements, place, (inner, element) => {
+  private loop(range: TransitionRange, elements: Doc, branch: Branch, emitBody: Continuation): void {
+    this.forEach(elements, branch, (inner, element) => {
       const values = this.bind(range, element, inner.block);
       patternSymbols(range.pattern).forEach(({ name }, position) => {
         this.record({ kind: 'with', name, span: range.set.span }, values[position] as string, inner);
@@ -417,10 +457,11 @@ export class TransitionEmitter {
     });
   }
 
+  /** Emits a loop that backtracks before each element. */
   private forEach(
     elements: Doc,
     { block }: Branch,
-    emitBody: (place: Branch, element: string) => void,
+    emitBody: (branch: Branch, element: string) => void,
   ): void {
     const undo = undoTo(block);
     const element = block.declare('element');
@@ -459,37 +500,40 @@ export class TransitionEmitter {
     return name;
   }
 
-  private nested(place: Branch, emitBody: Rest): Doc {
-    const block = new Block(place.block);
-    emitBody({ block, exit: place.exit });
+  private nested(branch: Branch, emitBody: Continuation): Doc {
+    const block = new Block(branch.block);
+    emitBody({ block, exit: branch.exit });
     return blockOf(block.statements);
   }
 
-  private within(core: CoreLet, place: Branch, emitBody: Rest): void {
+  /** Emits code in a new block that has the definitions of a LET. */
+  private within(core: CoreLet, branch: Branch, emitBody: Continuation): void {
     const lets = new LetEmitter(this.emitter);
-    place.block.add(this.nested(place, (inner) => lets.around(core, inner.block, () => emitBody(inner))));
+    branch.block.add(this.nested(branch, (inner) => lets.around(core, inner.block, () => emitBody(inner))));
   }
 
   /** A labelled block. Abandoning the branch continues after it. */
-  private labelled({ block }: Branch, emitBody: Rest): void {
+  private labelled({ block }: Branch, emitBody: Continuation): void {
     const label = block.declare('branch');
     block.add([`${label}: `, this.nested({ block, exit: `break ${label};` }, emitBody)]);
   }
 
-  private function(params: readonly string[], block: Block, emitBody: Rest): Doc {
+  /** An arrow function that returns true once `found` has, and false if its alternatives run out. */
+  private function(params: readonly string[], block: Block, emitBody: Continuation): Doc {
     emitBody({ block, exit: 'return false;' });
     return [`(${params.join(', ')}) => `, blockOf([...block.statements, 'return false;'])];
   }
 
-  private calling(call: Doc): Rest {
-    const rest: Rest = ({ block }) => block.add(['if (', call, ') return true;']);
-    this.short.add(rest);
+  /** A continuation that calls a generated function, and stops the enumeration if that returns true. */
+  private calling(call: Doc): Continuation {
+    const rest: Continuation = ({ block }) => block.add(['if (', call, ') return true;']);
+    this.repeatable.add(rest);
     return rest;
   }
 
   /** Turns a continuation that several branches reach into a function. */
-  private shared(rest: Rest, { block }: Branch): Rest {
-    if (this.short.has(rest)) return rest;
+  private asFunction(rest: Continuation, { block }: Branch): Continuation {
+    if (this.repeatable.has(rest)) return rest;
     return this.calling(`${this.constant('then', this.function([], new Block(block), rest), block)}()`);
   }
 }

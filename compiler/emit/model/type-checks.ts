@@ -1,4 +1,10 @@
-/** Emits the annotations of a spec for checker/model/machine/type-checks.ts, which applies them. */
+/**
+ * Emits the annotations of a spec for checker/model/machine/type-checks.ts, which tests values against them during a
+ * search.
+ *
+ * The schemas come from the same emitter as a program's, so a value that passes in the model passes in the program. A
+ * model builds them only after its configuration is applied, since a set may depend on constants or be overridden.
+ */
 import type { Doc } from '../../layout/index.ts';
 import { blockOf, callOf, list } from '../../layout/index.ts';
 import type { Core } from '../../lower/index.ts';
@@ -10,7 +16,7 @@ import { isReference } from '../types/derive.ts';
 import type { SpecTypes } from '../types/derive.ts';
 import { SchemaEmitter } from '../types/schemas.ts';
 import { expressionsOf, primitiveOf, typesIn } from '../types/spec-type.ts';
-import { lines, objectOf } from './fragments.ts';
+import { arrayOf, quotedObjectOf } from './fragments.ts';
 import type { ModelLayout } from './layout.ts';
 
 /** The expressions that the checks evaluate. */
@@ -19,7 +25,10 @@ export function typeRoots({ annotations }: SpecTypes): readonly Core[] {
   return [...constants, ...expressionsOf(annotations.map(({ type }) => type))];
 }
 
-/** The annotated parameters and locals, and the ref parameters of procedures, which may stand for them. */
+/**
+ * The symbols whose accesses are checked, with their names. These are the annotated parameters and locals, and all ref
+ * parameters of procedures, because those may refer to an annotated one.
+ */
 export function checkedParameters(
   { annotations }: SpecTypes,
   layout: ModelLayout,
@@ -54,7 +63,7 @@ export function emitTypeSets(types: SpecTypes, layout: ModelLayout, emitter: Exp
     const given =
       constant === undefined ? idsOf(target.name) : [['(', schemas.lateValue(constant, block), ')()']];
     const primitives = new Set(typesIn([type]).flatMap((part) => primitiveOf(part) ?? []));
-    return objectOf([
+    return quotedObjectOf([
       ['name', quote(target.name)],
       ['kind', quote(isReference(target) ? 'reference' : target.kind)],
       ['roles', list('[', roles.map(quote), ']')],
@@ -67,9 +76,9 @@ export function emitTypeSets(types: SpecTypes, layout: ModelLayout, emitter: Exp
   const ids = layout.declarations.flatMap(({ id }) =>
     id === undefined ? [] : [schemas.lateValue(id, block)],
   );
-  const result = objectOf([
-    ['annotations', lines(annotations)],
-    ['ids', lines(ids)],
+  const result = quotedObjectOf([
+    ['annotations', arrayOf(annotations)],
+    ['ids', arrayOf(ids)],
     [
       'constantNames',
       list(

@@ -1,3 +1,13 @@
+/**
+ * A spec contains much that a program cannot evaluate: primes, temporal operators, and the few numbers and standard
+ * operators that the runtime lacks. This file decides what is *available* to a program, and reports the rest as error
+ * MP801.
+ *
+ * An unavailable definition is no error by itself, since it may serve only a property. `Changed == v' # v` is simply
+ * left out of the module. The error comes when an archetype uses it, and names the reason.
+ *
+ * A model can evaluate more. See model/unsupported.ts.
+ */
 import type { Diagnostic } from '../../diagnostics/index.ts';
 import { errorAt } from '../../diagnostics/index.ts';
 import type {
@@ -18,7 +28,7 @@ import {
   stateDependency,
 } from '../../lower/index.ts';
 import { bodyExpressions } from '../definitions.ts';
-import { shortText } from './site-table.ts';
+import { shortText } from '../text/spans.ts';
 import { standardOperator } from '../expressions/standard-operators.ts';
 
 /** The definitions that cannot be compiled, each with the reason. */
@@ -38,7 +48,9 @@ export function unavailableOperators(operators: readonly LoweredOperator[]): Una
   return found;
 }
 
+/** A part of an expression that cannot be compiled. */
 interface Obstacle {
+  /** Completes the sentence "An archetype or procedure cannot use ...". */
   readonly what: string;
   readonly core: CoreArgument;
   readonly hint: string;
@@ -49,6 +61,7 @@ function firstObstacle(core: CoreArgument, unavailable: Unavailable): Obstacle |
   return findInCore(core, (node) => ownObstacle(node, unavailable));
 }
 
+/** The obstacle that this node is, regardless of its operands. */
 function ownObstacle(core: CoreArgument, unavailable: Unavailable): Obstacle | undefined {
   const used = definitionUsedBy(core);
   if (used === undefined) return missingFromRuntime(core);
@@ -114,6 +127,7 @@ export function unsupportedInExpression(
   ];
 }
 
+/** Reports the outermost obstacles in an expression of an archetype or procedure. */
 function unsupported(core: CoreArgument, unavailable: Unavailable): readonly Diagnostic[] {
   const own = bodyObstacle(core, unavailable);
   if (own !== undefined)

@@ -1,13 +1,23 @@
+/**
+ * A durable archetype may be stored in the middle of a procedure, and resumed by a later version of the spec. The
+ * runtime must then find the `call` statement that each stored frame belongs to. So a module lists the callers of each
+ * procedure, in terms that survive edits elsewhere in the spec: names and checksums instead of positions.
+ */
 import type { CallStep, LoweredArchetype } from '../../lower/index.ts';
 import { stepsWithin } from '../definitions.ts';
 import { digestOf } from '../spec-digest.ts';
 
 /** A `call` statement. See `MPCalCallSite` in the runtime. */
 export interface CallSite {
+  /** The calling section, as `Body.label`. */
   readonly section: string;
+  /** The digest of the statement's text. Equal statements in one section get the suffixes `-1`, `-2` and so on. */
   readonly statement: string;
+  /** The label at which the caller continues. Absent for a tail call. */
   readonly returnsTo?: string;
+  /** For each ref parameter, the name of the caller's parameter or variable that it refers to. */
   readonly references: Readonly<Record<string, string>>;
+  /** The string literals that are passed to parameters which the procedure never changes. */
   readonly strings: Readonly<Record<string, string>>;
 }
 
@@ -48,7 +58,7 @@ export function callSitesOf(
   );
 }
 
-/** Only their order tells equal statements of one section apart. */
+/** Distinguishes equal statements of one section by their order. */
 function numbered(site: CallSite, position: number, all: readonly CallSite[]): CallSite {
   const { length } = all.slice(0, position).filter(({ statement }) => statement === site.statement);
   return length === 0 ? site : { ...site, statement: `${site.statement}-${length}` };

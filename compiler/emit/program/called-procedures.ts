@@ -1,3 +1,7 @@
+/**
+ * Follows the `call` statements of a spec: which procedures a body can reach, and where its ref parameters are passed.
+ * Conditions are ignored.
+ */
 import type { LoweredAlgorithm, LoweredArchetype } from '../../lower/index.ts';
 import { stepsWithin } from '../definitions.ts';
 

@@ -1,9 +1,12 @@
 /**
- * Emits a typed factory for each archetype. For `archetype AClient(ref net[_], server)` in a spec with `CONSTANT N`, a host program calls
+ * Emits a typed factory for each archetype, so that `tsc` reports a missing constant or a resource of the wrong kind
+ * before the program runs. For `archetype AClient(ref net[_], server)` in a spec with `CONSTANT N`, a host program
+ * calls:
  *
  *     newAClient({ self: 1, constants: { N: 3 }, params: { net, server: 0 } }, ...configs)
  *
- * Factories pass on exactly the properties they receive, so the kernel still reports mistakes in programs that run without a type check.
+ * All the work is in the types. At run time a factory passes on exactly the properties that it receives, so the kernel
+ * still reports mistakes in programs that run without a type check.
  */
 import type { LoweredArchetype } from '../../lower/index.ts';
 import type { ArchetypeParameterSymbol, ConstantSymbol } from '../../resolve/index.ts';
@@ -17,7 +20,10 @@ import { directionsIn } from '../types/directions.ts';
 import type { Directions } from '../types/directions.ts';
 import type { ExportedTypes } from '../types/exported-types.ts';
 
-/** The names that the factories export, unless the spec has taken them. `archetypes` are exported names too. */
+/**
+ * The names that the factories will export, unless the spec has taken them. `archetypes` are the archetypes' exported
+ * names.
+ */
 export function factoryNames(archetypes: Iterable<string>): readonly string[] {
   const ofArchetypes = Array.from(archetypes, capitalised).flatMap((name) => [
     `new${name}`,
@@ -32,13 +38,17 @@ export function factoryNames(archetypes: Iterable<string>): readonly string[] {
  */
 const data = 'Data$';
 
-/** Create it after emitting the rest of the module, so that the spec's own names win any clash. */
+/**
+ * Declares its names last, so that the spec's own names win any clash. Create it after emitting the rest of the module.
+ */
 export class FactoryEmitter {
   /** Statements that tell the runtime the archetype of each factory. They must follow the archetypes. */
   readonly links: string[] = [];
   /** The name of the interface. Undefined if the spec has no constants. */
   private readonly constantsName: string | undefined;
+  /** The constants that some archetype needs. */
   private readonly required: ReadonlySet<object>;
+  /** The part of `required` that each archetype needs. */
   private readonly requiredBy: ReadonlyMap<LoweredArchetype, ReadonlySet<object>>;
   private readonly module: ModuleContext;
   private readonly exported: ExportedTypes;
@@ -76,7 +86,10 @@ export class FactoryEmitter {
     return this.constants.map(({ name }) => name);
   }
 
-  /** `<argument>` if any of the named values lacks an annotation. */
+  /**
+   * The text `<argument>` if any of the named values lacks an annotation, and so needs the type parameter. Otherwise it
+   * is empty.
+   */
   private typeArguments(names: readonly string[], argument: () => string): string {
     return names.some((name) => this.exported.types.of(name) === undefined) ? `<${argument()}>` : '';
   }
@@ -113,6 +126,7 @@ export class FactoryEmitter {
     ];
   }
 
+  /** The declarations for one archetype: the type of its labels, the type of its bindings, and the factory. */
   private factory(archetype: LoweredArchetype, exported: string, models: readonly Doc[]): readonly Doc[] {
     const { module } = this;
     const name = module.declare(`new${capitalised(exported)}`);
@@ -156,7 +170,10 @@ export class FactoryEmitter {
     ];
   }
 
-  /** It accepts all constants, so that one object can serve every archetype. */
+  /**
+   * The member `constants` of an archetype's bindings. It requires the constants that the archetype needs, but accepts
+   * all, so that one object can serve every archetype.
+   */
   private constantsMember(archetype: LoweredArchetype): readonly Doc[] {
     if (this.constantsName === undefined) return [];
     const all = this.constantsName + this.typeArguments(this.constantNames, () => data);
@@ -189,6 +206,10 @@ export class FactoryEmitter {
     return type === undefined ? data : this.exported.typeOf(type);
   }
 
+  /**
+   * The type of the resource for a ref parameter. `ref net[_]`, if read and written, is
+   * `Indexed<never, Readable & Writable>` without annotations.
+   */
   private resourceType(name: string, parameter: ArchetypeParameterSymbol): Doc {
     const { module, exported } = this;
     const uses = (['reads', 'writes'] as const).flatMap((role): readonly Doc[] => {
@@ -199,15 +220,13 @@ export class FactoryEmitter {
     });
     if (uses.length === 0) return module.useType('Resource');
     const indices = exported.types.indicesOf(name, parameter.arity);
-    return Array.from({ length: parameter.arity }, (_, position) => indices?.[position]).reduceRight<Doc>(
-      (element, index) =>
-        list(
-          `${module.useType('Indexed')}<`,
-          [index === undefined ? 'never' : exported.typeOf(index), element],
-          '>',
-        ),
-      group(indent(join(uses, [line, '& ']))),
-    );
+    let type: Doc = group(indent(join(uses, [line, '& '])));
+    for (let position = parameter.arity - 1; position >= 0; position -= 1) {
+      const index = indices?.[position];
+      const open = `${module.useType('Indexed')}<`;
+      type = list(open, [index === undefined ? 'never' : exported.typeOf(index), type], '>');
+    }
+    return type;
   }
 }
 

@@ -1,7 +1,16 @@
-/** Emits `model(constants)`, which gives a host program the spec's operators, initial values and schemas on plain data. */
+/**
+ * A host program often needs the spec's own logic, such as `IsQuorum` or a variable's initial value. Writing it again
+ * in TypeScript would let the two drift apart. So each module exports `model(constants)`, which offers three things on
+ * plain JavaScript data:
+ *
+ * - `operators`: the spec's definitions, without those of libraries and without infinite type sets
+ * - `initial`: the initial values of the global variables, where a program can compute them
+ * - `schemas`: the run-time tests of the named types
+ *
+ * Despite its name, this function has nothing to do with the folder model/, which emits the checker's code.
+ */
 import type { Doc } from '../../layout/index.ts';
 import { blockOf, callOf, hardLine, join, list } from '../../layout/index.ts';
-import { coreNodes, mapCore } from '../../lower/index.ts';
 import type { Core, LoweredAlgorithm, LoweredOperator, LoweredSpec } from '../../lower/index.ts';
 import type { VariableSymbol } from '../../resolve/index.ts';
 import { stepsWithin } from '../definitions.ts';
@@ -13,31 +22,13 @@ import { directionsIn } from '../types/directions.ts';
 import type { ExportedTypes } from '../types/exported-types.ts';
 import { isInfinite, primitiveOf, widened } from '../types/spec-type.ts';
 import type { SpecType } from '../types/spec-type.ts';
-import { unsupportedInExpression } from './availability.ts';
-import type { Unavailable } from './availability.ts';
 import type { ModuleContext } from './module-context.ts';
-
-/** The global variables that have one initial value, which a program can compute. */
-export function initialValuesOf(
-  { algorithm }: LoweredSpec,
-  unavailable: Unavailable,
-): ReadonlyMap<VariableSymbol, Core> {
-  const values = new Map<VariableSymbol, Core>();
-  for (const { symbol, initial } of algorithm?.globals ?? []) {
-    if (initial?.relation !== '=') continue;
-    const value = mapCore(initial.value, (node) =>
-      node.kind === 'name' && node.symbol.kind === 'variable' ? values.get(node.symbol) : undefined,
-    );
-    const isBounded = coreNodes([value]).every(({ kind }) => kind !== 'unbounded');
-    if (isBounded && unsupportedInExpression(value, unavailable).length === 0) values.set(symbol, value);
-  }
-  return values;
-}
 
 export interface ModelContents {
   readonly spec: LoweredSpec;
   /** The name of the function. */
   readonly name: string;
+  /** The TypeScript type of its argument. Undefined if the spec has no constants. */
   readonly constantsType: string | undefined;
   /** The operators that the module has functions for. */
   readonly operators: readonly LoweredOperator[];
@@ -55,6 +46,7 @@ export class ModelFunctionEmitter {
   private readonly module: ModuleContext;
   private readonly exported: ExportedTypes;
   private readonly block: Block;
+  /** The name of the local that holds the schemas. */
   private readonly schemas: string;
 
   constructor(emitter: ExpressionEmitter, exported: ExportedTypes) {
@@ -117,6 +109,7 @@ export class ModelFunctionEmitter {
     return [`${propertyText(symbol.name)}: [`, join(cells, ', '), '],'];
   }
 
+  /** The schema by which an operator's result becomes plain data. Empty if nothing is known about the result. */
   private resultSchema(type: SpecType): readonly Doc[] {
     if (type.kind === 'any') return [];
     const primitive = primitiveOf(type);
@@ -130,7 +123,10 @@ export class ModelFunctionEmitter {
     return this.exported.schema(type, block, () => this.schemas);
   }
 
-  /** A getter, because the value may read constants that only the model has. */
+  /**
+   * Emits an initial value as a getter. It may read constants that only the checker's configuration gives, and should
+   * fail only if the host asks for it.
+   */
   private getter(name: string, core: Core, annotated: SpecType | undefined): Doc {
     const block = new Block(this.block);
     const computed = this.emitter.value(core, block);
@@ -153,6 +149,7 @@ export class ModelFunctionEmitter {
     return { type: this.exported.typeOf(type), value: callOf([schema, '.fromValue'], [value, quote(place)]) };
   }
 
+  /** Converts a value that has no annotation. `superset` is its inferred type. */
   private plain(value: Doc, superset: SpecType): Converted {
     const type = primitiveOf(superset);
     const converted = [this.module.use('fromValue'), '(', value, ')'];
@@ -162,7 +159,10 @@ export class ModelFunctionEmitter {
   }
 }
 
-/** A variable has the type of a parameter that reads it, unless a mapping macro yields something else. */
+/**
+ * The types of the global variables. A variable has the type of an annotated parameter that reads it, unless a mapping
+ * macro yields something other than the stored value.
+ */
 function typesOfGlobals(
   algorithm: LoweredAlgorithm,
   { types }: ExportedTypes,

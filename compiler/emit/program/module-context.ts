@@ -1,3 +1,14 @@
+/**
+ * All the emitters of one module share a `ModuleContext`. Code for one expression may need things elsewhere in the
+ * file: an import, a site, a hoisted literal, or the lazy variant of an operator. The emitter asks the context, and
+ * gets a name at once. The context records the request, and the declarations are written after all the code that uses
+ * them.
+ *
+ * The context also selects the target. A program has `typed` code. A model has untyped code and a `state`. A standalone
+ * expression has neither.
+ *
+ * Names are given out first come, first served. So exports must be declared before private names.
+ */
 import type { ConstantSymbol, OperatorDefinitionSymbol } from '../../resolve/index.ts';
 import type { Span } from '../../source/index.ts';
 import type { CoreArgument, CoreDefinition, DefinitionSymbol } from '../../lower/index.ts';
@@ -6,12 +17,12 @@ import type { Definitions } from '../definitions.ts';
 import { hasEffects, impureDefinitions } from '../impurity.ts';
 import type { Doc } from '../../layout/index.ts';
 import { functionNameFor, identifierFor, tagOf, uniqueName } from '../text/names.ts';
-import { Landmarks } from './landmarks.ts';
+import { LineAnchors } from './line-anchors.ts';
 import { SiteTable } from './site-table.ts';
 import { standardFunctionsIn } from '../expressions/standard-operators.ts';
 import type { StateEmitting } from '../expressions/state-emitting.ts';
 import { Strictness } from '../expressions/strictness.ts';
-import { StaticTypes } from '../expressions/types.ts';
+import { StaticTypes } from '../expressions/static-types.ts';
 
 /** Names of the runtime that the emitter itself uses. */
 const runtimeValues = [
@@ -29,7 +40,7 @@ const runtimeTypes = [
   'ArchetypeInterface', 'MPCalArchetype', 'MPCalJumpTable', 'MPCalModule', 'MPCalProcTable', 'Resource', 'Value',
 ] as const; // prettier-ignore
 
-/** Only factories and types need these, so other code may use their names. */
+/** Types that only factories and exported types need. Their names are not reserved, so locals may use them. */
 type BindingType =
   | 'Indexed'
   | 'MPCalContext'
@@ -50,15 +61,17 @@ export interface OperatorNames {
   readonly lazyName: string;
 }
 
-/** The shared state of one generated module: its names, imports, sites and hoisted constants. */
 export class ModuleContext {
   /** True for TypeScript, false for plain JavaScript. */
   readonly typed: boolean;
   readonly sites: SiteTable;
   readonly strictness: Strictness;
   readonly types: StaticTypes;
+  /** All definitions that the code may use, including those of LETs. */
   readonly definitions: Definitions;
+  /** The constants without parameters, in the order of `iface.constants`. */
   readonly constants: readonly ConstantSymbol[];
+  /** The constants with parameters, in the order of `iface.constantOperators`. */
   readonly constantOperators: readonly ConstantSymbol[];
   /** Maps each runtime export in use to its local name. */
   readonly imports = new Map<string, string>();
@@ -67,7 +80,10 @@ export class ModuleContext {
   state: StateEmitting | undefined;
   /** In a model, the expression that runs before each call of a recursive operator. */
   recursionCounter: string | undefined;
-  /** In a model, the parameters and locals whose values are tested against annotations, with their names there. */
+  /**
+   * In a model, the parameters and locals whose values are tested against annotations, each with its name in the
+   * annotation.
+   */
   checked: ReadonlyMap<object, string> = new Map();
   /** Hoisted values and record makers by key, in order of first use. */
   readonly hoisted = new Map<string, { readonly name: string; readonly initializer: Doc }>();
@@ -75,14 +91,21 @@ export class ModuleContext {
   readonly usedLabels = new Set<string>();
   /** Operators whose lazy variant is called, in the order of first use. */
   readonly lazyOperators = new Set<OperatorDefinitionSymbol>();
-  /** Functions of the module have these as parameters. */
+  /**
+   * The module-level names so far. `iface` and `frame` are taken from the start, because functions have them as
+   * parameters.
+   */
   private readonly names = new Set(['iface', 'frame']);
-  /** Runtime names that the module may need. */
+  /** The runtime's names that the module may come to import. No local may shadow them. */
   private readonly reserved: ReadonlySet<string>;
   private readonly operatorNames = new Map<DefinitionSymbol, OperatorNames>();
   private readonly constantNames = new Map<ConstantSymbol, string>();
   private readonly sectionNames = new Map<string, string>();
   private readonly nextNumbers = new Map<string, number>();
+  /**
+   * The caches of `hasEffects` and `isImpure`. They differ only in a model, where printing alone does not count as
+   * impure.
+   */
   private effectful: ReadonlySet<CoreDefinition> | undefined;
   private impure: ReadonlySet<CoreDefinition> | undefined;
 
@@ -92,12 +115,12 @@ export class ModuleContext {
     cores: readonly CoreArgument[],
     constants: readonly ConstantSymbol[],
     typed: boolean,
-    landmarks = new Landmarks(),
+    anchors = new LineAnchors(),
   ) {
     this.typed = typed;
     const all = [...cores, ...[...definitions.values()].flatMap(definitionChildren)];
     this.reserved = new Set([...runtimeValues, ...runtimeTypes, ...standardFunctionsIn(all)]);
-    this.sites = new SiteTable(landmarks);
+    this.sites = new SiteTable(anchors);
     this.definitions = definitions;
     this.strictness = new Strictness(definitions, all);
     this.types = new StaticTypes(definitions);
@@ -142,6 +165,7 @@ export class ModuleContext {
     return names;
   }
 
+  /** The name of the function that reads a constant. Asking for it marks the constant as used. */
   constantAccessor(symbol: ConstantSymbol): string {
     const name = this.constantNames.get(symbol);
     if (name === undefined)
@@ -155,11 +179,12 @@ export class ModuleContext {
 
   // --- the runtime ---
 
-  /** The local name of a runtime export. TLA+ names have no `$`, so an import can always be renamed to avoid a clash. */
+  /** Imports a runtime export, and returns its local name. If the spec has taken the name, the import gets a `$`. */
   use(name: RuntimeValue): string {
     return this.useStandard(name);
   }
 
+  /** Like `use`, for a name that is not in `runtimeValues`, such as the function of a standard operator. */
   useStandard(name: string): string {
     return this.import(this.imports, name);
   }
@@ -176,6 +201,7 @@ export class ModuleContext {
     return local;
   }
 
+  /** The name of the constant that gives this position of the spec to run-time errors. */
   site(span: Span): string {
     return this.sites.nameOf(span);
   }
@@ -198,7 +224,10 @@ export class ModuleContext {
 
   // --- hoisted constants ---
 
-  /** The module-level constant with this initializer. `key` identifies it. */
+  /**
+   * Moves a value to a module-level constant, and returns its name. Calls with the same `key` share one constant.
+   * `kind` begins the name.
+   */
   hoist(kind: string, key: string, initializer: Doc): string {
     const known = this.hoisted.get(key);
     if (known !== undefined) return known.name;

@@ -1,3 +1,22 @@
+/**
+ * Assembles the TypeScript module of a spec. The file has this order, so that a host's author finds the exports first:
+ *
+ * 1. the imports and `mpcalModule`
+ * 2. what a host needs: the factories, the types and `model`
+ * 3. the table of lines, the hoisted values and the accessors of constants
+ * 4. the operators
+ * 5. for each archetype and procedure: its frame class, its *preamble*, which initialises its variables, and its
+ *    sections
+ * 6. the jump table, the table of procedures and the archetypes' descriptors
+ * 7. what the check assumed
+ * 8. the sites
+ *
+ * The parts are emitted in another order. Imports, hoisted values and sites come last, because only the finished code
+ * shows which of them it uses.
+ *
+ * The first parts run before the later ones are initialised, so they may use those only inside functions.
+ * runtime/kernel/archetype.ts declares what the kernel expects of the tables and descriptors.
+ */
 import type { Source } from '../../source/index.ts';
 import type {
   Core,
@@ -25,10 +44,10 @@ import { constantsIn, neededConstants } from './needed-constants.ts';
 import { ModuleContext } from './module-context.ts';
 import { fieldNameFor, identifierFor, quote } from '../text/names.ts';
 import { OperatorEmitter } from '../expressions/operators.ts';
-import { placeOf } from './section-helpers.ts';
+import { fileNameOf, placeOf } from '../text/spans.ts';
 import { emitSection } from './sections.ts';
 import type { ProcedureNames } from './section-context.ts';
-import { Landmarks, fileNameOf } from './landmarks.ts';
+import { LineAnchors } from './line-anchors.ts';
 import { Computable } from '../system/computable.ts';
 import { SystemEmitter, systemName } from '../system/system.ts';
 import { lines, objectOf, stringList } from '../text/literals.ts';
@@ -54,11 +73,13 @@ export function modulePassages(
   return new ModuleEmitter(spec, types, main, digest).emit();
 }
 
+/** The generated names of an archetype or a procedure. */
 interface BodyNames {
   readonly body: LoweredArchetype;
   readonly frameClass: string;
   /** Undefined if there are no variables to initialise. */
   readonly preAmble: string | undefined;
+  /** The names of the sections' functions, in the order of `body.sections`. */
   readonly sectionNames: readonly string[];
 }
 
@@ -69,6 +90,7 @@ class ModuleEmitter {
   private readonly module: ModuleContext;
   private readonly emitter: ExpressionEmitter;
   private readonly operatorEmitter: OperatorEmitter;
+  /** The definitions that get a function. */
   private readonly operators: readonly LoweredOperator[];
   /** Those of `operators` that come from the module Resources. They are private. */
   private readonly helpers: ReadonlySet<LoweredOperator>;
@@ -80,6 +102,7 @@ class ModuleEmitter {
   private readonly bodies: readonly BodyNames[];
   private readonly namesOfProcedures: ReadonlyMap<string, BodyNames>;
   private readonly initialValues: ReadonlyMap<VariableSymbol, Core>;
+  /** The sections that can sleep until a deadline, each with the marked copy that is emitted in its place. */
   private readonly timed: ReadonlyMap<Section, TimedSection>;
   private readonly modelName: string;
   private readonly exported: ExportedTypes;
@@ -106,6 +129,7 @@ class ModuleEmitter {
       ...this.initialValues.values(),
       ...this.system.expressions,
     ];
+    // All available definitions are emitted, since a host may call them. Those of Resources are emitted only if used.
     const available = spec.operators.filter(({ symbol }) => !unavailable.has(symbol));
     const own = available.filter(({ symbol }) => !isOfResources(symbol, spec));
     const roots = [...expressions, ...own.flatMap(({ definition }) => definitionChildren(definition))];
@@ -116,16 +140,17 @@ class ModuleEmitter {
     this.timed = timedSections([...this.archetypes, ...this.procedures], topLevel);
     expressions.push(...[...this.timed.values()].flatMap(({ section }) => expressionsIn(section.body)));
     const definitions = collectDefinitions(topLevel, expressions);
-    this.module = new ModuleContext(definitions, expressions, spec.constants, true, new Landmarks(spec));
+    this.module = new ModuleContext(definitions, expressions, spec.constants, true, new LineAnchors(spec));
     this.emitter = new ExpressionEmitter(this.module);
     this.operatorEmitter = new OperatorEmitter(this.emitter);
+    // The order of the next declarations decides which name wins a clash.
     this.declareExports();
     this.modelName = this.module.declare('model');
-    const promised = factoryNames(this.archetypeNames.values());
+    const reserved = factoryNames(this.archetypeNames.values());
     this.exported = new ExportedTypes(
       types,
       this.emitter,
-      (name) => promised.includes(name),
+      (name) => reserved.includes(name),
       (cores) => constantsIn(cores, spec).size > 0,
     );
     this.bodies = this.declarePrivateNames();
@@ -187,7 +212,8 @@ class ModuleEmitter {
     const head = [this.moduleValue(), ...forHosts].map(passageOf);
     const tail = [...tables, ...archetypes, ...links, system].map(passageOf);
     const code = [...operators, ...lazyOperators, ...bodies, ...tail];
-    // Unused `with` bindings are dropped, which can leave other names unused too.
+    // An unused `with` binding is dropped after its value was emitted. So the context may have recorded names that
+    // nothing uses, and only the text can tell.
     const used = wordsIn(textOf([...head, ...code]));
     const hoisted = this.hoisted(used);
     const constants = this.constantAccessors(used).map(passageOf);
@@ -200,7 +226,7 @@ class ModuleEmitter {
       ...head,
       ...[
         title,
-        ...this.module.sites.landmarks.declarations(),
+        ...this.module.sites.anchors.declarations(),
         ...hoisted,
         ...this.operatorEmitter.memoIndices(),
       ].map(passageOf),
@@ -210,7 +236,10 @@ class ModuleEmitter {
     ];
   }
 
-  /** These come first in the file. So they may use the rest only inside functions. */
+  /**
+   * The declarations for hosts, which come first in the file, and the statements that link each factory to its
+   * archetype, which come after the archetypes.
+   */
   private forHosts(): Record<'forHosts' | 'links', readonly Doc[]> {
     const { spec, exported, operators, initialValues } = this;
     const types = exported.emit();
@@ -310,44 +339,42 @@ class ModuleEmitter {
     return constants.length === 0 ? [] : [join([indices, ...constants], hardLine)];
   }
 
+  /** Declares a function for each constant that the code reads. */
   private constantAccessors(used: ReadonlySet<string>): readonly Doc[] {
     const { module } = this;
     const value = module.useType('Value');
     const iface = `iface: ${module.useType('ArchetypeInterface')}`;
-    const bound = (constant: ConstantSymbol, place: string, type: string): string =>
-      [this.needed, ...this.neededBy.values()].every((needed) => needed.has(constant))
-        ? `(${place} as ${type})`
-        : `(${place} ?? ${module.use('fail')}('no-value', ${quote(`the constant ${constant.name} has no value`)}))`;
-    const indexOf = (constant: ConstantSymbol): string => `index$of$${module.constantAccessor(constant)}`;
-    const values = module.constants.map((constant) => ({
-      constant,
-      names: 'constantNames',
-      text: `(${iface}): ${value} {`,
-      body: () => `return ${bound(constant, `iface.constants[${indexOf(constant)}]`, value).slice(1, -1)};`,
-    }));
-    const operators = module.constantOperators.map((constant) => ({
-      constant,
-      names: 'constantOperatorNames',
-      text: `(${iface}, ...args: ${value}[]): ${value} {`,
-      body: () =>
-        `return ${bound(constant, `iface.constantOperators[${indexOf(constant)}]`, `(...args: ${value}[]) => ${value}`)}(...args);`,
-    }));
-    return [...values, ...operators]
-      .filter(
-        ({ constant }) => module.usedConstants.has(constant) && used.has(module.constantAccessor(constant)),
-      )
-      .map(({ constant, names, text, body }) =>
-        join(
-          [
-            `const ${indexOf(constant)} = mpcalModule.${names}.indexOf(${quote(constant.name)});`,
-            `/** The constant ${constant.name}. */`,
-            `function ${module.constantAccessor(constant)}${text}`,
-            `  ${body()}`,
-            '}',
-          ],
-          hardLine,
-        ),
+    const accessor = (constant: ConstantSymbol): Doc => {
+      const name = module.constantAccessor(constant);
+      const index = `index$of$${name}`;
+      const isOperator = constant.arity > 0;
+      const names = isOperator ? 'constantOperatorNames' : 'constantNames';
+      const params = isOperator ? `${iface}, ...args: ${value}[]` : iface;
+      const result = isOperator
+        ? `(${this.givenValue(constant, `iface.constantOperators[${index}]`, `(...args: ${value}[]) => ${value}`)})(...args)`
+        : this.givenValue(constant, `iface.constants[${index}]`, value);
+      return join(
+        [
+          `const ${index} = mpcalModule.${names}.indexOf(${quote(constant.name)});`,
+          `/** The constant ${constant.name}. */`,
+          `function ${name}(${params}): ${value} {`,
+          `  return ${result};`,
+          '}',
+        ],
+        hardLine,
       );
+    };
+    return [...module.constants, ...module.constantOperators]
+      .filter((constant) => module.usedConstants.has(constant) && used.has(module.constantAccessor(constant)))
+      .map(accessor);
+  }
+
+  /** The code that reads a constant from `entry`. It checks for a missing value, unless every archetype requires one. */
+  private givenValue(constant: ConstantSymbol, entry: string, type: string): string {
+    const isAlwaysGiven = [this.needed, ...this.neededBy.values()].every((needed) => needed.has(constant));
+    if (isAlwaysGiven) return `${entry} as ${type}`;
+    const message = quote(`the constant ${constant.name} has no value`);
+    return `${entry} ?? ${this.module.use('fail')}('no-value', ${message})`;
   }
 
   private siteDeclarations(used: ReadonlySet<string>): readonly Passage[] {
@@ -403,6 +430,7 @@ class ModuleEmitter {
     };
   }
 
+  /** The class whose instances hold the parameters and locals of one activation. */
   private frameClass({ body, frameClass }: BodyNames): Doc {
     const { module } = this;
     const value = module.useType('Value');
@@ -418,6 +446,7 @@ class ModuleEmitter {
     return [`class ${frameClass} extends ${module.use('Frame')} `, blockOf(fields)];
   }
 
+  /** The function that gives a new frame's variables their initial values. Each may read the variables before it. */
   private preAmble({ body, frameClass, preAmble }: BodyNames): Doc | undefined {
     if (preAmble === undefined) return undefined;
     const { module } = this;
@@ -446,6 +475,9 @@ class ModuleEmitter {
     ];
   }
 
+  /**
+   * Assigns an initial value. `x \in S` is a choice like that of a `with`, and `choice` is its number in the preamble.
+   */
   private initialise(variable: LoweredVariable, choice: number, block: Block): void {
     const { module } = this;
     const { symbol, initial } = variable;
@@ -479,9 +511,8 @@ class ModuleEmitter {
     const { module } = this;
     if (this.bodies.length === 0) return [];
     const sections = this.bodies.flatMap(({ body, sectionNames }) =>
-      body.sections.map(
-        (section, position): Doc =>
-          `{ name: ${quote(`${body.name}.${section.label}`)}, fairness: ${quote(section.fairness)}, body: ${sectionNames[position] ?? ''}, place: ${module.sites.landmarks.placeCode(placeOf(section.span))}${this.timedFields(section)} }`,
+      body.sections.map((section, position) =>
+        this.jumpTableRow(body, section, sectionNames[position] ?? ''),
       ),
     );
     const procedures = this.bodies
@@ -505,9 +536,16 @@ class ModuleEmitter {
     ];
   }
 
-  private timedFields(section: Section): string {
-    const fields = this.timed.get(section)?.sources.map(({ name }) => quote(fieldNameFor(name)));
-    return fields === undefined ? '' : `, timed: [${fields.join(', ')}]`;
+  private jumpTableRow(body: LoweredArchetype, section: Section, functionName: string): Doc {
+    const fields = [
+      `name: ${quote(`${body.name}.${section.label}`)}`,
+      `fairness: ${quote(section.fairness)}`,
+      `body: ${functionName}`,
+      `place: ${this.module.sites.anchors.placeCode(placeOf(section.span))}`,
+    ];
+    const clocks = this.timed.get(section)?.sources.map(({ name }) => quote(fieldNameFor(name)));
+    if (clocks !== undefined) fields.push(`timed: [${clocks.join(', ')}]`);
+    return `{ ${fields.join(', ')} }`;
   }
 
   private procedureValue(names: BodyNames): Doc {
@@ -527,6 +565,7 @@ class ModuleEmitter {
     ]);
   }
 
+  /** The exported descriptor from which the kernel starts an archetype. */
   private archetypeValue(names: BodyNames): Doc {
     const { module } = this;
     const { body } = names;
@@ -574,7 +613,7 @@ class ModuleEmitter {
   }
 }
 
-/** The names in generated code, except in line comments. */
+/** The identifiers in generated code. A line comment matches as a whole, so the words that it quotes do not count. */
 function wordsIn(code: string): Set<string> {
   return new Set(code.match(/^ *\/\/ .*|[a-zA-Z_$][\w$]*/gm));
 }
@@ -590,14 +629,17 @@ function callSiteValue({ section, statement, returnsTo, references, strings }: C
   return `{ ${[...fieldsOf({ section, statement, ...(returnsTo && { returnsTo }) }), ...maps].join(', ')} }`;
 }
 
-/** A variant has another symbol, but the same definition. */
+/**
+ * True if the module Resources defines the operator. This compares definitions, because a variant of an operator has a
+ * symbol of its own.
+ */
 function isOfResources({ definition }: LoweredOperator['symbol'], { outline }: LoweredSpec): boolean {
   return [...outline.libraries].some(
     ([symbol, module]) => module === 'Resources' && symbol.definition === definition,
   );
 }
 
-/** Several names per line. */
+/** The braces of an import, with several names per line. */
 function importList(names: readonly string[]): Doc {
   const rows: string[] = [];
   for (const name of names) {

@@ -1,3 +1,8 @@
+/**
+ * Finds the constants that a host must supply. Many constants serve only the model, such as a bound on the number of
+ * messages, and a program should start without them. A constant is *needed* if the code or the types of an archetype
+ * can read it.
+ */
 import type { CoreArgument, LoweredArchetype, LoweredSpec } from '../../lower/index.ts';
 import { definitionChildren, operatorUsedBy, referencesIn } from '../../lower/index.ts';
 import { bodyExpressions } from '../definitions.ts';
@@ -37,7 +42,7 @@ export function constantsIn(cores: readonly CoreArgument[], { operators }: Lower
   return new Set(symbols.filter((symbol) => symbol?.kind === 'constant'));
 }
 
-/** Their names, in the order of their declaration. */
+/** The names of the constants that expressions read, in the order of their declaration. */
 export function constantNamesIn(cores: readonly CoreArgument[], spec: LoweredSpec): readonly string[] {
   const read = constantsIn(cores, spec);
   return spec.constants.filter((constant) => read.has(constant)).map(({ name }) => name);

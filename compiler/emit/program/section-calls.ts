@@ -1,4 +1,15 @@
-import type { LoweredArgument, JumpTarget, Step } from '../../lower/index.ts';
+/**
+ * Emits a `call` statement. A call ends its section, so it is not a JavaScript call. The section prepares the callee,
+ * and returns the label at which the callee begins:
+ *
+ *     const callee = new PFrame();
+ *     callee.n = 3;
+ *     return iface.call(callee, label$P_first, label$A_afterwards);
+ *
+ * A model has no frames, because the stack is part of its state. There the section passes the procedure's number and
+ * the arguments, and the checker's machine does the rest.
+ */
+import type { CallStep, JumpTarget, LoweredArgument } from '../../lower/index.ts';
 import type { ArchetypeParameterSymbol } from '../../resolve/index.ts';
 import type { Span } from '../../source/index.ts';
 import type { Block } from '../expressions/block.ts';
@@ -8,9 +19,7 @@ import { blockOf, callOf, list } from '../../layout/index.ts';
 import type { ModuleContext } from './module-context.ts';
 import { fieldNameFor, quote } from '../text/names.ts';
 import { checkedValue } from '../types/checked-accesses.ts';
-import type { BodyContext, ProcedureNames, SectionPlaces, StateSymbol } from './section-context.ts';
-
-type CallStep = Extract<Step, { kind: 'call' }>;
+import type { BodyContext, ProcedureNames, SectionSlots, StateSymbol } from './section-context.ts';
 
 /** The calling section. */
 export interface Caller {
@@ -23,14 +32,15 @@ export interface Caller {
   field(symbol: StateSymbol): string;
   /** Stores locals in the frame. */
   store(assigned: ReadonlySet<StateSymbol>, block: Block): void;
+  /** The code for the label of a jump target. */
   labelOf(target: JumpTarget, span: Span): Doc;
 }
 
 /** Emits a call as the end of a section's path. */
 export function emitCall(step: CallStep, caller: Caller, assigned: Set<StateSymbol>, block: Block): void {
-  const { places } = caller.context;
-  if (places !== undefined) {
-    callInPlace(step, caller, places, assigned, block);
+  const { slots } = caller.context;
+  if (slots !== undefined) {
+    callInModel(step, caller, slots, assigned, block);
     return;
   }
   const procedure = caller.context.procedure(step.procedure);
@@ -57,29 +67,24 @@ export function emitCall(step: CallStep, caller: Caller, assigned: Set<StateSymb
 }
 
 /** Emits a call in a model, which has no frames and passes the arguments as values. */
-function callInPlace(
+function callInModel(
   step: CallStep,
   caller: Caller,
-  places: SectionPlaces,
+  slots: SectionSlots,
   assigned: Set<StateSymbol>,
   block: Block,
 ): void {
   const iface = block.use('iface');
-  const { number, params } = places.procedure(step.procedure);
+  const { number, params } = slots.procedure(step.procedure);
   const args = step.args.map((argument, position): Doc => {
     const value = block.declare('argument');
-    const doc =
-      argument.kind === 'value'
-        ? checkedValue(
-            params[position] as object,
-            caller.emitter.value(argument.value, block),
-            argument.value.span,
-            block,
-            caller.module,
-          )
-        : argument.kind === 'reference'
-          ? places.handOn(argument.parameter, block)
-          : places.referenceTo(argument.variable, block);
+    let doc: Doc;
+    if (argument.kind === 'reference') doc = slots.forwardReference(argument.parameter, block);
+    else if (argument.kind === 'variable') doc = slots.referenceTo(argument.variable, block);
+    else {
+      const given = caller.emitter.value(argument.value, block);
+      doc = checkedValue(params[position] as object, given, argument.value.span, block, caller.module);
+    }
     block.add([`const ${value} = `, doc, ';']);
     return value;
   });

@@ -1,23 +1,33 @@
+/**
+ * One emitter writes the sections of programs and of models, so that the checker tests the code that programs run. A
+ * `BodyContext` tells it the differences: where variables live, how procedures are called, and what a section reports
+ * to the checker.
+ *
+ * The checker asks for reports to explain a trace or a deadlock. The emitter passes each statement of interest to a
+ * `note` callback, and gets a number. At run time the section passes only that number to `iface`.
+ */
 import type { ArchetypeParameterSymbol, VariableSymbol } from '../../resolve/index.ts';
 import type { Span } from '../../source/index.ts';
 import type { Core, LoweredAlgorithm, LoweredArchetype } from '../../lower/index.ts';
 import type { Block } from '../expressions/block.ts';
 import type { Doc } from '../../layout/index.ts';
 
+/** A variable or a parameter, which keeps its value from one section to the next. */
 export type StateSymbol = VariableSymbol | ArchetypeParameterSymbol;
 
 /** The names and facts that a section needs to call a procedure. */
 export interface ProcedureNames {
   readonly frameClass: string;
   readonly preAmble: string | undefined;
+  /** True if an initial value reads a resource, so that the preamble can block. */
   readonly readsInPreAmble: boolean;
   readonly params: readonly ArchetypeParameterSymbol[];
-  /** The name of the constant for its first label. */
+  /** The name of the function of its first section. */
   readonly entry: string;
 }
 
 /** Locates variables in a model's state instead of an archetype's frame. */
-export interface SectionPlaces {
+export interface SectionSlots {
   /**
    * The variable's value at the start of the section. Undefined if the body has no such variable, or reads it at each
    * use.
@@ -26,7 +36,7 @@ export interface SectionPlaces {
   /** The assignment target that stores the variable at the end of a path. */
   store(symbol: StateSymbol, block: Block): string;
   /** Passes one of the body's references on to a callee. */
-  handOn(parameter: ArchetypeParameterSymbol, block: Block): Doc;
+  forwardReference(parameter: ArchetypeParameterSymbol, block: Block): Doc;
   /** Passes one of the body's variables to a callee by reference. */
   referenceTo(symbol: StateSymbol, block: Block): Doc;
   /** The index and the parameters of a procedure. */
@@ -43,7 +53,9 @@ export interface BodyContext {
   readonly procedure: (name: string) => ProcedureNames;
   /** Comments name these macros where their statements begin. */
   readonly macros?: LoweredAlgorithm['macros'] | undefined;
-  readonly places?: SectionPlaces;
+  /** Present in a model. Without it, variables live in the frame. */
+  readonly slots?: SectionSlots;
+  /** Present in a mapping macro. */
   readonly mapping?: MappingBody;
   /** If true, the section reports the branches that it takes to `iface`. See `branchesOf`. */
   readonly notesBranches?: boolean;
@@ -61,6 +73,7 @@ export interface NotedChoice {
   /** The name that a `with` binds. */
   readonly name: string | undefined;
   readonly span: Span;
+  /** True if the choice stands in a mapping macro. */
   readonly isOfMacro?: boolean;
   /** True for an `either` that is marked `@fair`. */
   readonly isFair?: boolean;
@@ -73,6 +86,7 @@ export interface NotedWait {
   readonly kind: 'await' | 'with';
   /** The condition that is FALSE, or the set that is empty. */
   readonly expression: Core;
+  /** The keys of the names that `expression` reads, in the order in which the section reports their values. */
   readonly reads: readonly object[];
   /** The variables and ref parameters in `expression` that the step may have assigned before. */
   readonly assigned: readonly string[];

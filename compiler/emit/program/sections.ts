@@ -1,6 +1,9 @@
 /**
- * Emits a critical section as one function. It loads variables into locals, and stores the changed ones only at the
- * end of a path, so a blocked attempt has nothing to undo. Leaving out sites, `l: n := n + input; goto m;` becomes:
+ * Emits a critical section, the code from one label to the next, as one function that returns the next label.
+ *
+ * A section must be atomic, but it may block halfway, at a false `await` or an empty mailbox. The kernel then undoes its
+ * accesses to resources. Variables need no such help: the function loads them into locals, and stores the changed ones
+ * only at the end of a path. Leaving out sites, `l: n := n + input; goto m;` becomes:
  *
  *     function A_l(iface, frame) {
  *       let n = frame.n;
@@ -11,11 +14,17 @@
  *       return label$A_m;
  *     }
  *
+ * `either` and `with (x \in S)` ask `iface.choose` for one alternative. The function never backtracks: if that
+ * alternative blocks, the kernel or the checker runs it again with another.
+ *
+ * Many methods pass on `assigned`, the variables and ref parameters that the path so far may have changed. The end of a
+ * path stores just those variables.
+ *
  * The `BodyContext` selects one of three targets:
  *
  *     target             selected by        variables live in           a blocked attempt returns
  *     program            (default)          the frame                   BLOCKED
- *     model              context.places     the state being explored    BLOCKED
+ *     model              context.slots      the state being explored    BLOCKED
  *     mapping macro      context.mapping    `target`, for $variable     undefined (read) or false (write)
  */
 import type { ArchetypeParameterSymbol } from '../../resolve/index.ts';
@@ -30,25 +39,25 @@ import { atLeast, level } from '../expressions/emitted.ts';
 import type { Emitted, ExpressionEmitting } from '../expressions/emitted.ts';
 import { keptValue } from '../expressions/kept-values.ts';
 import type { Doc } from '../../layout/index.ts';
-import { blockOf, callOf, list, mark } from '../../layout/index.ts';
+import { blockOf, callOf, group, indent, line, list, mark } from '../../layout/index.ts';
 import type { ModuleContext } from './module-context.ts';
 import { fieldNameFor, quote } from '../text/names.ts';
-import { narrowing } from '../time/timed-code.ts';
+import { narrowChoiceStatement } from '../time/timed-code.ts';
 import { emitCall } from './section-calls.ts';
 import type { Caller } from './section-calls.ts';
 import type { BodyContext, MappingBody, NotedWait, StateSymbol } from './section-context.ts';
 import {
+  assignedIn,
+  certainlyEvaluates,
   isMappedVariable,
+  mayBeLazy,
   isStateSymbol,
   mappedVariableIn,
-  merge,
   namesRead,
+  onlyFallsThrough,
   readValues,
-  statementComment,
-  unless,
-} from './section-helpers.ts';
-import { assignedIn, evaluates, onlyFallsThrough, isOnDemand } from './section-paths.ts';
-import { shortText } from './site-table.ts';
+} from './section-analysis.ts';
+import { shortText, statementComment } from '../text/spans.ts';
 
 /** Emits a critical section as a function of `iface` and the frame, named `name`. */
 export function emitSection(
@@ -80,15 +89,19 @@ class SectionEmitter implements Caller {
   readonly context: BodyContext;
   readonly emitter: ExpressionEmitting;
   readonly module: ModuleContext;
+  /** The block of the function's body. */
   private readonly root: Block;
   /** The JavaScript locals that hold variables of the frame. */
   readonly locals = new Map<StateSymbol, string>();
+  /** The variables that any path of the section assigns. */
   private readonly assignedAnywhere: ReadonlySet<object>;
   /** The temporaries that were read from a parameter after a write to it. */
   private readonly readsOfWritten = new Map<object, StateSymbol>();
   /** In a mapping macro, the locals that hold `$variable` and the yielded value. */
   private mapped = { variable: '', result: '' };
+  /** True if the mapping macro may change `$variable`, and so must store it at its end. */
   private mappedChanges = false;
+  /** Caches whether `kept` may keep values in this section. */
   private keepsValues: boolean | undefined;
   /** The macro that the last comment lies in. */
   private macro: { readonly name: string; readonly span: Span } | undefined;
@@ -131,14 +144,13 @@ class SectionEmitter implements Caller {
     const { root, section } = this;
     const mapping = this.context.mapping ?? 'read';
     const iface = root.use('iface');
-    const [target = '', value = '', variable = '', result = ''] = [
-      'target',
-      'value',
-      'variable',
-      'result',
-    ].map((name) => root.declare(name));
+    const target = root.declare('target');
+    const value = root.declare('value');
+    const variable = root.declare('variable');
+    const result = root.declare('result');
     root.bind(specialNames.value, value);
     root.bind(specialNames.variable, variable);
+    // In a write, `yield e` gives the variable its new value.
     this.mapped = { variable, result: mapping === 'read' ? result : variable };
     const mapped = mappedVariableIn(section.body);
     this.mappedChanges = mapped.isSet || mapping === 'write';
@@ -163,14 +175,14 @@ class SectionEmitter implements Caller {
   }
 
   /** Like `blocked`, after a refused read or write. Reports the access if the context asks for that. */
-  private refused(span: Span): string {
+  private blockedByResource(span: Span): string {
     const { noteRefusal } = this.context;
     if (noteRefusal === undefined) return this.blocked();
     return `{ ${this.root.use('iface')}.noteRefusal(${noteRefusal(span)}); ${this.blocked()} }`;
   }
 
   /** Like `blocked`, for a false `await` or an empty `with`. Reports the cause if the context asks for that. */
-  private waiting(
+  private blockedByGuard(
     kind: NotedWait['kind'],
     expression: Core,
     block: Block,
@@ -199,6 +211,7 @@ class SectionEmitter implements Caller {
 
   // --- variables ---
 
+  /** Begins the function with a local for each variable that the section mentions. */
   private loadVariables(): void {
     const used = new Set<object>();
     const assigned = this.assignedAnywhere;
@@ -219,10 +232,10 @@ class SectionEmitter implements Caller {
 
   /** The mentioned symbols that have their own field or slot. */
   private variables(mentioned: ReadonlySet<object>): readonly StateSymbol[] {
-    const { places, body } = this.context;
-    if (places !== undefined)
+    const { slots, body } = this.context;
+    if (slots !== undefined)
       return ([...mentioned] as StateSymbol[]).filter(
-        (symbol) => isStateSymbol(symbol) && places.load(symbol, this.root) !== undefined,
+        (symbol) => isStateSymbol(symbol) && slots.load(symbol, this.root) !== undefined,
       );
     const own: readonly StateSymbol[] = [
       ...body.params.filter((parameter) => !parameter.ref),
@@ -231,13 +244,15 @@ class SectionEmitter implements Caller {
     return own.filter((symbol) => mentioned.has(symbol));
   }
 
+  /** The code that reads a variable or a parameter from the frame, or from the state of a model. */
   field(symbol: StateSymbol): string {
-    const place = this.context.places?.load(symbol, this.root);
+    const place = this.context.slots?.load(symbol, this.root);
     return place ?? `${this.root.use('frame')}.${fieldNameFor(symbol.name)}`;
   }
 
+  /** The code to assign to. A model reads the current state, but writes the next one. */
   private target(symbol: StateSymbol): string {
-    return this.context.places?.store(symbol, this.root) ?? this.field(symbol);
+    return this.context.slots?.store(symbol, this.root) ?? this.field(symbol);
   }
 
   /** Writes the assigned locals back to their variables. */
@@ -273,7 +288,7 @@ class SectionEmitter implements Caller {
     });
   }
 
-  /** The text of a statement, with its macro if the statement before it is not of that macro. */
+  /** The comment that quotes a statement. The first statement of a macro's expansion also names the macro. */
   private comment(span: Span): string {
     const previous = this.macro;
     if (previous !== undefined && startsIn(span, previous.span)) return statementComment(span);
@@ -297,19 +312,19 @@ class SectionEmitter implements Caller {
         block.bind(step.temporary, name);
         if (assigned.has(step.parameter)) this.readsOfWritten.set(step.temporary, step.parameter);
         block.add([`const ${name} = `, mark(step.access, call), ';']);
-        block.add(`if (${name} === undefined) ${this.refused(step.access)}`);
+        block.add(`if (${name} === undefined) ${this.blockedByResource(step.access)}`);
         return;
       }
       case 'write': {
-        const call = this.settled(step.value, block, () =>
+        const call = this.withSnapshots(step.value, block, () =>
           this.access('write', step.parameter, step.indices, step.value, block, step.span),
         );
-        block.add(unless(call, this.refused(step.span)));
+        block.add(unless(call, this.blockedByResource(step.span)));
         assigned.add(step.parameter);
         return;
       }
       case 'evaluate': {
-        const value = this.settled(step.value, block, () => emitter.value(step.value, block));
+        const value = this.withSnapshots(step.value, block, () => emitter.value(step.value, block));
         const name = block.declare(step.temporary.hint);
         block.bind(step.temporary, name, module.types.of(step.value));
         block.add([`const ${name} = `, value, ';']);
@@ -318,7 +333,7 @@ class SectionEmitter implements Caller {
       case 'set': {
         const local = this.locals.get(step.target);
         if (local === undefined) throw new Error(`emitting: ${step.target.name} is not in scope`);
-        this.settled(step.value, block, () => {
+        this.withSnapshots(step.value, block, () => {
           emitter.emitTo(step.value, block, (leaf, place) => {
             const value = checkedValue(step.target, emitter.value(leaf, place), step.span, place, module);
             place.add([`${local} = `, value, ';']);
@@ -335,7 +350,7 @@ class SectionEmitter implements Caller {
         return;
       case 'await': {
         const condition = atLeast(emitter.condition(step.condition, block), level.unary);
-        block.add(unless(condition, this.waiting('await', step.condition, block, assigned)));
+        block.add(unless(condition, this.blockedByGuard('await', step.condition, block, assigned)));
         return;
       }
       case 'assert':
@@ -362,7 +377,7 @@ class SectionEmitter implements Caller {
         const local = step.kind === 'setMapped' ? variable : result;
         block.add([
           `${local} = `,
-          this.settled(step.value, block, () => emitter.value(step.value, block)),
+          this.withSnapshots(step.value, block, () => emitter.value(step.value, block)),
           ';',
         ]);
         return;
@@ -383,10 +398,15 @@ class SectionEmitter implements Caller {
     span: Span,
   ): Doc {
     const keys = indices.map((index) => this.emitter.value(index, block));
-    const [only] = keys;
-    const suffix = keys.length === 0 ? '' : keys.length === 1 ? 'At' : 'Path';
-    const at: readonly Doc[] =
-      keys.length === 0 ? [] : keys.length === 1 ? [only ?? ''] : [list('[', keys, ']')];
+    let suffix = '';
+    let at: readonly Doc[] = [];
+    if (keys.length === 1) {
+      suffix = 'At';
+      at = keys;
+    } else if (keys.length > 1) {
+      suffix = 'Path';
+      at = [list('[', keys, ']')];
+    }
     const written = value === undefined ? [] : [this.emitter.value(value, block)];
     if (this.module.checked.has(parameter))
       return checkedCall(
@@ -398,7 +418,7 @@ class SectionEmitter implements Caller {
         this.module,
       );
     // A model needs the site to warn about a missing index. A resource handles bad indices itself.
-    const passesSite = verb === 'write' && keys.length > 0 && this.context.places !== undefined;
+    const passesSite = verb === 'write' && keys.length > 0 && this.context.slots !== undefined;
     const site = passesSite ? [this.module.site(span)] : [];
     return callOf(`${block.use('iface')}.${verb}${suffix}`, [
       this.field(parameter),
@@ -408,7 +428,7 @@ class SectionEmitter implements Caller {
     ]);
   }
 
-  /** Reports the value that selects a branch, if the context asks for that. */
+  /** Wraps the value that selects a branch in a report to the checker, if the context asks for that. */
   private branching(step: Step, selector: Doc, block: Block): Doc {
     if (this.context.notesBranches !== true) return selector;
     const method = step.kind === 'if' ? 'noteCondition' : 'noteBranch';
@@ -427,6 +447,7 @@ class SectionEmitter implements Caller {
     const condition = this.conditionOf(step, block);
     const inThen = new Set(assigned);
     const then = this.nested(step.then, block, inThen);
+    // A `while` has this form. Its body returns, so the way out of the loop needs no `else`.
     if (step.then.length > 0 && endsPath(step.then) && onlyFallsThrough(step.else)) {
       block.add(['if (', condition.doc, ') ', then]);
       this.steps(step.else, block, assigned);
@@ -436,6 +457,7 @@ class SectionEmitter implements Caller {
     if (step.then.length === 0)
       block.add(['if (!', atLeast(condition, level.unary), ') ', this.nested(step.else, block, inElse)]);
     else block.add(['if (', condition.doc, ') ', then, this.otherwise(step.else, block, inElse)]);
+    // A branch that ends its path has stored its own variables.
     if (!endsPath(step.then)) merge(assigned, inThen);
     if (!endsPath(step.else)) merge(assigned, inElse);
   }
@@ -489,6 +511,7 @@ class SectionEmitter implements Caller {
     merge(assigned, ...after);
   }
 
+  /** Emits `with (x \in S)`, which blocks if the set is empty. */
   private choose(step: Extract<Step, { kind: 'choose' }>, inner: Block, assigned: Set<StateSymbol>): void {
     const { module } = this;
     const site = module.site(step.set.span);
@@ -496,8 +519,9 @@ class SectionEmitter implements Caller {
     inner.add([`const ${set} = `, this.kept(step.set, inner), ';']);
     const count = inner.declare(`${step.symbol.name}_count`);
     inner.add([`const ${count} = `, callOf(module.use('elementCount'), [set, site]), ';']);
-    inner.add([`if (${count} === 0) `, this.waiting('with', step.set, inner, assigned)]);
-    if (step.guard !== undefined) inner.add(narrowing(step, step.guard, set, this.emitter, inner));
+    inner.add([`if (${count} === 0) `, this.blockedByGuard('with', step.set, inner, assigned)]);
+    if (step.guard !== undefined)
+      inner.add(narrowChoiceStatement(step, step.guard, set, this.emitter, inner));
     const name = inner.declare(step.symbol.name);
     const binding = inner.bind(step.symbol, name);
     const body = inner.capture(() => {
@@ -523,7 +547,10 @@ class SectionEmitter implements Caller {
     inner.statements.push(...body);
   }
 
-  /** In a program, a section that prints or draws at random keeps nothing, because its attempts may differ. */
+  /**
+   * Emits a value that later attempts may reuse (kept-values.ts). In a program, a section that prints or draws at
+   * random keeps nothing, because its attempts may differ.
+   */
   private kept(core: Core, block: Block): Doc {
     const { emitter, module } = this;
     this.keepsValues ??=
@@ -541,18 +568,15 @@ class SectionEmitter implements Caller {
       this.steps(body, inner, assigned, step.span);
       return;
     }
-    const isEager = emitter.isSafe(value, inner) || evaluates(body, symbol, module.strictness);
+    const isEager = emitter.isSafe(value, inner) || certainlyEvaluates(body, symbol, module.strictness);
     const chooses = stepsWithin(body).some(({ kind }) => kind === 'choose');
     const name = inner.declare(symbol.name);
+    const eagerValue = (): Doc => (chooses ? this.kept(value, inner) : emitter.value(value, inner));
+    const thunk = (): Doc => callOf(module.use('lazy'), [emitter.closure([], value, inner)]);
     const before = inner.capture(() =>
       isEager
-        ? this.settled(value, inner, () => (chooses ? this.kept(value, inner) : emitter.value(value, inner)))
-        : this.settled(
-            value,
-            inner,
-            () => callOf(module.use('lazy'), [emitter.closure([], value, inner)]),
-            assignedIn(body),
-          ),
+        ? this.withSnapshots(value, inner, eagerValue)
+        : this.withSnapshots(value, inner, thunk, assignedIn(body)),
     );
     const binding = inner.bind(symbol, name, module.types.of(value), !isEager);
     const inside = inner.capture(() => {
@@ -570,7 +594,12 @@ class SectionEmitter implements Caller {
    * In `with (y = Head(q)) { q := <<>>; if (c) { print y; } }`, y is a closure. Without a copy of `q`, it would see the
    * empty sequence.
    */
-  private settled<T>(core: Core, block: Block, emit: () => T, changing: ReadonlySet<object> = new Set()): T {
+  private withSnapshots<T>(
+    core: Core,
+    block: Block,
+    emit: () => T,
+    changing: ReadonlySet<object> = new Set(),
+  ): T {
     const needed = this.neededLater(core, changing);
     const copied = needed.size === 0 ? [] : [...this.locals].filter(([symbol]) => needed.has(symbol));
     for (const [symbol, local] of copied) {
@@ -599,7 +628,7 @@ class SectionEmitter implements Caller {
         if (changing.has(symbol) || (isLater && this.assignedAnywhere.has(symbol))) needed.add(symbol);
         return;
       }
-      const inside = isLater || isOnDemand(node);
+      const inside = isLater || mayBeLazy(node);
       for (const child of coreChildren(node)) visit(child, inside);
     };
     visit(core, false);
@@ -641,4 +670,13 @@ class SectionEmitter implements Caller {
     this.store(assigned, block);
     block.add(['return ', this.labelOf(target, span), ';']);
   }
+}
+
+function merge(into: Set<StateSymbol>, ...others: readonly ReadonlySet<StateSymbol>[]): void {
+  for (const other of others) for (const symbol of other) into.add(symbol);
+}
+
+/** `if (!condition) statement` */
+function unless(condition: Doc, statement: Doc): Doc {
+  return group(['if (!', condition, ')', indent([line, statement])]);
 }

@@ -1,18 +1,16 @@
-import { spanText } from '../../source/index.ts';
+/**
+ * A run-time error must name its expression and its position in the spec, with or without a source map. So each call
+ * that can fail gets a *site* as its last argument. Sites are constants, which makes passing one free:
+ *
+ *     const $Majority_480d = site('Expressions.tla', line$.Majority, 13, 'Cardinality(Nodes)');
+ *
+ * A site is named after its anchor (line-anchors.ts) and a hash of its text, so an edit elsewhere does not rename it.
+ * Code without anchors, such as a model's, just numbers its sites.
+ */
 import type { Span } from '../../source/index.ts';
 import { quote, tagOf } from '../text/names.ts';
-import { fileNameOf } from './landmarks.ts';
-import type { Landmark, Landmarks } from './landmarks.ts';
-
-const longestText = 72;
-
-/** The text of an expression on one line, cut when long. */
-export function shortText(span: Span): string {
-  const text = spanText(span)
-    .replace(/\s{2,}|[^\S ]/g, ' ')
-    .trim();
-  return text.length <= longestText ? text : `${text.slice(0, longestText - 3)}...`;
-}
+import { fileNameOf, shortText } from '../text/spans.ts';
+import type { LineAnchor, LineAnchors } from './line-anchors.ts';
 
 interface Site {
   readonly name: string;
@@ -23,61 +21,67 @@ interface Site {
   readonly column: number;
 }
 
-/** The sites a module uses. Each is a constant that is named after its landmark and its text, as in `$Send_3f2a`. */
+/** The sites that a module uses. */
 export class SiteTable {
-  readonly landmarks: Landmarks;
+  readonly anchors: LineAnchors;
+  /** By their offset in the source, to find the site of a span again. */
   private readonly byStart = new Map<number, Site[]>();
-  private readonly byLandmark = new Map<Landmark | undefined, Site[]>();
+  /** The same sites, in the order of their declarations. */
+  private readonly byAnchor = new Map<LineAnchor | undefined, Site[]>();
   /** The number of sites that would have each name. */
-  private readonly namesakes = new Map<string, number>();
+  private readonly nameCounts = new Map<string, number>();
 
-  constructor(landmarks: Landmarks) {
-    this.landmarks = landmarks;
+  constructor(anchors: LineAnchors) {
+    this.anchors = anchors;
   }
 
   /** The constant for an expression's site. */
   nameOf(span: Span): string {
     const { source, start, end } = span;
-    const rivals = listIn(this.byStart, start);
-    const known = rivals.find((site) => site.span.end === end && site.span.source.name === source.name);
+    const sameStart = listIn(this.byStart, start);
+    const known = sameStart.find((site) => site.span.end === end && site.span.source.name === source.name);
     if (known !== undefined) return known.name;
     const { line, column } = source.positionAt(start);
     const file = fileNameOf(source);
-    const landmark = this.landmarks.above(file, line);
-    const siblings = listIn(this.byLandmark, landmark);
+    const anchor = this.anchors.above(file, line);
+    const siblings = listIn(this.byAnchor, anchor);
     const text = shortText(span);
     const name =
-      landmark === undefined ? `$_${siblings.length + 1}` : this.distinct(`$${landmark.name}_${tagOf(text)}`);
+      anchor === undefined ? `$_${siblings.length + 1}` : this.distinct(`$${anchor.name}_${tagOf(text)}`);
     const site = { name, span, text, file, line, column };
-    rivals.push(site);
+    sameStart.push(site);
     siblings.push(site);
     return name;
   }
 
-  /** A `$` cannot be part of a landmark's name, so the number makes no other site's name. */
+  /**
+   * Appends `$2`, `$3` and so on to a repeated name. An anchor's name has no `$`, so the result is no other site's
+   * name.
+   */
   private distinct(name: string): string {
-    const count = (this.namesakes.get(name) ?? 0) + 1;
-    this.namesakes.set(name, count);
+    const count = (this.nameCounts.get(name) ?? 0) + 1;
+    this.nameCounts.set(name, count);
     return count === 1 ? name : `${name}$${count}`;
   }
 
   /** Declares the sites in use. `maker` is the local name of the runtime's `site`. */
   declarations(maker: string, isUsed: (name: string) => boolean = () => true): readonly string[] {
     const lines: string[] = [];
-    this.byLandmark.forEach((sites, landmark) =>
+    this.byAnchor.forEach((sites, anchor) =>
       sites.forEach(({ name, text, file, line, column }) => {
         if (!isUsed(name)) return;
-        const place = `${quote(file)}, ${this.landmarks.lineCode(line, landmark)}, ${column}`;
+        const place = `${quote(file)}, ${this.anchors.lineCode(line, anchor)}, ${column}`;
         lines.push(`const ${name} = ${maker}(${place}, ${quote(text)});`);
       }),
     );
     return lines;
   }
 
+  /** Forgets all sites. A model does so before each supplement, which declares its own. */
   clear(): void {
     this.byStart.clear();
-    this.byLandmark.clear();
-    this.namesakes.clear();
+    this.byAnchor.clear();
+    this.nameCounts.clear();
   }
 
   get isEmpty(): boolean {

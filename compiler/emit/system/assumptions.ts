@@ -1,9 +1,16 @@
+/**
+ * A check proves something only for constants that satisfy the spec's ASSUMEs. So a module carries those, and the
+ * runtime tests them against the constants that a host gives. Log validation applies the same list.
+ *
+ * `ASSUME N > 0 /\ MaxCrashes < N` becomes two assumptions. A host that gives no `MaxCrashes`, which only the model
+ * needs, still has the first one tested.
+ */
 import type { Assumption } from '../../../catalogue/resource-models.ts';
 import { conjunctsOf, coreNodes, definitionChildren, definitionUsedBy } from '../../lower/index.ts';
 import type { Core, CoreArgument, LoweredSpec } from '../../lower/index.ts';
 import { spanText } from '../../source/index.ts';
 import { constantNamesIn } from '../program/needed-constants.ts';
-import { placeOf } from '../program/section-helpers.ts';
+import { placeOf } from '../text/spans.ts';
 import { reachableOperators } from '../reachable-operators.ts';
 import type { Computable } from './computable.ts';
 
@@ -12,7 +19,10 @@ export interface AssumptionCode {
   readonly core: Core;
 }
 
-/** The conjuncts of the ASSUMEs. They stand apart, so that a missing constant hides no other conjunct. */
+/**
+ * The conjuncts of the ASSUMEs. A conjunct that only names a definition is replaced by the conjuncts of that
+ * definition.
+ */
 export function assumptionsOf(spec: LoweredSpec, computable: Computable): readonly AssumptionCode[] {
   const split = (core: Core, name: string | undefined, outer: readonly unknown[]): AssumptionCode[] =>
     conjunctsOf(core).flatMap((part) => {
@@ -52,7 +62,11 @@ function operatorOf(node: CoreArgument): string {
   return node.kind === 'apply' && node.operator.kind === 'standard' ? node.operator.name : '';
 }
 
-/** A union such as `Nat \cup {Nil}` fails on values that the model allows, if a string stands for the model value. */
+/**
+ * True if the set has elements of one kind, as `Nat` and `1..N` have, so that a test of membership means the same in a
+ * program as in the model. A union such as `Nat \cup {Nil}` would reject values that the model allows, if a string
+ * stands for the model value.
+ */
 function isOfOneKind(set: CoreArgument | undefined): boolean {
   if (set === undefined || !('args' in set)) return set?.kind === 'builtinSet';
   const operator = operatorOf(set);
@@ -63,6 +77,7 @@ function isOfOneKind(set: CoreArgument | undefined): boolean {
   return ['Nat', 'Int', '..'].includes(operator);
 }
 
+/** True if the node may iterate or recurse, which can make the assumption slow to evaluate. */
 function mayLoop(node: CoreArgument): boolean {
   if (node.kind === 'apply' && node.operator.kind === 'operator') return node.args.length > 0;
   return 'bounds' in node || 'predicate' in node || ['SUBSET', 'Permutations'].includes(operatorOf(node));

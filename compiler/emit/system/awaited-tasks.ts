@@ -1,6 +1,14 @@
 /**
- * Finds the labels at which an archetype may rely on a task that an earlier step has started. A process that is moved to
- * such a label without its tasks could wait for ever. Conditions are ignored, so a label may be listed needlessly.
+ * Finds the labels at which an archetype may rely on a task that an earlier step has started. A write to a `Task`
+ * parameter starts the task, and a read waits for its result:
+ *
+ *     start:  charge := order;
+ *     finish: result := charge;
+ *
+ * A process that is moved to `finish` without its tasks would wait for ever, so that label is listed. `start` is not.
+ *
+ * For each label, a data-flow analysis begins there with no tasks, and tracks those that every path has started. The
+ * label is listed if some path reads another task. Conditions are ignored, so a label may be listed needlessly.
  */
 import { coreNodes } from '../../lower/index.ts';
 import type {
@@ -15,15 +23,15 @@ import { spanText } from '../../source/index.ts';
 import { stepExpressions } from '../definitions.ts';
 
 /** One task of the parameter. A parameter without indices has a single one. */
-interface Element {
+interface TaskKey {
   /** The text of its indices. */
   readonly key: string;
-  /** The variables in those. Once one changes, the text may mean another task. */
+  /** The variables in the indices. Once one of them changes, the same text may mean another task. */
   readonly variables: readonly object[];
 }
 
 /** The tasks that every path to a point has started. Undefined if no path gets there. */
-type Started = readonly Element[] | undefined;
+type Started = readonly TaskKey[] | undefined;
 
 /** One activation of an archetype or a procedure. */
 interface Activation {
@@ -31,6 +39,7 @@ interface Activation {
   readonly parameters: ReadonlySet<object>;
   /** The calls that lead here, each as its procedure and the positions of those parameters. */
   readonly calls: readonly string[];
+  /** For each label that has been reached, the tasks that all paths to it have started. These lists only shrink. */
   readonly atLabels: Map<string, Started>;
   /** The labels to visit, because they are new or have fewer started tasks than before. */
   readonly pending: Set<string>;
@@ -45,13 +54,14 @@ export function labelsThatAwait(
 ): readonly string[] {
   const labels = archetype.sections.map(({ label }) => label);
   return labels.filter((label) => {
-    const search = new Search(procedures);
+    const search = new StartedTasks(procedures);
     search.follow(archetype, label, [], { parameters: new Set([parameter]), calls: [] });
     return search.mayWait;
   });
 }
 
-class Search {
+class StartedTasks {
+  /** True once some path has read a task that it has not started. */
   mayWait = false;
   private readonly procedures: readonly LoweredArchetype[];
 
@@ -59,11 +69,11 @@ class Search {
     this.procedures = procedures;
   }
 
-  /** Returns the tasks that are started when the routine returns. */
+  /** Follows a body from the label `first`. Returns the tasks that are started when the body returns. */
   follow(
     { sections }: LoweredArchetype,
     first: string,
-    started: readonly Element[],
+    started: readonly TaskKey[],
     given: Pick<Activation, 'parameters' | 'calls'>,
   ): Started {
     const activation: Activation = { ...given, atLabels: new Map(), pending: new Set(), atReturn: undefined };
@@ -84,7 +94,7 @@ class Search {
     return started;
   }
 
-  private visit(step: Step, started: readonly Element[], activation: Activation): Started {
+  private visit(step: Step, started: readonly TaskKey[], activation: Activation): Started {
     const { parameters } = activation;
     for (const read of [step, ...coreNodes(stepExpressions(step))])
       if ((read.kind === 'read' || read.kind === 'nestedRead') && parameters.has(read.parameter))
@@ -106,7 +116,7 @@ class Search {
     return undefined;
   }
 
-  /** Without a target, the routine returns. */
+  /** Passes the started tasks on to a label. Without a target, the body returns. */
   private jump(target: JumpTarget | undefined, started: Started, activation: Activation): void {
     if (target === undefined) activation.atReturn = commonTo(activation.atReturn, started);
     if (target?.kind !== 'section') return;
@@ -117,7 +127,7 @@ class Search {
     activation.pending.add(target.label);
   }
 
-  private call({ procedure: name, args }: CallStep, before: readonly Element[], caller: Activation): Started {
+  private call({ procedure: name, args }: CallStep, before: readonly TaskKey[], caller: Activation): Started {
     // The procedure has other variables, and may change those of its caller.
     const started = withoutVariables(before);
     const procedure = this.procedures.find((one) => one.name === name);
@@ -134,7 +144,7 @@ class Search {
 }
 
 /** Undefined if the indices depend on more than variables, `self` and constants, such as on a name of `with`. */
-function elementAt(indices: readonly Core[]): Element | undefined {
+function elementAt(indices: readonly Core[]): TaskKey | undefined {
   const texts: string[] = [];
   const variables: object[] = [];
   for (const node of coreNodes(indices)) {
@@ -151,15 +161,16 @@ function elementAt(indices: readonly Core[]): Element | undefined {
   return { key: texts.join('\0'), variables };
 }
 
-function includes(elements: readonly Element[], element: Element | undefined): boolean {
+function includes(elements: readonly TaskKey[], element: TaskKey | undefined): boolean {
   return elements.some(({ key }) => key === element?.key);
 }
 
+/** The tasks that both paths have started. */
 function commonTo(first: Started, second: Started): Started {
   if (first === undefined || second === undefined) return first ?? second;
   return first.filter((element) => includes(second, element));
 }
 
-function withoutVariables(elements: readonly Element[]): readonly Element[] {
+function withoutVariables(elements: readonly TaskKey[]): readonly TaskKey[] {
   return elements.filter(({ variables }) => variables.length === 0);
 }

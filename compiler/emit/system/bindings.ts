@@ -1,4 +1,16 @@
-/** Decides for each `ref` argument whether a node can create its resource, and from what. */
+/**
+ * An `instance` line says which resource each parameter has in the model, as in `mapping network[_] via TcpMailbox`. A
+ * node can often create the real resource from that line, so that the host need not repeat it. This file decides for
+ * each `ref` argument whether that is possible, and what the node needs for it: the initial value, the mailboxes to
+ * open, and the types.
+ *
+ * The resource must behave as the model does. If that is in doubt, the mapping gets an *obstacle*, a reason that the
+ * user sees, and the host must create the resource. For example, an ordinary process may change the variable, and that
+ * process is not compiled.
+ *
+ * The compiler also decides here which processes share a variable, and which mailboxes each one reads. Both follow from
+ * the elements that a process can touch (variable-uses.ts). runtime/node/binding acts on the result.
+ */
 import { bindableModelOf, isMailbox, modelTraits } from '../../../catalogue/resource-models.ts';
 import type { BindableModel } from '../../../catalogue/resource-models.ts';
 import {
@@ -29,6 +41,7 @@ import type { MappedParameter } from './processes.ts';
 import { variableUses } from './variable-uses.ts';
 import type { VariableUse } from './variable-uses.ts';
 
+/** A `ref` argument, with all that a node needs to create its resource. */
 export interface BoundParameter extends MappedParameter {
   /** Undefined if the host must create the resource. */
   readonly model?: BindableModel;
@@ -38,14 +51,16 @@ export interface BoundParameter extends MappedParameter {
   readonly elements?: readonly Core[] | undefined;
   /** The state of the model of an endpoint or an input channel. See `LoweredInstance.keepsExamples`. */
   readonly examples?: Core | undefined;
+  /** The type of the host's data that the resource delivers, if an annotation gives it. */
   readonly reads?: SpecType | undefined;
+  /** The same for the data that the resource accepts. */
   readonly writes?: SpecType | undefined;
 }
 
-/** These macros neither change the variable nor decide its resource. */
-const bystanders: readonly unknown[] = ['MailboxLength', 'FailureDetector', 'Placeholder'];
-/** A read of these leaves the variable as it is. */
-const passive: readonly unknown[] = [
+/** These macros neither change their variable nor decide which resource it needs. */
+const observerModels: readonly unknown[] = ['MailboxLength', 'FailureDetector', 'Placeholder'];
+/** A read through one of these macros leaves the variable as it is. */
+const nonConsumingModels: readonly unknown[] = [
   'SharedVariable',
   'Immutable',
   'Persistent',
@@ -53,14 +68,14 @@ const passive: readonly unknown[] = [
   'FileSystem',
 ];
 
-/** No model has a use for these accesses, so they would fail in the program. */
+/** The accesses that a model's resource does not support, so that they would fail in the program. */
 const refusedUses: Readonly<Partial<Record<BindableModel, 'r' | 'w'>>> = {
   InputChannel: 'w',
   IntervalChannel: 'w',
   OutputChannel: 'r',
 };
 
-/** A new resource of these has no `contents`. */
+/** The resources that always start empty. Their models must do so too. */
 const startingEmpty = [
   'TcpMailbox',
   'RelaxedMailbox',
@@ -72,7 +87,8 @@ const startingEmpty = [
   'Task',
   'Crdt',
 ];
-const contents = ['unread', 'values', 'entries', 'expired', 'status', 'changes'];
+/** The fields in which those models keep their contents. */
+const contentFields = ['unread', 'values', 'entries', 'expired', 'status', 'changes'];
 
 export class Bindings {
   readonly parameters: readonly BoundParameter[];
@@ -82,8 +98,9 @@ export class Bindings {
   private readonly types: SpecTypes;
   private readonly computable: Computable;
   private readonly layout: ModelLayout;
-  /** By instance and parameter. */
+  /** The accesses to variables, by instance and parameter. */
   private readonly uses = new Map<unknown, ReadonlyMap<unknown, readonly VariableUse[]>>();
+  /** The arguments that are each global variable, by its name. */
   private readonly users = new Map<unknown, MappedParameter[]>();
 
   constructor(spec: LoweredSpec, algorithm: LoweredAlgorithm, types: SpecTypes, computable: Computable) {
@@ -112,21 +129,25 @@ export class Bindings {
     return this.users.get(one.mapping.variable) ?? [one];
   }
 
-  /** A host may pass other values than the model does, so the keys keep the value parameters as names. */
+  /**
+   * The accesses of a declaration's processes. A host may pass other values than the model does, so the keys must keep
+   * the value parameters as names. Each is therefore disguised as a constant during the analysis, and restored
+   * afterwards.
+   */
   private usesIn(declaration: ModelDeclaration): readonly VariableUse[] {
     const { instance, body } = declaration;
-    const standIns = new Map<object, Core>();
+    const disguises = new Map<object, Core>();
     const args = (instance?.args ?? []).map((argument, position) => {
       const parameter = body.params[position];
       const { span } = argument;
       if (parameter === undefined || parameter.ref) return argument;
       const symbol = { kind: 'constant', name: parameter.name, arity: 0, span } as ConstantSymbol;
-      standIns.set(symbol, { kind: 'name', symbol: parameter, span });
+      disguises.set(symbol, { kind: 'name', symbol: parameter, span });
       return { kind: 'value', value: { kind: 'name', symbol, span }, span } as const;
     });
     const isConstant = (core: Core): boolean => this.computable.obstacleIn(core) === undefined;
     const restored = (keys: Core): Core =>
-      mapCore(keys, (node) => (node.kind === 'name' ? standIns.get(node.symbol) : undefined));
+      mapCore(keys, (node) => (node.kind === 'name' ? disguises.get(node.symbol) : undefined));
     return variableUses(
       { ...declaration, instance: instance && { ...instance, args } },
       this.layout,
@@ -138,11 +159,15 @@ export class Bindings {
     return this.uses.get(instance)?.get(parameter) ?? [];
   }
 
+  /** The key of the set of indices for each read, or undefined where that set is unknown. */
   private readsOf(one: MappedParameter): readonly (string | undefined)[] {
     return this.usesOf(one).flatMap(({ isWrite, keys }) => (isWrite ? [] : [keys && keyOf(keys)]));
   }
 
-  /** `if (self = 1) { m := net[1] }` is in the code of all processes, but only one of them may open that mailbox. */
+  /**
+   * True if another process seems to read the same mailbox. `if (self = 1) { m := net[1] }` is in the code of all
+   * processes, but only one of them may open that mailbox.
+   */
   private hasOtherReader(one: MappedParameter, keys: Core): boolean {
     if (anyCore(keys, (node) => node.kind === 'name' && node.symbol.kind !== 'constant')) return false;
     const others = this.usersOf(one).filter(
@@ -154,13 +179,13 @@ export class Bindings {
   }
 
   /** True if the spec builds or changes the state of a model by hand, as in `[NewChannel(1) EXCEPT !.values = <<7>>]`. */
-  private isFilled(initial: Core | undefined): boolean {
+  private isInitialisedByHand(initial: Core | undefined): boolean {
     const nodes = new Set<CoreArgument>(initial && [initial]);
     // Iterating over a Set also visits the elements added on the way.
     for (const node of nodes) {
       if (
         node.kind === 'except' ||
-        (node.kind === 'record' && node.fields.some(({ name }) => contents.includes(name)))
+        (node.kind === 'record' && node.fields.some(({ name }) => contentFields.includes(name)))
       )
         return true;
       const used = definitionUsedBy(node);
@@ -172,14 +197,16 @@ export class Bindings {
     return false;
   }
 
+  /** Decides how a node binds one argument. */
   private bound(one: MappedParameter): BoundParameter {
     const { instance, parameter, mapping } = one;
     const model = bindableModelOf(mapping);
     if (model === undefined) return mapping.uses === '' ? { ...one, model: 'Placeholder' } : one;
     const traits = modelTraits[model];
     const isClaimed = mapping.claim !== undefined;
-    const users = this.usersOf(one).filter((user) => user === one || !isBystander(user));
-    // A macro of the user's models a CRDT as one replica for each process.
+    const users = this.usersOf(one).filter((user) => user === one || !isObserver(user));
+    // If every process touches only the element at `self`, each can have a resource of its own for that element. A
+    // claimed macro may be used like that too: a user's macro models a CRDT as one replica for each process.
     const mayHaveOwnElement = traits.indices === 'none' ? isClaimed : traits.indices !== 'one';
     const isOwnElement =
       parameter.arity > 0 &&
@@ -188,15 +215,17 @@ export class Bindings {
       users.every(
         (user) => user.parameter.arity > 0 && this.usesOf(user).every(({ keys }) => isOnlySelf(keys)),
       );
+    // The resource lives in one node, but several processes use it and one of them changes it. They must share that
+    // node.
     const isShared =
       traits.isLocal === true &&
       mapping.variable !== undefined &&
       !isOwnElement &&
       users.some((user) => user.instance !== instance || instance.relation === '\\in') &&
-      (!passive.includes(model) || users.some((user) => user.mapping.uses.includes('w')));
+      (!nonConsumingModels.includes(model) || users.some((user) => user.mapping.uses.includes('w')));
     const needsNoState = model === 'Dummy' ? !mapping.uses.includes('r') : model === 'Crdt' && isClaimed;
     const hasState = traits.hasState === true && !needsNoState;
-    // The launcher refuses a claimed mailbox that starts with messages.
+    // The launcher refuses a claimed mailbox that starts with messages, so it needs the initial value too.
     const needsInitial = hasState || (isClaimed && isMailbox(model));
     const whole = needsInitial ? this.computable.initially(one.argument) : undefined;
     const initial = whole && isOwnElement ? elementAtSelf(whole) : whole;
@@ -206,9 +235,10 @@ export class Bindings {
       (hasState && initial === undefined
         ? 'its variable has no single initial value that a program can compute'
         : undefined);
-    // A binding of a CRDT is judged by its initial value.
+    // The host's own binding of a CRDT is judged by the initial value, so that is kept.
     if (obstacle !== undefined)
       return { ...one, mapping: { ...facts, obstacle }, initial: model === 'Crdt' ? initial : undefined };
+    // A process opens only the mailboxes that it reads. It can write to any.
     const isReader = isMailbox(model) || model === 'MailboxLength';
     const keys = this.usesOf(one).flatMap((use) => (isReader && use.isWrite ? [] : [use.keys]));
     const isKnown = (set: Core | undefined): set is Core =>
@@ -244,6 +274,10 @@ export class Bindings {
     return whole && isOwnElement ? elementAtSelf(whole) : whole;
   }
 
+  /**
+   * The reason why a node cannot create the resource, if there is one. `users` are the arguments that decide the
+   * resource of the same variable.
+   */
   private obstacleOf(
     one: MappedParameter,
     model: BindableModel,
@@ -271,17 +305,17 @@ export class Bindings {
       if (this.usesOf(one).some(({ keys }) => !isOnlySelf(keys) && !own.includes(keys && keyOf(keys))))
         return 'it counts a mailbox that the process does not read';
     }
-    if (bystanders.includes(model) || (model === 'Dummy' && claim !== undefined)) return undefined;
+    if (observerModels.includes(model) || (model === 'Dummy' && claim !== undefined)) return undefined;
     if (model === 'Endpoint' && users.length > 1 && users.some(({ mapping }) => mapping.uses === 'w'))
       return `one parameter reads the calls of ${variable}, and another answers them`;
     if (
       claim === undefined &&
       startingEmpty.includes(model) &&
-      this.isFilled(this.computable.initially(one.argument))
+      this.isInitialisedByHand(this.computable.initially(one.argument))
     )
       return `its initial state is not that of ${resourceStates[model]?.[1].split(/\W/)[0]}`;
-    const rivals = users.filter((user) => isOwnElement !== true || user.instance === one.instance);
-    const other = rivals.find((user) => baseOf(user) !== baseOf(one))?.mapping;
+    const sharers = users.filter((user) => isOwnElement !== true || user.instance === one.instance);
+    const other = sharers.find((user) => baseOf(user) !== baseOf(one))?.mapping;
     if (other !== undefined) return `${other.place} maps ${variable} via ${other.macro ?? 'no macro'}`;
     const writer = this.environment.find(({ changes }) => changes.includes(variable ?? ''));
     if (writer !== undefined && (isLocal ?? hasState) === true)
@@ -290,6 +324,7 @@ export class Bindings {
   }
 }
 
+/** Adds the labels at which the process may rely on a running task, if the argument is a task. */
 function withAwaitingLabels(one: BoundParameter, algorithm: LoweredAlgorithm): BoundParameter {
   const { instance, parameter, mapping } = one;
   if (mapping.macro !== 'Task') return one;
@@ -297,13 +332,17 @@ function withAwaitingLabels(one: BoundParameter, algorithm: LoweredAlgorithm): B
   return { ...one, mapping: { ...mapping, awaitedAt } };
 }
 
-/** A parameter that the archetype never touches needs no resource, so a macro of the user's is no obstacle there. */
-function isBystander({ mapping }: MappedParameter): boolean {
+/**
+ * True if the argument has no say in the resource of its variable. A parameter that the archetype never touches needs
+ * no resource, so even a macro of the user's is no obstacle there.
+ */
+function isObserver({ mapping }: MappedParameter): boolean {
   const model = bindableModelOf(mapping);
   if (model === undefined) return mapping.uses === '';
-  return bystanders.includes(model) || (model === 'Dummy' && mapping.claim !== undefined);
+  return observerModels.includes(model) || (model === 'Dummy' && mapping.claim !== undefined);
 }
 
+/** The model whose resource this argument works on. All users of a variable must agree on it. */
 function baseOf({ mapping }: MappedParameter): string | undefined {
   const model = bindableModelOf(mapping);
   return model && (modelTraits[model].base ?? model);
@@ -313,7 +352,10 @@ function isOnlySelf(keys: Core | undefined): boolean {
   return keys?.kind === 'set' && keys.elements.every(isSelf);
 }
 
-/** `[i \in Ids |-> e][self]` needs no `Ids`, which often only the model knows. */
+/**
+ * The expression `whole[self]`. For `[i \in Ids |-> e]` it is `e` with `self` for `i`, because often only the model
+ * knows `Ids`.
+ */
 function elementAtSelf(whole: Core): Core {
   const { span } = whole;
   const self: Core = { kind: 'name', symbol: { kind: 'self', name: 'self', span: undefined }, span };
@@ -325,7 +367,7 @@ function elementAtSelf(whole: Core): Core {
   return { kind: 'functionApplication', function: whole, args: [self], span };
 }
 
-/** The type of a field, in the records that have it. */
+/** The type of a field, in the records that have it. The field `''` stands for the whole value. */
 function partOf(type: SpecType | undefined, field: string | undefined): SpecType | undefined {
   if (type === undefined || field === undefined) return undefined;
   if (field === '') return type;
@@ -337,7 +379,10 @@ function partOf(type: SpecType | undefined, field: string | undefined): SpecType
   return parts.length === 0 ? undefined : unionOf(parts);
 }
 
-/** Equal for equal sets. Names were replaced by their values, so equal text at the top would not be enough. */
+/**
+ * A key that is equal for equal sets of indices. It covers every node, because names were replaced by their values, so
+ * the text of the whole expression would not be enough.
+ */
 export function keyOf(set: Core): string {
   return coreNodes(set.kind === 'set' ? set.elements : [set])
     .map((node) => (node.kind === 'name' ? node.symbol.name : spanText(node.span)))

@@ -1,10 +1,16 @@
+/**
+ * Lists the `ref` arguments of a spec's `instance` lines, each with the variable and the mapping macro that the model
+ * gives it. The list only restates the spec, and the checker, log validation and the warnings read it too. bindings.ts
+ * draws the conclusions for a node.
+ */
 import type { Mapping } from '../../../catalogue/resource-models.ts';
 import type { Core, LoweredAlgorithm, LoweredArchetype, LoweredInstance } from '../../lower/index.ts';
 import { isOfLibrary } from '../../resolve/index.ts';
 import type { ArchetypeParameterSymbol } from '../../resolve/index.ts';
-import { placeOf } from '../program/section-helpers.ts';
+import { placeOf } from '../text/spans.ts';
 import { directionsIn } from '../types/directions.ts';
 
+/** One `ref` parameter of one `instance` line. */
 export interface MappedParameter {
   readonly instance: LoweredInstance;
   readonly parameter: ArchetypeParameterSymbol;
@@ -39,6 +45,10 @@ export function mappedParameters(algorithm: LoweredAlgorithm): readonly MappedPa
   );
 }
 
+/**
+ * The fields of a mapping that name its macro. A *claim* in the settings says that a built-in resource stands behind
+ * the user's macro. The mapping then names the built-in macro, and keeps the user's as `claim`.
+ */
 function macroFields(
   macro: LoweredAlgorithm['mappingMacros'][number] | undefined,
   claimed: string | undefined,

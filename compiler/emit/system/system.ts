@@ -1,13 +1,21 @@
-/** Emits a module's assumptions and processes, as an `MPCalSystem` of runtime/kernel/archetype.ts. */
+/**
+ * A check covers one system: certain constants, processes and resources. A host could run the same archetypes in quite
+ * another. So a module ends with what the check assumed: each conjunct of an ASSUME, and each `instance` line with its
+ * mappings.
+ *
+ * The kernel compares each new context with that description, and a node creates resources from it. This file only
+ * writes it, as an `MPCalSystem` of runtime/kernel/archetype.ts. assumptions.ts and bindings.ts decide what it says.
+ * Its expressions become closures, because they need `self` or the constants.
+ */
 import { isMailbox, modelTraits } from '../../../catalogue/resource-models.ts';
 import type { Doc } from '../../layout/index.ts';
 import { blockOf, hardLine, list } from '../../layout/index.ts';
 import type { Core, LoweredArchetype, LoweredInstance, LoweredSpec } from '../../lower/index.ts';
 import { Block } from '../expressions/block.ts';
 import type { ExpressionEmitter } from '../expressions/expressions.ts';
-import type { Landmarks } from '../program/landmarks.ts';
+import type { LineAnchors } from '../program/line-anchors.ts';
 import { constantNamesIn } from '../program/needed-constants.ts';
-import { placeOf } from '../program/section-helpers.ts';
+import { placeOf } from '../text/spans.ts';
 import { lines, objectOf } from '../text/literals.ts';
 import { quote } from '../text/names.ts';
 import { keyText, membersDoc, propertyText } from '../types/declarations.ts';
@@ -24,10 +32,13 @@ import { archetypeOf } from './processes.ts';
 export const systemName = 'spec$system';
 const argumentOf = 'argument$';
 
+/** One `instance` line. An expression is undefined if a program cannot compute it. */
 interface Process {
   readonly instance: LoweredInstance;
   readonly body: LoweredArchetype;
+  /** The set of its ids. */
   readonly ids: Core | undefined;
+  /** The arguments of its value parameters. */
   readonly values: readonly (readonly [name: string, value: Core | undefined])[];
   readonly parameters: readonly BoundParameter[];
 }
@@ -41,7 +52,7 @@ export class SystemEmitter {
   constructor(spec: LoweredSpec, types: SpecTypes, computable: Computable) {
     const { algorithm } = spec;
     this.spec = spec;
-    // No host can break one that reads no constant.
+    // No host can break an assumption that reads no constant.
     this.assumptions = assumptionsOf(spec, computable).filter(
       ({ assumption }) => assumption.constants.length > 0,
     );
@@ -69,7 +80,9 @@ export class SystemEmitter {
     });
   }
 
-  /** All that `emit` evaluates, apart from the expressions of types. */
+  /**
+   * The expressions that the emitted code evaluates, apart from those of types. The module must have their definitions.
+   */
   get expressions(): readonly Core[] {
     return [
       ...this.assumptions.map(({ assumption, core }) =>
@@ -89,8 +102,10 @@ export class SystemEmitter {
 
   emit(emitter: ExpressionEmitter, exported: ExportedTypes): Doc {
     const { module } = emitter;
-    const { landmarks } = module.sites;
-    const record = recordOf.bind(undefined, landmarks);
+    const { anchors } = module.sites;
+    const record = recordOf.bind(undefined, anchors);
+    // A function that takes only the parameters it uses. With `body`, it can read the value parameters through
+    // `argumentOf`.
     const closure = (result: (block: Block) => Doc, body?: LoweredArchetype): Doc => {
       const block = new Block(undefined, module.isTaken);
       const params = body?.params.map((one) => block.bind(one, `${argumentOf}(${quote(one.name)})`));
@@ -106,6 +121,7 @@ export class SystemEmitter {
     };
     const computed = (core: Core | undefined): Doc | undefined =>
       core && closure((block) => emitter.value(core, block));
+    // The complete description of a mapping: its plain data, and the code for its values and schemas.
     const whole = (
       data: object,
       { initial, examples, elements, reads, writes }: BoundParameter,
@@ -144,7 +160,7 @@ export class SystemEmitter {
         value: whole(rest, one, body),
       };
       common.set(key, known);
-      return `{ ...${known.name}, place: ${landmarks.placeCode(place)}, uses: ${quote(uses)} }`;
+      return `{ ...${known.name}, place: ${anchors.placeCode(place)}, uses: ${quote(uses)} }`;
     };
     const assumptions = this.assumptions.map(({ assumption, core }) =>
       record(assumption, { value: assumption.obstacle === undefined ? computed(core) : undefined }),
@@ -153,7 +169,7 @@ export class SystemEmitter {
       objectOf([
         ['name', quote(instance.name)],
         ['archetype', quote(body.name)],
-        ['place', landmarks.placeCode(placeOf(instance.span))],
+        ['place', anchors.placeCode(placeOf(instance.span))],
         ['ids', computed(ids) ?? 'undefined'],
         [
           'values',
@@ -194,7 +210,10 @@ export class SystemEmitter {
     ];
   }
 
-  /** The members from which runtime/node/binding/types.ts derives what a host must pass. */
+  /**
+   * The members of `~models` in an archetype's bindings, from which runtime/node/binding/types.ts derives what a host
+   * must pass. A parameter is listed only if all instances give it the same model.
+   */
   modelsOf(archetype: LoweredArchetype, exported: ExportedTypes): readonly Doc[] {
     const all = this.processes.flatMap(({ body, parameters }) => (body === archetype ? parameters : []));
     return archetype.params.flatMap((parameter) => {
@@ -229,10 +248,12 @@ export class SystemEmitter {
   }
 }
 
+/** A union type of string literals. Undefined if there are none. */
 function oneOf(names: readonly string[]): string | undefined {
   return names.length === 0 ? undefined : [...new Set(names)].map(quote).join(' | ');
 }
 
+/** Names the constant, if the value is just that constant. */
 function constantAs(value: Core | undefined): { readonly constant?: string } {
   return value?.kind === 'name' && value.symbol.kind === 'constant' ? { constant: value.symbol.name } : {};
 }
@@ -249,19 +270,17 @@ function membersOf(fields: Readonly<Record<string, Doc | undefined>>): readonly 
 
 /** An object with plain `data` on one line, and then `code`. */
 function recordOf(
-  landmarks: Landmarks,
+  anchors: LineAnchors,
   data: object,
   code: Readonly<Record<string, Doc | undefined>> = {},
 ): Doc {
-  const textOf = (value: unknown): string =>
-    Array.isArray(value)
-      ? `[${value.map(textOf).join(', ')}]`
-      : typeof value === 'string'
-        ? quote(value)
-        : String(value);
-  const plain = Object.entries(data).map(
-    ([name, value]) =>
-      `${name}: ${name === 'place' || name === 'obstacle' ? landmarks.placeCode(String(value)) : textOf(value)}`,
-  );
+  const textOf = (value: unknown): string => {
+    if (Array.isArray(value)) return `[${value.map(textOf).join(', ')}]`;
+    return typeof value === 'string' ? quote(value) : String(value);
+  };
+  const plain = Object.entries(data).map(([name, value]) => {
+    const mayHaveLine = name === 'place' || name === 'obstacle';
+    return `${name}: ${mayHaveLine ? anchors.placeCode(String(value)) : textOf(value)}`;
+  });
   return membersDoc([...(plain.length === 0 ? [] : [plain.join(', ')]), ...membersOf(code)], ',');
 }

@@ -1,4 +1,16 @@
-/** Finds the variables, and the elements of them, that the processes of a declaration can touch. */
+/**
+ * Finds the variables, and the elements of them, that the processes of a declaration can touch. A node needs this to
+ * open the right mailboxes, and the checker to know which elements a crash resets.
+ *
+ * The analysis writes the first index of each access in terms of `self` and the constants. It follows locals that never
+ * change, `with` and the arguments of procedures:
+ *
+ *     m := net[self]                        reads the keys {self}
+ *     with (p \in Peers) { net[p] := m }    writes the keys Peers
+ *     net[m.from] := reply                  may write any key
+ *
+ * Conditions are ignored, so the result is a superset of the real accesses.
+ */
 import { anyCore, coreNodes, mapCore } from '../../lower/index.ts';
 import type { Core, CoreArgument, LoweredArchetype, Step } from '../../lower/index.ts';
 import { stepExpressions, stepsWithin } from '../definitions.ts';
@@ -15,8 +27,10 @@ export interface VariableUse {
   readonly parameter?: { readonly name: string };
 }
 
+/** A larger index counts as unknown. */
 const mostNodes = 500;
 
+/** The variable behind a name, and the way in which the process reaches it. */
 type Target = Pick<VariableUse, 'variable' | 'macro' | 'parameter'>;
 
 /** The known facts about the names in one body. */
@@ -29,7 +43,10 @@ interface Scope {
   readonly ranges: Map<object, Core>;
 }
 
-/** `isConstant` must be true only for a definition that depends on nothing but its arguments and constants. */
+/**
+ * The accesses of a declaration, including those of the procedures that it calls. `isConstant` must be true only for a
+ * definition that depends on nothing but its arguments and constants.
+ */
 export function variableUses(
   { body, instance }: ModelDeclaration,
   layout: ModelLayout,
@@ -96,6 +113,7 @@ class UseFinder {
     return anyCore(result, (node) => (size += 1) > mostNodes || varies(node)) ? undefined : result;
   }
 
+  /** Collects the accesses of a body. `callers` are the bodies whose calls lead here. */
   visit(body: LoweredArchetype, scope: Scope, callers: readonly LoweredArchetype[]): void {
     for (const { symbol, initial } of body.variables) {
       if (initial === undefined) continue;
@@ -143,6 +161,7 @@ class UseFinder {
       const argument = step.args[position];
       if (argument === undefined) return;
       if (argument.kind === 'value') {
+        // A recursive call may pass other values each time, so its arguments count as unknown.
         if (!callers.includes(procedure))
           this.bind(procedure, parameter, this.fixed(argument.value, outer), scope);
         return;
@@ -153,6 +172,7 @@ class UseFinder {
           : this.global(argument.variable);
       if (target !== undefined) scope.targets.set(parameter, target);
     });
+    // Without known values, the targets determine all accesses, so one visit is enough. This also ends recursion.
     if (scope.values.size === 0) {
       const targets = procedure.params.map((parameter) => scope.targets.get(parameter));
       const key = JSON.stringify([

@@ -1,8 +1,9 @@
-/** Object and array literals. */
+/** Lays out the object and array literals of a TypeScript module, with one entry per line so that diffs stay small. */
 import type { Doc } from '../../layout/index.ts';
 import { hardLine, indent, join, list } from '../../layout/index.ts';
 import { quote } from './names.ts';
 
+/** An object literal. A property whose value is its own name is written in shorthand. */
 export function objectOf(properties: readonly (readonly [name: string, value: Doc])[]): Doc {
   return lines(
     '{',

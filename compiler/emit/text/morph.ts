@@ -1,3 +1,10 @@
+/**
+ * All calls of ts-morph, a wrapper around the TypeScript compiler. It builds the files that users edit, checks the
+ * syntax of a generated module, and removes a module's types.
+ *
+ * The module itself is not built with it, but as documents of compiler/layout. So compiling also works where ts-morph
+ * cannot be loaded, such as in a browser.
+ */
 import type * as TsMorph from 'ts-morph';
 
 /**
@@ -63,7 +70,10 @@ export function commonJsOf(typescript: string): string {
   return ts.transpileModule(typescript, { compilerOptions }).outputText;
 }
 
-/** Throws if generated TypeScript has a syntax error, which means a bug in the emitter. It needs ts-morph to tell. */
+/**
+ * Throws if generated TypeScript has a syntax error, which means a bug in the emitter. Without ts-morph it checks
+ * nothing, and throws only if the check `isRequired`.
+ */
 export function assertSyntax(fileName: string, text: string, isRequired = false): void {
   const ts = loadTsMorph()?.ts;
   if (ts === undefined) {

@@ -1,3 +1,16 @@
+/**
+ * Turns TLA+ names and strings into JavaScript's. A spec may name something `default`, `(+)` or `M!Op`, and none of
+ * these is an identifier:
+ *
+ *     default  ->  default_
+ *     (+)      ->  infixCirclePlus
+ *     M!Op     ->  M_Op
+ *
+ * Two names may get the same identifier, so a scope passes each one through `uniqueName`. A TLA+ identifier never
+ * contains `$`. The emitters therefore put a `$` into names of their own, such as `line$`, which then cannot clash with
+ * the spec's.
+ */
+
 /** Words that cannot name something in a TypeScript module, and globals that would be confusing to hide. */
 const reservedWords: ReadonlySet<string> = new Set(
   (
@@ -39,7 +52,7 @@ const symbolWords: Readonly<Record<string, string>> = {
   ']': 'RightBracket',
 };
 
-/** Symbols in brackets are one symbol each. */
+/** A symbol in brackets is one operator, so it gets one word. */
 const circledWords: Readonly<Record<string, string>> = {
   '(+)': 'CirclePlus',
   '(-)': 'CircleMinus',
@@ -75,7 +88,10 @@ export function checksumOf(text: string): string {
   return hashOf(text).toString(16).padStart(8, '0');
 }
 
-/** A short tag for a generated name. A counter would rename all later things when the spec gets a new one. */
+/**
+ * Four hexadecimal digits that distinguish a generated name, as in `literal$82f3`. With a counter instead, one new
+ * literal in the spec would rename all later ones.
+ */
 export function tagOf(text: string): string {
   return (hashOf(text) >>> 16).toString(16).padStart(4, '0');
 }
@@ -96,19 +112,20 @@ export function capitalised(name: string): string {
 
 /** A quoted TypeScript string. */
 export function quote(text: string): string {
-  if (/^[ !#-&(-[\]-~]*$/.test(text)) return `'${text}'`;
+  const needsNoEscape = /^[ !#-&(-[\]-~]*$/.test(text);
+  if (needsNoEscape) return `'${text}'`;
   const inside = JSON.stringify(text).slice(1, -1).replaceAll('\\"', '"').replaceAll("'", "\\'");
   return `'${inside.replaceAll('\u2028', '\\u2028').replaceAll('\u2029', '\\u2029')}'`;
 }
 
-/** Names that are already in use on a frame. */
+/** The properties that every frame has, which a variable of the spec must not overwrite. */
 const takenFields: ReadonlySet<string> = new Set([
   ...Object.getOwnPropertyNames(Object.prototype),
   'caller',
   'returnLabel',
 ]);
 
-/** The field of a frame that holds a variable. TLA+ names have no `$`. */
+/** The field of a frame that holds a variable. It has the variable's name, with a `$` added if that name is taken. */
 export function fieldNameFor(name: string): string {
   return takenFields.has(name) ? `${name}$` : name;
 }

@@ -1,3 +1,11 @@
+/**
+ * Renders generated code to text, and builds the source map that lets a stack trace point into the spec.
+ *
+ * Emitters wrap parts of their documents in `mark(span, ...)`, but a mark's line and column are known only once the
+ * line breaks are chosen. A document also takes far more memory than its text. So each declaration is rendered at once,
+ * to a *passage*: its text, and the positions of its marks within that text. The module can then order its passages
+ * freely, and `sourceMapOf` adds up their offsets.
+ */
 import { GenMapping, maybeAddSegment, setSourceContent, toEncodedMap } from '@jridgewell/gen-mapping';
 import { render } from '../../layout/index.ts';
 import type { Doc, LayoutSink } from '../../layout/index.ts';
@@ -10,10 +18,11 @@ interface Mark {
   readonly span: Span;
 }
 
-/** Whole lines of generated text. Documents take far more memory, so each declaration becomes a passage at once. */
+/** Whole lines of generated text, without a final newline. */
 export interface Passage {
   readonly text: string;
   readonly lineCount: number;
+  /** In the order of the text. Their lines count from the start of the passage. */
   readonly marks: readonly Mark[];
 }
 
@@ -23,6 +32,7 @@ export function passageOf(doc: Doc): Passage {
   return { text: writer.parts.join(''), lineCount: writer.line + 1, marks: writer.marks };
 }
 
+/** A passage that has no positions in the spec. */
 export function plainPassage(lines: readonly string[]): Passage {
   return { text: lines.join('\n'), lineCount: lines.length, marks: [] };
 }
@@ -55,10 +65,10 @@ export function sourceMapOf(
   return JSON.stringify(toEncodedMap(map));
 }
 
-/** A newline and the indentation after it, by its width. */
+/** A cache of the strings that start a line: a newline and its indentation, by the width of the indentation. */
 const lineStarts: string[] = [];
 
-/** Empty lines are not indented. */
+/** Collects the output of `render`, and notes the position of each mark. */
 class PassageWriter implements LayoutSink {
   readonly parts: string[] = [];
   readonly marks: Mark[] = [];
@@ -80,6 +90,7 @@ class PassageWriter implements LayoutSink {
 
   newLine(indent: number): void {
     const { parts } = this;
+    // An empty line loses its indentation.
     if (this.isLineEmpty) parts[parts.length - 1] = '\n';
     parts.push((lineStarts[indent] ??= `\n${' '.repeat(indent)}`));
     this.isLineEmpty = true;

@@ -1,4 +1,16 @@
-/** Finds the loops over a set whose results the runtime can remember, so that a section need not visit every deadline. */
+/**
+ * A server may wait for the first of a million leases to expire:
+ *
+ *     with (id \in DOMAIN leases) { await leases[id].deadline <= clock; ... }
+ *
+ * Marked comparisons give that section its deadline, but each evaluation would still visit every lease.
+ * runtime/kernel/timed-selection.ts avoids that by remembering the results for the parts of the set that have not
+ * changed.
+ *
+ * A remembered result is valid only while everything else that the condition reads is the same. So this file finds
+ * those *inputs* for each filter, quantifier and `with` whose condition depends on the time. If it cannot list them,
+ * the loop stays an ordinary one.
+ */
 import type { ArchetypeParameterSymbol, BoundNameSymbol } from '../../resolve/index.ts';
 import type { ChooseStep, Core, CoreArgument, Step, TimedLoop } from '../../lower/index.ts';
 import {
@@ -15,19 +27,19 @@ import {
   substituted,
 } from '../../lower/index.ts';
 import type { Replace } from '../../lower/index.ts';
-import { exactRate } from './drift.ts';
-import type { Drift } from './drift.ts';
+import { exactRate } from './growth.ts';
+import type { Growth } from './growth.ts';
 
-/** What is known about the names around a loop. */
-interface Surroundings {
-  readonly driftOf: (symbol: object) => Drift;
+/** The facts about the names that are in scope at a loop. */
+interface LoopScope {
+  readonly growthOf: (symbol: object) => Growth;
   /** True for a definition of a LET. */
   readonly isLocal: (symbol: object) => boolean;
   /** True if a definition of a LET reads a resource when it is first used. */
   readonly hasLazyReads: boolean;
 }
 
-/** The parts of a filter, or of a quantifier with one pattern. */
+/** The parts of a filter, or of a quantifier with one pattern. Undefined for any other expression. */
 export function loopParts(core: Core) {
   if (core.kind === 'setFilter') return { pattern: core.pattern, set: core.set, condition: core.predicate };
   if (core.kind !== 'quantifier' || core.bounds.length !== 1) return undefined;
@@ -38,20 +50,22 @@ export function loopParts(core: Core) {
   return pattern === undefined || others.length > 0 ? undefined : { pattern, set, condition: core.body };
 }
 
-/** Marks the expression if it is such a loop. */
-export function withLoop(core: Core, source: ArchetypeParameterSymbol, around: Surroundings): Core {
+/** Marks a filter or a quantifier whose results can be remembered. Returns any other expression unchanged. */
+export function withLoop(core: Core, source: ArchetypeParameterSymbol, scope: LoopScope): Core {
   const parts = loopParts(core);
   if (parts === undefined || core.loop !== undefined || core.onDemand === true) return core;
   const element = isPatternTuple(parts.pattern) ? undefined : parts.pattern;
   const own = patternSymbols(parts.pattern);
-  return { ...core, loop: loopOver(parts.set, element, own, parts.condition, source, around) };
+  return { ...core, loop: loopOver(parts.set, element, own, parts.condition, source, scope) };
 }
 
+/** The symbol or temporary that a node refers to. */
 function symbolOf(node: CoreArgument): object | undefined {
   if (node.kind === 'name') return node.symbol;
   return node.kind === 'temporary' ? node.temporary : operatorUsedBy(node);
 }
 
+/** The names that a node binds for its operands. */
 function declaredBy(node: CoreArgument): readonly object[] {
   if (node.kind === 'lambda') return node.params;
   if (node.kind === 'let')
@@ -64,33 +78,39 @@ function declaredBy(node: CoreArgument): readonly object[] {
 }
 
 /** True for the same variable, or the same field of one. */
-function isSamePlace(a: Core, b: Core): boolean {
-  if (a.kind === 'field') return b.kind === 'field' && a.name === b.name && isSamePlace(a.record, b.record);
+function isSameVariable(a: Core, b: Core): boolean {
+  if (a.kind === 'field')
+    return b.kind === 'field' && a.name === b.name && isSameVariable(a.record, b.record);
   return (a.kind === 'name' || a.kind === 'temporary') && symbolOf(a) === symbolOf(b);
 }
 
-/** Undefined if the condition uses something that cannot be compared from one section to the next. */
+/**
+ * Finds the inputs of a loop's condition. `own` has the names that the loop binds. Undefined if the condition uses
+ * something that cannot be compared from one evaluation to the next.
+ */
 function loopOver(
   set: Core,
   element: BoundNameSymbol | undefined,
   own: readonly object[],
   condition: Core,
   source: ArchetypeParameterSymbol,
-  { driftOf, isLocal, hasLazyReads }: Surroundings,
+  { growthOf, isLocal, hasLazyReads }: LoopScope,
 ): TimedLoop | undefined {
   const operand = set.kind === 'primitive' && set.operator === 'DOMAIN' ? set.args[0] : undefined;
-  const map = operand && isSamePlace(operand, operand) ? operand : undefined;
+  // Comparing the operand with itself tests that it is a variable or a field of one.
+  const map = operand && isSameVariable(operand, operand) ? operand : undefined;
   const seen = new Set([...own, ...coreNodes([condition]).flatMap(declaredBy)]);
   const inputs: TimedLoop['inputs'][number][] = [];
   const collect = (node: CoreArgument): boolean => {
     if (node.kind === 'nestedRead' || node.kind === 'atSign') return false;
-    if (map && node.kind === 'functionApplication' && isSamePlace(map, node.function))
+    // In a loop over `DOMAIN f`, `f[element]` is no input: the runtime notices which entries of `f` have changed.
+    if (map && node.kind === 'functionApplication' && isSameVariable(map, node.function))
       if (node.args.length === 1 && symbolOf(node.args[0] as Core) === element && element) return true;
     const symbol = symbolOf(node);
     const isFixed =
       node.kind === 'name' ? ['constant', 'self'].includes(node.symbol.kind) : node.kind !== 'temporary';
     if (symbol !== undefined && !seen.has(symbol) && (!isFixed || isLocal(symbol))) {
-      const rate = exactRate(driftOf(symbol));
+      const rate = exactRate(growthOf(symbol));
       if (rate === undefined || node.kind === 'operatorReference' || coreChildren(node).length > 0)
         return false;
       // Inputs are evaluated even if the condition never reaches them.
@@ -104,16 +124,16 @@ function loopOver(
 }
 
 /**
- * The guard of `with (x \in S) { await P; ... }`, if P changes with the time. The steps must have their marks. Only reads
- * and bindings may precede the `await`, and the guard stops at the first conjunct that needs another parameter's value.
+ * Gives `with (x \in S) { await P; ... }` a guard, if P changes with the time. The guard is P as a function of `x` and
+ * the clock's reading, with which the runtime skips the elements that would block.
+ *
+ * The steps must already have their marks. Only reads and bindings may precede the `await`, and the guard stops at the
+ * first conjunct that needs another parameter's value.
  */
-export function withGuard(
-  step: ChooseStep,
-  source: ArchetypeParameterSymbol,
-  around: Surroundings,
-): ChooseStep {
+export function withGuard(step: ChooseStep, source: ArchetypeParameterSymbol, scope: LoopScope): ChooseStep {
   const { span } = step;
   const reading = { kind: 'parameter', name: 'now', span, arity: 0 } as const;
+  // The temporaries that were read from the clock, and those that were read from other parameters.
   const times = new Set<object>();
   const others = new Set<object>();
   const detached: Replace = (node) =>
@@ -149,6 +169,6 @@ export function withGuard(
     condition,
     (node) => 'rates' in node && Object.hasOwn(node.rates ?? {}, source.name),
   );
-  const loop = isTimed && loopOver(step.set, step.symbol, [step.symbol, reading], condition, source, around);
+  const loop = isTimed && loopOver(step.set, step.symbol, [step.symbol, reading], condition, source, scope);
   return loop ? { ...step, guard: { loop, reading, condition } } : step;
 }

@@ -1,4 +1,13 @@
-/** Emits the marked operators as calls of runtime/kernel/forecast.ts and timed-selection.ts. */
+/**
+ * Emits the expressions that timed-sections.ts has marked. Each becomes a call of runtime/kernel/forecast.ts or
+ * timed-selection.ts, which computes the usual result and also notes when that result will change. `await state > old`
+ * becomes:
+ *
+ *     const rates$41fb = { state: [1, 1] } as const;
+ *     if (!timedComparison(iface, rates$41fb, greaterThan, state, old)) return BLOCKED;
+ *
+ * The rates say: if `state` is a clock, then `state - old` grows by at least 1 and at most 1 per millisecond.
+ */
 import type { Doc } from '../../layout/index.ts';
 import { callOf, list } from '../../layout/index.ts';
 import type { ChooseStep, Core, Rate, TimedLoop } from '../../lower/index.ts';
@@ -10,7 +19,7 @@ import type { ModuleContext } from '../program/module-context.ts';
 import { fieldNameFor, quote, uniqueName } from '../text/names.ts';
 import { loopParts } from './loops.ts';
 
-/** Undefined for an expression without a mark. */
+/** Emits a marked loop, comparison or division. Undefined for an expression without a mark. */
 export function timedOperation(core: Core, emitter: ExpressionEmitting, block: Block): Emitted | undefined {
   const { module } = emitter;
   const parts = core.loop && loopParts(core);
@@ -39,7 +48,7 @@ export function timedOperation(core: Core, emitter: ExpressionEmitting, block: B
 }
 
 /** The statement that precedes the choice of a guarded `with`. `set` is the local that holds its set. */
-export function narrowing(
+export function narrowChoiceStatement(
   { symbol }: ChooseStep,
   { loop, reading, condition }: NonNullable<ChooseStep['guard']>,
   set: string,
@@ -51,6 +60,7 @@ export function narrowing(
   return [callOf(emitter.module.use('narrowChoice'), args), ';'];
 }
 
+/** The module constant with the rates of an operator, for each parameter that may be a clock. */
 function hoistedRates(rates: Readonly<Record<string, Rate>>, module: ModuleContext): string {
   const entries = Object.entries(rates).map(([name, { least, most, per, gives }]) => {
     const parts = [least, most, per, gives === 'held' ? quote(gives) : gives];
@@ -61,6 +71,10 @@ function hoistedRates(rates: Readonly<Record<string, Rate>>, module: ModuleConte
   return module.hoist('rates', text, text);
 }
 
+/**
+ * The arguments with which all timed loops begin: `iface`, the description of the loop, its set or function, and its
+ * inputs.
+ */
 function loopArguments(
   loop: TimedLoop,
   set: () => Doc,
@@ -75,7 +89,7 @@ function loopArguments(
     `rates: [${inputs.map(({ rate }) => rate).join(', ')}]`,
   ];
   const text = `{ ${fields.join(', ')} }`;
-  // The runtime tells loops apart by the identity of this object.
+  // The runtime identifies a loop by this object, so two loops must not share one.
   const key = uniqueName(`loop ${text}`, (one) => module.hoisted.has(one));
   return [
     block.use('iface'),

@@ -1,3 +1,14 @@
+/**
+ * The part of the analysis in timed-sections.ts that handles expressions. It assumes that one parameter, the *source*,
+ * is a clock, and computes the growth of each expression from the growths of its operands.
+ *
+ * The key case is a comparison. In `clock - start >= 500`, the difference of the two sides grows at a known rate. The
+ * comparison is *marked* with that rate, so that it will tell the runtime when its result changes. Until then its
+ * result is constant, so its own growth is `none`.
+ *
+ * A comparison may hide in a definition, as in `IsDue(job, clock)`. Other callers of `IsDue` pass no clock, so the
+ * definition itself cannot be marked. Its body is instead unfolded into the section, up to a limit.
+ */
 import type { ArchetypeParameterSymbol } from '../../resolve/index.ts';
 import type {
   Core,
@@ -20,38 +31,40 @@ import {
 } from '../../lower/index.ts';
 import type { Definitions } from '../definitions.ts';
 import { standardUsedBy } from '../expressions/standard-operators.ts';
-import { oneOf, scaled, sum } from './drift.ts';
-import type { Drift, Quotients } from './drift.ts';
+import { oneOf, scaled, sum } from './growth.ts';
+import type { Growth, Quotients } from './growth.ts';
 import { withLoop } from './loops.ts';
 
-/** An expression with its marks. */
-export interface Traced<T = Core> {
+/** An expression with its marks, and the growth of its value. */
+export interface Analysed<T = Core> {
   readonly core: T;
-  readonly drift: Drift;
+  readonly growth: Growth;
 }
 
 const orderings: ReadonlySet<string> = new Set(['lessThan', 'lessOrEqual', 'greaterThan', 'greaterOrEqual']);
 const equalities: ReadonlySet<string> = new Set(['=', '#', '/=']);
-/** Definitions that use each other could unfold to any size. */
+/** The limit for one pass over a section. Definitions that use each other could otherwise unfold to any size. */
 const mostUnfoldings = 200;
 
-/** Follows the value of one parameter through expressions, as if it were a clock, and marks where it is compared. */
 export class TimedExpressions {
-  /** By symbol or temporary. All others stand still. */
-  drifts = new Map<object, Drift>();
-  /** The first expression that decides something, and depends on the time in a way that we cannot follow. */
+  /** By symbol or temporary. A name without an entry is constant. */
+  growths = new Map<object, Growth>();
+  /** The first expression that decides the section's path, and depends on the time in a way that cannot be followed. */
   obstacle: Core | undefined = undefined;
-  /** True once the time has flowed into a resource, from which any read may take it. */
+  /** True once a value that depends on the time was written to a resource. Any later read may return it. */
   hasEscaped = false;
+  /** True once a LET definition was found that reads a resource when it is first used. */
   hasLazyReads = false;
   /** The number of marks so far. */
   marks = 0;
   private readonly source: ArchetypeParameterSymbol;
   private readonly definitions: Definitions;
   private readonly quotients: Quotients;
+  /** True in the last pass, which also marks loops (loops.ts). */
   readonly marksLoops: boolean;
   private readonly lets = new Map<object, CoreDefinition>();
-  private readonly underWay = new Set<object>();
+  /** The recursive definitions that are being unfolded. Each is unfolded only once. */
+  private readonly inProgress = new Set<object>();
   private unfoldings = 0;
 
   constructor(
@@ -66,36 +79,42 @@ export class TimedExpressions {
     this.marksLoops = marksLoops;
   }
 
-  readonly driftOf = (symbol: object): Drift => this.drifts.get(symbol) ?? 'none';
+  readonly growthOf = (symbol: object): Growth => this.growths.get(symbol) ?? 'none';
   readonly isLocal = (symbol: object): boolean => this.lets.has(symbol);
 
-  /** Marks an expression that decides what the section does next. */
+  /**
+   * Marks an expression that decides what the section does next. It must be constant between the marked changes, or
+   * else it is an obstacle.
+   */
   decisive(core: Core): Core {
-    const traced = this.trace(core);
-    if (traced.drift !== 'none') this.obstacle ??= core;
-    return traced.core;
+    const analysed = this.analyse(core);
+    if (analysed.growth !== 'none') this.obstacle ??= core;
+    return analysed.core;
   }
 
-  trace(core: Core): Traced {
+  /** Marks an expression, and computes its growth. */
+  analyse(core: Core): Analysed {
     switch (core.kind) {
       case 'name':
-        return { core, drift: this.driftOf(core.symbol) };
+        return { core, growth: this.growthOf(core.symbol) };
       case 'temporary':
-        return { core, drift: this.driftOf(core.temporary) };
+        return { core, growth: this.growthOf(core.temporary) };
       case 'nestedRead': {
         if (core.parameter === this.source) this.obstacle ??= core;
         const indices = core.indices.map((index) => this.decisive(index));
-        return { core: { ...core, indices }, drift: this.hasEscaped ? 'unknown' : 'none' };
+        return { core: { ...core, indices }, growth: this.hasEscaped ? 'unknown' : 'none' };
       }
       case 'let':
         return this.let(core);
       case 'if':
       case 'case': {
         const { core: marked, parts } = this.children(core);
+        // The children of an IF begin with its condition. Those of a CASE alternate, and OTHER comes last.
         const isValue = (position: number): boolean =>
           core.kind === 'if' ? position > 0 : position % 2 === 1 || position === 2 * core.arms.length;
-        const isSettled = parts.every((drift, position) => isValue(position) || drift === 'none');
-        return { core: marked, drift: isSettled ? oneOf(parts.filter((_, at) => isValue(at))) : 'unknown' };
+        const isChoiceConstant = parts.every((growth, position) => isValue(position) || growth === 'none');
+        const growth = isChoiceConstant ? oneOf(parts.filter((_, at) => isValue(at))) : 'unknown';
+        return { core: marked, growth };
       }
       case 'apply':
         return core.operator.kind === 'standard' ? this.standard(core) : this.defined(core);
@@ -104,33 +123,36 @@ export class TimedExpressions {
       default: {
         const before = this.marks;
         const { core: marked, parts } = this.children(core);
-        const drift = unlessAny(parts);
-        const isLoop = this.marksLoops && drift === 'none' && this.marks > before;
-        return { core: isLoop ? withLoop(marked, this.source, this) : marked, drift };
+        const growth = constantIfAll(parts);
+        const isLoop = this.marksLoops && growth === 'none' && this.marks > before;
+        return { core: isLoop ? withLoop(marked, this.source, this) : marked, growth };
       }
     }
   }
 
-  /** The parameters of an operator stand still if all other arguments do. Otherwise the result is unknown anyway. */
-  private argument(argument: CoreArgument): Traced<CoreArgument> {
-    if (isExpression(argument)) return this.trace(argument);
+  /**
+   * Analyses an argument of any kind. The parameters of a LAMBDA count as constant. That is right if all other
+   * arguments are constant, and otherwise the result is unknown anyway.
+   */
+  private argument(argument: CoreArgument): Analysed<CoreArgument> {
+    if (isExpression(argument)) return this.analyse(argument);
     if (argument.kind === 'operatorReference') {
       const { operator } = argument;
       return {
         core: argument,
-        drift: typeof operator === 'string' ? 'none' : unlessAny([this.driftOf(operator)]),
+        growth: typeof operator === 'string' ? 'none' : constantIfAll([this.growthOf(operator)]),
       };
     }
-    const body = this.trace(argument.body);
-    return { core: { ...argument, body: body.core }, drift: unlessAny([body.drift]) };
+    const body = this.analyse(argument.body);
+    return { core: { ...argument, body: body.core }, growth: constantIfAll([body.growth]) };
   }
 
-  private children<T extends Core>(core: T): { readonly core: T; readonly parts: readonly Drift[] } {
-    const parts: Drift[] = [];
+  private children<T extends Core>(core: T): { readonly core: T; readonly parts: readonly Growth[] } {
+    const parts: Growth[] = [];
     const marked = mapChildren(core, (child) => {
-      const traced = this.argument(child);
-      parts.push(traced.drift);
-      return traced.core;
+      const analysed = this.argument(child);
+      parts.push(analysed.growth);
+      return analysed.core;
     });
     return { core: marked as T, parts };
   }
@@ -140,22 +162,26 @@ export class TimedExpressions {
     return { ...core, rates: { ...core.rates, [this.source.name]: rate } };
   }
 
-  private comparison(core: Core, [a = 'none', b = 'none']: readonly Drift[]): Traced {
-    const drift = sum(a, scaled(b, -1));
-    return typeof drift === 'string' ? { core, drift } : { core: this.marked(core, drift), drift: 'none' };
+  private comparison(core: Core, [a = 'none', b = 'none']: readonly Growth[]): Analysed {
+    const growth = sum(a, scaled(b, -1));
+    return typeof growth === 'string'
+      ? { core, growth }
+      : { core: this.marked(core, growth), growth: 'none' };
   }
 
-  private primitive(original: Extract<Core, { kind: 'primitive' }>): Traced {
+  private primitive(original: Extract<Core, { kind: 'primitive' }>): Analysed {
     const { core, parts } = this.children(original);
     const { operator, span } = core;
     const [element, set] = original.args as readonly [Core, Core | undefined];
-    // Nobody waits for one exact millisecond. Such a parameter is no clock, and its code stays plain.
+    // Nobody waits for one exact millisecond. A read that is tested for equality is therefore no clock, and its code
+    // stays plain.
     const isOfRead = original.args.some((side, at) => side.kind === 'temporary' && parts[at] !== 'none');
     if (equalities.has(operator) && !isOfRead) return this.comparison(core, parts);
-    const drift = unlessAny(parts);
+    const growth = constantIfAll(parts);
     const isTest = operator === '\\in' || operator === '\\notin';
-    if (drift === 'none' || !isTest || set?.kind !== 'apply' || standardUsedBy(set)?.function !== 'interval')
-      return { core, drift };
+    if (growth === 'none' || !isTest || set?.kind !== 'apply' || standardUsedBy(set)?.function !== 'interval')
+      return { core, growth };
+    // `x \in a..b` is analysed as `a <= x /\ x <= b`.
     const [low, high] = set.args as readonly [Core, Core];
     const atMost = { ...set.operator, name: '<=' };
     const limits = [
@@ -163,106 +189,109 @@ export class TimedExpressions {
       [element, high],
     ].map((args): Core => ({ kind: 'apply', operator: atMost, args, span }));
     const inside: Core = { kind: 'primitive', operator: '/\\', args: limits, span };
-    return this.trace(
+    return this.analyse(
       operator === '\\in' ? inside : { kind: 'primitive', operator: '~', args: [inside], span },
     );
   }
 
-  private standard(original: CoreApply): Traced {
+  private standard(original: CoreApply): Analysed {
     const { core, parts } = this.children(original);
     const [a = 'none', b = 'none'] = parts;
-    if (parts.every((drift) => drift === 'none')) return { core, drift: 'none' };
+    if (parts.every((growth) => growth === 'none')) return { core, growth: 'none' };
     const name = standardUsedBy(core)?.function ?? '';
     if (orderings.has(name)) return this.comparison(core, parts);
     switch (name) {
       case 'add':
-        return { core, drift: sum(a, b) };
+        return { core, growth: sum(a, b) };
       case 'subtract':
-        return { core, drift: sum(a, scaled(b, -1)) };
+        return { core, growth: sum(a, scaled(b, -1)) };
       case 'negate':
-        return { core, drift: scaled(a, -1) };
+        return { core, growth: scaled(a, -1) };
       case 'multiply': {
         const factor = core.args[a === 'none' ? 0 : 1];
-        const drift =
+        const growth =
           factor?.kind === 'integer' ? scaled(a === 'none' ? b : a, Number(factor.value)) : 'unknown';
-        return { core, drift };
+        return { core, growth };
       }
       case 'divide':
       case 'modulo': {
-        if (typeof a === 'string' || a.least !== a.most || b !== 'none') return { core, drift: 'unknown' };
-        if (name === 'modulo') return { core: this.marked(core, a), drift: a };
+        if (typeof a === 'string' || a.least !== a.most || b !== 'none') return { core, growth: 'unknown' };
+        if (name === 'modulo') return { core: this.marked(core, a), growth: a };
         const gives = this.quotients.markOf(core.span, a);
         const sign = Math.sign(a.most);
-        const drift = gives === 'held' ? 'none' : { least: sign, most: sign, per: gives };
-        return { core: this.marked(core, { ...a, gives }), drift };
+        const growth = gives === 'held' ? 'none' : { least: sign, most: sign, per: gives };
+        return { core: this.marked(core, { ...a, gives }), growth };
       }
       default:
-        return { core, drift: 'unknown' };
+        return { core, growth: 'unknown' };
     }
   }
 
   // --- definitions ---
 
-  /** Each definition is traced for arguments that stand still. Other uses are unfolded. */
-  private let(core: CoreLet): Traced {
+  /** Analyses each definition for constant arguments. `defined` unfolds the calls that have other arguments. */
+  private let(core: CoreLet): Analysed {
     for (const definition of core.definitions) {
       this.lets.set(definition.symbol, definition);
-      this.drifts.delete(definition.symbol);
-      this.hasLazyReads ||= definitionChildren(definition).some(reads);
+      this.growths.delete(definition.symbol);
+      this.hasLazyReads ||= definitionChildren(definition).some(hasNestedRead);
     }
     const isRecursive = core.definitions.some(({ kind, symbol }) => kind === 'function' || symbol.recursive);
     const definitions = core.definitions.map((definition) => {
-      const parts: Drift[] = [];
+      const parts: Growth[] = [];
       const marked = mapDefinition(definition, (child) => {
-        const traced = this.argument(child);
-        parts.push(traced.drift);
-        return traced.core;
+        const analysed = this.argument(child);
+        parts.push(analysed.growth);
+        return analysed.core;
       });
-      this.drifts.set(definition.symbol, isRecursive ? unlessAny(parts) : (parts[0] as Drift));
+      this.growths.set(definition.symbol, isRecursive ? constantIfAll(parts) : (parts[0] as Growth));
       return marked;
     });
-    // A recursive use was taken to stand still, which holds only if all the definitions do.
-    if (isRecursive && definitions.some(({ symbol }) => this.driftOf(symbol) !== 'none'))
-      for (const { symbol } of definitions) this.drifts.set(symbol, 'unknown');
-    const body = this.trace(core.body);
-    return { core: { ...core, definitions, body: body.core }, drift: body.drift };
+    // A recursive use was taken to be constant, which holds only if all the definitions are.
+    if (isRecursive && definitions.some(({ symbol }) => this.growthOf(symbol) !== 'none'))
+      for (const { symbol } of definitions) this.growths.set(symbol, 'unknown');
+    const body = this.analyse(core.body);
+    return { core: { ...core, definitions, body: body.core }, growth: body.growth };
   }
 
-  private defined(original: CoreApply): Traced {
+  /** Analyses the call of a definition. If an argument has a rate, the body takes the place of the call. */
+  private defined(original: CoreApply): Analysed {
     const before = this.marks;
     const { core, parts } = this.children(original);
-    if (parts.every((drift) => drift === 'none')) return { core, drift: this.driftOf(core.operator) };
+    if (parts.every((growth) => growth === 'none')) return { core, growth: this.growthOf(core.operator) };
     const symbol = definitionUsedBy(core);
     const definition = symbol && (this.lets.get(symbol) ?? this.definitions.get(symbol));
     if (
       definition?.kind !== 'operator' ||
-      parts.every((drift) => typeof drift === 'string') ||
+      parts.every((growth) => typeof growth === 'string') ||
       // An EXCEPT in the definition would capture the `@` of a LAMBDA.
       core.args.some((each) => !isExpression(each) && anyCore(each, ({ kind }) => kind === 'atSign')) ||
-      this.underWay.has(definition.symbol.definition) ||
+      this.inProgress.has(definition.symbol.definition) ||
       ++this.unfoldings > mostUnfoldings
     )
-      return { core, drift: 'unknown' };
+      return { core, growth: 'unknown' };
     const inArguments = this.marks - before;
     const { recursive, definition: written } = definition.symbol;
-    if (recursive) this.underWay.add(written);
-    const traced = this.trace(unfolded(definition, original));
-    this.underWay.delete(written);
-    // Without marks of its own, the call is as good as the copy.
-    const isPlain = inArguments === 0 && this.marks === before && this.driftOf(definition.symbol) === 'none';
-    return isPlain ? { core, drift: traced.drift } : traced;
+    if (recursive) this.inProgress.add(written);
+    const analysed = this.analyse(unfolded(definition, original));
+    this.inProgress.delete(written);
+    // If unfolding has marked nothing, the call can stay.
+    const isPlain = inArguments === 0 && this.marks === before && this.growthOf(definition.symbol) === 'none';
+    return isPlain ? { core, growth: analysed.growth } : analysed;
   }
 }
 
-export function reads(core: CoreArgument): boolean {
+/** True if evaluating the expression may read a resource. */
+export function hasNestedRead(core: CoreArgument): boolean {
   return anyCore(core, ({ kind }) => kind === 'nestedRead');
 }
 
-function unlessAny(parts: readonly Drift[]): Drift {
-  return parts.every((drift) => drift === 'none') ? 'none' : 'unknown';
+/** The growth of an operator about which nothing is known: it is constant only if all its operands are. */
+function constantIfAll(parts: readonly Growth[]): Growth {
+  return parts.every((growth) => growth === 'none') ? 'none' : 'unknown';
 }
 
-/** The body in place of a call. Arguments that take work become definitions, so that they are still evaluated once. */
+/** The body in place of a call. A costly argument becomes a LET definition, so that it is still evaluated only once. */
 function unfolded(definition: CoreOperatorDefinition, call: CoreApply): Core {
   const { span } = call;
   const definitions: CoreDefinition[] = [];

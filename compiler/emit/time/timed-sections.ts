@@ -1,25 +1,40 @@
 /**
- * Lets a section that waits for a deadline sleep until then. Any parameter that is only read may be a clock. If its value
- * affects blocking only through comparisons of known rates, those are marked, and report to the runtime's `Forecast`.
+ * Lets a section that waits for a deadline sleep until then, instead of polling.
+ *
+ * A blocked section runs again when a resource that it has read changes, but a clock changes all the time. For
+ * `await clock >= deadline`, the kernel should set one timer instead. It can do so only if it knows how the clock's
+ * value affects the section.
+ *
+ * The compiler cannot know which parameter a host will bind to a clock. So it tries each parameter that is only read,
+ * and follows its value through the section and the definitions, as an integer that grows at a known rate (growth.ts).
+ * If the value affects blocking only through comparisons of known rates, those are marked. At run time they report to
+ * the kernel's `Forecast` when their results will change, and the section sleeps until the earliest of those times.
+ *
+ * Any other use that can affect blocking, such as `await clock * clock > 99`, is an *obstacle*. The section then polls,
+ * which is slower but still correct. compiler/warnings/polling-waits.ts warns of that.
  */
 import type { ArchetypeParameterSymbol } from '../../resolve/index.ts';
 import type { Core, CoreDefinition, LoweredArchetype, ReadStep, Section, Step } from '../../lower/index.ts';
 import { endsPath } from '../../lower/index.ts';
 import { bodyExpressions, collectDefinitions, expressionsIn, stepsWithin } from '../definitions.ts';
 import { hasEffects, impureDefinitions } from '../impurity.ts';
-import { ofClock, oneOf, Quotients } from './drift.ts';
-import type { Drift } from './drift.ts';
+import { ofClock, oneOf, Quotients } from './growth.ts';
+import type { Growth } from './growth.ts';
 import { withGuard } from './loops.ts';
-import { reads, TimedExpressions } from './timed-expressions.ts';
+import { hasNestedRead, TimedExpressions } from './timed-expressions.ts';
 
 export interface TimedSection {
   /** The section with its marks. */
   readonly section: Section;
-  /** The parameters that it need not poll. */
+  /** The parameters that may be clocks, and that the section need not poll. */
   readonly sources: readonly ArchetypeParameterSymbol[];
 }
 
-/** @param onObstacle Hears of the expression because of which a section would poll a parameter. */
+/**
+ * Finds the sections that need not poll some parameter, and marks them.
+ *
+ * @param onObstacle Is called with the expression that makes a section poll a parameter.
+ */
 export function timedSections(
   bodies: readonly LoweredArchetype[],
   topLevel: readonly CoreDefinition[],
@@ -27,8 +42,10 @@ export function timedSections(
 ): ReadonlyMap<Section, TimedSection> {
   const definitions = collectDefinitions(topLevel, []);
   const impure = impureDefinitions(definitions);
-  const reading = new Set(
-    bodies.filter(({ variables }) => bodyExpressions(variables, []).some(reads)).map(({ name }) => name),
+  const readingProcedures = new Set(
+    bodies
+      .filter(({ variables }) => bodyExpressions(variables, []).some(hasNestedRead))
+      .map(({ name }) => name),
   );
   const found = new Map<Section, TimedSection>();
   for (const { sections } of bodies) {
@@ -36,7 +53,7 @@ export function timedSections(
     const written = new Set(steps.flatMap((step) => (step.kind === 'write' ? [step.parameter] : [])));
     for (const section of sections) {
       const candidates = possibleClocks(section).filter((parameter) => !written.has(parameter));
-      // An attempt that draws at random may succeed the next time.
+      // An attempt that draws at random may succeed the next time, even if no result of a comparison has changed.
       if (
         candidates.length === 0 ||
         expressionsIn(section.body).some((core) => hasEffects(core, definitions, impure))
@@ -48,7 +65,11 @@ export function timedSections(
       for (const source of candidates) {
         const quotients = new Quotients();
         const marker = (marksLoops: boolean): TimedSteps =>
-          new TimedSteps(source, reading, new TimedExpressions(source, definitions, quotients, marksLoops));
+          new TimedSteps(
+            source,
+            readingProcedures,
+            new TimedExpressions(source, definitions, quotients, marksLoops),
+          );
         let marked: readonly Step[] = body;
         let obstacle: Core | undefined = undefined;
         const isSound = (): boolean => {
@@ -58,7 +79,7 @@ export function timedSections(
           if (obstacle === undefined) marked = steps;
           return obstacle === undefined;
         };
-        if (quotients.settle(isSound)) {
+        if (quotients.chooseHeld(isSound)) {
           body = marked;
           sources.push(source);
           loopMarkers.push(marker(true));
@@ -93,23 +114,31 @@ function possibleClocks({ body }: Section): readonly ArchetypeParameterSymbol[] 
 
 const blocking: ReadonlySet<Step['kind']> = new Set(['read', 'write', 'await', 'choose']);
 
-/** @param reading The procedures whose initial values read a resource. */
-function mayBlock(outer: Step, reading: ReadonlySet<string>): boolean {
+/**
+ * True if the step, or a step inside it, can block.
+ *
+ * @param readingProcedures The procedures whose initial values read a resource.
+ */
+function mayBlock(outer: Step, readingProcedures: ReadonlySet<string>): boolean {
   return (
     stepsWithin([outer]).some(
-      (step) => blocking.has(step.kind) || (step.kind === 'call' && reading.has(step.procedure)),
-    ) || expressionsIn([outer]).some(reads)
+      (step) => blocking.has(step.kind) || (step.kind === 'call' && readingProcedures.has(step.procedure)),
+    ) || expressionsIn([outer]).some(hasNestedRead)
   );
 }
 
 /** Follows one parameter along all paths of a section. */
 class TimedSteps {
   private readonly source: ArchetypeParameterSymbol;
-  private readonly reading: ReadonlySet<string>;
+  private readonly readingProcedures: ReadonlySet<string>;
   readonly values: TimedExpressions;
 
-  constructor(source: ArchetypeParameterSymbol, reading: ReadonlySet<string>, values: TimedExpressions) {
-    this.reading = reading;
+  constructor(
+    source: ArchetypeParameterSymbol,
+    readingProcedures: ReadonlySet<string>,
+    values: TimedExpressions,
+  ) {
+    this.readingProcedures = readingProcedures;
     this.source = source;
     this.values = values;
   }
@@ -119,10 +148,15 @@ class TimedSteps {
     return this.steps(body, false);
   }
 
-  /** Once nothing can block any more, the time no longer matters. */
+  /**
+   * Marks the steps up to the last one that can block. After that one, the time no longer matters. `blocksAfter` is
+   * true if a step that follows this list can block.
+   */
   private steps(steps: readonly Step[], blocksAfter: boolean): readonly Step[] {
-    const goesOn = blocksAfter && !endsPath(steps);
-    const last = goesOn ? steps.length : steps.findLastIndex((step) => mayBlock(step, this.reading));
+    const continues = blocksAfter && !endsPath(steps);
+    const last = continues
+      ? steps.length
+      : steps.findLastIndex((step) => mayBlock(step, this.readingProcedures));
     return steps.map((step, position) =>
       position > last || this.values.obstacle !== undefined ? step : this.step(step, position < last),
     );
@@ -135,14 +169,14 @@ class TimedSteps {
       case 'read': {
         const indices = step.indices.map(decisive);
         const other = values.hasEscaped ? 'unknown' : 'none';
-        values.drifts.set(step.temporary, step.parameter === this.source ? ofClock : other);
+        values.growths.set(step.temporary, step.parameter === this.source ? ofClock : other);
         return { ...step, indices };
       }
       case 'write': {
         const indices = step.indices.map(decisive);
-        if (!blocksAfter && !reads(step.value)) return { ...step, indices };
-        const { core, drift } = values.trace(step.value);
-        values.hasEscaped ||= drift !== 'none';
+        if (!blocksAfter && !hasNestedRead(step.value)) return { ...step, indices };
+        const { core, growth } = values.analyse(step.value);
+        values.hasEscaped ||= growth !== 'none';
         return { ...step, indices, value: core };
       }
       case 'evaluate':
@@ -156,7 +190,7 @@ class TimedSteps {
           body: this.steps(step.body, blocksAfter),
         };
       case 'print':
-        return { ...step, value: values.trace(step.value).core };
+        return { ...step, value: values.analyse(step.value).core };
       case 'await':
       case 'assert':
         return { ...step, condition: decisive(step.condition) };
@@ -171,7 +205,7 @@ class TimedSteps {
         const set = decisive(step.set);
         const guarded =
           values.marksLoops && step.guard === undefined ? withGuard(step, this.source, values) : step;
-        // Only the size and one element of the set are needed.
+        // The choice needs only the size and one element of the set, so the runtime need not build it.
         const chosen = set.loop === undefined ? set : { ...set, onDemand: true };
         return { ...guarded, set: chosen, body: this.steps(step.body, blocksAfter) };
       }
@@ -189,30 +223,31 @@ class TimedSteps {
   }
 
   private assigned(symbol: object, value: Core): Core {
-    const { core, drift } = this.values.trace(value);
-    this.values.drifts.set(symbol, drift);
+    const { core, growth } = this.values.analyse(value);
+    this.values.growths.set(symbol, growth);
     return core;
   }
 
+  /** Analyses each branch from the same start, and then joins the growths of the branches that continue. */
   private branches(
     branches: readonly (readonly Step[])[],
     blocksAfter: boolean,
   ): readonly (readonly Step[])[] {
     const { values } = this;
-    const { drifts, hasEscaped } = values;
-    const ends: { readonly drifts: ReadonlyMap<object, Drift>; readonly hasEscaped: boolean }[] = [];
+    const { growths, hasEscaped } = values;
+    const ends: { readonly growths: ReadonlyMap<object, Growth>; readonly hasEscaped: boolean }[] = [];
     const marked = branches.map((branch) => {
-      values.drifts = new Map(drifts);
+      values.growths = new Map(growths);
       values.hasEscaped = hasEscaped;
       const steps = this.steps(branch, blocksAfter);
-      if (!endsPath(branch)) ends.push({ drifts: values.drifts, hasEscaped: values.hasEscaped });
+      if (!endsPath(branch)) ends.push({ growths: values.growths, hasEscaped: values.hasEscaped });
       return steps;
     });
     values.hasEscaped = ends.some((end) => end.hasEscaped);
-    values.drifts = new Map(
+    values.growths = new Map(
       ends
-        .flatMap((end) => [...end.drifts.keys()])
-        .map((symbol) => [symbol, oneOf(ends.map((end) => end.drifts.get(symbol) ?? 'none'))]),
+        .flatMap((end) => [...end.growths.keys()])
+        .map((symbol) => [symbol, oneOf(ends.map((end) => end.growths.get(symbol) ?? 'none'))]),
     );
     return marked;
   }

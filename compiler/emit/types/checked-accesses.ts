@@ -1,4 +1,10 @@
-/** In a model, the accesses to annotated parameters and locals go through the machine's `TypeChecks`. */
+/**
+ * An annotation promises that a parameter or a local only ever has values of some type. The checker tests that promise,
+ * so in a model each such access becomes a call of the machine's `TypeChecks`, which names the annotation and the site.
+ *
+ * Accesses without an annotation stay as they are and cost nothing extra. A program's sections never contain these
+ * calls.
+ */
 import type { Doc } from '../../layout/index.ts';
 import { callOf } from '../../layout/index.ts';
 import type { Span } from '../../source/index.ts';
@@ -6,7 +12,7 @@ import type { Block } from '../expressions/block.ts';
 import type { ModuleContext } from '../program/module-context.ts';
 import { quote } from '../text/names.ts';
 
-/** TLA+ names contain no `$`, so this name is always free. */
+/** The name of the model's function that builds the schemas. See `emitTypeSets`. */
 export const typesFunction = 'type$sets';
 
 /** A call of a method of the machine's checks, for a symbol in `module.checked`. */

@@ -1,3 +1,14 @@
+/**
+ * Writes a `SpecType` as the TypeScript type of its *plain form*, the ordinary JavaScript data that a host passes and
+ * receives:
+ *
+ *     [id: Nat, tags: SUBSET STRING]  ->  { readonly id: number; readonly tags: ReadonlySet<string> }
+ *     Seq(BOOLEAN)                    ->  readonly boolean[]
+ *     {"get", "put"}                  ->  'get' | 'put'
+ *
+ * TypeScript cannot express a range or a filter, so the type may admit more than the set does. The schema tests the
+ * rest (schemas.ts).
+ */
 import type { Doc } from '../../layout/index.ts';
 import { group, indent, join, line, list } from '../../layout/index.ts';
 import { quote } from '../text/names.ts';
@@ -6,7 +17,9 @@ import type { Literal, NamedType, SpecType } from './spec-type.ts';
 
 /** The names that a type may mention. */
 export interface TypeNames {
+  /** The name of the alias for a named set. */
   named(type: NamedType): string;
+  /** The local name of `Plain`, the type of any plain data. */
   plain(): string;
 }
 
@@ -65,12 +78,14 @@ export function keyText(name: string): string {
   return /^[A-Za-z_]\w*$/.test(name) ? name : quote(name);
 }
 
-/** The name of a property in an object literal, where only a computed `__proto__` is an ordinary one. */
+/**
+ * The name of a property in an object literal. There, `__proto__` would set the prototype unless it is a computed key.
+ */
 export function propertyText(name: string): string {
   return name === '__proto__' ? `[${quote(name)}]` : keyText(name);
 }
 
-/** Braces on one line if they fit. */
+/** The members of an object or an object type in braces, on one line if they fit. */
 export function membersDoc(members: readonly Doc[], separator = ';'): Doc {
   return members.length === 0
     ? '{}'

@@ -1,6 +1,19 @@
 /**
- * Finds the structure of annotated sets by unfolding their definitions. A part without a known structure, such as a
- * constant or `1..N`, becomes the nearest static type, narrowed by a test at run time.
+ * An annotation gives a type as a TLA+ set, which may be any expression. A TypeScript type and a schema need its
+ * structure instead. This file finds that structure, a `SpecType`, by unfolding the definitions in the set:
+ *
+ *     Request == [op: {"get", "put"}, server: 1..N]
+ *
+ *     named Request
+ *       record
+ *         op:      oneOf "get", "put"
+ *         server:  integer, narrowed by a test for membership in 1..N
+ *
+ * A part whose structure is not known at compile time, such as a constant or `1..N`, becomes the nearest static type,
+ * narrowed by a test at run time. So the static type is a superset, and the tests restore the precision.
+ *
+ * Error MP215 reports an annotation that is no set, is defined by itself, or would need a search through an infinite
+ * set.
  */
 import { errorAt, relatedAt } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
@@ -15,7 +28,7 @@ import type {
 import { isPatternTuple, mapArgument, mapCore, mentionsAny, substituted } from '../../lower/index.ts';
 import type { AnnotationRole, BoundNameSymbol } from '../../resolve/index.ts';
 import { unavailableOperators, unsupportedInExpression } from '../program/availability.ts';
-import { shortText } from '../program/site-table.ts';
+import { shortText } from '../text/spans.ts';
 import { reachableOperators } from '../reachable-operators.ts';
 import { alternativesOf, isInfinite, primitiveOf, shapeOf, unionOf, widened } from './spec-type.ts';
 import type { Condition, NamedType, SpecType } from './spec-type.ts';
@@ -38,16 +51,20 @@ const standardSets: Readonly<Record<string, SpecType>> = {
 };
 const setOperators: readonly string[] = ['\\cup', '\\cap', '\\', 'SUBSET', 'UNION'];
 
-/** The types of a spec's annotations. Use them only if there are no diagnostics. */
+/** The types of a spec's annotations. They are valid only if `diagnostics` is empty. */
 export class SpecTypes {
   readonly diagnostics: Diagnostic[] = [];
   readonly annotations: readonly TypedAnnotation[];
   private readonly given: readonly LoweredAnnotation[];
   private readonly definitions: ReadonlyMap<object, CoreDefinition>;
   private readonly values: ValueTypes;
-  /** By definition or annotation. Undefined while it is being derived. */
+  /**
+   * The derived type of each definition and annotation. An entry is undefined while its derivation is in progress,
+   * which reveals a cycle.
+   */
   private readonly known = new Map<object, SpecType | undefined>();
   private readonly finished: NamedType[] = [];
+  /** The annotation that is being derived, so that an error inside a definition can point to it. */
   private current: LoweredAnnotation | undefined;
 
   constructor({ annotations, operators }: LoweredSpec) {
@@ -77,7 +94,10 @@ export class SpecTypes {
     return this.finished;
   }
 
-  /** `name` is as in an annotation. The role `reads` also gives the type of all but ref parameters. */
+  /**
+   * The annotated type of a target such as `AServer.net`. Only a ref parameter has different types by role, so the
+   * default role serves all other targets.
+   */
   of(name: string, role: AnnotationRole = 'reads'): SpecType | undefined {
     return this.annotations.find(({ target, roles }) => target.name === name && roles.includes(role))?.type;
   }
@@ -107,7 +127,10 @@ export class SpecTypes {
     return annotation && this.ofAnnotation(annotation);
   }
 
-  /** Annotations of constants may mention each other in a circle. The inner mention then tells nothing. */
+  /**
+   * The annotations of constants may refer to each other in a cycle. The reference that closes the cycle has the type
+   * `any`.
+   */
   private ofAnnotation(annotation: LoweredAnnotation): SpecType {
     if (this.known.has(annotation)) return this.known.get(annotation) ?? any;
     this.known.set(annotation, undefined);
@@ -118,7 +141,7 @@ export class SpecTypes {
     const arity = target.kind === 'parameter' && roles.includes('indices') ? target.symbol.arity : 1;
     const shape = shapeOf(type);
     if (arity > 1 && (shape.kind !== 'tuple' || shape.parts.length !== arity))
-      this.refuse(
+      this.reportError(
         set,
         `${target.name} has ${arity} indices, so it needs a product of ${arity} sets.`,
         `Write a set for each index, as in ${Array<string>(arity).fill('Nat').join(' \\X ')}.`,
@@ -128,6 +151,7 @@ export class SpecTypes {
     return type;
   }
 
+  /** The type of the elements of a set. */
   private ofSet(core: Core): SpecType {
     switch (core.kind) {
       case 'builtinSet':
@@ -183,13 +207,18 @@ export class SpecTypes {
     return body === undefined ? this.computed(core) : this.ofSet(body);
   }
 
+  /** The type of a set that is defined without parameters. It keeps its name, so that the module can export it. */
   private definedBy({ symbol, body }: CoreDefinition & { kind: 'operator' }, use: Core): SpecType {
     const { name, definition } = symbol;
     const isCircular = this.known.has(symbol) && this.known.get(symbol) === undefined;
     // A set may also be reached again through the annotation of a constant that it mentions.
     if (isCircular && !symbol.recursive) return within(any, use);
     if (isCircular)
-      return this.refuse(use, `${name} is defined by itself.`, 'Use Any, of module TLC, for the inner part.');
+      return this.reportError(
+        use,
+        `${name} is defined by itself.`,
+        'Use Any, of module TLC, for the inner part.',
+      );
     if (this.known.has(symbol)) return this.known.get(symbol) as SpecType;
     if (this.isNoSet(body)) return this.computed(use);
     this.known.set(symbol, undefined);
@@ -200,6 +229,7 @@ export class SpecTypes {
     return named;
   }
 
+  /** The type of a set that is built with one of `setOperators`. */
   private operation(core: CorePrimitive): SpecType {
     const [first, second] = core.args as readonly [Core, Core];
     if (core.operator === 'SUBSET') return { kind: 'subset', element: this.ofSet(first) };
@@ -207,15 +237,20 @@ export class SpecTypes {
     const left = this.ofSet(first);
     const right = this.ofSet(second);
     if (core.operator === '\\cup') return unionOf([left, right]);
-    const keeps = core.operator === '\\cap';
+    const isIntersection = core.operator === '\\cap';
     const a = unnamed(left);
     const b = unnamed(right);
-    if (a.kind === 'oneOf' && b.kind === 'oneOf')
-      return { kind: 'oneOf', values: a.values.filter((value) => b.values.includes(value) === keeps) };
-    const [base, other] = keeps && shapeOf(left).kind === 'any' ? [right, left] : [left, right];
-    return narrowed(base, { kind: keeps ? 'intersection' : 'difference', other }, core);
+    if (a.kind === 'oneOf' && b.kind === 'oneOf') {
+      const values = a.values.filter((value) => b.values.includes(value) === isIntersection);
+      return { kind: 'oneOf', values };
+    }
+    if (!isIntersection) return narrowed(left, { kind: 'difference', other: right }, core);
+    // The base gives the static type, so it should be the side whose structure is known.
+    const [base, other] = shapeOf(left).kind === 'any' ? [right, left] : [left, right];
+    return narrowed(base, { kind: 'intersection', other }, core);
   }
 
+  /** The type of `UNION sets`. `whole` is that expression. */
   private unionOfAll(sets: Core, whole: Core): SpecType {
     const body = sets.kind === 'apply' ? this.unfolded(sets) : undefined;
     if (body !== undefined) return this.unionOfAll(body, whole);
@@ -237,9 +272,9 @@ export class SpecTypes {
   /** No program has a function on an infinite set, so `[STRING -> T]` means the functions on its finite subsets. */
   private functions(domain: Core, result: SpecType): SpecType {
     const key = this.ofSet(domain);
-    const listed = unnamed(key);
-    if (listed.kind === 'oneOf' && primitiveOf(key) === 'string')
-      return { kind: 'record', fields: listed.values.map((name) => [String(name), result]) };
+    const keySet = unnamed(key);
+    if (keySet.kind === 'oneOf' && primitiveOf(key) === 'string')
+      return { kind: 'record', fields: keySet.values.map((name) => [String(name), result]) };
     return isInfinite(key) ? { kind: 'function', key, result } : { kind: 'function', key, result, domain };
   }
 
@@ -250,11 +285,12 @@ export class SpecTypes {
       for (const pattern of patterns) this.values.bind(pattern, type);
       if (!isInfinite(type)) return true;
       const hint = 'Put it inside a set of records, such as [id: Nat], or filter it: {x \\in Nat : P}.';
-      this.refuse(set, `No test can go through all elements of ${shortText(set.span)}.`, hint);
+      this.reportError(set, `No test can go through all elements of ${shortText(set.span)}.`, hint);
       return false;
     });
   }
 
+  /** The type of `{element}`. */
   private singleton(element: Core): SpecType {
     const value = this.literal(element);
     if (value !== undefined) return { kind: 'oneOf', values: [value] };
@@ -267,12 +303,16 @@ export class SpecTypes {
     if (core.kind === 'integer') return Number(core.value);
     if (core.kind === 'string' || core.kind === 'boolean') return core.value;
     if (core.kind !== 'apply') return undefined;
-    const isNegation = standardName(core) === '-.';
-    const inner = isNegation ? (core.args[0] as Core) : this.unfolded(core);
-    const value = inner && this.literal(inner);
-    return !isNegation ? value : typeof value === 'number' ? 0 - value : undefined;
+    if (standardName(core) === '-.') {
+      const operand = this.literal(core.args[0] as Core);
+      // Unlike `-operand`, this never gives -0.
+      return typeof operand === 'number' ? 0 - operand : undefined;
+    }
+    const body = this.unfolded(core);
+    return body && this.literal(body);
   }
 
+  /** The type of a set without a known structure, whose elements only a test of membership can recognise. */
   private computed(core: Core): SpecType {
     if (!this.isNoSet(core)) return within(widened(elementsOf(this.ofValue(core))), core);
     const text = shortText(core.span);
@@ -282,9 +322,10 @@ export class SpecTypes {
       function: 'Write a set of functions with an arrow: [STRING -> Nat].',
     };
     const hint = hints[core.kind] ?? `Write {${text}} for this one value, or name a set such as Nat.`;
-    return this.refuse(core, `${text} is not a set, so it is not a type.`, hint);
+    return this.reportError(core, `${text} is not a set, so it is not a type.`, hint);
   }
 
+  /** True if the expression is certainly not a set. False if it is one, or if that is unknown. */
   private isNoSet(core: Core): boolean {
     if (core.kind === 'function' || core.kind === 'except') return true;
     if (core.kind === 'apply' && core.operator.kind === 'function') return true;
@@ -300,7 +341,10 @@ export class SpecTypes {
     return args.length === 0 ? definition.body : substituted(definition.body, definition.params, args);
   }
 
-  private refuse({ span }: Core, message: string, hint: string): SpecType {
+  /**
+   * Reports a mistake in an annotation. Returns `any`, so that the derivation can continue and find further mistakes.
+   */
+  private reportError({ span }: Core, message: string, hint: string): SpecType {
     const outer = this.current?.span;
     const isInside = outer?.source === span.source && outer.start <= span.start && span.end <= outer.end;
     const related = relatedAt(isInside ? undefined : outer, 'used as a type here');
@@ -317,6 +361,7 @@ function narrowed(base: SpecType, condition: Condition, { span }: Core): SpecTyp
   return { kind: 'narrowed', base, condition, text: shortText(span) };
 }
 
+/** The elements of `base` that are members of `set`. */
 function within(base: SpecType, set: Core): SpecType & { kind: 'narrowed' } {
   return narrowed(base, { kind: 'within', set }, set);
 }
@@ -325,6 +370,10 @@ function newSubject(): BoundNameSymbol {
   return { kind: 'bound', name: 'value', span: undefined, binder: 'expression' };
 }
 
+/**
+ * The condition of `{x \in S : P}`. A condition has one subject, so `<<a, b>> \in S : P` becomes
+ * `\E <<a, b>> \in {value} : P`.
+ */
 function filterOf({ pattern, predicate, span }: CoreSetFilter): Condition {
   if (!isPatternTuple(pattern)) return { kind: 'where', subject: pattern, predicate };
   const subject = newSubject();

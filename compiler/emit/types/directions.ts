@@ -1,3 +1,9 @@
+/**
+ * Finds out which ref parameters are read and which are written. A factory needs this to ask for a `Readable` or a
+ * `Writable` resource, and a mapping records it as its `uses`. It needs no annotations.
+ *
+ * If an archetype passes `ref out` to a procedure that writes it, `out` counts as written. Conditions are ignored.
+ */
 import { referencesIn } from '../../lower/index.ts';
 import type { LoweredArchetype } from '../../lower/index.ts';
 import { bodyExpressions, stepsWithin } from '../definitions.ts';

@@ -1,4 +1,11 @@
-/** Emits the types and schemas of a TypeScript module. */
+/**
+ * Gives a host program the spec's types. Each named set that an annotation reaches is exported twice under one name: as
+ * a TypeScript type for the compiler, and as a schema that tests values at run time.
+ *
+ * A set such as `1..N` reads a constant, so its schema cannot exist when the module loads. Such a *dependent* set
+ * exports only its type. A generated function builds its schema from `iface`, and a host gets that from
+ * `model(constants).schemas`.
+ */
 import type { Doc } from '../../layout/index.ts';
 import { blockOf, hardLine, indent, join } from '../../layout/index.ts';
 import type { Core } from '../../lower/index.ts';
@@ -15,7 +22,7 @@ import { SchemaEmitter } from './schemas.ts';
 import { expressionsOf } from './spec-type.ts';
 import type { NamedType, SpecType } from './spec-type.ts';
 
-/** The functions of `iface` that return schemas. TLA+ names contain no `$`, so these names are always free. */
+/** The names of the generated functions that return the schemas of the dependent sets, and those of the bindings. */
 const setSchemas = 'set$schemas';
 const bindingSchemas = 'binding$schemas';
 
@@ -27,11 +34,11 @@ export class ExportedTypes implements TypeNames {
   /** The sets that read constants. Their schemas exist only once these are known. */
   private readonly dependent: readonly NamedType[];
 
-  /** Declares a name for each set. `isPromised` tells the names that other exports will need. */
+  /** Declares a name for each set. `isReserved` is true for the names that later exports will need. */
   constructor(
     types: SpecTypes,
     emitter: ExpressionEmitter,
-    isPromised: (name: string) => boolean,
+    isReserved: (name: string) => boolean,
     readsConstants: (cores: readonly Core[]) => boolean,
   ) {
     this.types = types;
@@ -39,7 +46,7 @@ export class ExportedTypes implements TypeNames {
     this.module = emitter.module;
     this.dependent = types.named.filter((type) => readsConstants(expressionsOf([type])));
     const isTaken = (name: string): boolean =>
-      isPromised(name) || /^Readonly(Array|Set|Map)$|^Partial$|^Pick$/.test(name);
+      isReserved(name) || /^Readonly(Array|Set|Map)$|^Partial$|^Pick$/.test(name);
     for (const type of types.named)
       this.names.set(type, this.module.declare(uniqueName(identifierFor(capitalised(type.name)), isTaken)));
   }
@@ -52,7 +59,7 @@ export class ExportedTypes implements TypeNames {
     return this.module.useType('Plain');
   }
 
-  /** The type of plain data. */
+  /** The TypeScript type for a type of the spec. Without one, it is the type of any plain data. */
   typeOf(type: SpecType | undefined): Doc {
     return type === undefined ? this.plain() : typeDoc(type, this);
   }
@@ -81,6 +88,7 @@ export class ExportedTypes implements TypeNames {
     return this.schema(type, block, () => `${setSchemas}(${block.use('iface')})`);
   }
 
+  /** The module's declarations of types and schemas. Empty if the spec has no annotations. */
   emit(): readonly Doc[] {
     const { module } = this;
     const block = this.newBlock();
@@ -103,6 +111,7 @@ export class ExportedTypes implements TypeNames {
     return parts.length === 0 ? [] : ['// -------- types --------', ...parts];
   }
 
+  /** The annotations that describe one whole value: those of constants, `self`, locals and value parameters. */
   private get bindings(): SpecTypes['annotations'] {
     return this.types.annotations.filter(({ target }) => !isReference(target));
   }

@@ -1,3 +1,12 @@
+/**
+ * Writes a `SpecType` as code that builds its *schema*, the run-time test of a type. Each kind of type is one call of a
+ * builder in runtime/schema/builders.ts:
+ *
+ *     [id: Nat, ok: BOOLEAN]  ->  schema.record({ id: schema.natural, ok: schema.boolean })
+ *
+ * An expression inside a type, such as the `1..N` of a narrowed integer, becomes a closure that reads the `iface` in
+ * scope. Programs and models use this emitter alike.
+ */
 import type { Doc } from '../../layout/index.ts';
 import { blockOf, callOf } from '../../layout/index.ts';
 import type { Core } from '../../lower/index.ts';
@@ -9,12 +18,14 @@ import { literalText, membersDoc, propertyText } from './declarations.ts';
 import { primitiveOf } from './spec-type.ts';
 import type { Condition, NamedType, SpecType } from './spec-type.ts';
 
-/** Writes types as calls of runtime/schema/builders.ts. Their expressions are closures, and read the `iface` in scope. */
 export class SchemaEmitter {
   private readonly emitter: ExpressionEmitter;
   private readonly namespace: () => string;
   private readonly named: (type: NamedType) => string;
 
+  /**
+   * `namespace` gives the name of the object that has the builders, and `named` the code for the schema of a named set.
+   */
   constructor(emitter: ExpressionEmitter, namespace: () => string, named: (type: NamedType) => string) {
     this.emitter = emitter;
     this.namespace = namespace;
@@ -56,7 +67,7 @@ export class SchemaEmitter {
     }
   }
 
-  /** `() => value` */
+  /** The code `() => value`, which postpones an expression until the constants are known. */
   lateValue(core: Core, block: Block): Doc {
     return this.closure(undefined, block, (inner) => this.emitter.value(core, inner));
   }

@@ -1,3 +1,11 @@
+/**
+ * `SpecType` describes the structure of a set that serves as a type. derive.ts finds it for an annotation, and
+ * value-types.ts infers it for an expression. declarations.ts writes it as a TypeScript type, and schemas.ts as a
+ * run-time test.
+ *
+ * Two kinds of type only wrap another: `named` adds the name of a definition, and `narrowed` adds a test. The *shape*
+ * of a type is what remains without those wrappers.
+ */
 import type { Core } from '../../lower/index.ts';
 import type { BoundNameSymbol } from '../../resolve/index.ts';
 import type { Span } from '../../source/index.ts';
@@ -45,7 +53,7 @@ export type SpecType =
     }
   | NamedType;
 
-/** The type that decides the plain form. */
+/** The type without its outer names and tests. The shape decides which JavaScript data represents an element. */
 export function shapeOf(type: SpecType): Exclude<SpecType, { kind: 'named' | 'narrowed' }> {
   if (type.kind === 'named') return shapeOf(type.type);
   return type.kind === 'narrowed' ? shapeOf(type.base) : type;
@@ -57,6 +65,7 @@ export function alternativesOf(type: SpecType): readonly ReturnType<typeof shape
   return shape.kind === 'union' ? shape.parts.flatMap(alternativesOf) : [shape];
 }
 
+/** The union of some types. Nested unions are flattened, and all literals are gathered in one `oneOf`. */
 export function unionOf(types: readonly SpecType[]): SpecType {
   const flat = types.flatMap((type) => (type.kind === 'union' ? type.parts : [type]));
   const values = [...new Set(flat.flatMap((type) => (type.kind === 'oneOf' ? type.values : [])))];
@@ -77,17 +86,29 @@ export function primitiveOf(type: SpecType): 'boolean' | 'number' | 'string' | u
   return (['boolean', 'number', 'string'] as const).find((name) => names.size === 1 && names.has(name));
 }
 
+/** The types directly inside a type. */
 function partsOf(type: SpecType): readonly SpecType[] {
-  if (type.kind === 'named') return [type.type];
-  if (type.kind === 'record') return type.fields.map(([, field]) => field);
-  if (type.kind === 'function') return [type.key, type.result];
-  if (type.kind !== 'narrowed') return 'parts' in type ? type.parts : 'element' in type ? [type.element] : [];
-  const { base, condition } = type;
-  return 'other' in condition
-    ? [base, condition.other]
-    : 'member' in condition
-      ? [base, condition.member]
-      : [base];
+  switch (type.kind) {
+    case 'named':
+      return [type.type];
+    case 'record':
+      return type.fields.map(([, field]) => field);
+    case 'function':
+      return [type.key, type.result];
+    case 'tuple':
+    case 'union':
+      return type.parts;
+    case 'sequence':
+    case 'subset':
+      return [type.element];
+    case 'narrowed': {
+      const { base, condition } = type;
+      if ('other' in condition) return [base, condition.other];
+      return 'member' in condition ? [base, condition.member] : [base];
+    }
+    default:
+      return [];
+  }
 }
 
 /** The given types and all those inside them. */
@@ -115,11 +136,15 @@ export function expressionsOf(types: readonly SpecType[]): readonly Core[] {
     if (type.kind === 'function') return type.domain === undefined ? [] : [type.domain];
     if (type.kind !== 'narrowed') return [];
     const { condition } = type;
-    return 'set' in condition ? [condition.set] : 'predicate' in condition ? [condition.predicate] : [];
+    if ('set' in condition) return [condition.set];
+    return 'predicate' in condition ? [condition.predicate] : [];
   });
 }
 
-/** False for the sets that a constant or a computation supplies. */
+/**
+ * True if the type is known to have infinitely many elements. A set that a constant or a computation supplies counts as
+ * finite.
+ */
 export function isInfinite(type: SpecType): boolean {
   if (type.kind === 'function') return type.domain === undefined || isInfinite(type.result);
   if (type.kind === 'narrowed') {
@@ -133,7 +158,9 @@ export function isInfinite(type: SpecType): boolean {
   );
 }
 
-/** A superset without expressions, so that it mentions no bound name. */
+/**
+ * A superset of the type without its tests and domains. It mentions no bound name, so it is valid outside their scope.
+ */
 export function widened(type: SpecType): SpecType {
   switch (type.kind) {
     case 'narrowed':

@@ -1,4 +1,12 @@
-/** Infers the type of an expression from its literals and from the annotations of its constants. */
+/**
+ * Infers the type of an expression from its literals, and from the annotations of its constants. derive.ts needs this
+ * for a computed set, and `model(constants)` for the results of operators.
+ *
+ * For example, `[ok |-> TRUE, size |-> Len(q)]` is a record whose `ok` is TRUE and whose `size` is an integer.
+ *
+ * Each result is a superset of the expression's values, and `any` if nothing is known. An operator gets one type for
+ * all its calls, and conditions are ignored. compiler/warnings/types refines both, for its warnings.
+ */
 import type {
   Core,
   CoreApply,
@@ -9,7 +17,7 @@ import type {
 } from '../../lower/index.ts';
 import { boundSymbols, isPatternTuple } from '../../lower/index.ts';
 import type { Definitions } from '../definitions.ts';
-import { StaticTypes } from '../expressions/types.ts';
+import { StaticTypes } from '../expressions/static-types.ts';
 import { alternativesOf, isSmall, primitiveOf, unionOf } from './spec-type.ts';
 import type { Literal, SpecType, shapeOf } from './spec-type.ts';
 
@@ -20,7 +28,6 @@ export const boolean: SpecType = { kind: 'boolean' };
 export const integer: SpecType = { kind: 'integer' };
 const integerOperators: readonly string[] = ['+', '-', '*', '^', '\\div', '%', '-.', 'Len', 'Cardinality'];
 
-/** Each result is a superset of the expression's values, and `any` if nothing is known. */
 export class ValueTypes {
   private readonly definitions: Definitions;
   private readonly ofConstant: (symbol: object) => SpecType | undefined;
@@ -40,7 +47,10 @@ export class ValueTypes {
     else for (const [at, symbol] of pattern.entries()) this.boundNames.set(symbol, valuesOf(type, at + 1));
   }
 
-  /** Holds for any arguments. Definitions that build on each other could double the type at each step, so it has a limit. */
+  /**
+   * The type of a definition's result, for any arguments. In a chain of definitions, each could double the size of the
+   * type, so a large type becomes `any`. So does a recursive use.
+   */
   resultOf(definition: CoreDefinition): SpecType {
     if (!this.results.has(definition)) {
       this.results.set(definition, any);
@@ -104,7 +114,10 @@ export class ValueTypes {
     return joined(cores.map((core) => this.of(core)));
   }
 
-  /** The type of a body under its bounds. Copies of a definition share their bound names, so the old types return. */
+  /**
+   * The type of a body within its bounds. Copies of a definition share their bound names, so the earlier types of those
+   * names are restored afterwards.
+   */
   private under(bounds: readonly CoreBound[], body: Core): SpecType {
     const before = boundSymbols(bounds).map(
       (symbol) => [symbol, this.boundNames.get(symbol) ?? any] as const,
@@ -150,16 +163,22 @@ export class ValueTypes {
   }
 }
 
+/** The name of the standard operator that an expression applies, such as `Len`. Empty for any other expression. */
 export function standardName(core: Core): string {
   return core.kind === 'apply' && core.operator.kind === 'standard' ? core.operator.name : '';
 }
 
-/** A set of unknown elements may be infinite, and then has no plain form. */
+/**
+ * The type of a set of such elements. A set of unknown elements may be infinite and so lack a plain form, which makes
+ * it `any`.
+ */
 function setOf(element: SpecType): SpecType {
   return element.kind === 'any' ? any : { kind: 'subset', element };
 }
 
-/** The union of some types, without repetitions. */
+/**
+ * The union of some types. Alternatives of one primitive type merge into that type, and a large union becomes `any`.
+ */
 function joined(types: readonly SpecType[]): SpecType {
   if (types.some(({ kind }) => kind === 'any')) return any;
   const union = unionOf(types);

@@ -1,3 +1,14 @@
+/**
+ * Infers the type of each expression in its context, and reports its field selections and comparisons to
+ * `TypeFindings`.
+ *
+ * This is more precise than emit/types/value-types.ts in two ways. An operator is analysed again for each list of
+ * argument types. And a condition narrows a union: within `IF m.type = "put" THEN m.value ...`, `m` has only the
+ * variants whose `type` may be "put".
+ *
+ * Limits on the number and the depth of calls keep the analysis fast. Beyond them a type becomes `any`, which can lose
+ * a warning but never invents one.
+ */
 import { coreChildren, isExpression, isPatternTuple } from '../../lower/index.ts';
 import type {
   Core,
@@ -16,17 +27,19 @@ import type { SpecTypes } from '../../emit/types/derive.ts';
 import type { Literal, SpecType } from '../../emit/types/spec-type.ts';
 import { any, boolean, integer, onlyValueOf, standardName } from '../../emit/types/value-types.ts';
 import type { Shape } from '../../emit/types/value-types.ts';
-import type { Expectation, Findings } from './findings.ts';
-import { admits, tagsIn } from './misfits.ts';
-import { nothing, placeholder } from './type-pool.ts';
+import type { Expectation, TypeFindings } from './findings.ts';
+import { admits, tagsIn } from './mismatches.ts';
+import { nothing, wildcard } from './type-pool.ts';
 import type { RecordShape, TypePool } from './type-pool.ts';
 
-/** The types of names, innermost first. A condition binds a name again, to the variants that it leaves. */
+/** The types of names, innermost first. A condition binds a name again, to the variants that remain possible. */
 export type Scope = { readonly name: object; readonly type: SpecType; readonly outer: Scope } | undefined;
 
-/** The types of the names that no scope has. */
-export interface Surroundings {
+/** The facts that the enclosing statement supplies. */
+export interface StatementContext {
+  /** The type of a name that no scope has. */
   typeOf(symbol: object): SpecType;
+  /** The type of the value that a read of a ref parameter gives. */
   read(parameter: object, indices: readonly Core[], scope: Scope): SpecType;
   /** True if an argument of a macro or a procedure decides whether the current statement runs. */
   isInDoubt(): boolean;
@@ -37,6 +50,7 @@ interface Closure {
   readonly definition: CoreDefinition;
   readonly scope: Scope;
   readonly results: Map<string, SpecType>;
+  /** True while the body is being visited, so that a further call is a recursive one. */
   isActive: boolean;
 }
 
@@ -47,37 +61,39 @@ const mostInnerCalls = 5000;
 const string: SpecType = { kind: 'string' };
 const oldValue = { name: '@' };
 
-/** Infers the type of an expression in its context, and tells `findings` of its fields and comparisons. */
 export class ExpressionFlow {
   private readonly types: SpecTypes;
   private readonly pool: TypePool;
-  private readonly findings: Findings;
-  private readonly surroundings: Surroundings;
+  private readonly findings: TypeFindings;
+  private readonly context: StatementContext;
   private readonly closures = new Map<unknown, Closure>();
   /** The type of each expression at its last visit. */
   private readonly latest = new Map<CoreArgument | undefined, SpecType>();
   /** The operators that were passed as arguments, by the unknown type that stands for each. */
   private readonly passed = new Map<SpecType | undefined, (args: readonly SpecType[]) => SpecType>();
+  /** The number of calls in progress. */
   private depth = 0;
+  /** The number of calls since the outermost one began. */
   private innerCalls = 0;
   /** The number of conditions around the current expression that stand in definitions. */
   private guards = 0;
-  private readonly isInDoubt = (): boolean => this.guards > 0 || this.surroundings.isInDoubt();
+  private readonly isInDoubt = (): boolean => this.guards > 0 || this.context.isInDoubt();
 
   constructor(
     spec: LoweredSpec,
     types: SpecTypes,
     pool: TypePool,
-    findings: Findings,
-    surroundings: Surroundings,
+    findings: TypeFindings,
+    context: StatementContext,
   ) {
     this.types = types;
     this.pool = pool;
     this.findings = findings;
-    this.surroundings = surroundings;
+    this.context = context;
     for (const { definition } of spec.operators) this.define(definition, undefined);
   }
 
+  /** Visits an expression, and returns its type. */
   of(core: CoreArgument, scope: Scope): SpecType {
     const type = this.inferred(core, scope);
     if (type !== any) this.latest.set(core, type);
@@ -85,7 +101,10 @@ export class ExpressionFlow {
     return type;
   }
 
-  /** Judges an expression that was just visited. Each branch and each added element must fit by itself. */
+  /**
+   * Checks an expression that was just visited against an expected type. Each branch and each added element must fit by
+   * itself.
+   */
   expect(core: Core, expectation: Expectation, isInDoubt: boolean): void {
     const { pool } = this;
     const { type } = expectation;
@@ -119,7 +138,7 @@ export class ExpressionFlow {
       for (const one of args) part(one);
   }
 
-  /** The scope in which a condition that was just visited has this value. */
+  /** The scope in which a condition that was just visited is true, or false if not `holds`. */
   assuming(core: Core, holds: boolean, scope: Scope): Scope {
     if (core.kind === 'field') return this.restricted(core, [holds], true, scope);
     if (core.kind !== 'primitive') return scope;
@@ -151,12 +170,9 @@ export class ExpressionFlow {
     const path: string[] = [];
     let root = core;
     for (; root.kind === 'field'; root = root.record) path.unshift(root.name);
-    const name =
-      root.kind === 'name'
-        ? root.symbol
-        : root.kind === 'apply' && root.args.length === 0
-          ? root.operator
-          : undefined;
+    let name: object | undefined;
+    if (root.kind === 'name') name = root.symbol;
+    else if (root.kind === 'apply' && root.args.length === 0) name = root.operator;
     if (name === undefined || this.seen(root).kind === 'any') return scope;
     const isPossible = (tag: Shape): boolean =>
       isAmong
@@ -186,6 +202,7 @@ export class ExpressionFlow {
     return { name, type: kept(lookUp(name, scope) ?? this.seen(root), 0), outer: scope };
   }
 
+  /** The type that an expression had at its last visit. */
   private seen(core: CoreArgument | undefined): SpecType {
     return this.latest.get(core) ?? any;
   }
@@ -199,11 +216,14 @@ export class ExpressionFlow {
     return type;
   }
 
-  /** To compare a name with a literal that it holds at another time is redundant, but not wrong. */
+  /**
+   * Widens the type of a name by the literals that it holds at other times. A comparison with one of those is
+   * redundant, but not wrong.
+   */
   private atAnyTime(core: Core, type: SpecType, scope: Scope): SpecType {
     const { pool } = this;
     if (core.kind !== 'name' || type.kind === 'any') return type;
-    const types = [this.surroundings.typeOf(core.symbol)];
+    const types = [this.context.typeOf(core.symbol)];
     for (let inner = scope; inner !== undefined; inner = inner.outer)
       if (inner.name === core.symbol) types.push(inner.type);
     return pool.join([type, ...types.flatMap(pool.shapesOf).filter((shape) => pool.origins.has(shape))]);
@@ -217,7 +237,7 @@ export class ExpressionFlow {
     const { pool } = this;
     switch (core.kind) {
       case 'name':
-        return lookUp(core.symbol, scope) ?? this.surroundings.typeOf(core.symbol);
+        return lookUp(core.symbol, scope) ?? this.context.typeOf(core.symbol);
       case 'temporary':
         return lookUp(core.temporary, scope) ?? any;
       case 'apply':
@@ -246,7 +266,7 @@ export class ExpressionFlow {
       case 'special':
         return lookUp(specialNames[core.name], scope) ?? any;
       case 'nestedRead':
-        return this.surroundings.read(core.parameter, core.indices, scope);
+        return this.context.read(core.parameter, core.indices, scope);
       case 'record':
         return pool.record(
           core.fields.map(({ name, value }) => [name, this.of(value, scope)]),
@@ -307,14 +327,14 @@ export class ExpressionFlow {
         return type;
       }
       case 'unbounded':
-        return placeholder;
+        return wildcard;
       default:
         this.each(coreChildren(core), scope);
         return any;
     }
   }
 
-  /** A record in which an annotated tag is looked up should have the tags as its fields. */
+  /** Checks a record that serves as a lookup table. If its key has annotated tags, its fields should be those tags. */
   private table(type: SpecType, key: SpecType, { span }: Core): void {
     const { pool } = this;
     if (type.kind !== 'record' || !pool.origins.has(type)) return;
@@ -323,11 +343,13 @@ export class ExpressionFlow {
     this.findings.value(type, { type: wanted, subject: 'the tags that select from this record' }, span, true);
   }
 
+  /** The type of a field or an element. */
   private selected(type: SpecType, key: Literal | undefined, at: Core): SpecType {
     if (typeof key === 'string') this.findings.field(type, key, at.span, this.isInDoubt);
     return this.pool.valuesOf(type, key);
   }
 
+  /** The type of `[f EXCEPT !path = value]`, where `f` has the given type. */
   private updated(type: SpecType, path: readonly Core[], value: Core, scope: Scope): SpecType {
     const { pool } = this;
     const step = path[0];
@@ -348,6 +370,7 @@ export class ExpressionFlow {
     });
   }
 
+  /** The type of an IF or a CASE. Each arm may assume that the earlier conditions are false. */
   private choice({ arms, other }: Pick<CoreCase, 'arms' | 'other'>, scope: Scope): SpecType {
     let rest = scope;
     const types = arms.map(({ condition, value }) => {
@@ -427,6 +450,7 @@ export class ExpressionFlow {
     }
   }
 
+  /** Notes a comparison for equality. A tuple is compared part by part. */
   private equated(subject: Core, type: SpecType, other: Core, value: SpecType, scope: Scope): void {
     const { pool } = this;
     if (subject.kind !== 'tuple')
@@ -436,7 +460,10 @@ export class ExpressionFlow {
     );
   }
 
-  /** A set that is defined elsewhere may have more elements than this test needs. */
+  /**
+   * Notes a test of membership. Each element of a literal set must fit. A set that is defined elsewhere may have more
+   * elements than this test needs, so it is compared as a whole.
+   */
   private among(subject: Core, type: SpecType, set: Core): void {
     if (set.kind !== 'set')
       this.findings.comparison(subject, type, this.pool.elementsOf(this.seen(set)), set.span);
@@ -461,7 +488,7 @@ export class ExpressionFlow {
     switch (operator.name) {
       // In a branch that must not be reached, it stands for a value of any type.
       case 'Assert':
-        return placeholder;
+        return wildcard;
       case 'Head':
         return pool.valuesOf(first, 1);
       case 'ToString':
@@ -526,7 +553,7 @@ export class ExpressionFlow {
     this.closures.set(definition.symbol, { definition, scope, results: new Map(), isActive: false });
   }
 
-  /** A recursive call may enter the same LET again, so the old closures return. */
+  /** A recursive call may enter the same LET again, so the earlier closures are restored afterwards. */
   private let({ definitions, body }: CoreLet, scope: Scope): SpecType {
     const before = definitions.map(({ symbol }) => this.closures.get(symbol));
     for (const definition of definitions) this.define(definition, scope);
@@ -540,7 +567,8 @@ export class ExpressionFlow {
     const { operator, args } = core;
     if (args.length > 0) return this.call(operator, this.each(args, scope), scope);
     const body = this.closures.get(operator)?.definition;
-    // The mistake is more likely the choice of a named tag than its definition.
+    // If a named tag does not fit, the mistake is more likely in its use than in its definition. So the use is its
+    // origin.
     if (body?.kind === 'operator' && body.body.kind === 'string')
       return this.pool.literal(body.body.value, core);
     return lookUp(operator, scope) ?? this.call(operator, []);
@@ -563,6 +591,7 @@ export class ExpressionFlow {
     const keyOf = (types: readonly SpecType[]): string =>
       types.every((type) => type === any) ? '' : types.map(this.pool.idOf).join();
     const own = keyOf(given);
+    // A recursive call, or one with too many different arguments, shares the result for unknown arguments.
     const key = results.has(own) || (!isActive && results.size < mostResults) ? own : '';
     let result = results.get(key);
     if (result !== undefined) return result;
@@ -590,6 +619,7 @@ function withArguments(params: readonly object[], args: readonly SpecType[], sco
   return params.reduce<Scope>((outer, name, at) => ({ name, type: args[at] ?? any, outer }), scope);
 }
 
+/** The scope with only the names that quantifiers and the like bind, whose values are the same in all states. */
 function onlyBound(scope: Scope): Scope {
   if (scope === undefined) return undefined;
   const outer = onlyBound(scope.outer);

@@ -1,6 +1,12 @@
 /**
- * An operator, a macro or a procedure may serve several types, so a field or a tag in it is wrong only if it fits none of
- * them. In doubt, only an evident misspelling counts: a word that is close to a right one and occurs nowhere else.
+ * Decides which mismatches deserve a warning, and words the warnings.
+ *
+ * A mismatch at one visit proves little. An operator, a macro or a procedure may serve several types, so a field or a
+ * tag in it is wrong only if it fits none of them. Each suspicious visit is therefore only recorded, and judged at the
+ * end, when all visits are known.
+ *
+ * A finding is *in doubt* if the value may never get there, or its type is only a guess. Then only an evident
+ * misspelling counts: a word that is close to a right one, and occurs nowhere else in the spec.
  */
 import { editDistance } from '../../../catalogue/edit-distance.ts';
 import { closest, relatedAt, warningAt } from '../../diagnostics/index.ts';
@@ -10,14 +16,14 @@ import type { Core, LoweredSpec } from '../../lower/index.ts';
 import { isOfLibrary } from '../../resolve/index.ts';
 import { spanText, startsIn } from '../../source/index.ts';
 import type { Span } from '../../source/index.ts';
-import { shortText } from '../../emit/program/site-table.ts';
+import { shortText } from '../../emit/text/spans.ts';
 import { typesIn } from '../../emit/types/spec-type.ts';
 import type { SpecType } from '../../emit/types/spec-type.ts';
 import { any } from '../../emit/types/value-types.ts';
 import type { Shape } from '../../emit/types/value-types.ts';
-import { fieldsIn, listedKeys, misfitsOf, tagsIn } from './misfits.ts';
-import type { Misfit } from './misfits.ts';
-import { nothing, placeholder } from './type-pool.ts';
+import { fieldsIn, listedKeys, mismatchesOf, tagsIn } from './mismatches.ts';
+import type { Mismatch } from './mismatches.ts';
+import { nothing, wildcard } from './type-pool.ts';
 import type { TypePool } from './type-pool.ts';
 
 /** A type that a value must have. `subject` completes "does not fit", and `span` is that of the annotation. */
@@ -34,23 +40,30 @@ interface Visit {
   readonly other: SpecType | string;
 }
 
+/** One place where the spec mentions a field name or a string. */
 interface Occurrence {
   readonly word: string;
   readonly span: Span;
+  /**
+   * The word is a string literal, a field of a constructed record, a selected field, or the left side of `\in DOMAIN`.
+   */
   readonly role: 'string' | 'built' | 'selected' | 'tested';
 }
 
-const isSame = (a: Span, b: Span): boolean => a.start === b.start && a.end === b.end && a.source === b.source;
+const isSameSpan = (a: Span, b: Span): boolean =>
+  a.start === b.start && a.end === b.end && a.source === b.source;
 
-export class Findings {
-  /** The initial values of unannotated locals. One such as "none" need not fit where the local goes later. */
+export class TypeFindings {
+  /**
+   * The initial values of unannotated locals. One such as "none" need not fit the places where the local is used later.
+   */
   readonly initials = new Set<SpecType>();
   private readonly spec: LoweredSpec;
   private readonly pool: TypePool;
   /** By the start of their span. */
   private visits = new Map<number, Visit[]>();
-  /** Each is judged at the end, when all visits are known. */
-  private suspicions: (() => Diagnostic | undefined)[] = [];
+  /** One check for each suspicious visit. They run at the end, when all visits are known. */
+  private pendingChecks: (() => Diagnostic | undefined)[] = [];
   /** For each field of each annotated union, its tags in all variants. */
   private tagGroups: readonly (readonly Shape[])[] | undefined;
   /** The records among the alternatives of each annotated type. */
@@ -63,49 +76,55 @@ export class Findings {
     this.pool = pool;
   }
 
-  /** Returns the warnings, one for each place, and forgets all. */
+  /** Runs the pending checks, and forgets the visits. Returns at most one warning for each place. */
   take(): readonly Diagnostic[] {
-    const found = this.suspicions
+    const found = this.pendingChecks
       .flatMap((judge) => judge() ?? [])
       .filter(({ span }) => !isOfLibrary(span.source));
     this.visits = new Map();
-    this.suspicions = [];
+    this.pendingChecks = [];
     this.variants = undefined;
-    return found.filter((one, at) => found.findIndex(({ span }) => isSame(span, one.span)) === at);
+    return found.filter((one, at) => found.findIndex(({ span }) => isSameSpan(span, one.span)) === at);
   }
 
-  /** Notes that the text at `span` selects a field. In doubt, a condition may keep values of this type away. */
+  /**
+   * Notes that the text at `span` selects a field. `isInDoubt` tells whether a condition may keep values of this type
+   * away from it.
+   */
   field(type: SpecType, name: string, span: Span, isInDoubt: () => boolean): void {
     const { pool } = this;
     const visits = this.note({ span, type, other: name });
     if (type.kind === 'any' || type === nothing || this.mayHave(type, name)) return;
     const isGuarded = isInDoubt();
-    this.suspicions.push(() => {
+    this.pendingChecks.push(() => {
       const types = visits
-        .filter((visit) => visit.other === name && isSame(visit.span, span))
+        .filter((visit) => visit.other === name && isSameSpan(visit.span, span))
         .map((visit) => visit.type);
       if (types.some((one) => one !== any && this.mayHave(one, name))) return undefined;
       const shapes = types.flatMap(pool.shapesOf);
       const others = this.occurrencesOf(name).filter(
-        (one) => one.role !== 'selected' && !isSame(one.span, span),
+        (one) => one.role !== 'selected' && !isSameSpan(one.span, span),
       );
       // The spec may test for the field, as in `"name" \in DOMAIN r`.
       if (others.some(({ role }) => role === 'tested' || (role === 'string' && !this.isTag(name))))
         return undefined;
-      if (isGuarded && this.variantsBeside(shapes).some((one) => this.mayHave(one, name))) return undefined;
+      if (isGuarded && this.siblingVariants(shapes).some((one) => this.mayHave(one, name))) return undefined;
       const fields = [...fieldsIn(shapes), ...shapes.flatMap((shape) => listedKeys(shape, pool))];
       const near = nearest(name, fields);
       const isCertain =
         shapes.some((shape) => pool.declared.has(shape)) && shapes.every(({ kind }) => kind !== 'any');
       if (!isCertain && near === undefined) return undefined;
       if (!isCertain && others.length > 0) return this.builtWrongly(shapes, near as string, name, span);
-      const otherwise = fields.length > 0 ? listed(fields) : 'a record';
+      const otherwise = fields.length > 0 ? joinedWithOr(fields) : 'a record';
       const message = `This value has no field ${name}. Here it is ${this.described(shapes)}.`;
       return warning(wordIn(span, name) ?? span, message, name, near, otherwise, []);
     });
   }
 
-  /** A record has the field `word`, which nothing reads, where the text at `use` looks for `name`. */
+  /**
+   * Blames the record instead of the selection: it has the field `word`, which nothing reads, while the text at `use`
+   * looks for `name`.
+   */
   private builtWrongly(
     shapes: readonly Shape[],
     word: string,
@@ -125,34 +144,34 @@ export class Findings {
     if (other.kind === 'any') return;
     const visits = this.note({ span, type, other });
     if (type.kind === 'any' || !pool.shapesOf(type).some((shape) => pool.declared.has(shape))) return;
-    for (const misfit of misfitsOf(other, type, pool)) {
-      if (misfit.kind === 'value' || !pool.origins.has(misfit.actual)) continue;
-      this.suspicions.push(() => {
-        if (!misfit.isCertain && this.isTag(misfit.word)) return undefined;
-        const fits = (variant: Shape): boolean => misfitsOf(misfit.actual, variant, pool).length === 0;
-        if (this.variantsBeside(misfit.expected).some(fits)) return undefined;
-        const candidates = misfit.kind === 'tag' ? this.withExcludedTags(misfit) : misfit.candidates;
-        if (candidates.includes(misfit.word)) return undefined;
+    for (const mismatch of mismatchesOf(other, type, pool)) {
+      if (mismatch.kind === 'value' || !pool.origins.has(mismatch.actual)) continue;
+      this.pendingChecks.push(() => {
+        if (!mismatch.isCertain && this.isTag(mismatch.word)) return undefined;
+        const fits = (variant: Shape): boolean => mismatchesOf(mismatch.actual, variant, pool).length === 0;
+        if (this.siblingVariants(mismatch.expected).some(fits)) return undefined;
+        const candidates = mismatch.kind === 'tag' ? this.withExcludedTags(mismatch) : mismatch.candidates;
+        if (candidates.includes(mismatch.word)) return undefined;
         const isAlike = (one: Visit['other']): boolean =>
-          typeof one !== 'string' && !misfitsOf(one, other, pool).some(({ isCertain }) => isCertain);
+          typeof one !== 'string' && !mismatchesOf(one, other, pool).some(({ isCertain }) => isCertain);
         const isShared = visits.some(
           (visit) =>
-            isSame(visit.span, span) &&
+            isSameSpan(visit.span, span) &&
             isAlike(visit.other) &&
-            !misfitsOf(other, visit.type, pool).some(({ isCertain }) => isCertain),
+            !mismatchesOf(other, visit.type, pool).some(({ isCertain }) => isCertain),
         );
         const expectation = { type, subject: `the type of ${shortText(subject.span)}` };
-        return this.judged({ ...misfit, candidates }, expectation, span, isShared);
+        return this.judged({ ...mismatch, candidates }, expectation, span, isShared);
       });
     }
   }
 
   /** Notes a value that an annotation describes. Returns false if it cannot fit. */
   value(type: SpecType, expectation: Expectation, span: Span, isInDoubt: boolean): boolean {
-    const misfits = misfitsOf(type, expectation.type, this.pool);
-    for (const misfit of misfits)
-      this.suspicions.push(() => this.judged(misfit, expectation, span, isInDoubt));
-    return !misfits.some(({ isCertain }) => isCertain);
+    const mismatches = mismatchesOf(type, expectation.type, this.pool);
+    for (const mismatch of mismatches)
+      this.pendingChecks.push(() => this.judged(mismatch, expectation, span, isInDoubt));
+    return !mismatches.some(({ isCertain }) => isCertain);
   }
 
   /** Returns the growing list of the visits that start where this one does. */
@@ -174,7 +193,7 @@ export class Findings {
   }
 
   /** The records of each annotated union to which one of these records belongs. */
-  private variantsBeside(shapes: readonly Shape[]): readonly Shape[] {
+  private siblingVariants(shapes: readonly Shape[]): readonly Shape[] {
     const { pool } = this;
     const families = shapes.map((shape) => pool.familyOf(shape));
     this.variants ??= [...pool.declared]
@@ -185,7 +204,7 @@ export class Findings {
 
   private occursOnce(word: string): boolean {
     const places = this.occurrencesOf(word).map(({ span }) => span);
-    return places.every((span) => isSame(span, places[0] as Span));
+    return places.every((span) => isSameSpan(span, places[0] as Span));
   }
 
   private isTag(word: string): boolean {
@@ -193,8 +212,11 @@ export class Findings {
     return this.tags.includes(word);
   }
 
-  /** To test for a variant that an earlier condition has excluded is redundant, but not wrong. */
-  private withExcludedTags({ expected, candidates }: Misfit): readonly string[] {
+  /**
+   * The candidates of a mismatch, plus the tags of the other variants of its union. A test for a variant that an
+   * earlier condition has excluded is redundant, but not wrong.
+   */
+  private withExcludedTags({ expected, candidates }: Mismatch): readonly string[] {
     const { pool } = this;
     this.tagGroups ??= [...pool.declared]
       .filter(({ kind }) => kind === 'union')
@@ -212,34 +234,35 @@ export class Findings {
     return [...new Set([...candidates, ...tagsIn(siblings.flat())])];
   }
 
+  /** The warning for a mismatch at `use`. Undefined if it is in doubt and no evident misspelling. */
   private judged(
-    misfit: Misfit,
+    mismatch: Mismatch,
     { subject, span: annotation }: Expectation,
     use: Span,
     isInDoubt: boolean,
   ): Diagnostic | undefined {
-    const { kind, word, candidates, actual, expected, field } = misfit;
+    const { kind, word, candidates, actual, expected, field } = mismatch;
     const core = this.pool.origins.get(actual);
     const origin = core === undefined || isOfLibrary(core.span.source) ? undefined : spanOf(word, core);
     const near = nearest(word, candidates);
-    if (isInDoubt || !misfit.isCertain) {
+    if (isInDoubt || !mismatch.isCertain) {
       if (near === undefined || origin === undefined || spanText(origin) !== word) return undefined;
       if (!this.occursOnce(word)) return undefined;
       if (kind === 'tag' && typesIn([...this.initials]).includes(actual)) return undefined;
     }
     const isInside = origin !== undefined && startsIn(origin, use);
     const span = isInside || near !== undefined || isOfLibrary(use.source) ? (origin ?? use) : use;
-    const related = [
-      ...(isInside || isOfLibrary(use.source)
-        ? []
-        : span === use
-          ? relatedAt(origin, 'the value comes from here')
-          : relatedAt(use, 'used here')),
-      ...relatedAt(annotation, 'the annotation'),
-    ];
+    const related: RelatedSpan[] = [];
+    if (!isInside && !isOfLibrary(use.source)) {
+      const isAtUse = span === use;
+      related.push(
+        ...(isAtUse ? relatedAt(origin, 'the value comes from here') : relatedAt(use, 'used here')),
+      );
+    }
+    related.push(...relatedAt(annotation, 'the annotation'));
     const wanted = this.described(expected);
-    const texts: Record<Misfit['kind'], readonly [what: string, choices: string]> = {
-      tag: [`The tag "${word}"`, listed(candidates.map((tag) => `"${tag}"`))],
+    const texts: Record<Mismatch['kind'], readonly [what: string, choices: string]> = {
+      tag: [`The tag "${word}"`, joinedWithOr(candidates.map((tag) => `"${tag}"`))],
       extraField: [`The field ${word}`, wanted],
       missingField: [`A record without the field ${word}`, wanted],
       value: [
@@ -271,7 +294,7 @@ export class Findings {
       function: 'a function',
     };
     const texts = shapes
-      .filter((shape) => shape !== placeholder && shape !== any)
+      .filter((shape) => shape !== wildcard && shape !== any)
       .flatMap((shape) => {
         if (shape.kind === 'oneOf')
           return shape.values.map((value) =>
@@ -281,9 +304,10 @@ export class Findings {
         if (shape.kind === 'record') return `a record [${fieldsIn([shape]).join(', ')}]`;
         return 'parts' in shape ? `a tuple of length ${shape.parts.length}` : names[shape.kind];
       });
-    return listed([...new Set(texts)], 3);
+    return joinedWithOr([...new Set(texts)], 3);
   }
 
+  /** The places where the spec mentions a word, outside the libraries. */
   private occurrencesOf(wanted: string): readonly Occurrence[] {
     if (this.occurrences === undefined) {
       const found: Occurrence[] = (this.occurrences = []);
@@ -330,14 +354,18 @@ function warning(
   });
 }
 
-/** Fields are often as short as `id`, and there are few to choose from. */
+/**
+ * The candidate that a word may be a misspelling of. It accepts more than `closest` does, because fields are often as
+ * short as `id`, and there are few to choose from.
+ */
 function nearest(word: string, candidates: readonly string[]): string | undefined {
   return (
     closest(word, candidates) ?? candidates.find((one) => one.length > 1 && editDistance(word, one) === 1)
   );
 }
 
-function listed(items: readonly string[], most = 8): string {
+/** The text `a, b or c`. */
+function joinedWithOr(items: readonly string[], most = 8): string {
   const shown = items.length > most ? [...items.slice(0, most), `one of ${items.length - most} more`] : items;
   return shown.length < 2 ? shown.join('') : `${shown.slice(0, -1).join(', ')} or ${shown.at(-1)}`;
 }

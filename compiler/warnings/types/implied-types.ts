@@ -1,4 +1,8 @@
-/** The records of a task or an endpoint have known fields, even if no annotation gives the types of their contents. */
+/**
+ * The records that a task or an endpoint delivers have known fields, even if no annotation gives the types of their
+ * contents. So `result.vlaue` gets a warning in a spec without any annotation.
+ */
+// cspell:ignore vlaue
 import { bindableModelOf } from '../../../catalogue/resource-models.ts';
 import type { BindableModel } from '../../../catalogue/resource-models.ts';
 import type { LoweredSpec } from '../../lower/index.ts';
@@ -15,7 +19,7 @@ function record(fields: Readonly<Record<string, SpecType>>): SpecType {
   return { kind: 'record', fields: Object.entries(fields) };
 }
 
-/** As `Results`, `Calls` and `Replies` in the module Resources. */
+/** These must agree with `Results`, `Calls` and `Replies` in the module Resources. */
 const ofModels: Readonly<Partial<Record<BindableModel, ImpliedTypes>>> = {
   Task: {
     reads: {
@@ -29,7 +33,7 @@ const ofModels: Readonly<Partial<Record<BindableModel, ImpliedTypes>>> = {
   Endpoint: { reads: record({ id: any, request: any }), writes: record({ id: any, reply: any }) },
 };
 
-/** By parameter, where all instances map it via one of those models. */
+/** The types of each parameter that all instances map via the same one of those models. */
 export function impliedTypesOf({ algorithm }: LoweredSpec): ReadonlyMap<object, ImpliedTypes> {
   const mapped = algorithm === undefined ? [] : mappedParameters(algorithm);
   const found = new Map<object, ImpliedTypes>();

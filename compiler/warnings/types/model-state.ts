@@ -1,4 +1,11 @@
-/** Properties read the variables of the model. The annotations of the archetypes tell what those hold. */
+/**
+ * Annotations describe the parameters of archetypes, but properties read the variables of the model. This file derives
+ * the types of those variables, so that a misspelt field in an invariant gets a warning too.
+ *
+ * The type depends on the mapping macro. If a `Channel` carries messages of type T, its variable is a record whose
+ * field `values` is a sequence of T. A variable gets no type if its users map it differently, or if an ordinary process
+ * or a procedure changes it directly.
+ */
 import { bindableModelOf, isMailbox } from '../../../catalogue/resource-models.ts';
 import type { Core, LoweredAlgorithm, LoweredInstance, Step } from '../../lower/index.ts';
 import { stepsWithin } from '../../emit/definitions.ts';
@@ -7,10 +14,10 @@ import type { MappedParameter } from '../../emit/system/processes.ts';
 import type { SpecTypes } from '../../emit/types/derive.ts';
 import type { SpecType } from '../../emit/types/spec-type.ts';
 import { any } from '../../emit/types/value-types.ts';
-import { placeholder } from './type-pool.ts';
+import { wildcard } from './type-pool.ts';
 import type { TypePool } from './type-pool.ts';
 
-export interface ModelVariable {
+export interface VariableType {
   readonly type: SpecType;
   /** True if there is one for each process, so that a property indexes it. */
   readonly isPerProcess: boolean;
@@ -21,6 +28,7 @@ export interface ModelVariable {
   readonly isPlain?: boolean;
 }
 
+/** The models whose variable holds the value itself. */
 const plainModels: readonly unknown[] = ['SharedVariable', 'Immutable', 'Persistent', 'Replicated'];
 
 /** The variables of which something is known, by their symbols. */
@@ -29,9 +37,9 @@ export function modelVariables(
   mapped: readonly MappedParameter[],
   types: SpecTypes,
   pool: TypePool,
-): ReadonlyMap<object, ModelVariable> {
+): ReadonlyMap<object, VariableType> {
   const { instances, globals, processes, procedures } = algorithm;
-  const found = new Map<object, ModelVariable>();
+  const found = new Map<object, VariableType>();
   const alone = soleInstances(instances);
   for (const instance of alone) {
     const { name, params, variables } = archetypeOf(instance, algorithm);
@@ -43,13 +51,10 @@ export function modelVariables(
   const steps = stepsWithin(
     [...processes, ...procedures].flatMap(({ sections }) => sections.flatMap(({ body }) => body)),
   );
-  const changed = steps.flatMap((step): readonly unknown[] =>
-    step.kind === 'set'
-      ? [step.target]
-      : step.kind === 'call'
-        ? step.args.map((one) => one.kind === 'variable' && one.variable)
-        : [],
-  );
+  const changed = steps.flatMap((step): readonly unknown[] => {
+    if (step.kind === 'set') return [step.target];
+    return step.kind === 'call' ? step.args.map((one) => one.kind === 'variable' && one.variable) : [];
+  });
   const annotated = new Set(types.annotations.map(({ target }) => target.name));
   const all = mapped.filter(({ mapping }) => bindableModelOf(mapping) !== 'MailboxLength');
   for (const one of all.filter((each) => annotated.has(nameOf(each)))) {
@@ -58,12 +63,11 @@ export function modelVariables(
     const global = globals.find(({ symbol }) => symbol.name === mapping.variable);
     const users =
       global === undefined ? [one] : all.filter((user) => user.mapping.variable === mapping.variable);
-    if (
+    const isUnknown =
       global === undefined
         ? !alone.includes(instance)
-        : changed.includes(global.symbol) || global.initial?.relation !== '='
-    )
-      continue;
+        : changed.includes(global.symbol) || global.initial?.relation !== '=';
+    if (isUnknown) continue;
     if (
       users.some((user) => user.mapping.macro !== mapping.macro || user.parameter.arity !== parameter.arity)
     )
@@ -72,15 +76,14 @@ export function modelVariables(
       pool.join(
         users.flatMap(
           (user) =>
-            types.of(nameOf(user), role) ?? (user.mapping.uses.includes(role.charAt(0)) ? placeholder : []),
+            types.of(nameOf(user), role) ?? (user.mapping.uses.includes(role.charAt(0)) ? wildcard : []),
         ),
       );
     const macro = algorithm.mappingMacros.find(({ name }) => name === mapping.macro);
-    const depth = plainModels.includes(model)
-      ? 0
-      : model === undefined
-        ? depthOfView(macro?.read)
-        : undefined;
+    // If the variable holds the values themselves, this is the number of indices that the macro adds.
+    let depth: number | undefined;
+    if (plainModels.includes(model)) depth = 0;
+    else if (model === undefined) depth = depthOfView(macro?.read);
     let type = stateOf(
       depth === undefined ? model : 'SharedVariable',
       typeOf('reads'),
@@ -146,11 +149,15 @@ export function peersOf(
   );
 }
 
+/** The name by which an annotation refers to the parameter. */
 export function nameOf({ instance, parameter }: MappedParameter): string {
   return `${instance.archetype}.${parameter.name}`;
 }
 
-/** Where a macro of resolve/library-resources.ts keeps the values that pass through it. */
+/**
+ * The type of a model's variable. It says where a macro of resolve/library-resources.ts keeps the values that pass
+ * through it.
+ */
 function stateOf(model: string | undefined, reads: SpecType, writes: SpecType, pool: TypePool): SpecType {
   const having = (fields: Readonly<Record<string, SpecType>>): SpecType => {
     const type: SpecType = { kind: 'record', fields: Object.entries(fields) };

@@ -1,3 +1,24 @@
+/**
+ * Follows the annotated types through a spec, and warns of what cannot fit (MP919). TLA+ has no types, so `msg.tpye`
+ * otherwise fails only in a step that evaluates it, which a small model may never take.
+ *
+ * This is a data-flow analysis. Types enter at the annotated parameters and constants. A local without an annotation
+ * has the union of all that it is ever assigned. Whenever that union grows, the sections that read the local are
+ * visited again, until nothing changes. A procedure is analysed separately for each statement that calls it.
+ *
+ * Each inferred type is a superset of the real values. So a gap in the analysis loses a warning, and never invents one.
+ *
+ * | file | job |
+ * | --- | --- |
+ * | statements.ts | the entry: visits the bodies until the types of their locals are stable |
+ * | expressions.ts | infers the type of an expression, by the arguments of each call and the conditions around it |
+ * | model-state.ts | the types of variables, as properties see them |
+ * | implied-types.ts | the types that tasks and endpoints have without an annotation |
+ * | type-pool.ts | builds each type once, and remembers where it comes from |
+ * | mismatches.ts | decides whether two types can share a value |
+ * | findings.ts | weighs the evidence, and words the warnings |
+ */
+// cspell:ignore tpye
 import type { Diagnostic } from '../../diagnostics/index.ts';
 import { anyCore, endsPath } from '../../lower/index.ts';
 import type {
@@ -23,13 +44,13 @@ import type { TypedAnnotation } from '../../emit/types/derive.ts';
 import type { SpecType } from '../../emit/types/spec-type.ts';
 import { any, onlyValueOf } from '../../emit/types/value-types.ts';
 import { ExpressionFlow } from './expressions.ts';
-import type { Scope, Surroundings } from './expressions.ts';
-import { Findings } from './findings.ts';
+import type { Scope, StatementContext } from './expressions.ts';
+import { TypeFindings } from './findings.ts';
 import { impliedTypesOf } from './implied-types.ts';
 import type { ImpliedTypes } from './implied-types.ts';
 import { modelVariables, nameOf, peersOf, soleInstances } from './model-state.ts';
-import type { ModelVariable } from './model-state.ts';
-import { TypePool, nothing, placeholder } from './type-pool.ts';
+import type { VariableType } from './model-state.ts';
+import { TypePool, nothing, wildcard } from './type-pool.ts';
 
 /** Warns of the fields, tags and written values that cannot fit the annotated types. */
 export function typeWarnings(spec: LoweredSpec): readonly Diagnostic[] {
@@ -40,20 +61,23 @@ export function typeWarnings(spec: LoweredSpec): readonly Diagnostic[] {
 }
 
 /** A part of the spec, which is visited again when the type of a local that it reads has grown. */
-interface Task {
-  readonly frame: Frame;
+interface Work {
+  readonly activation: Activation;
   readonly visit: () => void;
 }
 
-/** All that a local is ever assigned. */
+/** The inferred type of a local. */
 interface Cell {
+  /** The union of all that the local is assigned. It only grows. */
   type: SpecType;
+  /** The number of times that the type has grown. */
   growths: number;
-  readonly readers: Set<Task>;
+  /** The work to repeat when it grows again. */
+  readonly readers: Set<Work>;
 }
 
 /** A local or a parameter. A `ref` parameter of a procedure has the cell and the annotations of its target too. */
-interface Slot {
+interface Binding {
   readonly cell: Cell;
   /** The variable or the archetype's parameter at the end of the references. */
   readonly target: object;
@@ -61,11 +85,11 @@ interface Slot {
 }
 
 /** An archetype, or a procedure as one statement calls it. */
-interface Frame {
+interface Activation {
   readonly body?: LoweredArchetype;
-  readonly caller?: Frame | undefined;
-  readonly slots: Map<object, Slot>;
-  readonly callees: Map<CallStep, Frame>;
+  readonly caller?: Activation | undefined;
+  readonly bindings: Map<object, Binding>;
+  readonly callees: Map<CallStep, Activation>;
 }
 
 /** A condition, and the span of the statement or expression that has it. */
@@ -76,28 +100,31 @@ interface Guard {
 
 /** Beyond these limits, a local or the arguments of a procedure are unknown. */
 const mostGrowths = 64;
-const mostTasks = 5000;
+const mostWork = 5000;
 
-class StatementFlow implements Surroundings {
+class StatementFlow implements StatementContext {
   private readonly spec: LoweredSpec;
   private readonly types: SpecTypes;
   private readonly pool: TypePool;
-  private readonly findings: Findings;
-  private readonly variables: ReadonlyMap<object, ModelVariable>;
+  private readonly findings: TypeFindings;
+  private readonly variables: ReadonlyMap<object, VariableType>;
   /** The parameters that have an annotation, or share a variable with one that has. */
   private readonly mapped: readonly MappedParameter[];
   private readonly implied: ReadonlyMap<object, ImpliedTypes>;
-  private readonly tasks: Task[] = [];
-  private readonly pending = new Set<Task>();
+  private readonly allWork: Work[] = [];
+  private readonly pending = new Set<Work>();
   /** The bodies that have been entered with unknown arguments. */
   private readonly entered = new Set<LoweredArchetype>();
   /** The types of the archetypes' locals, as properties see them. */
   private readonly locals = new Map<object, SpecType>();
-  private readonly arrivals = new Map<object, SpecType>();
+  /** The cached results of `typeFromWriters`. */
+  private readonly typesFromWriters = new Map<object, SpecType>();
   private expressions: ExpressionFlow;
-  private task: Task = { frame: { slots: new Map(), callees: new Map() }, visit: () => this.model() };
-  /** The conditions that lead to the current step, and the locals that the current task has assigned. */
+  /** The work that is in progress. At first it is the visit of all that lies outside archetypes and procedures. */
+  private work: Work = { activation: { bindings: new Map(), callees: new Map() }, visit: () => this.model() };
+  /** The conditions that lead to the current step. */
   private readonly guards: Guard[] = [];
+  /** The locals that the current work has assigned so far. */
   private assigned: object[] = [];
   private isSecondPass = false;
 
@@ -111,7 +138,7 @@ class StatementFlow implements Surroundings {
         writes === undefined ? [reads] : [reads, writes],
       ),
     ]);
-    this.findings = new Findings(spec, this.pool);
+    this.findings = new TypeFindings(spec, this.pool);
     const mapped = spec.algorithm === undefined ? [] : mappedParameters(spec.algorithm);
     const names = new Set(types.annotations.map(({ target }) => target.name));
     const typed = new Set(
@@ -130,36 +157,38 @@ class StatementFlow implements Surroundings {
 
   warnings(): readonly Diagnostic[] {
     const { archetypes = [], procedures = [] } = this.spec.algorithm ?? {};
-    const model = this.task;
+    const model = this.work;
     for (const body of archetypes) if (this.meetsTypes(body)) this.enter(body);
-    this.settle();
-    for (const body of procedures) if (!this.tasks.some(({ frame }) => frame.body === body)) this.enter(body);
-    this.settle();
+    this.runToFixedPoint();
+    for (const body of procedures)
+      if (!this.allWork.some(({ activation }) => activation.body === body)) this.enter(body);
+    this.runToFixedPoint();
     this.exposeLocals();
     this.add(model);
-    this.settle();
+    this.runToFixedPoint();
     if (this.findings.take().length === 0) return [];
-    // The early visits saw incomplete types, and may have left out other uses of an operator.
+    // The early visits saw incomplete types, and may have left out other uses of an operator. So the findings are
+    // collected again, with the final types.
     this.isSecondPass = true;
     this.expressions = new ExpressionFlow(this.spec, this.types, this.pool, this.findings, this);
     for (const body of archetypes) this.enter(body);
-    for (const task of this.tasks) this.pending.add(task);
-    this.settle();
+    for (const work of this.allWork) this.pending.add(work);
+    this.runToFixedPoint();
     return this.findings.take();
   }
 
   typeOf(symbol: object): SpecType {
-    const { pool, task } = this;
-    const slot = task.frame.slots.get(symbol);
-    if (slot !== undefined) {
-      const annotated = slot.annotations.find(({ roles }) => roles.includes('reads'));
-      if (annotated === undefined) slot.cell.readers.add(task);
-      return annotated?.type ?? slot.cell.type;
+    const { pool, work } = this;
+    const binding = work.activation.bindings.get(symbol);
+    if (binding !== undefined) {
+      const annotated = binding.annotations.find(({ roles }) => roles.includes('reads'));
+      if (annotated === undefined) binding.cell.readers.add(work);
+      return annotated?.type ?? binding.cell.type;
     }
     const { kind, name } = symbol as Symbol;
     if (name === 'defaultInitValue') return nothing;
-    if (kind === 'constant') return this.types.of(name) ?? placeholder;
-    if (kind === 'self') return this.types.of(`${task.frame.body?.name}.self`) ?? any;
+    if (kind === 'constant') return this.types.of(name) ?? wildcard;
+    if (kind === 'self') return this.types.of(`${work.activation.body?.name}.self`) ?? any;
     const variable = this.variables.get(symbol);
     if (variable === undefined) return this.locals.get(symbol) ?? any;
     const { type, initial, isPlain, isPerProcess } = variable;
@@ -175,15 +204,19 @@ class StatementFlow implements Surroundings {
     // An annotation of a ref parameter describes one element, but that of a local describes the whole.
     const own = this.annotationsOf(parameter, 'reads')[0];
     if (own !== undefined) return this.elementOf(own, indices.length);
-    const target = this.task.frame.slots.get(parameter)?.target ?? parameter;
+    const target = this.work.activation.bindings.get(parameter)?.target ?? parameter;
     const implied = this.implied.get(target);
     if (implied !== undefined) return implied.reads;
     const type = indices.reduce((outer) => this.pool.valuesOf(outer), this.typeOf(parameter));
-    return type === any ? this.arriving(target) : type;
+    return type === any ? this.typeFromWriters(target) : type;
   }
 
+  /**
+   * True if an argument of a macro or a procedure may decide whether the current statement runs. It may then never run
+   * with the types of this call.
+   */
   isInDoubt(inner: readonly Guard[] = []): boolean {
-    const { body, caller } = this.task.frame;
+    const { body, caller } = this.work.activation;
     const decides = ({ condition, span }: Guard): boolean =>
       anyCore(
         condition,
@@ -205,25 +238,29 @@ class StatementFlow implements Surroundings {
     );
   }
 
-  /** A read without an annotation of its own is likely to give what the writers have declared. */
-  private arriving(parameter: object): SpecType {
-    let type = this.arrivals.get(parameter);
+  /**
+   * The type of a read without an annotation of its own. It is likely to give what the writers of the same variable
+   * have declared.
+   */
+  private typeFromWriters(parameter: object): SpecType {
+    let type = this.typesFromWriters.get(parameter);
     if (type !== undefined) return type;
     const written = peersOf(parameter, 'w', this.mapped).flatMap(
       (one) => this.types.of(nameOf(one), 'writes') ?? [],
     );
-    type = written.length === 0 ? any : this.pool.join([placeholder, ...written]);
-    this.arrivals.set(parameter, type);
+    type = written.length === 0 ? any : this.pool.join([wildcard, ...written]);
+    this.typesFromWriters.set(parameter, type);
     return type;
   }
 
+  /** Makes the inferred types of the archetypes' locals known to the properties. */
   private exposeLocals(): void {
     const { pool } = this;
     for (const { archetype, relation } of soleInstances(this.spec.algorithm?.instances ?? [])) {
-      const frame = this.tasks.find((task) => task.frame.body?.name === archetype)?.frame;
-      for (const [symbol, { cell }] of frame?.slots ?? []) {
+      const activation = this.allWork.find((work) => work.activation.body?.name === archetype)?.activation;
+      for (const [symbol, { cell }] of activation?.bindings ?? []) {
         if (cell.type === any) continue;
-        const type = pool.join([placeholder, cell.type]);
+        const type = pool.join([wildcard, cell.type]);
         this.locals.set(symbol, relation === '\\in' ? pool.function(any, type) : type);
       }
     }
@@ -239,24 +276,25 @@ class StatementFlow implements Surroundings {
       body.params.some(
         (parameter) =>
           this.implied.has(parameter) ||
-          this.arriving(parameter) !== any ||
+          this.typeFromWriters(parameter) !== any ||
           peersOf(parameter, 'r', this.mapped).some((one) => this.types.of(nameOf(one)) !== undefined),
       )
     );
   }
 
-  private add(task: Task): void {
-    this.tasks.push(task);
-    this.pending.add(task);
+  private add(work: Work): void {
+    this.allWork.push(work);
+    this.pending.add(work);
   }
 
-  private settle(): void {
+  /** Does the pending work until no type grows any more. */
+  private runToFixedPoint(): void {
     // Iterating over a Set also visits the elements added on the way.
-    for (const task of this.pending) {
-      this.pending.delete(task);
-      this.task = task;
+    for (const work of this.pending) {
+      this.pending.delete(work);
+      this.work = work;
       this.assigned = [];
-      task.visit();
+      work.visit();
     }
   }
 
@@ -307,15 +345,22 @@ class StatementFlow implements Surroundings {
     }
   }
 
-  /** Without a caller, the arguments are unknown. `targets` has the slot behind each `ref` argument. */
-  private enter(body: LoweredArchetype, caller?: Frame, targets: readonly (Slot | undefined)[] = []): Frame {
-    const frame: Frame = { body, caller, slots: new Map(), callees: new Map() };
-    const declare = (symbol: object, type: SpecType, outer?: Slot): void => {
+  /**
+   * Adds the work for one activation of a body. Without a caller, the arguments are unknown. `targets` has the binding
+   * behind each `ref` argument.
+   */
+  private enter(
+    body: LoweredArchetype,
+    caller?: Activation,
+    targets: readonly (Binding | undefined)[] = [],
+  ): Activation {
+    const activation: Activation = { body, caller, bindings: new Map(), callees: new Map() };
+    const declare = (symbol: object, type: SpecType, outer?: Binding): void => {
       const own = this.types.annotations.filter(
         ({ target }) => target.kind !== 'self' && target.symbol === symbol,
       );
       const cell = outer?.cell ?? { type, growths: 0, readers: new Set() };
-      frame.slots.set(symbol, {
+      activation.bindings.set(symbol, {
         cell,
         target: outer?.target ?? symbol,
         annotations: own.concat(outer?.annotations ?? []),
@@ -334,12 +379,12 @@ class StatementFlow implements Surroundings {
       declare(one, one.ref ? any : caller === undefined ? passed(at) : nothing, targets[at]),
     );
     for (const { symbol } of body.variables) declare(symbol, nothing);
-    if (caller === undefined && this.entered.has(body)) return frame;
+    if (caller === undefined && this.entered.has(body)) return activation;
     if (caller === undefined) this.entered.add(body);
-    this.add({ frame, visit: () => body.variables.forEach((variable) => this.initialise(variable)) });
+    this.add({ activation, visit: () => body.variables.forEach((variable) => this.initialise(variable)) });
     for (const section of body.sections)
-      this.add({ frame, visit: () => this.steps(section.body, undefined) });
-    return frame;
+      this.add({ activation, visit: () => this.steps(section.body, undefined) });
+    return activation;
   }
 
   private initialise({ symbol, initial }: LoweredVariable): void {
@@ -351,7 +396,7 @@ class StatementFlow implements Surroundings {
     for (const one of annotations)
       this.expect(initial.value, one, isSet ? pool.collection('subset', one.type) : one.type);
     if (annotations.length === 0) this.findings.initials.add(value);
-    this.grow(this.task.frame.slots.get(symbol), isSet ? pool.elementsOf(value) : value);
+    this.grow(this.work.activation.bindings.get(symbol), isSet ? pool.elementsOf(value) : value);
   }
 
   private steps(steps: readonly Step[], scope: Scope): Scope {
@@ -367,14 +412,19 @@ class StatementFlow implements Surroundings {
       case 'evaluate':
         return { name: step.temporary, type: expressions.of(step.value, outer), outer };
       case 'set': {
-        const slot = this.task.frame.slots.get(step.target);
-        const type = this.assign(slot, step.value, outer);
+        const binding = this.work.activation.bindings.get(step.target);
+        const type = this.assign(binding, step.value, outer);
         this.assigned.push(step.target);
-        return { name: step.target, type: slot?.annotations[0]?.type ?? type, outer };
+        return { name: step.target, type: binding?.annotations[0]?.type ?? type, outer };
       }
       case 'write':
         this.index(step.parameter, step.indices, outer);
-        this.assign(this.task.frame.slots.get(step.parameter), step.value, outer, step.indices.length);
+        this.assign(
+          this.work.activation.bindings.get(step.parameter),
+          step.value,
+          outer,
+          step.indices.length,
+        );
         this.send(step);
         return outer;
       case 'bind':
@@ -408,6 +458,10 @@ class StatementFlow implements Surroundings {
     }
   }
 
+  /**
+   * Visits each branch in its own scope. If several continue, the locals that they assign fall back to their general
+   * types.
+   */
   private branches(branches: readonly (readonly Step[])[], scopes: readonly Scope[], before: Scope): Scope {
     const first = this.assigned.length;
     const guardCount = this.guards.length;
@@ -427,49 +481,52 @@ class StatementFlow implements Surroundings {
   }
 
   private call(step: CallStep, scope: Scope): void {
-    const { frame } = this.task;
+    const { activation } = this.work;
     const body = this.spec.algorithm?.procedures.find(
       ({ name }) => name === step.procedure,
     ) as LoweredArchetype;
-    let callee = frame.callees.get(step);
+    let callee = activation.callees.get(step);
     if (callee === undefined) {
       const targets = step.args.map((one) =>
         one.kind === 'value'
           ? undefined
-          : frame.slots.get(one.kind === 'variable' ? one.variable : one.parameter),
+          : activation.bindings.get(one.kind === 'variable' ? one.variable : one.parameter),
       );
-      let active: Frame | undefined = frame;
+      // A recursive call reuses the running activation if it passes the same references. Otherwise nothing is known
+      // about it.
+      let active: Activation | undefined = activation;
       while (active !== undefined && active.body !== body) active = active.caller;
-      if (active === undefined && this.tasks.length < mostTasks) callee = this.enter(body, frame, targets);
+      if (active === undefined && this.allWork.length < mostWork)
+        callee = this.enter(body, activation, targets);
       else if (
         active !== undefined &&
-        body.params.every((one, at) => !one.ref || targets[at]?.cell === active.slots.get(one)?.cell)
+        body.params.every((one, at) => !one.ref || targets[at]?.cell === active.bindings.get(one)?.cell)
       )
         callee = active;
       else {
         for (const target of targets) this.grow(target, any);
         callee = this.enter(body);
       }
-      frame.callees.set(step, callee);
+      activation.callees.set(step, callee);
     }
     step.args.forEach((one, at) => {
-      if (one.kind === 'value') this.assign(callee.slots.get(body.params[at] as object), one.value, scope);
+      if (one.kind === 'value') this.assign(callee.bindings.get(body.params[at] as object), one.value, scope);
     });
   }
 
-  private assign(slot: Slot | undefined, value: Core, scope: Scope, indexCount = 0): SpecType {
+  private assign(binding: Binding | undefined, value: Core, scope: Scope, indexCount = 0): SpecType {
     const type = this.expressions.of(value, scope);
-    for (const one of slot?.annotations ?? [])
+    for (const one of binding?.annotations ?? [])
       if (one.roles.includes('writes')) this.expect(value, one, this.elementOf(one, indexCount));
-    this.grow(slot, indexCount > 0 ? any : type);
+    this.grow(binding, indexCount > 0 ? any : type);
     return type;
   }
 
-  /** A message without an annotation of its own should fit that of its receiver. */
+  /** Checks a written value that has no annotation of its own. It should fit the annotation of its receiver. */
   private send({ parameter, indices: [index], value }: WriteStep): void {
     const { expressions, types } = this;
     if (this.annotationsOf(parameter, 'writes').length > 0) return;
-    const target = this.task.frame.slots.get(parameter)?.target ?? parameter;
+    const target = this.work.activation.bindings.get(parameter)?.target ?? parameter;
     const reply = this.implied.get(target)?.writes;
     if (reply !== undefined) expressions.expect(value, { type: reply, subject: 'the reply to a call' }, true);
     const all = peersOf(target, 'r', this.mapped);
@@ -479,20 +536,22 @@ class StatementFlow implements Surroundings {
       ({ instance }) => id !== undefined && onlyValueOf(types.ofValue(instance.id)) === id,
     );
     const names = [...new Set((addressed.length > 0 ? addressed : all).map(nameOf))];
-    const type = this.pool.join(names.map((name) => types.of(name) ?? placeholder));
+    const type = this.pool.join(names.map((name) => types.of(name) ?? wildcard));
     expressions.expect(value, { type, subject: `the type of ${names.join(' or ')}` }, true);
   }
 
-  private grow(slot: Slot | undefined, type: SpecType): void {
-    if (slot === undefined || slot.cell.type === any) return;
-    const { cell } = slot;
+  /** Adds a type to that of a local, and schedules the readers of the local if that changes it. */
+  private grow(binding: Binding | undefined, type: SpecType): void {
+    if (binding === undefined || binding.cell.type === any) return;
+    const { cell } = binding;
     const joined = this.pool.join([cell.type, type]);
     if (joined === cell.type) return;
     cell.growths += 1;
     cell.type = cell.growths > mostGrowths ? any : joined;
-    for (const task of cell.readers) this.pending.add(task);
+    for (const work of cell.readers) this.pending.add(work);
   }
 
+  /** Visits the indices of an access, and checks them against their annotations. */
   private index(parameter: object, indices: readonly Core[], scope: Scope): void {
     indices.forEach((index, at) => {
       this.expressions.of(index, scope);
@@ -502,7 +561,9 @@ class StatementFlow implements Surroundings {
   }
 
   private annotationsOf(symbol: object, role: AnnotationRole): readonly TypedAnnotation[] {
-    return this.task.frame.slots.get(symbol)?.annotations.filter(({ roles }) => roles.includes(role)) ?? [];
+    return (
+      this.work.activation.bindings.get(symbol)?.annotations.filter(({ roles }) => roles.includes(role)) ?? []
+    );
   }
 
   private elementOf({ target, type }: TypedAnnotation, indexCount: number): SpecType {

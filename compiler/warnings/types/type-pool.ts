@@ -1,3 +1,10 @@
+/**
+ * The analysis repeats until no type changes, and it caches results by type. Both need a fast test for equality. So
+ * every inferred type is *interned*: it is built only once, and `===` compares it.
+ *
+ * The pool also remembers where a type comes from. That lets a warning point at the misspelt literal, and trust an
+ * annotated type more than an inferred one.
+ */
 import type { Core } from '../../lower/index.ts';
 import { typesIn } from '../../emit/types/spec-type.ts';
 import type { Literal, SpecType } from '../../emit/types/spec-type.ts';
@@ -6,15 +13,18 @@ import type { Shape } from '../../emit/types/value-types.ts';
 
 export type RecordShape = Extract<Shape, { kind: 'record' }>;
 
+/** The type without values. A local has it before its first assignment. */
 export const nothing: SpecType = { kind: 'union', parts: [] };
-/** A constant or a resource without an annotation. It may be anything, but is mostly a `Nil` or like the alternatives beside it. */
-export const placeholder: Shape = { kind: 'any' };
+/**
+ * The type of a constant or a resource without an annotation. It may be anything, but is mostly a `Nil`, or similar to
+ * the alternatives beside it. So unlike `any`, it does not hide their misspellings.
+ */
+export const wildcard: Shape = { kind: 'any' };
 
 /** Larger inferred types become `any`. */
 const mostAlternatives = 64;
 const mostParts = 2000;
 
-/** Builds each inferred type once, so that `===` tells whether a variable or an argument has a new one. */
 export class TypePool {
   /** The types that annotations give, with their parts, and the records that EXCEPT makes of them. */
   readonly declared: Set<SpecType>;
@@ -40,7 +50,7 @@ export class TypePool {
     return id;
   };
 
-  /** Like `alternativesOf`, but the `{Nil}` of an annotation is a placeholder. */
+  /** Like `alternativesOf`, but the `{Nil}` of an annotation is a `wildcard`. */
   readonly shapesOf = (type: SpecType): readonly Shape[] => {
     let shapes = this.shapes.get(type);
     if (shapes !== undefined) return shapes;
@@ -48,7 +58,7 @@ export class TypePool {
     else if (type.kind === 'union') shapes = type.parts.flatMap(this.shapesOf);
     else if (type.kind !== 'narrowed') shapes = [type];
     else if (type.base === any && type.condition.kind === 'within' && type.condition.set.kind === 'set')
-      shapes = [placeholder];
+      shapes = [wildcard];
     else shapes = this.shapesOf(type.base);
     if (shapes.length > 1) shapes = [...new Set(shapes)];
     this.shapes.set(type, shapes);
@@ -64,13 +74,13 @@ export class TypePool {
     return type;
   }
 
-  /** `origin` is its expression, or the record of which it is a variation. */
+  /** The type of a record. `origin` is its expression, or the record of which it is a variation. */
   record(fields: RecordShape['fields'], origin: Core | RecordShape): SpecType {
     const core = 'span' in origin ? origin : this.origins.get(origin);
     const isOpen = !('span' in origin) && this.open.has(origin);
     const ancestor = this.ancestors.get(origin) ?? origin;
     const head = `${this.idOf(ancestor)} ${fields.map((field) => field[0]).join()}`;
-    const type = this.once(
+    const type = this.intern(
       { kind: 'record', fields },
       fields.map((field) => field[1]),
       head,
@@ -83,47 +93,48 @@ export class TypePool {
   }
 
   tuple(parts: readonly SpecType[]): SpecType {
-    return this.once({ kind: 'tuple', parts }, parts);
+    return this.intern({ kind: 'tuple', parts }, parts);
   }
 
   collection(kind: 'sequence' | 'subset', element: SpecType): SpecType {
-    return this.once({ kind, element }, [element]);
+    return this.intern({ kind, element }, [element]);
   }
 
   function(key: SpecType, result: SpecType): SpecType {
-    return this.once({ kind: 'function', key, result }, [key, result]);
+    return this.intern({ kind: 'function', key, result }, [key, result]);
   }
 
-  /** Known alternatives stay beside `any`, since a misspelling may be among them. */
+  /** The union of some types. Known alternatives stay beside `any`, since a misspelling may be among them. */
   join(types: readonly SpecType[]): SpecType {
     if (types.every((type) => type === types[0])) return types[0] ?? nothing;
     const key = types.map(this.idOf).join();
     let joined = this.built.get(key);
     if (joined !== undefined) return joined;
-    const kin = new Map<unknown, SpecType>();
+    const byFamily = new Map<unknown, SpecType>();
     const add = (shape: Shape): void => {
       const family = this.familyOf(shape);
-      kin.set(family, this.merged(kin.get(family) ?? shape, shape));
+      byFamily.set(family, this.merged(byFamily.get(family) ?? shape, shape));
     };
     types.forEach((type) => this.shapesOf(type).forEach(add));
-    const parts = [...new Set(kin.values())].sort((a, b) => this.idOf(a) - this.idOf(b));
+    const parts = [...new Set(byFamily.values())].sort((a, b) => this.idOf(a) - this.idOf(b));
     if (parts.filter((part) => !this.declared.has(part)).length > mostAlternatives) joined = any;
-    else joined = parts.length < 2 ? (parts[0] ?? nothing) : this.once({ kind: 'union', parts }, parts);
+    else joined = parts.length < 2 ? (parts[0] ?? nothing) : this.intern({ kind: 'union', parts }, parts);
     this.built.set(key, joined);
     return joined;
   }
 
-  /** A union has one alternative of each family. Otherwise each `s.field := e` would double the alternatives of `s`. */
+  /**
+   * The key by which `join` merges alternatives: a union keeps one of each family. All variations of one record are a
+   * family. Otherwise each `s.field := e` would double the alternatives of `s`.
+   */
   familyOf(shape: Shape): unknown {
     if (shape.kind === 'record') return this.ancestors.get(shape) ?? shape;
     if (this.declared.has(shape)) return shape;
-    return shape.kind === 'tuple'
-      ? shape.parts.length
-      : 'element' in shape || 'result' in shape
-        ? shape.kind
-        : shape;
+    if (shape.kind === 'tuple') return shape.parts.length;
+    return 'element' in shape || 'result' in shape ? shape.kind : shape;
   }
 
+  /** Merges two alternatives of one family, part by part. */
   private merged(a: SpecType, b: Shape): SpecType {
     if (a === b) return a;
     const both = (part: SpecType, key?: Literal): SpecType =>
@@ -158,7 +169,7 @@ export class TypePool {
   }
 
   elementsOf(type: SpecType): SpecType {
-    return type === placeholder ? any : this.map(type, elementsIn);
+    return type === wildcard ? any : this.map(type, elementsIn);
   }
 
   keysOf(type: SpecType): SpecType {
@@ -179,7 +190,8 @@ export class TypePool {
     return result;
   }
 
-  private once(type: SpecType, parts: readonly SpecType[], head: string = type.kind): SpecType {
+  /** Returns the existing type with this head and these parts, or else registers `type`. */
+  private intern(type: SpecType, parts: readonly SpecType[], head: string = type.kind): SpecType {
     const key = `${head} ${parts.map(this.idOf).join()}`;
     const known = this.built.get(key);
     if (known !== undefined) return known;

@@ -1,6 +1,6 @@
 /** The specs of the repository and the manual, and the places where a field or a tag of their annotations can be misspelt. */
 import { dirname, join } from 'node:path';
-import { fieldsIn, tagsIn } from '../../../compiler/warnings/types/misfits.ts';
+import { fieldsIn, tagsIn } from '../../../compiler/warnings/types/mismatches.ts';
 import { alternativesOf, typesIn } from '../../../compiler/emit/types/spec-type.ts';
 import { Source, SpecTypes, check, lower, mapSpec, spanText, startsIn } from '../../../compiler/internals.ts';
 import type { Diagnostic, FindModule, ResolvedSpec, Span } from '../../../compiler/internals.ts';

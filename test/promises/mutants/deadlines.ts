@@ -34,7 +34,7 @@ export const deadlinesMutants: readonly CodeMutant[] = [
   {
     name: 'deadline-of-two-quotients',
     promise: 'If the deadline is unknown, the section polls.',
-    file: 'compiler/emit/time/drift.ts',
+    file: 'compiler/emit/time/growth.ts',
     edit: ["typeof b === 'object' && a.per !== undefined", 'false'],
     caughtBy: [[everyMoment, 'polls rather than oversleeps: %s']],
   },
@@ -63,7 +63,7 @@ export const deadlinesMutants: readonly CodeMutant[] = [
     name: 'deadlines-ignore-other-map',
     promise: 'A change to another variable in the condition makes a loop test all elements.',
     file: 'compiler/emit/time/loops.ts',
-    edit: [' && isSamePlace(map, node.function)', ''],
+    edit: [' && isSameVariable(map, node.function)', ''],
     caughtBy: [[everyMoment, 'takes the same steps as one that tests every element: %s']],
   },
   {

@@ -1,3 +1,10 @@
+/**
+ * A condition must be a Boolean, so generated code checks it: `await timer` becomes `asBoolean(timer, site)`. Most
+ * conditions are comparisons, where that check would only be noise. This file finds the expressions that are Booleans
+ * by their form.
+ *
+ * It has nothing to do with annotations, whose types are in the folder types/.
+ */
 import type { Core } from '../../lower/index.ts';
 import type { DefinitionSymbol } from '../../lower/index.ts';
 import type { Definitions } from '../definitions.ts';

@@ -1,14 +1,15 @@
-import type { Span } from '../../source/index.ts';
+/**
+ * Questions that sections.ts asks about steps and expressions: which names they read, which variables they assign, and
+ * what they certainly evaluate.
+ */
 import type { Core, CoreArgument, Step } from '../../lower/index.ts';
 import { anyCore, coreNodes } from '../../lower/index.ts';
 import type { Block, ValueBinding } from '../expressions/block.ts';
 import { specialNames } from '../expressions/block.ts';
 import { stepExpressions, stepsWithin } from '../definitions.ts';
 import type { Doc } from '../../layout/index.ts';
-import { group, indent, line } from '../../layout/index.ts';
+import type { Strictness } from '../expressions/strictness.ts';
 import type { StateSymbol } from './section-context.ts';
-import { fileNameOf } from './landmarks.ts';
-import { shortText } from './site-table.ts';
 
 /** A name that an expression reads, with its binding in the generated code. */
 export interface NameRead {
@@ -42,7 +43,10 @@ function keyOf(core: CoreArgument): object | undefined {
   }
 }
 
-/** The values an assertion has read, for its message: temporaries and variables by name, each once. */
+/**
+ * The code for the values that an assertion has read, for its message. It leaves out thunks, since evaluating one might
+ * fail, and also references, `$variable` and `$value`.
+ */
 export function readValues(condition: Core, block: Block): readonly Doc[] {
   const found = new Set<string>();
   for (const { key, binding } of namesRead(condition, block)) {
@@ -54,32 +58,14 @@ export function readValues(condition: Core, block: Block): readonly Doc[] {
   return [...found];
 }
 
+/** True for `$variable`. */
 export function isMappedVariable(node: CoreArgument): boolean {
   return node.kind === 'special' && node.name === 'variable';
 }
 
+/** True if the symbol holds a value of its own. A ref parameter does not. */
 export function isStateSymbol(symbol: StateSymbol): boolean {
   return symbol.kind === 'variable' || (symbol.kind === 'archetypeParameter' && !symbol.ref);
-}
-
-export function merge(into: Set<StateSymbol>, ...others: readonly ReadonlySet<StateSymbol>[]): void {
-  for (const other of others) for (const symbol of other) into.add(symbol);
-}
-
-/** `raftkvs.tla:210` */
-export function placeOf(span: Span): string {
-  return `${fileNameOf(span.source)}:${span.source.positionAt(span.start).line}`;
-}
-
-/** Quotes the first line of a statement. A line number would change with each edit above it. */
-export function statementComment(span: Span): string {
-  const lineEnd = span.source.text.indexOf('\n', span.start);
-  return `// ${shortText(lineEnd < 0 || lineEnd > span.end ? span : { ...span, end: lineEnd }).replace(/ ?\{$/, '')}`;
-}
-
-/** `if (!condition) statement` */
-export function unless(condition: Doc, statement: Doc): Doc {
-  return group(['if (!', condition, ')', indent([line, statement])]);
 }
 
 /** Finds out whether a mapping macro's body reads `$variable`, and whether it assigns it. */
@@ -92,4 +78,54 @@ export function mappedVariableIn(steps: readonly Step[]): {
     isUsed: all.some((step) => stepExpressions(step).some((core) => anyCore(core, isMappedVariable))),
     isSet: all.some((step) => step.kind === 'setMapped'),
   };
+}
+/** True if the steps always evaluate `symbol` before the attempt can block or an assertion can fail. */
+export function certainlyEvaluates(steps: readonly Step[], symbol: object, strictness: Strictness): boolean {
+  for (const step of steps) {
+    if (step.kind === 'bind')
+      return (
+        certainlyEvaluates(step.body, symbol, strictness) ||
+        (strictness.evaluatedBy(step.value).has(symbol) &&
+          certainlyEvaluates(step.body, step.symbol, strictness))
+      );
+    if (stepExpressions(step).some((core) => strictness.evaluatedBy(core).has(symbol))) return true;
+    switch (step.kind) {
+      case 'set':
+      case 'evaluate':
+      case 'print':
+        break;
+      case 'if':
+        return [step.then, step.else].every((branch) => certainlyEvaluates(branch, symbol, strictness));
+      case 'either':
+        return step.branches.every((branch) => certainlyEvaluates(branch, symbol, strictness));
+      default:
+        return false;
+    }
+  }
+  return false;
+}
+
+/** True if the value may be a lazy function or set, whose body runs after the statement that creates it. */
+export function mayBeLazy(node: CoreArgument): boolean {
+  switch (node.kind) {
+    case 'function':
+    case 'setFilter':
+    case 'setMap':
+      return true;
+    case 'let':
+      return node.definitions.some(({ kind }) => kind === 'function');
+    default:
+      return false;
+  }
+}
+
+/** The variables that steps assign. */
+export function assignedIn(steps: readonly Step[]): ReadonlySet<object> {
+  return new Set(stepsWithin(steps).flatMap((step) => (step.kind === 'set' ? [step.target] : [])));
+}
+
+/** True if the steps only continue at the next label, without a `goto`. */
+export function onlyFallsThrough(steps: readonly Step[]): boolean {
+  const [only] = steps;
+  return steps.length === 1 && only?.kind === 'jump' && !only.isGoto;
 }

@@ -1,3 +1,8 @@
+/**
+ * Reports what the checker cannot evaluate, as error MP801, before any code is emitted. A model can do more than a
+ * program (program/availability.ts): it has variables, primes and ENABLED. But a temporal formula has no value in a
+ * state or a step, and the runtime lacks a few operators.
+ */
 import { errorAt } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
 import type { CoreArgument, LoweredOperator } from '../../lower/index.ts';
@@ -8,7 +13,7 @@ import { stepsWithin } from '../definitions.ts';
 import type { ModelLayout } from './layout.ts';
 import { modelSections, ownVariable } from './layout.ts';
 import { reachableOperators } from '../reachable-operators.ts';
-import { shortText } from '../program/site-table.ts';
+import { shortText } from '../text/spans.ts';
 
 /** Reports the constructs that cannot be evaluated in a state or a step. */
 export function modelObstacles(
@@ -22,11 +27,11 @@ export function modelObstacles(
 }
 
 function obstaclesIn(core: CoreArgument): readonly Diagnostic[] {
-  const what = obstacle(core);
-  if (what !== undefined)
+  const own = obstacle(core);
+  if (own !== undefined)
     return [
-      errorAt('MP801', core.span, `The checker cannot evaluate ${what.what}: \`${shortText(core.span)}\`.`, {
-        hint: what.hint,
+      errorAt('MP801', core.span, `The checker cannot evaluate ${own.what}: \`${shortText(core.span)}\`.`, {
+        hint: own.hint,
       }),
     ];
   return coreChildren(core).flatMap(obstaclesIn);
@@ -45,7 +50,7 @@ const temporalHint = 'Move the temporal formula to a property. It has no value i
  * Reports initial values that read the module's own variables. The algorithm's Init is evaluated separately, and the
  * set of processes must be known before any state exists.
  */
-export function initialReadsBeside(
+export function initialReadsOfModuleVariables(
   initial: readonly CoreArgument[],
   operators: readonly LoweredOperator[],
 ): readonly Diagnostic[] {
@@ -72,20 +77,12 @@ export function initialReadsBeside(
 
 /** Reports assignments to a local that some process running the assignment does not have. */
 export function foreignWrites(layout: ModelLayout): readonly Diagnostic[] {
-  return modelSections(layout).flatMap(({ body, section }) =>
-    stepsWithin(section.body).flatMap((step) =>
-      step.kind !== 'set' || ownVariable(layout, body, step.target) !== undefined
-        ? []
-        : [
-            errorAt(
-              'MP801',
-              step.span,
-              `${step.target.name} is a local of another process, so it cannot be assigned here.`,
-              {
-                hint: 'Make it a global variable.',
-              },
-            ),
-          ],
-    ),
-  );
+  const diagnostics: Diagnostic[] = [];
+  for (const { body, section } of modelSections(layout))
+    for (const step of stepsWithin(section.body)) {
+      if (step.kind !== 'set' || ownVariable(layout, body, step.target) !== undefined) continue;
+      const message = `${step.target.name} is a local of another process, so it cannot be assigned here.`;
+      diagnostics.push(errorAt('MP801', step.span, message, { hint: 'Make it a global variable.' }));
+    }
+  return diagnostics;
 }

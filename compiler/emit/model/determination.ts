@@ -1,3 +1,14 @@
+/**
+ * In TLA+ an action is just a formula, but a checker must compute successors from it. Like TLC, it reads some parts as
+ * assignments, and all others as tests:
+ *
+ *     /\ x < 3          a test
+ *     /\ x' = x + 1     determines x', unless x' already has a value
+ *     /\ ~(y' = 0)      a test, because a negation never assigns
+ *
+ * This file decides from the syntax which parts may determine a next value. Whether one really does is known only at
+ * run time. transitions.ts emits the code.
+ */
 import { isTranslation } from '../../lower/index.ts';
 import type { Core, CorePrimitive, DefinitionSymbol } from '../../lower/index.ts';
 import { levelOf, levelOfTranslated } from '../../resolve/index.ts';
@@ -14,7 +25,6 @@ export interface ActionVariables {
   ofInstance(core: Core | undefined): Core | undefined;
 }
 
-/** Separates the parts of an action that may give a variable its next value from those that are only tests. The rules are TLC's. */
 export class Determination {
   private readonly definitions: Definitions;
   private readonly variables: ActionVariables;
@@ -24,7 +34,7 @@ export class Determination {
     this.variables = variables;
   }
 
-  /** True if the action may determine a next value. `entered` has the definitions that were looked at already. */
+  /** True if the action may determine a next value. `entered` has the definitions that were already visited. */
   determines(core: Core, entered: Set<DefinitionSymbol> = new Set()): boolean {
     const some = (parts: readonly (Core | undefined)[]): boolean =>
       parts.some((part) => part !== undefined && this.determines(part, entered));

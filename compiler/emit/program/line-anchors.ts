@@ -1,6 +1,14 @@
 /**
- * A module gives each line of the spec as an offset from a landmark: the definition, macro, label or process above it.
- * One table has the lines of the landmarks. So an edit changes the code of its own landmark, and that table.
+ * Generated code is committed and reviewed, and it mentions many lines of the spec. If these were plain numbers, one
+ * new line at the top of the spec would change them all.
+ *
+ * So a module gives each line as an offset from an *anchor*: the definition, macro, label or process above it. One
+ * table has the lines of the anchors:
+ *
+ *     const line$ = { Fits: 18, Related: 23 };
+ *     const $Fits_51a2 = site('Expressions.tla', line$.Fits + 3, 25, 'limit > 10');
+ *
+ * An edit then changes only the code under its own anchor, and that table.
  */
 import type { Doc } from '../../layout/index.ts';
 import type { LoweredSpec } from '../../lower/index.ts';
@@ -8,8 +16,10 @@ import { spanText } from '../../source/index.ts';
 import type { Span } from '../../source/index.ts';
 import { lines } from '../text/literals.ts';
 import { identifierFor, quote, tagOf, uniqueName } from '../text/names.ts';
+import { fileNameOf } from '../text/spans.ts';
 
-export interface Landmark {
+export interface LineAnchor {
+  /** Its key in the table. It is unique in the module. */
   readonly name: string;
   readonly line: number;
 }
@@ -17,21 +27,15 @@ export interface Landmark {
 /** TLA+ names contain no `$`, so this name is always free. */
 const tableName = 'line$';
 
-const fileNames = new WeakMap<Span['source'], string>();
+export class LineAnchors {
+  /** For each file name, a sparse array with each anchor at the index of its line. */
+  private readonly files = new Map<string, (LineAnchor | undefined)[]>();
+  private readonly used = new Set<LineAnchor>();
 
-/** `specs/raftkvs/raftkvs.tla` -> `raftkvs.tla` */
-export function fileNameOf(source: Span['source']): string {
-  let file = fileNames.get(source);
-  if (file === undefined) fileNames.set(source, (file = source.name.replace(/^.*[/\\]/s, '')));
-  return file;
-}
-
-export class Landmarks {
-  /** For each file name, the landmarks at the indices of their lines. */
-  private readonly files = new Map<string, (Landmark | undefined)[]>();
-  private readonly used = new Set<Landmark>();
-
-  /** Without a spec there are none, and all lines are plain numbers. */
+  /**
+   * Without a spec there are no anchors, and all lines are plain numbers. That suits code that nobody commits, such as
+   * a model's.
+   */
   constructor(spec?: LoweredSpec) {
     if (spec === undefined) return;
     const names = new Set<string>();
@@ -61,29 +65,30 @@ export class Landmarks {
     for (const { span } of spec.assumptions) add(`ASSUME_${tagOf(spanText(span))}`, span);
   }
 
-  above(file: string, line: number): Landmark | undefined {
+  /** The nearest anchor on or above a line. */
+  above(file: string, line: number): LineAnchor | undefined {
     const own = this.files.get(file) ?? [];
     for (let at = Math.min(line, own.length); at > 0; at -= 1) if (own[at] !== undefined) return own[at];
     return undefined;
   }
 
   /** The code for the number of a line: `line$.Send + 2`. */
-  lineCode(line: number, landmark: Landmark | undefined): string {
-    if (landmark === undefined) return String(line);
-    this.used.add(landmark);
-    return `${tableName}.${landmark.name}${line === landmark.line ? '' : ` + ${line - landmark.line}`}`;
+  lineCode(line: number, anchor: LineAnchor | undefined): string {
+    if (anchor === undefined) return String(line);
+    this.used.add(anchor);
+    return `${tableName}.${anchor.name}${line === anchor.line ? '' : ` + ${line - anchor.line}`}`;
   }
 
   /** The code for a string that may begin with a place, such as `pay.tla:20`. */
   placeCode(text: string): string {
     const [, file = '', line = '', rest = ''] = /^([\w.-]+):(\d+)([\w ]*)$/.exec(text) ?? [];
-    const landmark = this.above(file, Number(line));
-    return landmark === undefined
+    const anchor = this.above(file, Number(line));
+    return anchor === undefined
       ? quote(text)
-      : `\`${file}:\${${this.lineCode(Number(line), landmark)}}${rest}\``;
+      : `\`${file}:\${${this.lineCode(Number(line), anchor)}}${rest}\``;
   }
 
-  /** Declares the landmarks in use, with a row for each file. */
+  /** Declares the table of the anchors in use, with a row for each file. Call it after emitting all other code. */
   declarations(): readonly Doc[] {
     const rows = [...this.files.values()]
       .map((own) =>
