@@ -1,6 +1,19 @@
-import { bindConstants } from './constants.ts';
-import type { GivenConstants } from './constants.ts';
-import { depthProblem } from './depth.ts';
+/**
+ * The way through the compiler for a single expression, as in `mpcal-ts eval` and its REPL.
+ *
+ * The phases work on modules, so the expression becomes the last definition of one. After `Double(x) == 2 * x` has been
+ * entered, evaluating `Double(3)` compiles these units:
+ *
+ *     Double(x) == 2 * x
+ *     result$ == Double(3)
+ *
+ * They are appended to the scope's spec, or form a module of their own. The module is resolved and lowered, its
+ * constants are bound, and the body of `result$` is emitted. The rules of `analyze` do not run, and the spec's
+ * algorithm is not lowered.
+ */
+import { bindConstants } from './configure/constants.ts';
+import type { GivenConstants } from './configure/constants.ts';
+import { depthProblem } from './recovery/depth.ts';
 import type { PhaseResult } from './diagnostics/index.ts';
 import { errorAt, failed, hasErrors } from './diagnostics/index.ts';
 import { emitExpression, readyToEmit } from './emit/index.ts';
@@ -57,13 +70,13 @@ export function compileExpression<V = unknown>(
   const parsed = parseExpression(source);
   const whole = { source, start: 0, end: source.text.length };
   const result = definitionOf(resultName, parsed.value, whole);
-  const deep = depthProblem(moduleAround([result], parsed.value.span));
-  if (hasErrors(parsed.diagnostics) || deep !== undefined)
-    return failed([...parsed.diagnostics, ...(deep === undefined ? [] : [deep])]);
+  const tooDeep = depthProblem(moduleAround([result], parsed.value.span));
+  if (hasErrors(parsed.diagnostics) || tooDeep !== undefined)
+    return failed([...parsed.diagnostics, ...(tooDeep === undefined ? [] : [tooDeep])]);
   const resolved = resolveAt(scope, [result]);
   if (hasErrors(resolved.diagnostics)) return failed(resolved.diagnostics);
   const lowered = lower({ ...resolved.value, algorithm: undefined });
-  const bound = bindConstants(lowered, [], givenIn(scope, whole), {
+  const bound = bindConstants(lowered, [], givenConstants(scope, whole), {
     defaultInitValue: scope.defaultInitValue,
     isStrict: (span) => span.source === source,
   });
@@ -80,7 +93,7 @@ export function compileExpression<V = unknown>(
 }
 
 /** Merges a scope's settings of constants. Those without a position get the expression's span. */
-function givenIn<V>(scope: ExpressionScope<V>, span: Span): GivenConstants<V | undefined> {
+function givenConstants<V>(scope: ExpressionScope<V>, span: Span): GivenConstants<V | undefined> {
   const values = (scope.given ?? []).map((text) => ({
     name: { text, span },
     value: undefined,
@@ -106,10 +119,10 @@ export function checkDefinitions(
 ): PhaseResult<readonly string[] | undefined> {
   const parsed = parseUnits(source);
   if (hasErrors(parsed.diagnostics)) return failed(parsed.diagnostics);
-  const problems = parsed.value.flatMap((unit) => (definedNames(unit) === undefined ? [unit.span] : []));
-  if (problems.length > 0)
+  const misplaced = parsed.value.filter((unit) => definedNames(unit) === undefined);
+  if (misplaced.length > 0)
     return failed(
-      problems.map((span) =>
+      misplaced.map(({ span }) =>
         errorAt('MP103', span, 'Only definitions, RECURSIVE and INSTANCE are allowed here.', {
           hint: 'Put everything else in a module, and load it with --spec.',
         }),
@@ -120,7 +133,7 @@ export function checkDefinitions(
   return hasErrors(resolved.diagnostics) ? failed(resolved.diagnostics) : { value: names, diagnostics: [] };
 }
 
-/** The names a unit defines; undefined for units that define nothing. */
+/** The names that a unit defines. Undefined for a unit that a REPL does not accept, such as a declaration. */
 export function definedNames(unit: Unit): readonly string[] | undefined {
   switch (unit.kind) {
     case 'operatorDefinition':
@@ -157,6 +170,7 @@ function extended(module: Module, names: readonly Name[], units: readonly Unit[]
   return { ...module, extends: [...module.extends, ...names], units: [...module.units, ...units] };
 }
 
+/** A module that has only these units, and extends the modules in `names`. */
 function moduleAround(units: readonly Unit[], span: Span, names: readonly Name[] = []): Module {
   return {
     kind: 'module',

@@ -2,7 +2,7 @@
  * `mpcal-ts`: the compiler as a library. It uses no files, console or clock: the caller supplies the source texts.
  * docs/reference/api.md explains each name.
  *
- * The phases are parse, resolve, analyze, lower and emit, each in a folder of its own. `compile` runs them all.
+ * The phases are parse, resolve, analyze, lower, warn and emit, each in a folder of its own. `compile` runs them all.
  */
 
 // The whole pipeline, and its front end alone.

@@ -1,3 +1,10 @@
+/**
+ * The way through the compiler for the model checker, which needs the lowered spec instead of a TypeScript module.
+ *
+ * A check also has expressions that are not in the spec, such as an invariant from the command line. They must see the
+ * spec's names, so the caller wraps each in a definition. Those are appended to the module and compiled with it.
+ * Afterwards they are separated from the spec's own definitions again.
+ */
 import { check } from './compile.ts';
 import { failed } from './diagnostics/index.ts';
 import type { PhaseResult } from './diagnostics/index.ts';
@@ -27,10 +34,10 @@ export function checkWithUnits(
   const checked = check(source, options, units);
   if (checked.value === undefined) return failed(checked.diagnostics);
   const spec = lower(checked.value);
-  const own = new Set<unknown>(units);
+  const appended = new Set<unknown>(units);
   return {
     value: {
-      spec: { ...spec, operators: spec.operators.filter(({ symbol }) => !own.has(symbol.definition)) },
+      spec: { ...spec, operators: spec.operators.filter(({ symbol }) => !appended.has(symbol.definition)) },
       added: units.flatMap((unit) => spec.operators.filter(({ symbol }) => symbol.definition === unit)),
     },
     diagnostics: checked.diagnostics,

@@ -1,8 +1,8 @@
 import { realpathSync } from 'node:fs';
 import { basename, dirname, join, relative, sep } from 'node:path';
 import type { Argv, ArgumentsCamelCase } from 'yargs';
-import { claimSubjects, withClaims } from '../../compiler/claims.ts';
-import type { Claim } from '../../compiler/claims.ts';
+import { claimSubjects, withClaims } from '../../compiler/launch/claims.ts';
+import type { Claim } from '../../compiler/launch/claims.ts';
 import { compileConfigured } from '../../compiler/compile.ts';
 import type { CompileOptions } from '../../compiler/compile.ts';
 import { diagnosticsToJson } from '../../compiler/diagnostics/index.ts';

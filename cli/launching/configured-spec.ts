@@ -1,18 +1,18 @@
 /** Compiles a spec for a run, with the constants and overrides that `check` would use. */
 import { clashesWithStrings, parseConfig, parseConstant } from '../../checker/config/index.ts';
-import { claimSubjects, withClaims } from '../../compiler/claims.ts';
-import type { Claim } from '../../compiler/claims.ts';
+import { claimSubjects, withClaims } from '../../compiler/launch/claims.ts';
+import type { Claim } from '../../compiler/launch/claims.ts';
 import { compileConfigured } from '../../compiler/compile.ts';
-import { bindConstants } from '../../compiler/constants.ts';
-import type { GivenConstants, GivenReplacement, GivenValue } from '../../compiler/constants.ts';
+import { bindConstants } from '../../compiler/configure/constants.ts';
+import type { GivenConstants, GivenReplacement, GivenValue } from '../../compiler/configure/constants.ts';
 import { hasErrors } from '../../compiler/diagnostics/index.ts';
 import type { PhaseResult } from '../../compiler/diagnostics/index.ts';
 import { mappedParameters, modelLayout, variableUses } from '../../compiler/emit/index.ts';
 import type { LoweredSpec } from '../../compiler/lower/index.ts';
-import { SearchBounds } from '../../compiler/search-bounds.ts';
+import { SearchBounds } from '../../compiler/launch/search-bounds.ts';
 import { Source } from '../../compiler/source/index.ts';
 import type { Span } from '../../compiler/source/index.ts';
-import { recordsWithStandIns } from '../../compiler/stand-in-clashes.ts';
+import { recordsWithStandIns } from '../../compiler/launch/stand-in-clashes.ts';
 import { decodeValue, defaultInitValue, encodeValue } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { readSpec } from '../checking/spec-files.ts';

@@ -2,7 +2,7 @@
 import { realpathSync } from 'node:fs';
 import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
 import { transform } from 'sucrase';
-import type { Claim } from '../../compiler/claims.ts';
+import type { Claim } from '../../compiler/launch/claims.ts';
 import type { ProgramOutline } from '../../compiler/emit/index.ts';
 import { reasonOf } from '../../runtime/kernel/errors.ts';
 import type { Flags } from '../../runtime/launch/flags.ts';

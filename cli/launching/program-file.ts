@@ -1,7 +1,7 @@
 /** Writes the files of `compile --program`. They belong to the user, so an existing one is never replaced. */
 import { lstatSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, relative, sep } from 'node:path';
-import type { Claim } from '../../compiler/claims.ts';
+import type { Claim } from '../../compiler/launch/claims.ts';
 import { moduleFileText, needsModule, programFileText } from '../../compiler/emit/index.ts';
 import { InputProblem } from '../failures.ts';
 import { writing } from '../files.ts';

@@ -1,3 +1,19 @@
+/**
+ * The *core* language: expressions after lowering.
+ *
+ * A syntax tree records how an expression was written, which later phases should not have to know. In the core, every
+ * name is its symbol, and parentheses, labels and alternative spellings are gone:
+ *
+ *     (a /\ b)  and  a \land b       primitive '/\' of a and b
+ *     a + b                          apply of the standard operator +, since a module defines it
+ *     [f EXCEPT !.x[1, 2] = 0]       except, with the path "x", <<1, 2>>
+ *
+ * A read of a `ref` parameter is not an expression here, because it can block. It is a `temporary` that an earlier step
+ * has filled. Only a read that cannot be moved there remains, as a `nestedRead`.
+ *
+ * Nodes are immutable, and passes share the parts that they do not change. Each keeps its span, for messages and source
+ * maps.
+ */
 import type {
   ArchetypeParameterSymbol,
   BoundNameSymbol,
@@ -12,10 +28,7 @@ import type {
 } from '../resolve/index.ts';
 import type { Span } from '../source/index.ts';
 
-/**
- * A lowered expression. Every name is a symbol, and parentheses and alternative spellings are gone. A read of a
- * reference is either a temporary, filled by an earlier step, or a nested read.
- */
+/** The fields of every expression. The optional marks are added by later passes, never by `lower` itself. */
 interface Node<K extends string> {
   readonly kind: K;
   readonly span: Span;
@@ -23,7 +36,10 @@ interface Node<K extends string> {
   readonly onDemand?: boolean;
   /** Marks a part of such a set that is evaluated only if the test reaches it. */
   readonly isSkippable?: boolean;
-  /** Marks a comparison or a division that changes with the time, by the parameter that may be a clock. See emit/time. */
+  /**
+   * Marks a comparison or a division that changes with the time. Each key is a parameter that may be a clock. See
+   * emit/time.
+   */
   readonly rates?: Readonly<Record<string, Rate>>;
   /** Marks a filter or a quantifier whose condition changes with the time. */
   readonly loop?: TimedLoop | undefined;
@@ -33,18 +49,19 @@ interface Node<K extends string> {
 export interface Rate {
   readonly least: number;
   readonly most: number;
-  /** The number of that quotient in its section, or 0 if it may be any. */
+  /** The number of that quotient within its section, or 0 if it may be any quotient. */
   readonly per?: number | undefined;
-  /** In the mark of a quotient: its own number, or `held` if the section looks again at each of its steps. */
+  /** Set only on a quotient: its own number, or `held` if the section runs again each time that the quotient grows. */
   readonly gives?: number | 'held';
 }
 
-/** A loop whose results the runtime remembers for as long as they hold. */
+/** A loop whose condition depends on the time. The runtime remembers its results for as long as they hold. */
 export interface TimedLoop {
+  /** The parameter that may be a clock. */
   readonly source: ArchetypeParameterSymbol;
   /** The function, if the loop runs over its domain. */
   readonly map: Core | undefined;
-  /** All that the condition uses apart from its element, with the growth of each per millisecond. */
+  /** Every value that the condition uses apart from its element, each with its growth per millisecond. */
   readonly inputs: readonly { readonly value: Core; readonly rate: number }[];
 }
 
@@ -89,7 +106,7 @@ export interface CoreTemporary extends Node<'temporary'> {
 export interface CoreSpecial extends Node<'special'> {
   readonly name: 'variable' | 'value';
 }
-/** A read of a reference that cannot be hoisted, because its indices depend on a bound name. */
+/** A read of a reference that cannot be hoisted: its indices depend on a bound name, or it is in an initial value. */
 export interface CoreNestedRead extends Node<'nestedRead'> {
   readonly parameter: ArchetypeParameterSymbol;
   readonly indices: readonly Core[];
@@ -306,24 +323,25 @@ export function isExpression(argument: CoreArgument): argument is Core {
   return argument.kind !== 'lambda' && argument.kind !== 'operatorReference';
 }
 
-/** True for this name of the translation, such as `vars`. */
+/** True if the expression is the given name of pcal.trans's translation, such as `vars`. */
 export function isTranslation(core: Core | undefined, name: string): boolean {
   return core?.kind === 'name' && core.symbol.kind === 'translation' && core.symbol.name === name;
 }
 
-/** True if an argument only passes the parameter on. */
+/** True if the argument is nothing but the parameter itself, as `n` is in a recursive call `F(n)`. */
 export function passesOn(argument: CoreArgument | undefined, parameter: object): boolean {
   if (argument?.kind === 'operatorReference') return argument.operator === parameter;
   return argument?.kind === 'name' && argument.symbol === parameter;
 }
 
-/** The argument that passes a parameter on. */
+/** The argument that is just this parameter. It takes its span from the given node. */
 export function argumentFor(symbol: OperatorParameterSymbol, { span }: Core): CoreArgument {
   return symbol.arity === 0
     ? { kind: 'name', symbol, span }
     : { kind: 'operatorReference', operator: symbol, span };
 }
 
+/** The operands of nested conjunctions as one list. Any other expression is its own only conjunct. */
 export function conjunctsOf(core: Core): readonly Core[] {
   return core.kind === 'primitive' && core.operator === '/\\' ? core.args.flatMap(conjunctsOf) : [core];
 }

@@ -1,3 +1,4 @@
+/** Tells whether control can run past the end of a list of steps. If it can, the section needs a jump there. */
 import type { Step } from './lowered-spec.ts';
 
 /** True if the last step leaves the section on every path. */

@@ -1,3 +1,18 @@
+/**
+ * Lowers expressions to the core language, and moves their reads of resources out of them.
+ *
+ * Most cases only copy a node and replace its names with symbols. The hard part is a `ref` parameter. Reading one has
+ * an effect, such as taking a message, and may block the section. So each occurrence is *hoisted*: it becomes a `read`
+ * step before the statement, from left to right, and the expression uses the temporary.
+ *
+ *     x := net[self] + net[self];        t1 := read net[self]
+ *                                        t2 := read net[self]
+ *                                        x := t1 + t2
+ *
+ * A hoisted read always happens, even in the branch of an IF that is not taken. If its indices use a LET definition,
+ * they take a copy of the LET along. A read whose indices use a bound name, as in `\A n \in Nodes : up[n]`, cannot move
+ * out of its binder, and stays in place as a `nestedRead`.
+ */
 import { arityOf } from '../resolve/index.ts';
 import type {
   ArchetypeParameterSymbol,
@@ -41,8 +56,8 @@ export type HoistRead = (
   access: Span,
 ) => Temporary;
 
-/** An internal error: the syntax tree breaks a guarantee of the resolver. */
-export function brokenTree(what: string): Error {
+/** The error for a syntax tree that breaks a guarantee of the earlier phases. It is a bug of the compiler. */
+export function internalError(what: string): Error {
   return new Error(`lowering: ${what}`);
 }
 
@@ -53,6 +68,7 @@ export function brokenTree(what: string): Error {
 export class ExpressionLowering {
   private readonly bindings: Bindings;
   private readonly hoistRead: HoistRead | undefined;
+  /** True in a definition of the module, where a `ref` parameter is a plain variable. See `ofFormulas`. */
   private readonly isFormula: boolean;
   /** The names bound by enclosing expressions. A read that depends on one cannot be hoisted. */
   private readonly bound = new Set<object>();
@@ -109,7 +125,7 @@ export class ExpressionLowering {
       case 'setFilter': {
         const set = this.lower(expression.set);
         const pattern = this.pattern(expression.pattern);
-        const predicate = this.binding(patternSymbols(pattern), () => this.lower(expression.predicate));
+        const predicate = this.withBound(patternSymbols(pattern), () => this.lower(expression.predicate));
         return { kind: 'setFilter', pattern, set, predicate, span };
       }
       case 'setMap': {
@@ -160,7 +176,7 @@ export class ExpressionLowering {
         if (expression.set === undefined) return { kind: 'unbounded', construct: 'CHOOSE', span };
         const set = this.lower(expression.set);
         const pattern = this.pattern(expression.pattern);
-        const predicate = this.binding(patternSymbols(pattern), () => this.lower(expression.predicate));
+        const predicate = this.withBound(patternSymbols(pattern), () => this.lower(expression.predicate));
         return { kind: 'choose', pattern, set, predicate, span };
       }
       case 'ifExpression':
@@ -202,7 +218,7 @@ export class ExpressionLowering {
       case 'mappingSpecial':
         return { kind: 'special', name: expression.name, span };
       case 'error':
-        throw brokenTree('an erroneous expression reached it');
+        throw internalError('an erroneous expression reached it');
     }
   }
 
@@ -214,11 +230,12 @@ export class ExpressionLowering {
   path(steps: readonly PathStep[]): readonly Core[] {
     return steps.map((step) => {
       if (step.kind === 'fieldStep') return { kind: 'string', value: step.name.text, span: step.span };
-      return this.group(step.args, step.span);
+      return this.key(step.args, step.span);
     });
   }
 
-  private group(args: readonly Expression[], span: Span): Core {
+  /** The key of one pair of brackets: `[i]` gives i, and `[i, j]` gives `<<i, j>>`. */
+  private key(args: readonly Expression[], span: Span): Core {
     const [only] = args;
     return args.length === 1 && only !== undefined
       ? this.lower(only)
@@ -229,8 +246,9 @@ export class ExpressionLowering {
 
   private application(node: Application): Core {
     const symbol = this.bindings.references.get(node);
-    if (symbol === undefined) throw brokenTree(`the name ${node.name.text} is not bound`);
+    if (symbol === undefined) throw internalError(`the name ${node.name.text} is not bound`);
     if (this.isReference(symbol)) return this.read(symbol, [], node.span);
+    // In `I(a)!Op(b)`, the instance's arguments come before the operator's own.
     const ofInstance = symbol.kind === 'standard' ? [] : node.steps.flatMap((step) => step.args);
     const args = [...ofInstance, ...node.args].map((argument) => this.argument(argument));
     return this.applySymbol(symbol, args, node.span);
@@ -242,6 +260,7 @@ export class ExpressionLowering {
       case 'function':
         return { kind: 'apply', operator: symbol, args, span };
       case 'standard': {
+        // Some standard operators decide themselves when to evaluate their last argument, so it is passed as a LAMBDA.
         const body = args.at(-1) as Core;
         const given = symbol.defersLast ? args.with(-1, { kind: 'lambda', params: [], body, span }) : args;
         return { kind: 'apply', operator: symbol, args: given, span };
@@ -269,7 +288,7 @@ export class ExpressionLowering {
   private argument(argument: Argument): CoreArgument {
     if (argument.kind === 'lambda') {
       const params = this.parametersOf(argument.params);
-      const body = this.binding(params, () => this.lower(argument.body));
+      const body = this.withBound(params, () => this.lower(argument.body));
       return { kind: 'lambda', params, body, span: argument.span };
     }
     if (argument.kind === 'operatorSymbol') {
@@ -318,11 +337,12 @@ export class ExpressionLowering {
 
   // --- accesses: `x[i].f`, where x may be a reference ---
 
+  /** For a parameter declared as `ref net[_]`, `net[i].f` reads `net[i]`, and takes the field from the result. */
   private access(node: FunctionApplication | FieldAccess): Core {
     const { base: inner, steps } = accessChain(node);
     const symbol = inner.kind === 'application' ? this.bindings.references.get(inner) : undefined;
     if (symbol === undefined || !this.isReference(symbol)) return this.applySteps(this.lower(inner), steps);
-    const read = this.readAlong(symbol, inner, steps.slice(0, symbol.arity));
+    const read = this.readIndexed(symbol, inner, steps.slice(0, symbol.arity));
     return this.applySteps(read, steps.slice(symbol.arity));
   }
 
@@ -330,7 +350,7 @@ export class ExpressionLowering {
     return symbol.kind === 'archetypeParameter' && symbol.ref && !this.isFormula;
   }
 
-  private readAlong(
+  private readIndexed(
     symbol: ArchetypeParameterSymbol,
     name: Expression,
     steps: readonly (FunctionApplication | FieldAccess)[],
@@ -338,7 +358,7 @@ export class ExpressionLowering {
     const indices = steps.map((step): Core =>
       step.kind === 'fieldAccess'
         ? { kind: 'string', value: step.field.text, span: step.field.span }
-        : this.group(step.args, step.span),
+        : this.key(step.args, step.span),
     );
     return this.read(symbol, indices, steps.at(-1)?.span ?? name.span);
   }
@@ -353,17 +373,19 @@ export class ExpressionLowering {
     );
   }
 
+  /** Hoists a read if its indices allow that, and returns the expression that stands for its value. */
   private read(parameter: ArchetypeParameterSymbol, indices: readonly Core[], span: Span): Core {
     const nested: Core = { kind: 'nestedRead', parameter, indices, span };
     if (this.hoistRead === undefined) return nested;
-    const outside = indices.map((index) => withNeededDefinitions(index, this.lets));
-    const moves = outside.every((index) => !mentionsAny(index, this.bound));
-    return moves ? { kind: 'temporary', temporary: this.hoistRead(parameter, outside, span), span } : nested;
+    const movable = indices.map((index) => withNeededDefinitions(index, this.lets));
+    if (movable.some((index) => mentionsAny(index, this.bound))) return nested;
+    return { kind: 'temporary', temporary: this.hoistRead(parameter, movable, span), span };
   }
 
   // --- binders ---
 
-  private binding<T>(symbols: readonly object[], lowerInside: () => T): T {
+  /** Runs `lowerInside` with the symbols in scope as bound names. */
+  private withBound<T>(symbols: readonly object[], lowerInside: () => T): T {
     for (const symbol of symbols) this.bound.add(symbol);
     const result = lowerInside();
     for (const symbol of symbols) this.bound.delete(symbol);
@@ -378,7 +400,7 @@ export class ExpressionLowering {
       set: this.lower(bound.set),
       patterns: bound.patterns.map((pattern) => this.pattern(pattern)),
     }));
-    return { bounds: lowered, body: this.binding(boundSymbols(lowered), () => this.lower(body)) };
+    return { bounds: lowered, body: this.withBound(boundSymbols(lowered), () => this.lower(body)) };
   }
 
   private pattern(pattern: Pattern): CorePattern {
@@ -389,14 +411,14 @@ export class ExpressionLowering {
 
   private declared(name: Name): BoundNameSymbol {
     const symbol = this.bindings.declarations.get(name);
-    if (symbol?.kind !== 'bound') throw brokenTree(`${name.text} is not a bound name`);
+    if (symbol?.kind !== 'bound') throw internalError(`${name.text} is not a bound name`);
     return symbol;
   }
 
   private parametersOf(names: readonly Name[]): readonly OperatorParameterSymbol[] {
     return names.map((name) => {
       const symbol = this.bindings.declarations.get(name);
-      if (symbol?.kind !== 'parameter') throw brokenTree(`${name.text} is not a parameter`);
+      if (symbol?.kind !== 'parameter') throw internalError(`${name.text} is not a parameter`);
       return symbol;
     });
   }
@@ -415,10 +437,12 @@ export class ExpressionLowering {
     }
     const body = this.lower(node.body);
     this.lets.pop();
-    // A LET has the level of its body. An unused definition may be primed or temporal, as are many of an instance's.
+    // Unused definitions are dropped, because a LET must have the level of its body. An unused definition may be primed
+    // or temporal, as many of an instance's are.
     const definitions = neededDefinitions(symbolsIn(body), group);
     if (definitions.length > 0) return { kind: 'let', definitions, body, span: node.span };
-    // Logs and stored states have a digest of the text of each definition, which must not change with this choice.
+    // The body keeps the span of the whole LET. Logs and stored states have a digest of the text of each definition,
+    // and that must not depend on whether the LET was dropped.
     const hasOwn = node.definitions.some(({ kind }) => kind !== 'instanceDefinition');
     return hasOwn ? { ...body, span: node.span } : body;
   }
@@ -429,7 +453,7 @@ export class ExpressionLowering {
       if (definition.kind !== 'operatorDefinition' && definition.kind !== 'functionDefinition') return [];
       const symbol = this.bindings.declarations.get(definition.name);
       if (symbol?.kind !== 'operator' && symbol?.kind !== 'function')
-        throw brokenTree(`${definition.name.text} is not a definition`);
+        throw internalError(`${definition.name.text} is not a definition`);
       return [symbol, ...(this.bindings.derived.get(definition) ?? [])];
     });
   }
@@ -437,7 +461,7 @@ export class ExpressionLowering {
   /** A definition of the module or of a LET. */
   definition(symbol: DefinitionSymbol): CoreDefinition {
     if (symbol.kind === 'operator') {
-      const body = this.binding(symbol.params, () => this.lower(symbol.definition.body));
+      const body = this.withBound(symbol.params, () => this.lower(symbol.definition.body));
       return { kind: 'operator', symbol, params: symbol.params, body };
     }
     const { bounds, body } = this.underBounds(symbol.definition.bounds, symbol.definition.body);

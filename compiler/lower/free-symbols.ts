@@ -1,3 +1,10 @@
+/**
+ * Finds the symbols that an expression uses, and the LET definitions that it needs.
+ *
+ * An expression can leave its LET only if it takes those definitions along. In `LET i == self + 1 IN net[i]`, the read
+ * is hoisted with the index `LET i == self + 1 IN i`. Symbols are compared by identity, so no name can be captured on
+ * the way.
+ */
 import type { Core, CoreArgument, CoreDefinition, DefinitionSymbol, NameSymbol } from './core.ts';
 import { definitionChildren } from './core.ts';
 import { coreChildren } from './map-core.ts';

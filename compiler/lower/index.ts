@@ -1,10 +1,16 @@
 /**
- * Lowering turns a resolved spec into definitions and critical sections: plain data for the emitters and the checker. A
- * new kind of expression goes in core.ts, expressions.ts and map-core.ts. A new kind of step goes in lowered-spec.ts,
+ * Lowering turns a resolved spec into definitions and critical sections: plain data for the emitters and the checker.
+ * Start with statements.ts, which shows how a label becomes a section.
+ *
+ * A new kind of expression goes in core.ts, expressions.ts and map-core.ts. A new kind of step goes in lowered-spec.ts,
  * statements.ts and map-spec.ts.
  */
-export { mentionsAny, withNeededDefinitions } from './free-symbols.ts';
+
+// The phase itself.
 export { lower, lowerExpression } from './lower.ts';
+
+// Its result: sections and their steps, and core expressions.
+export type * from './lowered-spec.ts';
 export type * from './core.ts';
 export {
   boundSymbols,
@@ -18,7 +24,12 @@ export {
   passesOn,
   patternSymbols,
 } from './core.ts';
+
+// Questions about the result.
+export { branchesOf } from './branches.ts';
+export type { Branch } from './branches.ts';
 export { endsPath } from './ends-path.ts';
+export { mentionsAny, withNeededDefinitions } from './free-symbols.ts';
 export {
   Levels,
   ownDependency,
@@ -27,7 +38,8 @@ export {
   stateDependencies,
   stateDependency,
 } from './levels.ts';
-export type * from './lowered-spec.ts';
+
+// Walking and rewriting it.
 export {
   anyCore,
   coreChildren,
@@ -43,5 +55,3 @@ export type { Replace } from './map-core.ts';
 export { mapSpec } from './map-spec.ts';
 export { freshCopy, specialised, substituted } from './substitution.ts';
 export { withValuesOnDemand } from './on-demand.ts';
-export { branchesOf } from './branches.ts';
-export type { Branch } from './branches.ts';

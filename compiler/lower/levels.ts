@@ -1,6 +1,13 @@
 /**
- * Level inference, shared by the emitters and the checker. `ownLevel` classifies one node. `Levels` returns the highest
- * level in an expression, and `stateDependency` describes its first non-constant node for use in a message.
+ * Infers the TLA+ level of a lowered expression: constant, state, action or temporal.
+ *
+ * The emitters and the checker treat the levels differently. For example, a constant definition can be computed once,
+ * while `x' = x + 1` needs two states. An expression has the highest level of its parts, including the bodies of the
+ * definitions that it uses. The exception is `ENABLED A`, which is a state predicate although A is an action.
+ *
+ * `ownLevel` classifies one node, and `Levels` a whole expression. `stateDependency` explains for a message why an
+ * expression is not constant, as in "Total, which depends on the variable x". Level errors are not reported here, but
+ * in `compiler/analyze/level-checker.ts`.
  */
 import { levelOf, levelOfConstruct, levelOfTranslated, translatedName } from '../resolve/index.ts';
 import type { FormulaLevel } from '../resolve/index.ts';
@@ -44,11 +51,12 @@ export class Levels {
   /** The top-level definitions, and those of every LET seen so far. */
   private readonly definitions: Map<DefinitionSymbol, CoreDefinition>;
   private readonly known = new Map<DefinitionSymbol, FormulaLevel>();
-  /** The results of `passesOn`, for each parameter. */
-  private readonly passed = new Map<CoreDefinition, readonly boolean[]>();
-  private readonly underWay = new Set<DefinitionSymbol>();
+  /** The results of `inheritsLevel`, for each parameter of a definition. */
+  private readonly inherited = new Map<CoreDefinition, readonly boolean[]>();
+  private readonly inProgress = new Set<DefinitionSymbol>();
   /** Definitions in progress that a recursive call assumed to be constant. */
   private readonly assumed = new Set<DefinitionSymbol>();
+  /** Definitions whose level rests on such an assumption. They are forgotten when the recursion ends. */
   private readonly provisional: DefinitionSymbol[] = [];
 
   constructor(operators: readonly LoweredOperator[]) {
@@ -68,10 +76,9 @@ export class Levels {
     if (level !== levelOf.action || own === level || core.kind !== 'apply') return level;
     // With `Can(A) == ENABLED A`, `Can(Next)` is a state predicate.
     const isAction = (argument: CoreArgument, position: number): boolean =>
-      this.passesOn(used, position) && this.of(argument) === levelOf.action;
-    return core.args.every((_, position) => this.passesOn(used, position)) || core.args.some(isAction)
-      ? level
-      : levelOf.state;
+      this.inheritsLevel(used, position) && this.of(argument) === levelOf.action;
+    const inheritsAll = core.args.every((_, position) => this.inheritsLevel(used, position));
+    return inheritsAll || core.args.some(isAction) ? level : levelOf.state;
   }
 
   ofDefinition(symbol: DefinitionSymbol): FormulaLevel {
@@ -79,13 +86,13 @@ export class Levels {
     if (known !== undefined) return known;
     const definition = this.definitions.get(symbol);
     if (definition === undefined) return levelOf.constant;
-    if (this.underWay.has(symbol)) {
+    if (this.inProgress.has(symbol)) {
       this.assumed.add(symbol);
       return levelOf.constant;
     }
-    this.underWay.add(symbol);
+    this.inProgress.add(symbol);
     const level = this.highest(definitionChildren(definition), levelOf.constant);
-    this.underWay.delete(symbol);
+    this.inProgress.delete(symbol);
     this.assumed.delete(symbol);
     this.known.set(symbol, level);
     // Within a mutual recursion the level may be too low, so it is inferred again later.
@@ -94,19 +101,24 @@ export class Levels {
     return level;
   }
 
-  /** False if an operator ignores its parameter at this position, or uses it only under ENABLED. */
-  private passesOn(symbol: DefinitionSymbol | undefined, position: number): boolean {
+  /**
+   * True if an action as the argument at this position makes the application an action. False if the operator ignores
+   * that parameter, or uses it only under ENABLED.
+   */
+  private inheritsLevel(symbol: DefinitionSymbol | undefined, position: number): boolean {
     const definition = symbol && this.definitions.get(symbol);
     if (definition?.kind !== 'operator' || definition.symbol.recursive) return true;
-    let passed = this.passed.get(definition);
-    if (passed === undefined) {
+    let inherited = this.inherited.get(definition);
+    if (inherited === undefined) {
       const found = new Set<object>();
       this.addOutsideEnabled(definition.body, found);
-      this.passed.set(definition, (passed = definition.params.map((parameter) => found.has(parameter))));
+      inherited = definition.params.map((parameter) => found.has(parameter));
+      this.inherited.set(definition, inherited);
     }
-    return passed[position] ?? true;
+    return inherited[position] ?? true;
   }
 
+  /** Adds to `found` every symbol that the expression uses outside of ENABLED. */
   private addOutsideEnabled(core: CoreArgument, found: Set<object>): void {
     if (core.kind === 'primitive' && core.operator === 'ENABLED') return;
     if (core.kind === 'name') found.add(core.symbol);
@@ -114,7 +126,7 @@ export class Levels {
       found.add(core.operator);
     const used = core.kind === 'apply' ? definitionUsedBy(core) : undefined;
     coreChildren(core).forEach((child, position) => {
-      if (this.passesOn(used, position)) this.addOutsideEnabled(child, found);
+      if (this.inheritsLevel(used, position)) this.addOutsideEnabled(child, found);
     });
   }
 

@@ -1,3 +1,12 @@
+/**
+ * The entry of lowering. It walks the declarations of a resolved spec, and assembles a `LoweredSpec`.
+ *
+ * The real work is elsewhere: statements.ts splits each body into sections, and expressions.ts lowers each expression.
+ * Here, declarations get their symbols, and the variants of PlusCal get one form. For example, an algorithm without
+ * processes becomes a single process without an id.
+ *
+ * Lowering reports nothing. The spec must be free of errors, so a tree that does not fit is a bug of the compiler.
+ */
 import type {
   ArchetypeParameterSymbol,
   Bindings,
@@ -17,9 +26,9 @@ import type {
   Statement,
 } from '../syntax/algorithms.ts';
 import { fairMarkOf, fairnessOf, mappingAt } from '../syntax/index.ts';
-import type { AlgorithmFairness } from '../syntax/index.ts';
+import type { AlgorithmFairness, Expression } from '../syntax/index.ts';
 import type { Core } from './core.ts';
-import { brokenTree, ExpressionLowering } from './expressions.ts';
+import { internalError, ExpressionLowering } from './expressions.ts';
 import { stateDependencies } from './levels.ts';
 import type {
   JumpTarget,
@@ -36,13 +45,16 @@ import type {
   Step,
 } from './lowered-spec.ts';
 import { lowerBody, lowerUnlabelled } from './statements.ts';
+import type { BodySettings } from './statements.ts';
 
-/** Some warnings need the lowered form before the emitters do. */
-const lowered = new WeakMap<ResolvedSpec, LoweredSpec>();
+/** The warnings and the emitter both ask for the lowered form of a spec, so it is computed once. */
+const cache = new WeakMap<ResolvedSpec, LoweredSpec>();
 
 /** Turns an error-free spec into critical sections and definitions. Throws only on trees that the earlier phases reject. */
 export function lower(spec: ResolvedSpec): LoweredSpec {
-  const result: LoweredSpec = lowered.get(spec) ?? {
+  const cached = cache.get(spec);
+  if (cached !== undefined) return cached;
+  const lowered: LoweredSpec = {
     moduleName: spec.moduleName,
     constants: spec.constants,
     variables: spec.variables,
@@ -59,13 +71,13 @@ export function lower(spec: ResolvedSpec): LoweredSpec {
     algorithm:
       spec.algorithm === undefined ? undefined : new AlgorithmLowering(spec.algorithm, spec.bindings).lower(),
   };
-  lowered.set(spec, result);
-  return result;
+  cache.set(spec, lowered);
+  return lowered;
 }
 
 /** Lowers an expression outside any statement. */
 export function lowerExpression(
-  expression: Parameters<ExpressionLowering['lower']>[0],
+  expression: Expression,
   bindings: Bindings,
 ): Core {
   return new ExpressionLowering(bindings).lower(expression);
@@ -85,8 +97,11 @@ function lowerOperators(spec: ResolvedSpec): readonly LoweredOperator[] {
   }));
 }
 
-/** `yield Op($variable)` or `yield Op($variable, $value)`. */
-function yieldOf(operator: OperatorDefinitionSymbol | undefined): readonly Step[] | undefined {
+/**
+ * An operator of a mapping macro as a body, so that it can be run like the macro's `read` and `write`. The body is
+ * `yield Op($variable)` or `yield Op($variable, $value)`.
+ */
+function bodyThatYields(operator: OperatorDefinitionSymbol | undefined): readonly Step[] | undefined {
   if (operator === undefined) return undefined;
   const { span } = operator.definition.name;
   const specials = (['variable', 'value'] as const).slice(0, operator.params.length);
@@ -118,6 +133,7 @@ class AlgorithmLowering {
       fairMark: fairMarkOf(algorithm),
       isModular,
       stuttersWhenDone: !algorithm.options.includes('noDoneDisjunct') && (isModular || !neverEnds(algorithm)),
+      // In an algorithm without processes, the variables belong to the one process that `processes` creates.
       globals: this.variables(algorithm.body === undefined ? algorithm.variables : []),
       archetypes: algorithm.archetypes.map((archetype) => this.archetype('archetype', archetype)),
       procedures: algorithm.procedures.map((procedure) => this.archetype('procedure', procedure)),
@@ -132,7 +148,7 @@ class AlgorithmLowering {
     return lowerBody(body, this.settings(end));
   }
 
-  private settings(end: JumpTarget): Parameters<typeof lowerBody>[1] {
+  private settings(end: JumpTarget): BodySettings {
     return {
       bindings: this.bindings,
       end,
@@ -157,14 +173,14 @@ class AlgorithmLowering {
 
   private parameter(parameter: Parameter): ArchetypeParameterSymbol {
     const symbol = this.bindings.declarations.get(parameter.name);
-    if (symbol?.kind !== 'archetypeParameter') throw brokenTree(`${parameter.name.text} is not a parameter`);
+    if (symbol?.kind !== 'archetypeParameter') throw internalError(`${parameter.name.text} is not a parameter`);
     return symbol;
   }
 
   private variables(declarations: readonly StateVariable[]): readonly LoweredVariable[] {
     return declarations.map((declaration) => {
       const symbol = this.bindings.declarations.get(declaration.name);
-      if (symbol?.kind !== 'variable') throw brokenTree(`${declaration.name.text} is not a variable`);
+      if (symbol?.kind !== 'variable') throw internalError(`${declaration.name.text} is not a variable`);
       return { symbol, initial: this.initial(declaration.initial) };
     });
   }
@@ -214,13 +230,13 @@ class AlgorithmLowering {
       span: macro.span,
       read: steps(macro.read),
       write: steps(macro.write),
-      commit: yieldOf(operators?.commit),
-      restart: yieldOf(operators?.restart),
-      validate: yieldOf(operators?.validate),
-      fair: yieldOf(operators?.fair),
-      unsent: yieldOf(operators?.unsent),
-      bound: yieldOf(operators?.bound),
-      refused: yieldOf(operators?.refused),
+      commit: bodyThatYields(operators?.commit),
+      restart: bodyThatYields(operators?.restart),
+      validate: bodyThatYields(operators?.validate),
+      fair: bodyThatYields(operators?.fair),
+      unsent: bodyThatYields(operators?.unsent),
+      bound: bodyThatYields(operators?.bound),
+      refused: bodyThatYields(operators?.refused),
     };
   }
 
@@ -230,7 +246,7 @@ class AlgorithmLowering {
       if (argument.kind === 'valueArgument')
         return { kind: 'value', value: lowerExpression(argument.value, this.bindings), span };
       const symbol = this.bindings.references.get(argument);
-      if (symbol?.kind !== 'variable') throw brokenTree(`${argument.name.text} is not a variable`);
+      if (symbol?.kind !== 'variable') throw internalError(`${argument.name.text} is not a variable`);
       return { kind: 'variable', variable: symbol satisfies VariableSymbol, arity: argument.arity, span };
     });
     return {

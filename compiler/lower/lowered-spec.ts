@@ -1,3 +1,18 @@
+/**
+ * The result of lowering: a spec as plain data, which the emitters and the checker consume.
+ *
+ *     LoweredSpec
+ *       operators      the definitions, as core expressions (core.ts)
+ *       algorithm
+ *         archetypes, procedures, processes
+ *           sections   one for each label
+ *             body     a list of steps
+ *         mappingMacros, instances
+ *
+ * A `Step` is one instruction of a section, such as a read or a jump. (The checker uses the word for a whole
+ * transition.) Steps nest, but never loop: a `while` has become a jump to its own label. statements.ts builds them, and
+ * has an example.
+ */
 import type {
   Annotation,
   ArchetypeParameterSymbol,
@@ -17,7 +32,10 @@ interface StepNode<K extends string> {
   readonly span: Span;
 }
 
-/** Reads a reference. `access` is the occurrence in the text. */
+/**
+ * Reads a `ref` parameter into a temporary. `access` is the position of that read in the statement, such as
+ * `net[self]`.
+ */
 export interface ReadStep extends StepNode<'read'> {
   readonly temporary: Temporary;
   readonly parameter: ArchetypeParameterSymbol;
@@ -51,7 +69,7 @@ export interface IfStep extends StepNode<'if'> {
   /** The first statement of each branch, as written. The `else` of a loop is the unlabelled code after it. */
   readonly openings: readonly (Span | undefined)[];
 }
-/** `choice` is the index of the choice within its section, in source order. */
+/** `either`. `choice` numbers the `either` and `choose` steps of a section together, from 0 and in source order. */
 export interface EitherStep extends StepNode<'either'> {
   readonly choice: number;
   /** True if it is marked `@fair`. */
@@ -60,13 +78,13 @@ export interface EitherStep extends StepNode<'either'> {
   /** The first statement of each branch, as written. */
   readonly openings: readonly (Span | undefined)[];
 }
-/** `with (x \in S)` */
+/** `with (x \in S)`. `choice` is numbered as in `EitherStep`. */
 export interface ChooseStep extends StepNode<'choose'> {
   readonly choice: number;
   readonly symbol: BoundNameSymbol;
   readonly set: Core;
   readonly body: readonly Step[];
-  /** A condition on the element and on a `reading` of the time, without which the body blocks. See emit/time. */
+  /** A condition that the element must meet at the time `reading`, or else the body blocks. Only emit/time adds it. */
   readonly guard?: {
     readonly loop: TimedLoop;
     readonly reading: OperatorParameterSymbol;
@@ -88,7 +106,7 @@ export interface AssertStep extends StepNode<'assert'> {
 export interface PrintStep extends StepNode<'print'> {
   readonly value: Core;
 }
-/** Mapping macros: the value read, or the value to store. */
+/** `yield e` in a mapping macro: the result of a read, or the value that a write stores. */
 export interface YieldStep extends StepNode<'yield'> {
   readonly value: Core;
 }
@@ -103,16 +121,18 @@ export interface JumpStep extends StepNode<'jump'> {
   /** True for an explicit goto, and false when control falls through. */
   readonly isGoto: boolean;
 }
+/** An argument of a procedure call. */
 export type LoweredArgument =
   | { readonly kind: 'value'; readonly value: Core }
   /** The caller's own `ref` parameter, passed on. */
   | { readonly kind: 'reference'; readonly parameter: ArchetypeParameterSymbol }
   /** A variable of the caller, by reference. */
   | { readonly kind: 'variable'; readonly variable: VariableSymbol | ArchetypeParameterSymbol };
+/** Ends the section, and continues at the procedure's first label. */
 export interface CallStep extends StepNode<'call'> {
   readonly procedure: string;
   readonly args: readonly LoweredArgument[];
-  /** Undefined for a tail call, which is directly followed by `return`. */
+  /** The destination after the procedure returns. Undefined for a tail call, which is directly followed by `return`. */
   readonly returnTo: JumpTarget | undefined;
 }
 export type ReturnStep = StepNode<'return'>;
@@ -135,11 +155,15 @@ export type Step =
   | CallStep
   | ReturnStep;
 
-/** The atomic step from one label to the next; every path through `body` ends in a jump, a call or a return. */
+/**
+ * A critical section: the code from one label to the next, which runs atomically. Every path through `body` ends in a
+ * jump, a call or a return.
+ */
 export interface Section {
   readonly label: string;
   /** The label in the spec's text, if a model has renamed labels of its procedure. */
   readonly written?: string;
+  /** `strong` for `label:+`, and `unfair` for `label:-`. */
   readonly fairness: 'none' | 'strong' | 'unfair';
   readonly span: Span;
   readonly body: readonly Step[];
@@ -150,6 +174,7 @@ export interface LoweredVariable {
   readonly initial: { readonly relation: '=' | '\\in'; readonly value: Core } | undefined;
 }
 
+/** An archetype or a procedure. Both have parameters, local variables and sections. */
 export interface LoweredArchetype {
   readonly kind: 'archetype' | 'procedure';
   readonly name: string;
@@ -179,7 +204,10 @@ export interface LoweredMappingMacro {
   readonly span: Span;
   readonly read: readonly Step[];
   readonly write: readonly Step[];
-  /** The macro's operators, if it has them. Each body yields the operator applied to `$variable` and `$value`. */
+  /**
+   * This and the following fields are the macro's optional operators, such as `M_Restart`. Each has the form of a body
+   * that yields the operator applied to `$variable`, and to `$value` if it takes two arguments.
+   */
   readonly commit: readonly Step[] | undefined;
   readonly restart: readonly Step[] | undefined;
   readonly validate: readonly Step[] | undefined;
@@ -196,6 +224,7 @@ export type LoweredInstanceArgument =
       readonly arity: number;
       readonly span: Span;
     };
+/** `process (name \in id) == instance archetype(args) mapping ...`. Its lists have one entry for each parameter. */
 export interface LoweredInstance {
   readonly name: string;
   readonly span: Span;
@@ -207,9 +236,14 @@ export interface LoweredInstance {
   /** The mapping macro, if any, for each parameter of the archetype. */
   readonly mappings: readonly (string | undefined)[];
   readonly mappingSpans: readonly (Span | undefined)[];
-  /** For each parameter, the built-in macro whose resource a program uses instead. See claims.ts. Models ignore it. */
+  /**
+   * For each parameter, the built-in macro whose resource a program uses instead. See launch/claims.ts. Models ignore
+   * it.
+   */
   readonly claims?: readonly (string | undefined)[];
-  /** The module gets the model's inputs of each endpoint and input channel that has no type. */
+  /**
+   * True if the compiled module should include the model's inputs for each endpoint and input channel without a type.
+   */
   readonly keepsExamples?: boolean;
 }
 
@@ -221,7 +255,7 @@ export interface LoweredOperator {
   readonly comment: string | undefined;
   /** The reason why the operator depends on a state or behaviour, directly or indirectly. Undefined if it is constant. */
   readonly dependsOn: string | undefined;
-  /** True if it is not in the spec, but stands in for another definition. See on-demand.ts. */
+  /** True if on-demand.ts derived it from a definition of the spec, to use in that one's place. */
   readonly isVariant?: boolean;
 }
 
@@ -260,6 +294,7 @@ export interface LoweredSpec {
   readonly operators: readonly LoweredOperator[];
   readonly assumptions: readonly Core[];
   readonly annotations: readonly LoweredAnnotation[];
+  /** The modules and their imports, which overrides need. */
   readonly outline: Outline;
   readonly algorithm: LoweredAlgorithm | undefined;
 }

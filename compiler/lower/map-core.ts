@@ -1,3 +1,14 @@
+/**
+ * Walks and rewrites core expressions, so that a pass needs cases only for the nodes that interest it.
+ *
+ * `mapChildren` is the one place that knows the operands of every kind of node, and the rest is built on it. This
+ * replaces each `self` with an id, and leaves everything else as it is:
+ *
+ *     mapCore(core, (node) => (node.kind === 'name' && node.symbol.kind === 'self' ? id : undefined));
+ *
+ * Every analysis of the compiler runs through these functions, many times for each definition. That is why they use
+ * indexed loops, and why `coreChildren` repeats the common kinds.
+ */
 import type {
   Core,
   CoreArgument,
@@ -119,12 +130,14 @@ function withEach<Key extends string, Part, Node extends Readonly<Record<Key, re
   let changed: Part[] | undefined;
   for (let index = 0; index < parts.length; index += 1) {
     const mapped = map(parts[index] as Part, replace);
-    if (mapped !== parts[index]) (changed ??= parts.slice())[index] = mapped;
+    if (mapped === parts[index]) continue;
+    changed ??= parts.slice();
+    changed[index] = mapped;
   }
   return changed === undefined ? node : withField(node, key, changed);
 }
 
-/** A spread with a computed key takes several times as long. */
+/** Copies a node with one field changed. A spread with a computed key would take several times as long. */
 function withField<Node extends object>(node: Node, key: string, value: unknown): Node {
   const copy: Record<string, unknown> = Object.assign({}, node as object as Record<string, unknown>);
   copy[key] = value;
@@ -205,8 +218,8 @@ export function coreNodes(
 const references = new WeakMap<CoreArgument, readonly CoreArgument[]>();
 
 /**
- * The nodes among `coreNodes` that use an operator, a constant or a resource, and the LETs. Many analyses of the same definitions
- * need only these, so they are found once for each expression.
+ * The nodes among `coreNodes` that use an operator, a constant or a resource, and the LETs. Many analyses of the same
+ * definitions need only these, so the list is cached for each expression.
  */
 export function referencesIn(cores: readonly CoreArgument[]): readonly CoreArgument[] {
   if (cores.length === 1) return referencesOf(cores[0] as CoreArgument);
@@ -219,19 +232,21 @@ export function referencesIn(cores: readonly CoreArgument[]): readonly CoreArgum
 
 function referencesOf(core: CoreArgument): readonly CoreArgument[] {
   let found = references.get(core);
-  if (found === undefined) references.set(core, (found = addReferences(core, [])));
+  if (found === undefined) {
+    found = addReferences(core, []);
+    references.set(core, found);
+  }
   return found;
 }
 
 function addReferences(core: CoreArgument, found: CoreArgument[]): CoreArgument[] {
   const { kind } = core;
-  if (
-    kind === 'name'
-      ? core.symbol.kind === 'constant'
-      : kind === 'apply' || kind === 'operatorReference' || kind === 'let' || kind === 'nestedRead'
-  )
+  if (kind === 'name') {
+    if (core.symbol.kind === 'constant') found.push(core);
+    return found;
+  }
+  if (kind === 'apply' || kind === 'operatorReference' || kind === 'let' || kind === 'nestedRead')
     found.push(core);
-  if (kind === 'name') return found;
   const children = coreChildren(core);
   for (let index = 0; index < children.length; index += 1)
     addReferences(children[index] as CoreArgument, found);

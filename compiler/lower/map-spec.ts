@@ -1,3 +1,7 @@
+/**
+ * Applies one rewrite to every expression of a lowered spec, wherever it stands: in a definition, a step, an initial
+ * value or an instance. Overrides and on-demand.ts use it. Only expressions change, and the sections keep their shape.
+ */
 import type { Core } from './core.ts';
 import type {
   LoweredAlgorithm,

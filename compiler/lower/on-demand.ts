@@ -1,11 +1,16 @@
 /**
- * Keeps a spec from building a function only to apply it, or a set only to test an element. Besides saving time, this
- * gives TLC's results when the parts that are not needed would fail.
+ * Keeps a spec from building a function only to apply it, or a set only to test an element.
  *
- *     f[x \in S] == e  ...  f[a]       f_at(x) == IF x \in S THEN e ELSE f[x]  ...  f_at(a)
+ * Evaluated naively, `f[a]` computes f for its whole domain, and `a \in S \cup T` builds the union. That is slow, and it
+ * fails if a part that nobody needs is infinite or has an error, where TLC gives a result. This pass runs last, before any
+ * emitter, and rewrites both forms:
+ *
+ *     f[x \in S] == e  ...  f[a]        f_at(x) == IF x \in S THEN e ELSE f[x]  ...  f_at(a)
  *     a \in {x \in S : P} \cup T        the same, with the filter and the union marked `onDemand`
  *
+ * An operator such as `f_at` is a *variant*: it is placed after the original definition, which other uses may still need.
  * Parts that the test may not reach, such as T, are also marked `isSkippable`. No emitter evaluates them in advance.
+ *
  * A constant function is cheaper as a table, so it is only marked. Constant sets without a filter stay as they are.
  */
 import type { OperatorDefinitionSymbol, OperatorParameterSymbol } from '../resolve/index.ts';
@@ -28,13 +33,16 @@ import { anyCore, mapChildren, mapCore, mapDefinition } from './map-core.ts';
 import { mapSpec } from './map-spec.ts';
 import { substituted } from './substitution.ts';
 
-/** `added` are further definitions that use those of the spec. `hasEffects` tells printing and random expressions. */
+/**
+ * @param added Further definitions that use those of the spec.
+ * @param hasEffects True for an expression that prints or is random. It must not be evaluated once for each use.
+ */
 export function withValuesOnDemand(
   spec: LoweredSpec,
   added: readonly LoweredOperator[],
   hasEffects: (core: Core) => boolean,
 ): { readonly spec: LoweredSpec; readonly added: readonly LoweredOperator[] } {
-  const rewriter = new Rewriter(hasEffects);
+  const rewriter = new OnDemandRewriter(hasEffects);
   const operators = spec.operators.map((operator) => rewriter.topLevel(operator));
   const rest = mapSpec({ ...spec, operators: [] }, rewriter.replace);
   const others = added.map((operator) => rewriter.topLevel(operator));
@@ -55,20 +63,23 @@ export function withValuesOnDemand(
   return { spec: { ...rest, operators: withVariants }, added: others };
 }
 
-/** A definition that has been rewritten. */
-interface Known {
+/** A definition that has been rewritten, and what its uses have asked of it so far. */
+interface DefinitionState {
   readonly definition: CoreDefinition;
   readonly isConstant: boolean;
-  /** True if one table of the function serves many applications. */
+  /**
+   * True if the value is computed once and kept, so that it gets no variants. One table then serves many applications.
+   */
   readonly isShared: boolean;
-  /** Operators that stand in for it, by purpose. Undefined if there is nothing to gain. */
+  /** Its variants by purpose, such as `at1` or `tested`. An entry is undefined if that variant would gain nothing. */
   readonly variants: Map<string, CoreOperatorDefinition | undefined>;
+  /** True once a shared function has been applied to an argument. Its definition is then marked `onDemand`. */
   isApplied: boolean;
 }
 
 const setOperators: ReadonlySet<string> = new Set(['\\cup', '\\cap', '\\']);
-const tests: ReadonlySet<string> = new Set(['\\in', '\\notin', '\\subseteq']);
-const loops: ReadonlySet<string> = new Set([
+const membershipTests: ReadonlySet<string> = new Set(['\\in', '\\notin', '\\subseteq']);
+const loopKinds: ReadonlySet<string> = new Set([
   'function',
   'setMap',
   'setFilter',
@@ -77,8 +88,8 @@ const loops: ReadonlySet<string> = new Set([
   'lambda',
 ]);
 
-class Rewriter {
-  private readonly known = new Map<DefinitionSymbol, Known>();
+class OnDemandRewriter {
+  private readonly known = new Map<DefinitionSymbol, DefinitionState>();
   private readonly hasEffects: (core: Core) => boolean;
 
   constructor(hasEffects: (core: Core) => boolean) {
@@ -90,9 +101,9 @@ class Rewriter {
     return { ...operator, definition: this.define(operator.definition, isConstant, isConstant) };
   }
 
-  /** Call this after all uses of the definition have been rewritten. */
+  /** The definition, followed by its variants. Call this after all its uses have been rewritten. */
   withVariants(definition: CoreDefinition): readonly CoreDefinition[] {
-    const { variants, isApplied } = this.known.get(definition.symbol) as Known;
+    const { variants, isApplied } = this.known.get(definition.symbol) as DefinitionState;
     const marked: CoreDefinition =
       definition.kind === 'function'
         ? { ...definition, onDemand: true }
@@ -107,10 +118,10 @@ class Rewriter {
     if (node.kind === 'let') return this.let(node);
     if (node.kind === 'functionApplication')
       return this.application(mapChildren(node, this.replace) as CoreFunctionApplication);
-    if (node.kind !== 'primitive' || !tests.has(node.operator)) return undefined;
+    if (node.kind !== 'primitive' || !membershipTests.has(node.operator)) return undefined;
     const [element, set] = node.args.map((operand) => mapCore(operand, this.replace)) as [Core, Core];
     const isRepeated = node.operator === '\\subseteq';
-    const tested = this.tested(set, isRepeated);
+    const tested = this.markTested(set, isRepeated);
     return { ...node, args: [element, isRepeated && tested !== set ? skippable(tested) : tested] };
   };
 
@@ -132,7 +143,7 @@ class Rewriter {
     );
     const body = mapCore(core.body, this.replace);
     const all = definitions.flatMap((definition) => this.withVariants(definition));
-    // Later variants would have no LET to stand in.
+    // The LET is complete, so a variant that was made later would have no place to be defined.
     for (const { symbol } of definitions) this.known.delete(symbol);
     return { ...core, definitions: all, body };
   }
@@ -142,8 +153,8 @@ class Rewriter {
   private application(core: CoreFunctionApplication): Core {
     const { function: applied, args, span } = core;
     if (applied.kind === 'function') return { ...core, function: { ...applied, onDemand: true } };
-    const known = this.knownBy(applied);
-    const literal = known && literalOf(known.definition);
+    const known = this.stateOf(applied);
+    const literal = known && functionOf(known.definition);
     if (known === undefined || literal === undefined || applied.kind !== 'apply') return core;
     if (known.isShared) {
       known.isApplied = true;
@@ -163,25 +174,25 @@ class Rewriter {
    * Marks the parts of a set that a membership test need not build. `isRepeated` is true if many elements are tested,
    * so that plain operands are better merged once.
    */
-  private tested(set: Core, isRepeated: boolean): Core {
+  private markTested(set: Core, isRepeated: boolean): Core {
     if (this.isConstant(set) && !anyCore(set, ({ kind }) => kind === 'setFilter')) return set;
     let hasMark = false;
     const inside = (part: Core, isMany = isRepeated): Core => {
-      const marked = this.tested(part, isMany);
+      const marked = this.markTested(part, isMany);
       hasMark ||= marked !== part;
       return marked;
     };
-    const result = this.withParts(set, inside, isRepeated);
+    const result = this.withPartsMarked(set, inside, isRepeated);
     const isOperation =
       set.kind === 'primitive' && (setOperators.has(set.operator) || set.operator === 'UNION');
-    const isWorth =
+    const isWorthMarking =
       set.kind === 'setFilter' || (isOperation && (!isRepeated || anyCore(set, this.isConstructed)));
-    return hasMark || isWorth || (set.kind === 'apply' && result !== set && set.operator.kind !== 'standard')
-      ? { ...result, onDemand: true }
-      : set;
+    const usesVariant = set.kind === 'apply' && result !== set && set.operator.kind !== 'standard';
+    return hasMark || isWorthMarking || usesVariant ? { ...result, onDemand: true } : set;
   }
 
-  private withParts(
+  /** Applies `inside` to those operands of a set whose membership decides that of the set. */
+  private withPartsMarked(
     set: Core,
     inside: (part: Core, isRepeated?: boolean) => Core,
     isRepeated: boolean,
@@ -221,8 +232,9 @@ class Rewriter {
     }
   }
 
+  /** Redirects the use of a definition to a variant whose body is marked, if that body has anything to mark. */
   private testedDefinition(set: CoreApply, isRepeated: boolean): Core {
-    const known = this.knownBy(set);
+    const known = this.stateOf(set);
     if (known?.definition.kind !== 'operator' || known.isShared) return set;
     const { symbol, params, body } = known.definition;
     if (symbol.recursive || symbol.isVariableOfInstance === true) return set;
@@ -230,7 +242,7 @@ class Rewriter {
       const own = params.map((parameter) => ({ ...parameter }));
       const args = own.map((parameter) => argumentFor(parameter, body));
       const copy = substituted(body, params, args);
-      const marked = this.tested(copy, isRepeated);
+      const marked = this.markTested(copy, isRepeated);
       return marked === copy ? undefined : { params: own, body: marked };
     });
     return operator === undefined ? set : { ...set, operator };
@@ -238,53 +250,56 @@ class Rewriter {
 
   /** True for a set that the runtime represents without its elements, or a definition that may be one. */
   private readonly isConstructed = (core: CoreArgument): boolean => {
-    const set = this.knownBy(core)?.definition.body ?? core;
+    const set = this.stateOf(core)?.definition.body ?? core;
     if (set.kind === 'primitive') return set.operator === 'SUBSET';
     return ['functionSet', 'recordSet', 'product'].includes(set.kind);
   };
 
+  /** True if the expression uses only constants, constant definitions, and names that it binds itself. */
   private isConstant(core: Core): boolean {
     const own = new Set<object>();
     return !anyCore(core, (node) => {
       if ('pattern' in node) for (const symbol of patternSymbols(node.pattern)) own.add(symbol);
       if ('bounds' in node) for (const symbol of boundSymbols(node.bounds)) own.add(symbol);
       if (node.kind === 'name') return node.symbol.kind !== 'constant' && !own.has(node.symbol);
-      if (definitionUsedBy(node) !== undefined) return this.knownBy(node)?.isConstant !== true;
+      if (definitionUsedBy(node) !== undefined) return this.stateOf(node)?.isConstant !== true;
       return ['temporary', 'special', 'nestedRead', 'atSign'].includes(node.kind);
     });
   }
 
   // --- definitions ---
 
-  private knownBy(core: CoreArgument): Known | undefined {
+  private stateOf(core: CoreArgument): DefinitionState | undefined {
     const symbol = definitionUsedBy(core);
     return symbol && this.known.get(symbol);
   }
 
+  /** The symbol of a definition's variant for this purpose. `make` runs only for the first request. */
   private variant(
-    known: Known,
+    known: DefinitionState,
     purpose: string,
     make: () => Variant | undefined,
   ): OperatorDefinitionSymbol | undefined {
     if (!known.variants.has(purpose)) {
       const made = make();
-      const original = known.definition.symbol as OperatorDefinitionSymbol;
-      const symbol =
-        made &&
-        ({
-          ...original,
-          kind: 'operator',
-          params: made.params,
-          recursive: false,
-          isVariableOfInstance: false,
-        } as const);
-      known.variants.set(purpose, made && symbol && { kind: 'operator', symbol, ...made });
+      known.variants.set(purpose, made && definitionOfVariant(known.definition, made));
     }
     return known.variants.get(purpose)?.symbol;
   }
 }
 
 type Variant = Pick<CoreOperatorDefinition, 'params' | 'body'>;
+
+function definitionOfVariant(original: CoreDefinition, variant: Variant): CoreOperatorDefinition {
+  const symbol: OperatorDefinitionSymbol = {
+    ...(original.symbol as OperatorDefinitionSymbol),
+    kind: 'operator',
+    params: variant.params,
+    recursive: false,
+    isVariableOfInstance: false,
+  };
+  return { kind: 'operator', symbol, ...variant };
+}
 
 function skippable(set: Core): Core {
   return { ...set, isSkippable: true };
@@ -294,8 +309,11 @@ function paramsOf(definition: CoreDefinition): readonly OperatorParameterSymbol[
   return definition.kind === 'operator' ? definition.params : [];
 }
 
-/** The function that a definition stands for, unless it is recursive. Those are evaluated on demand anyway. */
-function literalOf(definition: CoreDefinition): CoreFunction | undefined {
+/**
+ * The function constructor that a definition stands for. Undefined if it is none, or if it is recursive, since
+ * recursive functions are evaluated on demand anyway.
+ */
+function functionOf(definition: CoreDefinition): CoreFunction | undefined {
   const { symbol, body } = definition;
   if (definition.kind === 'operator') {
     const { recursive, isVariableOfInstance = false } = definition.symbol;
@@ -324,19 +342,22 @@ function withLazyRows(definition: CoreDefinition): CoreDefinition {
 function isWorthTabulating(definition: CoreDefinition, around: CoreLet): boolean {
   const isUse = (node: CoreArgument): boolean => definitionUsedBy(node) === definition.symbol;
   const repeats = (node: CoreArgument): boolean =>
-    (loops.has(node.kind) && anyCore(node, isUse)) ||
+    (loopKinds.has(node.kind) && anyCore(node, isUse)) ||
     (node.kind === 'let' &&
       node.definitions.some(
         (other) => (other.kind === 'function' || other.params.length > 0) && anyCore(other.body, isUse),
       ));
-  const literal = literalOf(definition);
+  const literal = functionOf(definition);
   const isCostly =
     literal === undefined ||
-    anyCore(literal.body, (node) => loops.has(node.kind) || definitionUsedBy(node) !== undefined);
+    anyCore(literal.body, (node) => loopKinds.has(node.kind) || definitionUsedBy(node) !== undefined);
   return isCostly && anyCore(around, repeats);
 }
 
-/** The operator that applies a function. Outside the domain it applies the function itself, which reports that. */
+/**
+ * The variant that computes one value of a function, such as `f_at`. Outside the domain it applies the function itself,
+ * so that the error is the usual one.
+ */
 function pointwise(
   definition: CoreDefinition,
   literal: CoreFunction,
@@ -367,11 +388,10 @@ function pointwise(
   // One argument may be a tuple for several patterns, and several may be the components of one.
   const whole: Core = keys.length === 1 ? (keys[0] as Core) : { kind: 'tuple', elements: keys, span };
   const fits = keys.length === patterns.length;
-  const parts = fits
-    ? keys
-    : patterns.length === 1
-      ? [whole]
-      : patterns.map((_, position) => component(whole, position));
+  let parts: readonly Core[];
+  if (fits) parts = keys;
+  else if (patterns.length === 1) parts = [whole];
+  else parts = patterns.map((_, position) => component(whole, position));
   const conditions =
     fits || patterns.length === 1
       ? sets.map((set, position) => isIn(parts[position] as Core, set))

@@ -1,25 +1,34 @@
-import type {
-  ArchetypeParameterSymbol,
-  Bindings,
-  BoundNameSymbol,
-  VariableSymbol,
-} from '../resolve/index.ts';
-import { labelsIn, oldValueIn } from '../resolve/index.ts';
-import { spanText } from '../source/index.ts';
+/**
+ * Splits the body of an archetype, procedure or process into critical sections, one for each label.
+ *
+ * In PlusCal, control flows from one label into the next, and a label may stand inside a branch or a loop. The runtime
+ * needs something simpler: a table from each label to code that runs atomically and names the next label. So all
+ * control flow between labels becomes explicit jumps:
+ *
+ *     serve: while (n < 3) {             serve:  if n < 3
+ *              msg := net[self];                   then  t := read net[self];  msg := t;  jump reply
+ *     reply:   net[msg.from] := n;                 else  (nothing)
+ *              n := n + 1;                       jump Done
+ *            }                           reply:  write net[msg.from] := n;  n := n + 1;  jump serve
+ *
+ * `sequence` lowers statements until it meets a label. It ends the current path with a jump to that label, and queues
+ * the rest as a new section. Each list of statements has a continuation, `next`, which is where control goes after its
+ * last statement. For the body of a loop, that is the loop's own label. A branch without labels or jumps has none, and
+ * simply rejoins the steps after its statement.
+ *
+ * This relies on the rules of `compiler/analyze`: every `while` has a label, and so has the statement after one that
+ * contains a label or a jump. expressions.ts creates the reads, and assignments.ts the writes.
+ */
+import type { Bindings, BoundNameSymbol } from '../resolve/index.ts';
+import { labelsIn } from '../resolve/index.ts';
 import type { Span } from '../source/index.ts';
-import type {
-  AssignStatement,
-  CallArgument,
-  CallStatement,
-  Label,
-  SingleAssignment,
-  Statement,
-} from '../syntax/algorithms.ts';
+import type { CallArgument, CallStatement, Label, Statement, WithStatement } from '../syntax/algorithms.ts';
 import type { Expression, Name } from '../syntax/expressions.ts';
 import { anyStatement, innerStatements, isBooleanLiteral, isJumpOrLabelled } from '../syntax/index.ts';
+import { lowerAssignment } from './assignments.ts';
 import type { Core, Temporary } from './core.ts';
 import { endsPath } from './ends-path.ts';
-import { brokenTree, ExpressionLowering } from './expressions.ts';
+import { internalError, ExpressionLowering } from './expressions.ts';
 import type { JumpTarget, LoweredArgument, Section, Step } from './lowered-spec.ts';
 
 /** The context needed to lower a body. */
@@ -41,13 +50,17 @@ export function lowerUnlabelled(body: readonly Statement[], settings: BodySettin
   return new BodyLowering(settings).stepsOf(body);
 }
 
-const unlabelledStart = 'Lbl_1';
-/** The name is reserved, so it cannot clash with a user's label. */
+/** The name of the first section if its statement has no label. pcal.trans uses the same. */
+const defaultStartLabel = 'Lbl_1';
+/**
+ * The section that a procedure runs into if its last statement is a call. The name is reserved, so no user's label has
+ * it.
+ */
 const errorLabel = 'Error';
 
 /**
- * The statements from `start` to the next label or the end of the list. `next` is the jump target at the end of the
- * list.
+ * A section that is still to be lowered: the statements from `start` to the next label or the end of the list. `next`
+ * is the jump target at the end of the list.
  */
 interface SectionStart {
   readonly statements: readonly Statement[];
@@ -61,6 +74,7 @@ class BodyLowering {
   private readonly sections: Section[] = [];
   /** A work list of sections to lower. Recursion would overflow the stack on a body with thousands of labels. */
   private readonly pending: SectionStart[] = [];
+  /** The number of `either` and `with (x \in S)` choices in the current section so far. */
   private choices = 0;
 
   constructor(settings: BodySettings) {
@@ -70,10 +84,10 @@ class BodyLowering {
   sectionsOf(body: readonly Statement[]): readonly Section[] {
     const statements = flatten(body);
     const first = statements[0];
-    if (first === undefined) throw brokenTree('a body without statements');
+    if (first === undefined) throw internalError('a body without statements');
     this.pending.push({ statements, start: 0, next: this.settings.end, label: first.label });
     for (let begin = this.pending.pop(); begin !== undefined; begin = this.pending.pop()) this.section(begin);
-    // Source offsets would not do, since an added label may stand in a macro.
+    // Sort the sections into source order. Offsets would not do, since an added label may stand in a macro.
     const ranks = new Map(labelsIn(body).map(({ text }, rank) => [text, rank]));
     const rankOf = ({ label }: Section): number =>
       ranks.get(label) ?? (label === errorLabel ? ranks.size : -1);
@@ -92,7 +106,7 @@ class BodyLowering {
     const first = statements[start] as Statement;
     this.sequence(statements, start, next, body, first);
     this.sections.push({
-      label: label?.name.text ?? unlabelledStart,
+      label: label?.name.text ?? defaultStartLabel,
       fairness: label?.fairness ?? 'none',
       span: (label ?? first).span,
       body,
@@ -135,34 +149,42 @@ class BodyLowering {
     steps: Step[],
   ): number {
     const span = spanWithoutLabel(statement);
-    // A statement that contains labels or jumps ends its section, so its paths need an explicit continuation.
+
     const following = statements[position + 1];
     const after = following?.label === undefined ? next : sectionTarget(following.label);
-    const inside = hasJumps(statement) ? after : undefined;
+    // A statement that contains labels or jumps ends its section, so each of its branches must jump to what follows.
+    const branchEnd = containsJumps(statement) ? after : undefined;
     switch (statement.kind) {
       case 'assign':
-        this.assign(statement, steps);
+        lowerAssignment(statement, {
+          bindings: this.settings.bindings,
+          expressions: this.lowering(steps, span),
+          steps,
+          span,
+        });
         return 0;
       case 'if': {
         const condition = this.lower(statement.condition, steps, span);
         steps.push({
           kind: 'if',
           condition,
-          then: this.branch(statement.then, inside, span),
-          else: this.branch(statement.else ?? [], inside, span),
+          then: this.branch(statement.then, branchEnd, span),
+          else: this.branch(statement.else ?? [], branchEnd, span),
           openings: [statement.then[0]?.span, statement.else?.[0]?.span],
           span,
         });
         return 0;
       }
       case 'while': {
-        if (statement.label === undefined) throw brokenTree('a while without a label');
+        if (statement.label === undefined) throw internalError('a while without a label');
         const condition = this.lower(statement.condition, steps, span);
         const body = this.branch(statement.body, sectionTarget(statement.label), span);
         const openings = [
           statement.body[0]?.span,
           following?.label === undefined ? following?.span : undefined,
         ];
+        // The body ends by jumping back to the loop's label. If the condition is false, the section continues after the
+        // loop.
         if (isBooleanLiteral(statement.condition, true)) steps.push(...body);
         else steps.push({ kind: 'if', condition, then: body, else: [], openings, span });
         return 0;
@@ -170,13 +192,13 @@ class BodyLowering {
       case 'either': {
         const choice = this.choices;
         this.choices += 1;
-        const branches = statement.branches.map((branch) => this.branch(branch, inside, span));
+        const branches = statement.branches.map((branch) => this.branch(branch, branchEnd, span));
         const openings = statement.branches.map(([first]) => first?.span);
         steps.push({ kind: 'either', choice, isFair: statement.isFair === true, branches, openings, span });
         return 0;
       }
       case 'with':
-        this.with(statement.bindings, 0, statement, inside, steps);
+        this.with(statement, 0, branchEnd, steps);
         return 0;
       case 'await':
         steps.push({ kind: 'await', condition: this.lower(statement.condition, steps, span), span });
@@ -203,10 +225,11 @@ class BodyLowering {
       case 'block':
       case 'macroCall':
       case 'errorStatement':
-        throw brokenTree(`a ${statement.kind} statement reached it`);
+        throw internalError(`a ${statement.kind} statement reached it`);
     }
   }
 
+  /** Lowers a nested list of statements. `owner` is the position of the jump if the list is empty. */
   private branch(
     statements: readonly Statement[],
     next: JumpTarget | undefined,
@@ -218,25 +241,25 @@ class BodyLowering {
     return steps;
   }
 
+  /** Lowers the bindings of a `with` from `position` on. Each becomes a step whose body holds the rest. */
   private with(
-    bindings: Extract<Statement, { kind: 'with' }>['bindings'],
+    statement: WithStatement,
     position: number,
-    statement: Extract<Statement, { kind: 'with' }>,
-    inside: JumpTarget | undefined,
+    branchEnd: JumpTarget | undefined,
     steps: Step[],
   ): void {
-    const binding = bindings[position];
+    const binding = statement.bindings[position];
     if (binding === undefined) {
-      steps.push(...this.branch(statement.body, inside, statement.span));
+      steps.push(...this.branch(statement.body, branchEnd, statement.span));
       return;
     }
     const span = spanWithoutLabel(statement);
-    const value = nameRead(this.lower(binding.value, steps, span), binding.name.text, steps);
+    const value = withReadNamed(this.lower(binding.value, steps, span), binding.name.text, steps);
     const symbol = this.settings.bindings.declarations.get(binding.name) as BoundNameSymbol;
     const choice = this.choices;
     if (binding.relation === '\\in') this.choices += 1;
     const body: Step[] = [];
-    this.with(bindings, position + 1, statement, inside, body);
+    this.with(statement, position + 1, branchEnd, body);
     steps.push(
       binding.relation === '='
         ? { kind: 'bind', symbol, value, body, span }
@@ -246,6 +269,7 @@ class BodyLowering {
 
   // --- expressions ---
 
+  /** A lowering of expressions that appends its hoisted reads to `steps`. */
   private lowering(steps: Step[], span: Span): ExpressionLowering {
     return new ExpressionLowering(this.settings.bindings, (parameter, indices, access) => {
       const temporary: Temporary = { kind: 'temporary', hint: parameter.name };
@@ -258,81 +282,9 @@ class BodyLowering {
     return this.lowering(steps, span).lower(expression);
   }
 
-  // --- assignments ---
-
-  private assign(statement: AssignStatement, steps: Step[]): void {
-    const { assignments } = statement;
-    const span = spanWithoutLabel(statement);
-    const [only] = assignments;
-    if (assignments.length === 1 && only !== undefined) {
-      const lowering = this.lowering(steps, span);
-      const path = lowering.path(only.target.path);
-      this.write(only, path, lowering.lower(only.value), span, steps);
-      return;
-    }
-    if (assignments.some(({ value }) => oldValueIn(value) !== undefined))
-      return this.assignInTurn(assignments, span, steps);
-    const writes = assignments.map((assignment) => {
-      const lowering = this.lowering(steps, span);
-      const path = lowering.path(assignment.target.path);
-      const value = lowering.lower(assignment.value);
-      return {
-        assignment,
-        path: path.map((key) => this.evaluated(key, 'index', span, steps)),
-        value: this.evaluated(value, assignment.target.name.text.replace('$', ''), span, steps),
-      };
-    });
-    for (const { assignment, path, value } of writes) this.write(assignment, path, value, span, steps);
-  }
-
-  /** As in pcal.trans, the updates of a variable form one EXCEPT. Its `@` sees an earlier update of the same element. */
-  private assignInTurn(assignments: readonly SingleAssignment[], span: Span, steps: Step[]): void {
-    const values = new Map<unknown, { readonly assignment: SingleAssignment; readonly value: Core }>();
-    for (const assignment of assignments) {
-      const { target } = assignment;
-      const symbol = this.settings.bindings.references.get(target) as VariableSymbol;
-      const lowering = this.lowering(steps, span);
-      const old = values.get(symbol)?.value ?? { kind: 'name', symbol, span: target.name.span };
-      const value = updated(old, lowering.path(target.path), lowering.lower(assignment.value), target.span);
-      values.set(symbol, { assignment, value: this.evaluated(value, target.name.text, span, steps) });
-    }
-    for (const { assignment, value } of values.values()) this.write(assignment, [], value, span, steps);
-  }
-
-  /** Captures the expression's current value, so that later writes cannot change it. */
-  private evaluated(value: Core, hint: string, span: Span, steps: Step[]): Core {
-    if (isFixed(value)) return value;
-    const temporary: Temporary = { kind: 'temporary', hint };
-    steps.push({ kind: 'evaluate', temporary, value, span });
-    return { kind: 'temporary', temporary, span: value.span };
-  }
-
-  private write(
-    assignment: SingleAssignment,
-    path: readonly Core[],
-    value: Core,
-    span: Span,
-    steps: Step[],
-  ): void {
-    const { target } = assignment;
-    if (target.name.text === '$variable') {
-      const old: Core = { kind: 'special', name: 'variable', span: target.name.span };
-      steps.push({ kind: 'setMapped', value: updated(old, path, value, target.span), span });
-      return;
-    }
-    const symbol = this.settings.bindings.references.get(target);
-    if (symbol?.kind === 'archetypeParameter' && symbol.ref) {
-      steps.push({ kind: 'write', parameter: symbol, indices: path, value, span });
-      return;
-    }
-    if (symbol?.kind !== 'variable' && symbol?.kind !== 'archetypeParameter')
-      throw brokenTree(`an assignment to ${spanText(target.span)}`);
-    const old: Core = { kind: 'name', symbol, span: target.name.span };
-    steps.push({ kind: 'set', target: symbol, value: updated(old, path, value, target.span), span });
-  }
-
   // --- calls ---
 
+  /** Returns 1 if the call has consumed the `return` or `goto` that follows it, and 0 otherwise. */
   private call(
     statement: CallStatement,
     following: Statement | undefined,
@@ -353,13 +305,13 @@ class BodyLowering {
       steps.push({ kind: 'call', procedure, args, returnTo: targetNamed(unlabelled.target), span });
       return 1;
     }
-    if (after === undefined) throw brokenTree('a call with nowhere to return to');
-    steps.push({ kind: 'call', procedure, args, returnTo: this.returnable(after, span), span });
+    if (after === undefined) throw internalError('a call with nowhere to return to');
+    steps.push({ kind: 'call', procedure, args, returnTo: this.returnTarget(after, span), span });
     return 0;
   }
 
   /** A callee must return to a label. If the call ends a procedure, an extra section provides one. */
-  private returnable(target: JumpTarget, span: Span): JumpTarget {
+  private returnTarget(target: JumpTarget, span: Span): JumpTarget {
     if (target.kind !== 'fellOff') return target;
     if (!this.sections.some(({ label }) => label === errorLabel))
       this.sections.push({ label: errorLabel, fairness: 'none', span, body: [jump(target, span)] });
@@ -375,32 +327,18 @@ class BodyLowering {
     if (argument.kind === 'valueArgument')
       return { kind: 'value', value: this.lower(argument.value, steps, span) };
     const symbol = this.settings.bindings.references.get(argument);
-    if (!isReference) throw brokenTree('a reference given to a value parameter');
+    if (!isReference) throw internalError('a reference given to a value parameter');
     if (symbol?.kind === 'archetypeParameter' && symbol.ref) return { kind: 'reference', parameter: symbol };
     if (symbol?.kind === 'archetypeParameter' || symbol?.kind === 'variable')
-      return { kind: 'variable', variable: symbol as VariableSymbol | ArchetypeParameterSymbol };
-    throw brokenTree(`the reference ${argument.name.text} is not bound`);
+      return { kind: 'variable', variable: symbol };
+    throw internalError(`the reference ${argument.name.text} is not bound`);
   }
 }
 
 // --- helpers ---
 
-/** `[old EXCEPT ![..]..[..] = value]`, or the value itself. */
-function updated(old: Core, path: readonly Core[], value: Core, span: Span): Core {
-  return path.length === 0 ? value : { kind: 'except', base: old, updates: [{ path, value }], span };
-}
 
-/** True for values that no assignment can change. */
-function isFixed(value: Core): boolean {
-  return (
-    value.kind === 'temporary' ||
-    value.kind === 'integer' ||
-    value.kind === 'string' ||
-    value.kind === 'boolean' ||
-    (value.kind === 'name' && (value.symbol.kind === 'bound' || value.symbol.kind === 'self'))
-  );
-}
-
+/** The span of a statement after its label, and after any space and comments that follow the label. */
 function spanWithoutLabel(statement: Statement): Span {
   const { label, span } = statement;
   if (label === undefined || label.span.source !== span.source || label.span.start !== span.start)
@@ -412,8 +350,10 @@ function spanWithoutLabel(statement: Statement): Span {
   return start > label.span.end && start < span.end ? { ...span, start } : span;
 }
 
-/** If the last step read this value, names its temporary after the bound name. */
-function nameRead(value: Core, name: string, steps: Step[]): Core {
+/**
+ * In `with (m = net[self])`, renames the temporary of the read to `m`, so that the generated code reads like the spec.
+ */
+function withReadNamed(value: Core, name: string, steps: Step[]): Core {
   const last = steps.at(-1);
   if (value.kind !== 'temporary' || last?.kind !== 'read' || last.temporary !== value.temporary) return value;
   const temporary: Temporary = { kind: 'temporary', hint: name };
@@ -434,7 +374,7 @@ function targetNamed(name: Name): JumpTarget {
 }
 
 /** True if a statement contains a nested label, a loop, a goto, a call or a return. */
-function hasJumps(statement: Statement): boolean {
+function containsJumps(statement: Statement): boolean {
   const jumps = (one: Statement): boolean => one.kind === 'while' || isJumpOrLabelled(one);
   return (
     jumps({ ...statement, label: undefined }) ||
@@ -457,5 +397,5 @@ function flatten(statements: readonly Statement[]): readonly Statement[] {
 }
 
 function brokenSpan(): Span {
-  throw brokenTree('an empty sequence of statements');
+  throw internalError('an empty sequence of statements');
 }

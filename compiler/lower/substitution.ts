@@ -1,3 +1,11 @@
+/**
+ * Unfolds an application of an operator: with `Inc(n) == n + 1`, `Inc(x)` becomes `x + 1`.
+ *
+ * Passes do this when they must see through a definition, for example to find the variables that an action assigns.
+ * Symbols are compared by identity, so an argument cannot be captured by a name that is merely spelt alike. But two
+ * unfoldings of one body would share its bound symbols, so each starts from a fresh copy. A recursive operator cannot
+ * be unfolded, and is specialised instead.
+ */
 import type { Core, CoreArgument, CoreBound, CoreDefinition, CorePattern } from './core.ts';
 import { argumentFor, isPatternTuple, passesOn } from './core.ts';
 import type { Replace } from './map-core.ts';
@@ -79,8 +87,11 @@ export function freshCopy(core: Core): Core {
 }
 
 /**
- * An application of a recursive operator as a LET with a copy of it. Parameters that every recursive call passes on unchanged are substituted, so
- * they may be variables to assign, or actions: `Put(x, 3)` becomes `LET P(n) == IF n = 0 THEN x' = 0 ELSE P(n - 1) IN P(3)`.
+ * Rewrites an application of a recursive operator as a LET with a copy of that operator. Parameters that every
+ * recursive call passes on unchanged are substituted, so their arguments may be variables to assign, or actions.
+ *
+ *     Put(v, n) == IF n = 0 THEN v' = 0 ELSE Put(v, n - 1)
+ *     Put(x, 3)   becomes   LET P(n) == IF n = 0 THEN x' = 0 ELSE P(n - 1) IN P(3)
  */
 export function specialised(
   { symbol, params, body }: Extract<CoreDefinition, { kind: 'operator' }>,

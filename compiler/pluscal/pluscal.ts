@@ -1,5 +1,5 @@
 import { analyze, withoutAllowed } from '../analyze/index.ts';
-import { depthProblem } from '../depth.ts';
+import { depthProblem } from '../recovery/depth.ts';
 import { checkArguments, rule } from '../diagnostics/arguments.ts';
 import { errorAt, failed, hasErrors, inSourceOrder, warningAt } from '../diagnostics/index.ts';
 import type { Diagnostic, PhaseResult } from '../diagnostics/index.ts';
@@ -11,7 +11,7 @@ import { Source, spanText } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
 import { fairMarkOf, nodesIn, parseModule } from '../syntax/index.ts';
 import type { Algorithm, Module, Name, ParsedModule, StringLiteral, Unit } from '../syntax/index.ts';
-import { withoutUnneededFormulas } from '../unneeded-formulas.ts';
+import { withoutUnneededFormulas } from '../recovery/unneeded-formulas.ts';
 import { assemble } from './assembly.ts';
 import type { AssemblyNames } from './assembly-context.ts';
 import { guardedChoiceIn } from './guarded-choices.ts';

@@ -1,4 +1,4 @@
-import { depthProblem } from '../depth.ts';
+import { depthProblem } from '../recovery/depth.ts';
 import { errorAt, hasErrors } from '../diagnostics/index.ts';
 import type { Diagnostic, PhaseResult } from '../diagnostics/index.ts';
 import { Source, startsIn } from '../source/index.ts';

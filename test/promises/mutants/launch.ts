@@ -14,7 +14,7 @@ export const launchMutants: readonly CodeMutant[] = [
   {
     name: 'bound-narrows-program',
     promise: 'A replacement that only bounds the search never narrows a program.',
-    file: 'compiler/search-bounds.ts',
+    file: 'compiler/launch/search-bounds.ts',
     edit: ['return child === parent.args[1];', 'return false;'],
     caughtBy: [['launch/stand-ins.test.ts', 'the replacement of %s in "%s" is told from a bound']],
   },

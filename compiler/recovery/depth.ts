@@ -1,10 +1,20 @@
-import { errorAt, grouped } from './diagnostics/index.ts';
-import type { Diagnostic, PhaseResult } from './diagnostics/index.ts';
-import type { FindModule } from './resolve/index.ts';
-import { Source } from './source/index.ts';
-import type { Span } from './source/index.ts';
-import type { Junction, Module, Name, WithStatement } from './syntax/index.ts';
-import { parseModule } from './syntax/index.ts';
+/**
+ * Turns a spec that is too deep for the call stack into a diagnostic (MP109) instead of a crash.
+ *
+ * The phases after the parser recurse, and so does generated code. There are two defences:
+ *
+ * - `depthProblem` runs before those phases. It enforces fixed limits on the depth of the tree, on the lists that
+ *   generated code nests, and on chains of definitions. It uses a stack of its own.
+ * - `withinStack` catches the overflows that no fixed limit prevents. It cannot see where the stack ran out, so it
+ *   blames the longest chain of definitions or the longest list.
+ */
+import { errorAt, grouped } from '../diagnostics/index.ts';
+import type { Diagnostic, PhaseResult } from '../diagnostics/index.ts';
+import type { FindModule } from '../resolve/index.ts';
+import { Source } from '../source/index.ts';
+import type { Span } from '../source/index.ts';
+import type { Junction, Module, Name, WithStatement } from '../syntax/index.ts';
+import { parseModule } from '../syntax/index.ts';
 
 /**
  * The maximum depth of a syntax tree. The parser does not use the call stack, but resolving, lowering and emitting
@@ -18,6 +28,7 @@ const longestChain = 6000;
 /** Parentheses use little stack and vanish on lowering. They count in full only when the tree itself is printed. */
 const weightOfParentheses = { whenLowered: 0.1, whenWritten: 1 };
 
+/** Any node of a syntax tree. The walks here find children by reflection, so they need no table of node kinds. */
 interface Node {
   readonly kind: string;
   readonly span: Span;
@@ -49,7 +60,10 @@ const commonExpressions: ReadonlySet<string> = new Set([
   'functionApplication',
 ]);
 
-/** Most expressions are too short to reach any limit. Each character adds at most a node, a wrapper and a name. */
+/**
+ * An upper bound on the depth of a node, which lets the walk skip most expressions. In a common expression, each
+ * character adds at most three levels: a node, a wrapper and a name.
+ */
 function mostLevelsIn({ kind, span }: Node): number {
   return commonExpressions.has(kind) ? 3 * (span.end - span.start) : Infinity;
 }
@@ -67,10 +81,8 @@ function lengthProblem(node: Node): Diagnostic | undefined {
   const [field, name, most] = list;
   const { length } = Reflect.get(node, field) as readonly unknown[];
   if (length <= most) return undefined;
-  const [has, limit] = [length, most].map(grouped);
-  return errorAt('MP109', node.span, `This ${name} has ${has} ${field}, and the limit is ${limit}.`, {
-    hint: 'Split it up with operators or LET.',
-  });
+  const message = `This ${name} has ${grouped(length)} ${field}, and the limit is ${grouped(most)}.`;
+  return errorAt('MP109', node.span, message, { hint: 'Split it up with operators or LET.' });
 }
 
 /** Reports the first node that is nested too deeply. The operands of a long chain `a + b + ...` count as nested. */
@@ -79,18 +91,19 @@ export function depthProblem(
   use: keyof typeof weightOfParentheses = 'whenLowered',
 ): Diagnostic | undefined {
   const pending: object[] = [module];
+  // For each pending value, the depth of its parent.
   const depths = [0];
   for (let value = pending.pop(); value !== undefined; value = pending.pop()) {
     const node = isNode(value) ? value : undefined;
-    const weight =
-      node === undefined ? 0 : node.kind === 'parenthesized' ? weightOfParentheses[use] : levelsOf(node);
-    const inside = (depths.pop() ?? 0) + weight;
-    if (node !== undefined && inside > treeDepthLimit) {
+    let depth = depths.pop() ?? 0;
+    if (node?.kind === 'parenthesized') depth += weightOfParentheses[use];
+    else if (node !== undefined) depth += levelsOf(node);
+    if (node !== undefined && depth > treeDepthLimit) {
       const message = `This is nested in more than ${treeDepthLimit} expressions or statements.`;
       const hint = 'Split it up with operators or LET. Write a long /\\ or \\/ as a list with bullets.';
       return errorAt('MP109', node.span, message, { hint });
     }
-    if (node !== undefined && inside + mostLevelsIn(node) <= treeDepthLimit) continue;
+    if (node !== undefined && depth + mostLevelsIn(node) <= treeDepthLimit) continue;
     const tooLong = node && lengthProblem(node);
     if (tooLong !== undefined) return tooLong;
     const children: readonly unknown[] = Array.isArray(value) ? value : Object.values(value);
@@ -98,10 +111,10 @@ export function depthProblem(
       const child = children[index];
       if (!mayHoldNodes(child)) continue;
       pending.push(child);
-      depths.push(inside);
+      depths.push(depth);
     }
   }
-  return module.units.length > longestChain ? longestIn([module], longestChain, false) : undefined;
+  return module.units.length > longestChain ? longestChainOrList([module], longestChain, false) : undefined;
 }
 
 /**
@@ -122,7 +135,7 @@ export function withinStack<T>(
     });
   } catch (error) {
     if (!(error instanceof RangeError && error.message.includes('call stack'))) throw error;
-    const longest = longestIn(
+    const longest = longestChainOrList(
       [...sources].reverse().map((each) => parseModule(each).value),
       1,
       true,
@@ -132,8 +145,12 @@ export function withinStack<T>(
   }
 }
 
-/** Matches definitions by name, which is close enough for a message. A module must follow those that it uses. */
-function longestIn(modules: readonly Module[], above: number, withLists: boolean): Diagnostic | undefined {
+/**
+ * An error at the longest chain of definitions that use each other, if its length exceeds `above`. With `withLists`, a
+ * longer `/\` or `\/` list takes its place. Definitions are matched by name, which is close enough for a message. Each
+ * module must come after those that it uses.
+ */
+function longestChainOrList(modules: readonly Module[], above: number, withLists: boolean): Diagnostic | undefined {
   const chains = new Map<string, number>();
   let longest: { readonly length: number; readonly diagnostic?: Diagnostic } = { length: above };
   const note = (length: number, span: Span, what: string, hint: string): void => {
@@ -141,7 +158,7 @@ function longestIn(modules: readonly Module[], above: number, withLists: boolean
     const message = `${what.replace('%', grouped(length))}, which overflows the stack.`;
     longest = { length, diagnostic: errorAt('MP109', span, message, { hint }) };
   };
-  /** Returns the longest chain that the node uses. */
+  /** Returns the length of the longest chain that the node uses. */
   const visit = (value: object): number => {
     if (isNode(value) && value.kind === 'name') return chains.get((value as Name).text) ?? 0;
     const children = Object.values(value).filter(mayHoldNodes);

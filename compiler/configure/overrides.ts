@@ -1,7 +1,16 @@
-/** Applies a configuration's overrides to a lowered spec, and reports those that cannot work or have no effect. */
-import { errorAt, warningAt } from './diagnostics/index.ts';
-import type { Diagnostic } from './diagnostics/index.ts';
-import { reachableOperators } from './emit/index.ts';
+/**
+ * Rewrites a lowered spec so that it uses a configuration's overrides.
+ *
+ * With `Nat <- Small`, the expression `x \in Nat` becomes `x \in Small`. Uses are replaced and definitions are not,
+ * because an override may cover some uses of a definition and miss others. override-rules.ts decides which, and
+ * translation-overrides.ts handles the formulas that only pcal.trans defines.
+ *
+ * The rewrite records what each override has replaced and missed. From that it reports the overrides that are circular,
+ * that cannot be supported, or that have no effect.
+ */
+import { errorAt, warningAt } from '../diagnostics/index.ts';
+import type { Diagnostic } from '../diagnostics/index.ts';
+import { reachableOperators } from '../emit/index.ts';
 import {
   coreNodes,
   definitionChildren,
@@ -10,7 +19,7 @@ import {
   mapSpec,
   operatorUsedBy,
   stateDependencies,
-} from './lower/index.ts';
+} from '../lower/index.ts';
 import type {
   Core,
   CoreArgument,
@@ -18,19 +27,20 @@ import type {
   LoweredSpec,
   OperatorSymbol,
   Replace,
-} from './lower/index.ts';
+} from '../lower/index.ts';
 import { OverrideRules, isCopyOf } from './override-rules.ts';
 import type { Overridden } from './override-rules.ts';
-import { arityOf } from './resolve/index.ts';
-import type { Span } from './source/index.ts';
-import { isSamePlace, startsIn } from './source/index.ts';
-import { Translation, isTranslatedFormula } from './translation-overrides.ts';
+import { arityOf } from '../resolve/index.ts';
+import type { Span } from '../source/index.ts';
+import { isSamePlace, startsIn } from '../source/index.ts';
+import { TranslatedFormulas, isTranslatedFormula } from './translation-overrides.ts';
 
 export interface Override extends Overridden {
-  /** An operator, or the expression for given arguments. */
+  /** The replacement: an operator, or a function that builds the expression for the arguments of a use. */
   readonly by: OperatorSymbol | ((args: readonly CoreArgument[], span: Span) => Core);
 }
 
+/** See `BoundSpec` for the fields. */
 export interface OverriddenSpec {
   readonly spec: LoweredSpec;
   readonly added: readonly LoweredOperator[];
@@ -75,12 +85,13 @@ class Replacer {
   private readonly spec: LoweredSpec;
   private readonly overrides: readonly Override[];
   private readonly rules: OverrideRules;
-  /** The copies of its target that each override has replaced. */
+  /** For each override, the symbols whose uses it has replaced: its target, and copies of that in instances. */
   private readonly replaced = new Map<Override, Set<OperatorSymbol>>();
-  /** A use of its very target that an override does not cover. */
+  /** For each override, a use of the target itself that the override does not cover. */
   private readonly missed = new Map<Override, Span>();
   private readonly circular = new Set<Override>();
-  private withIds: LoweredSpec | undefined;
+  /** The spec with overrides applied to its algorithm, which has the ids of the processes. It is built on first use. */
+  private mappedAlgorithm: LoweredSpec | undefined;
 
   constructor(spec: LoweredSpec, overrides: readonly Override[]) {
     this.spec = spec;
@@ -94,7 +105,7 @@ class Replacer {
     if (symbol?.kind === 'translation') return this.ofTranslation(symbol, core);
     const override = symbol && this.overrideOf(symbol, core.span);
     if (symbol === undefined || override === undefined) return undefined;
-    const by = this.last(override, new Set());
+    const by = this.finalReplacement(override, new Set());
     const { span } = core;
     if (core.kind === 'operatorReference') {
       if (typeof by !== 'function') return { ...core, operator: by };
@@ -107,6 +118,7 @@ class Replacer {
     return typeof by === 'function' ? by(mapped, span) : applied(by, mapped, span);
   };
 
+  /** Rewrites a use of a name such as `Next`, if any formula of pcal.trans is overridden. */
   private ofTranslation(symbol: OperatorSymbol, core: CoreArgument): CoreArgument | undefined {
     if (
       !isTranslatedFormula(symbol.name) ||
@@ -126,15 +138,18 @@ class Replacer {
       );
       if (override === undefined) return undefined;
       this.replaced.set(override, new Set([override.target]));
-      const by = this.last(override, new Set());
+      const by = this.finalReplacement(override, new Set());
       const own = self.slice(0, arityOf(override.target));
       return typeof by === 'function' ? by(own, span) : applied(by, own, span);
     };
     // The ids of processes may be overridden too. The algorithm itself cannot name these formulas.
-    this.withIds ??= mapSpec({ ...this.spec, operators: [], assumptions: [], annotations: [] }, this.replace);
-    return new Translation(this.withIds, replacement, span).formula(name, args);
+    this.mappedAlgorithm ??= mapSpec({ ...this.spec, operators: [], assumptions: [], annotations: [] }, this.replace);
+    return new TranslatedFormulas(this.mappedAlgorithm, replacement, span).formula(name, args);
   }
 
+  /**
+   * The override with the best precedence for a use of `symbol`. Records what it replaces, and what the others miss.
+   */
   private overrideOf(symbol: OperatorSymbol, at: Span | undefined): Override | undefined {
     let best: Override | undefined = undefined;
     let lowest: number = Infinity;
@@ -156,24 +171,34 @@ class Replacer {
     return best;
   }
 
-  /** The replacement may get a value in turn: `N <- Limit` and `Limit = 3`. If it is replaced itself, its own definition counts. */
-  private last(override: Override, before: Set<Override>): Override['by'] {
+  /**
+   * Follows a chain of overrides. With `N <- Limit` and `Limit = 3`, N stands for 3. A constant is followed to its
+   * replacement too. But if the replacement is a definition that `<-` replaces in turn, its own body counts.
+   * @param before The overrides that the chain has passed, for detecting a cycle.
+   */
+  private finalReplacement(override: Override, before: Set<Override>): Override['by'] {
     const { by } = override;
     const next = typeof by === 'function' ? undefined : this.overrideOf(by, undefined);
     if (typeof by !== 'function' && by.kind !== 'constant' && typeof next?.by !== 'function') return by;
     if (next !== undefined && before.add(override).has(next)) this.circular.add(override);
-    return next === undefined || before.has(next) ? by : this.last(next, before);
+    return next === undefined || before.has(next) ? by : this.finalReplacement(next, before);
   }
 
-  /** `operators` have been mapped. */
+  /**
+   * At most one diagnostic for each override, in the order of the settings. `operators` have been rewritten already.
+   */
   problems(operators: readonly LoweredOperator[], warnsOfUnused: boolean): readonly Diagnostic[] {
     return this.overrides.toReversed().flatMap((override) => {
       const problem =
-        this.failure(override, operators) ?? (warnsOfUnused ? this.lackOfEffect(override) : undefined);
+        this.failure(override, operators) ?? (warnsOfUnused ? this.warningOfNoEffect(override) : undefined);
       return problem === undefined ? [] : [problem];
     });
   }
 
+  /**
+   * The error of an override whose replacement uses the overridden name, or uses a name that an instance substitutes.
+   * The second case would need a copy of the replacement for each instance, which is not supported.
+   */
   private failure(override: Override, operators: readonly LoweredOperator[]): Diagnostic | undefined {
     const { name, by, target } = override;
     if (typeof by === 'function') return undefined;
@@ -204,7 +229,7 @@ class Replacer {
     );
   }
 
-  private lackOfEffect(override: Override): Diagnostic | undefined {
+  private warningOfNoEffect(override: Override): Diagnostic | undefined {
     const { name, target, module } = override;
     const missed = this.missed.get(override);
     if (missed !== undefined && module === undefined && !name.text.includes('!')) {
@@ -239,6 +264,7 @@ export function operatorOf(core: CoreArgument): OperatorSymbol | undefined {
   return operatorUsedBy(core);
 }
 
+/** A LAMBDA with the arity of `symbol`, for places that pass the overridden operator as an argument. */
 function lambdaFor(
   symbol: OperatorSymbol,
   bodyOf: (args: readonly Core[]) => Core,

@@ -1,12 +1,18 @@
-/** Finds the expressions that a program evaluates, as opposed to those that only its model has. */
-import { archetypeExpressions } from './emit/index.ts';
-import { definitionUsedBy } from './lower/index.ts';
-import type { Core, LoweredSpec } from './lower/index.ts';
+/**
+ * Finds the expressions that a running program evaluates. Invariants, mapping macros and the like exist only in the
+ * model, so the rules of this folder must not count them.
+ */
+import { archetypeExpressions } from '../emit/index.ts';
+import { definitionUsedBy } from '../lower/index.ts';
+import type { Core, LoweredSpec } from '../lower/index.ts';
 
 export interface ProgramExpressions {
-  /** Those of the archetypes, the ids of the instances, and the initial values. */
+  /** The expressions of the archetypes, the ids of the instances, and the initial values other than `ofModels`. */
   readonly evaluated: readonly Core[];
-  /** The built-in models, such as `NewEndpoint(Nat, 2)`. A program has the real resources instead. */
+  /**
+   * Initial values that set up a built-in model, such as `NewEndpoint(Nat, 2)`. A program has the real resource
+   * instead.
+   */
   readonly ofModels: readonly Core[];
 }
 

@@ -1,27 +1,36 @@
 /**
- * With `Nodes = {n1, n2}` in the configuration, the test `self = "n1"` is never true in the model. But a program has the
- * string `"n1"` for that model value, so it takes a branch that the check has not seen. This rule warns of such a string,
- * and of a field or a computed text that a program could not tell from that id.
+ * Warns where a program could behave differently from its model because it has no model values.
+ *
+ * With `Nodes = {n1, n2}` in the configuration, the test `self = "n1"` is never true in the model. But a program uses
+ * the string `"n1"` as a *stand-in* for that model value, so it takes a branch that the check has not seen. Three
+ * things can be confused with a stand-in:
+ *
+ * - a string with the same text, in the spec or in the configuration;
+ * - a record field of that name, because a record is a function on strings;
+ * - the result of `ToString` for the model value, which texts-of-ids.ts looks for.
+ *
+ * A model value that only serves as a marker, as in `Nil = Nil`, gets no stand-in and cannot clash.
  */
-import type { GivenValue } from './constants.ts';
-import { relatedAt, warningAt } from './diagnostics/index.ts';
-import type { Diagnostic } from './diagnostics/index.ts';
-import { reachableOperators } from './emit/index.ts';
-import { coreNodes, definitionChildren } from './lower/index.ts';
-import type { CoreArgument, LoweredSpec } from './lower/index.ts';
+import type { GivenValue } from '../configure/constants.ts';
+import { relatedAt, warningAt } from '../diagnostics/index.ts';
+import type { Diagnostic } from '../diagnostics/index.ts';
+import { reachableOperators } from '../emit/index.ts';
+import { coreNodes, definitionChildren } from '../lower/index.ts';
+import type { CoreArgument, LoweredSpec } from '../lower/index.ts';
 import { programExpressions } from './program-expressions.ts';
-import { spanText } from './source/index.ts';
-import type { Span } from './source/index.ts';
+import { spanText } from '../source/index.ts';
+import type { Span } from '../source/index.ts';
 import { keptTextOfId } from './texts-of-ids.ts';
 
 /** The strings and model values inside the value of a constant. */
 export interface Leaves {
   readonly strings: readonly string[];
   readonly modelValues: readonly string[];
-  /** The value is a model value, and no set or function of them. It then is a marker, unless it is an id. */
+  /** True if the whole value is one model value. It is then a marker, unless it is the id of an instance. */
   readonly isModelValue: boolean;
 }
 
+/** The warnings for a spec and the values that its configuration gives to constants. */
 export function standInClashes(spec: LoweredSpec, constants: readonly GivenValue<Leaves>[]): Diagnostic[] {
   const { algorithm } = spec;
   if (algorithm === undefined || algorithm.instances.length === 0) return [];
@@ -35,6 +44,7 @@ export function standInClashes(spec: LoweredSpec, constants: readonly GivenValue
     // The field in `r.a := 1` is lowered to a string too.
     if (node.kind === 'string' && spanText(node.span).startsWith('"')) strings.set(node.value, node.span);
 
+  // The text of each stand-in, with the setting that introduces it.
   const standIns = new Map<string, Span>();
   for (const { name, value, span } of constants) {
     if (value.isModelValue && !namesInIds.includes(name.text)) continue;
@@ -44,17 +54,17 @@ export function standInClashes(spec: LoweredSpec, constants: readonly GivenValue
     }
   }
   const keys = new Set([...standIns.keys(), ...strings.keys()]);
-  const ofIds = constants.flatMap(({ name, value }) =>
+  const constantsWithIds = constants.flatMap(({ name, value }) =>
     value.modelValues.some((one) => standIns.has(one)) ? name.text : [],
   );
-  const isSelfAnId = namesInIds.some((name) => ofIds.includes(name));
-  const withoutIds = constants.map(({ name }) => name.text).filter((name) => !ofIds.includes(name));
+  const isSelfAnId = namesInIds.some((name) => constantsWithIds.includes(name));
+  const constantsWithoutIds = constants.map(({ name }) => name.text).filter((name) => !constantsWithIds.includes(name));
   const textOfId = keptTextOfId(algorithm, nodes, ({ kind, name }) =>
-    kind === 'self' ? isSelfAnId : kind !== 'constant' || !withoutIds.includes(name),
+    kind === 'self' ? isSelfAnId : kind !== 'constant' || !constantsWithoutIds.includes(name),
   );
   const clashes = [...standIns].flatMap(([text, constant]) => {
     const string = strings.get(text);
-    if (string !== undefined) return clashAt(string, text, constant);
+    if (string !== undefined) return stringClashAt(string, text, constant);
     const field = ambiguousField(nodes, text, keys);
     return field === undefined ? [] : fieldClashAt(field, text, constant);
   });
@@ -62,8 +72,8 @@ export function standInClashes(spec: LoweredSpec, constants: readonly GivenValue
 }
 
 /**
- * The records of a program in which some fields have the names of stand-ins, each as its list of fields. Their other
- * fields tell them from functions on ids.
+ * The records of a program in which some fields, but not all, have the names of stand-ins. The other fields distinguish
+ * such a record from a function on ids. Each result is the sorted field names, joined by commas.
  */
 export function recordsWithStandIns(spec: LoweredSpec, standIns: ReadonlySet<string>): string[] {
   if (standIns.size === 0) return [];
@@ -80,8 +90,9 @@ function fieldsOf(node: CoreArgument): string[] {
 }
 
 /**
- * The place of a record whose fields could all be the keys of a function, or of an access to a field that no record of the
- * spec has. DOMAIN may take a field out of its record, and then any record counts.
+ * The position at which a field called `name` could be mistaken for a stand-in. That is a record whose fields could all
+ * be the keys of a function, or an access to a field that no record of the spec has. If the program uses DOMAIN, which
+ * turns fields into values, any record with the field counts.
  * @param keys The stand-ins and strings of the program.
  */
 function ambiguousField(
@@ -111,7 +122,7 @@ function textClashAt(text: Span): Diagnostic {
   });
 }
 
-function clashAt(string: Span, text: string, constant: Span): Diagnostic {
+function stringClashAt(string: Span, text: string, constant: Span): Diagnostic {
   const message = `The string "${text}" differs from the model value ${text} in a check, but a program has one value for both.`;
   return warningAt('MP110', string, message, {
     hint: `Rename the model value, or write "${text}" in the configuration too if they should be equal.`,
@@ -119,7 +130,10 @@ function clashAt(string: Span, text: string, constant: Span): Diagnostic {
   });
 }
 
-/** The inputs of a model count too, since the program gets such values. */
+/**
+ * Every node that the program may evaluate. The inputs of built-in models count too, since the program receives such
+ * values.
+ */
 function programNodes(spec: LoweredSpec): readonly CoreArgument[] {
   const { evaluated, ofModels } = programExpressions(spec);
   return reachedFrom([...evaluated, ...ofModels], spec);

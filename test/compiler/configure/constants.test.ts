@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { runIn, temporaryFolder } from '../cli/harness.ts';
+import { runIn, temporaryFolder } from '../../cli/harness.ts';
 
 const spec = `---- MODULE A ----
 VARIABLE x

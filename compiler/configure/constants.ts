@@ -1,15 +1,30 @@
-import { closest, errorAt, hasErrors, nameHint, warningAt } from './diagnostics/index.ts';
-import type { Diagnostic, PhaseResult } from './diagnostics/index.ts';
-import { spanText } from './source/index.ts';
-import { mapSpec } from './lower/index.ts';
-import type { Core, CoreArgument, LoweredOperator, LoweredSpec, OperatorSymbol } from './lower/index.ts';
+/**
+ * Applies the CONSTANTS of a configuration to a lowered spec, with the meaning that they have in TLC.
+ *
+ *     N = 3               gives the constant N a value
+ *     Limit = 3           overrides the definition Limit with a value
+ *     F(1, _) = 3         gives the operator F a value for some arguments
+ *     Nat <- Small        replaces a constant or an operator with a definition
+ *     Nat <- [M] Small    does so for the Nat of module M
+ *
+ * This file finds the symbol that each setting names, and reports those that do not fit. The first form only fills a
+ * table of values. Each other form becomes an `Override`, which overrides.ts applies to the spec's expressions.
+ *
+ * The compiler does not know the runtime's values, so their type `V` is opaque here. A value that must appear in an
+ * expression is represented by a new constant that has this value.
+ */
+import { closest, errorAt, hasErrors, nameHint, warningAt } from '../diagnostics/index.ts';
+import type { Diagnostic, PhaseResult } from '../diagnostics/index.ts';
+import { spanText } from '../source/index.ts';
+import { mapSpec } from '../lower/index.ts';
+import type { Core, CoreArgument, LoweredOperator, LoweredSpec, OperatorSymbol } from '../lower/index.ts';
 import { OverrideRules, ownName } from './override-rules.ts';
 import { applyOverrides, operatorOf, unusedOverride } from './overrides.ts';
 import type { Override } from './overrides.ts';
-import { arityOf, countOf, standardModules } from './resolve/index.ts';
-import type { ConstantSymbol, Symbol as SpecSymbol } from './resolve/index.ts';
-import type { Span } from './source/index.ts';
-import { canonicalSpelling } from './syntax/index.ts';
+import { arityOf, countOf, standardModules } from '../resolve/index.ts';
+import type { ConstantSymbol, Symbol as SpecSymbol } from '../resolve/index.ts';
+import type { Span } from '../source/index.ts';
+import { canonicalSpelling } from '../syntax/index.ts';
 import { isTranslatedFormula } from './translation-overrides.ts';
 
 /** A name and its position in a configuration. */
@@ -60,13 +75,16 @@ export interface BindingOptions<V> {
 /** A spec with the configuration's values and replacements applied. */
 export interface BoundSpec<V> {
   readonly spec: LoweredSpec;
+  /** The caller's extra definitions, with the same replacements. */
   readonly added: readonly LoweredOperator[];
+  /** The spec's constants, followed by those that were created to hold the values of overrides. */
   readonly constants: readonly ConstantSymbol[];
   readonly values: ReadonlyMap<ConstantSymbol, V>;
   /** The expressions that stand for those names in `namedElsewhere` that are overridden. */
   readonly overridden?: ReadonlyMap<string, Core>;
 }
 
+/** The keywords that may stand on the right of `<-`. They have no symbols. */
 const predefined: Readonly<Record<string, (span: Span) => Core>> = {
   TRUE: (span) => ({ kind: 'boolean', value: true, span }),
   FALSE: (span) => ({ kind: 'boolean', value: false, span }),
@@ -93,7 +111,7 @@ class ConstantBinder<V> {
   private readonly options: BindingOptions<V>;
   private readonly diagnostics: Diagnostic[] = [];
   private readonly values = new Map<ConstantSymbol, V>();
-  /** The last statement comes first. */
+  /** In reverse order of the settings. Among equal overrides the first applies, so the last setting wins. */
   private readonly overrides: Override[] = [];
   private readonly extraConstants: ConstantSymbol[] = [];
   private readonly rules: OverrideRules;
@@ -109,18 +127,20 @@ class ConstantBinder<V> {
     const cases = given.values.filter(({ args }) => args !== undefined);
     const values = given.values.filter(({ args }) => args === undefined);
     this.reportRepeated([...values, ...given.replacements]);
-    for (const value of values) this.value(value);
+    for (const value of values) this.bindValue(value);
     for (const text of new Set(cases.map(({ name }) => name.text)))
-      this.table(cases.filter(({ name }) => name.text === text));
-    for (const replacement of given.replacements) this.replacement(replacement);
+      this.bindTable(cases.filter(({ name }) => name.text === text));
+    for (const replacement of given.replacements) this.bindReplacement(replacement);
     this.reportMissing();
     const { diagnostics } = this;
-    const value = hasErrors(diagnostics) ? undefined : this.result();
+    if (hasErrors(diagnostics)) return { value: undefined, diagnostics };
+    // Applying the overrides can add further errors.
+    const value = this.result();
     return { value: hasErrors(diagnostics) ? undefined : value, diagnostics };
   }
 
-  private value({ name, value, module, span }: GivenValue<V>): void {
-    const target = this.target(name, module);
+  private bindValue({ name, value, module, span }: GivenValue<V>): void {
+    const target = this.findTarget(name, module);
     if (name.text === 'defaultInitValue' && target === undefined) {
       const { defaultInitValue = value } = this.options;
       if (value !== defaultInitValue)
@@ -131,11 +151,12 @@ class ConstantBinder<V> {
         );
     } else if (target === undefined) {
       const isStrict = this.options.isStrict?.(name.span) ?? false;
-      // The Toolbox lists each model value as `r1 = r1`.
-      const isListed =
+      // The Toolbox lists each model value as `r1 = r1`. That deserves no warning, unless it looks like a misspelt
+      // name.
+      const isToolboxModelValue =
         /^(\w+)\s*=\s*\1$/.test(spanText(span)) &&
         closest(name.text, this.symbols().map(ownName)) === undefined;
-      if (isStrict || !isListed) this.reportUnknown(name, module, isStrict);
+      if (isStrict || !isToolboxModelValue) this.reportUnknown(name, module, isStrict);
     } else if (target.kind === 'constant' && target.arity > 0)
       this.error(
         span,
@@ -165,6 +186,7 @@ class ConstantBinder<V> {
     }
   }
 
+  /** Creates a constant with this value, and returns an expression that names it. */
   private constantFor(value: V, { text, span }: NameAt): Core {
     const symbol: ConstantSymbol = { kind: 'constant', name: text, span, arity: 0 };
     this.extraConstants.push(symbol);
@@ -172,10 +194,10 @@ class ConstantBinder<V> {
     return { kind: 'name', symbol, span };
   }
 
-  /** The statements `F(1) = 2` of one operator become a CASE. */
-  private table(rows: readonly GivenValue<V>[]): void {
+  /** Turns all settings such as `F(1) = 2` of one operator into a CASE over its arguments. */
+  private bindTable(rows: readonly GivenValue<V>[]): void {
     const { name, module } = rows[0] as GivenValue<V>;
-    const target = this.target(name, module);
+    const target = this.findTarget(name, module);
     if (target === undefined) return this.reportUnknown(name, module, true);
     const misfit = rows.find(({ args }) => args?.length !== arityOf(target));
     if (misfit !== undefined)
@@ -202,17 +224,17 @@ class ConstantBinder<V> {
     this.overrides.unshift({ name, target, module: module?.text, isValue: true, by });
   }
 
-  private replacement({ name, by, module, span }: GivenReplacement): void {
-    const target = this.target(name, module);
+  private bindReplacement({ name, by, module, span }: GivenReplacement): void {
+    const target = this.findTarget(name, module);
     const literal = Object.hasOwn(predefined, by.text) ? predefined[by.text] : undefined;
     const other: Override['by'] | undefined =
-      literal === undefined ? this.target(by, undefined) : (_, at) => literal(at);
+      literal === undefined ? this.findTarget(by, undefined) : (_, at) => literal(at);
     if (target === undefined) this.reportUnknown(name, module, true);
     if (other === undefined) this.reportUnknown(by, undefined, true);
     if (target === undefined || other === undefined) return;
     const wanted = arityOf(target);
     const found = typeof other === 'function' ? undefined : arityOf(other);
-    if (target.kind === 'constant' && wanted === 0) this.reportState(name, by, other);
+    if (target.kind === 'constant' && wanted === 0) this.reportNonConstant(name, by, other);
     // A parameterised instance passes its arguments before a definition's own.
     if (found === undefined || wanted === found || (target.name.includes('!') && wanted > found))
       this.overrides.unshift({ name, target, module: module?.text, by: other });
@@ -229,6 +251,7 @@ class ConstantBinder<V> {
       );
   }
 
+  /** True if the constant has a value, or an override that covers all its uses. */
   private hasValue(constant: ConstantSymbol): boolean {
     const everywhere = constant.span && this.rules.moduleAt(constant.span);
     return (
@@ -239,10 +262,14 @@ class ConstantBinder<V> {
 
   // --- names ---
 
-  private target({ text }: NameAt, module: NameAt | undefined): OperatorSymbol | undefined {
+  /**
+   * The symbol that a setting names: the one visible in the root module, or with `[M]` the one that M defines or
+   * imports.
+   */
+  private findTarget({ text }: NameAt, module: NameAt | undefined): OperatorSymbol | undefined {
     const names = [text, canonicalSpelling(text)];
     const visible = names.map((name) => this.spec.outline.visible.get(name)).find(isOverridable);
-    if (text.includes('!')) return this.qualified(text, module);
+    if (text.includes('!')) return this.findQualified(text, module);
     if (module === undefined) return visible;
     const named = this.symbols().filter((symbol) => names.includes(ownName(symbol)));
     const isOfModule = (symbol: OperatorSymbol): boolean => this.rules.homeOf(symbol) === module.text;
@@ -251,7 +278,7 @@ class ConstantBinder<V> {
   }
 
   /** The target of `I!Op`. */
-  private qualified(text: string, module: NameAt | undefined): OperatorSymbol | undefined {
+  private findQualified(text: string, module: NameAt | undefined): OperatorSymbol | undefined {
     const operator = canonicalSpelling(ownName({ name: text }));
     const written = text.slice(0, text.lastIndexOf('!') + 1) + operator;
     const candidates = this.symbols().filter((symbol) => ownName(symbol) === operator);
@@ -281,7 +308,7 @@ class ConstantBinder<V> {
     this.diagnostics.push(errorAt('MP110', span, message, { hint }));
   }
 
-  private reportState(constant: NameAt, by: NameAt, definition: Override['by']): void {
+  private reportNonConstant(constant: NameAt, by: NameAt, definition: Override['by']): void {
     if (this.spec.operators.find(({ symbol }) => symbol === definition)?.dependsOn === undefined) return;
     this.diagnostics.push(
       warningAt('MP110', by.span, `${by.text} is not constant, so TLC rejects it for ${constant.text}.`, {
@@ -307,6 +334,7 @@ class ConstantBinder<V> {
     }
   }
 
+  /** Reports a name without a target, with the most specific reason that applies. */
   private reportUnknown(name: NameAt, module: NameAt | undefined, isError: boolean): void {
     const { outline, constants, operators } = this.spec;
     const at = isError ? errorAt : warningAt;

@@ -1,15 +1,18 @@
 /**
- * A spec that forgets `EXTENDS Resources` lacks its macros, its operators and the standard modules that it extends. One
- * mistake should give one error, and not a hint for each of those modules.
+ * Reports a forgotten `EXTENDS Resources` as one error.
+ *
+ * Without that line, a spec lacks the library's macros, its operators, and the standard modules that it extends. Each
+ * would get an error and a hint of its own. So if an unknown mapping macro belongs to a library, the module is checked
+ * again as if it extended that library. The errors that disappear were follow-on errors.
  */
-import type { Diagnostic } from './diagnostics/index.ts';
-import { extending, libraryModuleWith } from './resolve/index.ts';
-import { spanText } from './source/index.ts';
-import type { Module } from './syntax/index.ts';
+import type { Diagnostic } from '../diagnostics/index.ts';
+import { extending, libraryModuleWith } from '../resolve/index.ts';
+import { spanText } from '../source/index.ts';
+import type { Module } from '../syntax/index.ts';
 
 /**
- * Keeps the first error about a mapping macro of a library, and drops those that extending the library would also end.
- * @param diagnose Gives the diagnostics of another form of the module.
+ * Keeps the first error about a mapping macro of a library, and drops the others that extending the library would fix.
+ * @param diagnose Resolves and analyses a corrected copy of the module.
  */
 export function withOneErrorForLibrary(
   diagnostics: readonly Diagnostic[],
@@ -27,7 +30,7 @@ export function withOneErrorForLibrary(
     remaining.some(
       (one) => one.code === code && one.span.source === span.source && one.span.start === span.start,
     );
-  // A file of the user's hides the library.
+  // The library did not help, because a file of the user's with the same name hides it.
   if (remains(first)) return diagnostics;
   const fix = extending(library, module, first.span);
   return [{ ...first, ...(fix && { fix }) }, ...diagnostics.filter(remains)];

@@ -1,20 +1,25 @@
 /**
- * In a check, `ToString(s1)` is a string, and differs from the model value `s1`. In a program both are `"s1"`, so that text
- * sorts and prints as the id does. A text that only becomes part of a longer one, or leaves the program, shows no difference.
+ * Finds a `ToString` whose result a program could confuse with the id of a process.
  *
- * An id can reach `ToString` through any variable or message. So each operand counts as an id unless its form rules that out.
+ * In a check, `ToString(s1)` is a string, and differs from the model value `s1`. In a program both are `"s1"`, so that
+ * text sorts and prints as the id does. This is harmless if the text only becomes part of a longer one, or leaves the
+ * program.
+ *
+ * An id can reach `ToString` through any variable or message. So an operand counts as an id unless its form rules that
+ * out, or that of every expression assigned to it. The result may be a false alarm, which is why it is only a warning.
  */
-import { stepsWithin } from './emit/index.ts';
-import { boundSymbols, coreChildren, isExpression, operatorUsedBy } from './lower/index.ts';
-import type { Core, CoreArgument, LoweredAlgorithm, Step } from './lower/index.ts';
-import type { Span } from './source/index.ts';
+import { stepsWithin } from '../emit/index.ts';
+import { boundSymbols, coreChildren, isExpression, operatorUsedBy } from '../lower/index.ts';
+import type { Core, CoreArgument, LoweredAlgorithm, Step } from '../lower/index.ts';
+import type { Span } from '../source/index.ts';
 
-/** False for a constant, or for `self`, that is known to be no id. */
+/** Returns false for a constant, or for `self`, that is known not to hold an id. */
 export type MayNameId = (symbol: { readonly kind: string; readonly name: string }) => boolean;
 
-/** No archetype reads again what it has written to these resources. */
-const waysOut: readonly unknown[] = ['OutputChannel', 'SingleOutputChannel', 'Endpoint', 'Task'];
-const givingNoId: readonly string[] = ['+', '-', '*', '^', '%', '\\div', '\\o', 'Len', 'Cardinality'];
+/** An archetype never reads back what it has written to the resources of these macros. */
+const outputMacros: readonly unknown[] = ['OutputChannel', 'SingleOutputChannel', 'Endpoint', 'Task'];
+/** Operators whose result is a number, a sequence or a longer text. */
+const operatorsWithoutIds: readonly string[] = ['+', '-', '*', '^', '%', '\\div', '\\o', 'Len', 'Cardinality'];
 
 /**
  * The place of a `ToString` that may give the bare name of an id, and whose result the program keeps.
@@ -37,7 +42,7 @@ export function keptTextOfId(
 
   const mayBeId = (core: CoreArgument | undefined, seen: Set<object>): boolean => {
     if (core === undefined || !isExpression(core)) return true;
-    if (core.kind !== 'name' && core.kind !== 'temporary') return !isPlainlyNoId(core);
+    if (core.kind !== 'name' && core.kind !== 'temporary') return !cannotBeId(core);
     if (core.kind === 'name' && !mayNameId(core.symbol)) return false;
     const name = core.kind === 'name' ? core.symbol : core.temporary;
     if (seen.has(name)) return false;
@@ -51,10 +56,10 @@ function operatorNameOf(node: CoreArgument): string | undefined {
   return operatorUsedBy(node)?.name;
 }
 
-function isPlainlyNoId(core: Core): boolean {
+function cannotBeId(core: Core): boolean {
   const literals = ['integer', 'string', 'boolean', 'tuple', 'set', 'record', 'function'];
   const others = ['setMap', 'setFilter', 'except', 'quantifier', 'primitive'];
-  return [...literals, ...others].includes(core.kind) || givingNoId.includes(operatorNameOf(core) ?? '');
+  return [...literals, ...others].includes(core.kind) || operatorsWithoutIds.includes(operatorNameOf(core) ?? '');
 }
 
 /** The values that a statement prints or hands to the host. */
@@ -67,7 +72,7 @@ function valuesLeavingIn(step: Step, { archetypes, instances }: LoweredAlgorithm
   const macros = instances
     .filter(({ archetype }) => archetype === owner.name)
     .map(({ claims, mappings }) => claims?.[position] ?? mappings[position]);
-  return macros.every((macro) => waysOut.includes(macro)) ? leavesOf(step.value) : [];
+  return macros.every((macro) => outputMacros.includes(macro)) ? leavesOf(step.value) : [];
 }
 
 /** An expression, or the parts of the record or the tuple that it builds. */
@@ -86,6 +91,7 @@ function sourcesOfNames(
   nodes: readonly CoreArgument[],
 ): ReadonlyMap<object, readonly (Core | undefined)[]> {
   const sources = new Map<object, (Core | undefined)[]>();
+  // The elements of `a..b` are numbers, so they contribute no source that could be an id.
   const anyElementOf = (set: Core): (Core | undefined)[] => (operatorNameOf(set) === '..' ? [] : [undefined]);
   for (const { symbol, initial } of [...archetypes, ...procedures].flatMap(({ variables }) => variables)) {
     if (initial === undefined) sources.set(symbol, []);

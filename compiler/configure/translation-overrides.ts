@@ -1,13 +1,20 @@
 /**
- * A configuration may override a formula that pcal.trans defines, such as Init or the action of a label. A model
- * supplies these names itself, so the formulas that contain an overridden one are written out here. The others stay names.
+ * Lets a configuration override a formula that pcal.trans would define, such as `Init` or the action of a label.
+ *
+ * The compiler never writes that translation. A model implements names such as `Next` directly from the sections, so
+ * there is no body in which to replace anything. This file therefore spells out the formulas that contain an overridden
+ * one, in the shape that pcal.trans gives them. If process P has the labels a and b, then `a <- Other` gives:
+ *
+ *     P(self) == Other(self) \/ b(self)
+ *
+ * `Next` and `Spec` contain P, so they are spelt out too. Every formula without an overridden part stays a name.
  */
-import type { ModelDeclaration, ModelLayout } from './emit/index.ts';
-import { modelLayout, withDistinctLabels } from './emit/index.ts';
-import type { Core, CoreArgument, LoweredArchetype, LoweredSpec, Section } from './lower/index.ts';
-import type { BoundNameSymbol } from './resolve/index.ts';
-import { translatedName } from './resolve/index.ts';
-import type { Span } from './source/index.ts';
+import type { ModelDeclaration, ModelLayout } from '../emit/index.ts';
+import { modelLayout, withDistinctLabels } from '../emit/index.ts';
+import type { Core, CoreArgument, LoweredArchetype, LoweredSpec, Section } from '../lower/index.ts';
+import type { BoundNameSymbol } from '../resolve/index.ts';
+import { translatedName } from '../resolve/index.ts';
+import type { Span } from '../source/index.ts';
 
 /** True for the names of pcal.trans that a configuration may override. */
 export function isTranslatedFormula(name: string): boolean {
@@ -19,19 +26,21 @@ type Replacement = (name: string, self: Self) => Core | undefined;
 /** The id of a process, or nothing. */
 type Self = readonly CoreArgument[];
 
-export class Translation {
+export class TranslatedFormulas {
   private readonly layout: ModelLayout;
   private readonly replacement: Replacement;
   private readonly span: Span;
+  /** Counts the overrides used so far. If it grows while a formula is built, that formula contains one. */
   private replaced = 0;
 
-  /** The formulas get the place `span`. */
+  /** Every node of the formulas gets `span` as its position. */
   constructor(spec: LoweredSpec, replacement: Replacement, span: Span) {
     this.layout = modelLayout(withDistinctLabels(spec).algorithm, spec.variables);
     this.replacement = replacement;
     this.span = span;
   }
 
+  /** The override of a name, or its definition if that contains an override, or else the name itself. */
   formula(name: string, self: Self = []): Core {
     const { span, replaced } = this;
     const override = this.replacement(name, self);
@@ -44,6 +53,7 @@ export class Translation {
       : { kind: 'apply', operator: symbol, args: self, span };
   }
 
+  /** The definition that pcal.trans gives a name. Undefined for a name without parts to override, such as a label. */
   private definitionOf(name: string, self: Self): Core | undefined {
     const { declarations, procedures } = this.layout;
     if (name === 'Spec') return this.specification();
@@ -65,7 +75,10 @@ export class Translation {
     );
   }
 
-  /** An algorithm without processes has no name for its steps, and a label may have taken that of its process. */
+  /**
+   * The action of a process or procedure. Its labels are listed if it has no name of its own: in an algorithm without
+   * processes, or if a label has taken the name.
+   */
   private stepsOf(name: string, body: LoweredArchetype, self: Self): Core {
     const isUnnamed = hasLabel(body, name) || (this.layout.isSequential && body.kind !== 'procedure');
     return isUnnamed ? this.labelsOf(body, self) : this.formula(name, self);
@@ -139,7 +152,7 @@ export class Translation {
     return { kind: 'fairness', strong, action, subscript: this.formula('vars'), span: this.span };
   }
 
-  /** Each disjunct gets its own `\E`, so that traces name it. */
+  /** Quantifies over the ids of a process set. Each disjunct gets its own `\E`, so that traces can name it. */
   private quantified(
     quantifier: '\\A' | '\\E',
     { id, relation }: ModelDeclaration,

@@ -1,31 +1,48 @@
-import type { Diagnostic, DiagnosticCode, PhaseResult } from './diagnostics/index.ts';
-import type { Span } from './source/index.ts';
-import { spanText } from './source/index.ts';
-import { walk } from './syntax/index.ts';
-import type { Algorithm, Module, ParsedModule, Statement } from './syntax/index.ts';
+/**
+ * Keeps one mistake from producing many errors.
+ *
+ * The front end continues after an error, so later phases see a damaged tree. If the parser had to skip the declaration
+ * of `count`, the resolver reports each use of `count` as an unknown name, although only the declaration is wrong. Such
+ * a diagnostic is a *follow-on error*. The filters here recognise them by their codes and positions.
+ *
+ * The filters prefer silence. They may drop a real error, which the user then sees after fixing the first one. They
+ * never drop a syntax error. `compiler/diagnostics/codes.ts` gives the meaning of each code.
+ */
+import type { Diagnostic, DiagnosticCode, PhaseResult } from '../diagnostics/index.ts';
+import type { Span } from '../source/index.ts';
+import { spanText } from '../source/index.ts';
+import { walk } from '../syntax/index.ts';
+import type { Algorithm, Module, ParsedModule, Statement } from '../syntax/index.ts';
 
 /** The codes for uses of undeclared names. */
-const unknown: ReadonlySet<DiagnosticCode> = new Set([
-  ...(['MP201', 'MP206', 'MP304', 'MP401', 'MP605', 'MP701', 'MP702', 'MP703'] as const),
+const unknownNameCodes: ReadonlySet<DiagnosticCode> = new Set<DiagnosticCode>([
+  'MP201',
+  'MP206',
+  'MP304',
+  'MP401',
+  'MP605',
+  'MP701',
+  'MP702',
+  'MP703',
 ]);
 
 /**
  * Removes follow-on diagnostics from a module that only partly parsed. Drops unknown names that the unparsed or missing
  * text may have declared, everything about damaged bodies and sections, and all warnings.
  */
-export function withoutConsequences(
+export function withoutFollowOnsOfSyntax(
   diagnostics: readonly Diagnostic[],
   { value: module, diagnostics: syntaxErrors, broken }: ParsedModule,
 ): readonly Diagnostic[] {
-  const words = new Set(broken.flatMap((span) => spanText(span).match(/\w+/g) ?? []));
+  const unparsedWords = new Set(broken.flatMap((span) => spanText(span).match(/\w+/g) ?? []));
   const algorithm = module.units.find((unit) => unit.kind === 'algorithmUnit')?.algorithm;
   const errors = syntaxErrors.filter(({ severity }) => severity === 'error').map(({ span }) => span);
   const damaged = algorithm === undefined ? [] : damagedParts(algorithm, [...broken, ...errors]);
-  // Without its `(*`, an algorithm is the faulty end of the definition above it.
-  const isAlgorithmLost = algorithm === undefined && (words.has('algorithm') || words.has('mpcal'));
-  const undeclared = isAlgorithmLost ? errors.map(() => undefined) : scopesOfLoss(errors, module);
+  // An algorithm that lacks its `(*` is parsed as the faulty end of the definition above it. It may declare any name.
+  const isAlgorithmLost = algorithm === undefined && (unparsedWords.has('algorithm') || unparsedWords.has('mpcal'));
+  const lostScopes = isAlgorithmLost ? errors.map(() => undefined) : scopesOfLostNames(errors, module);
   const lineOf = ({ source, start }: Span): string => `${source.name}:${source.positionAt(start).line}`;
-  const lines = new Set(syntaxErrors.map(({ span }) => lineOf(span)));
+  const errorLines = new Set(syntaxErrors.map(({ span }) => lineOf(span)));
   return diagnostics.filter(({ code, severity, span, related }) => {
     if (severity === 'warning') return false;
     // A misread definition has the wrong level, and so has each one that uses it.
@@ -34,28 +51,30 @@ export function withoutConsequences(
     // The names visible to formulas depend on the processes, and one of those may be unparsed.
     if (code === 'MP209' && damaged.length > 0) return false;
     // `x: Nat = 0` among the variables is read as a label, whose action takes an argument.
-    const isLost = unknown.has(code) || (code === 'MP202' && related.length === 0);
-    if (isLost && (spanText(span).match(/\w+/g) ?? []).some((word) => words.has(word))) return false;
-    if (lines.has(lineOf(span))) return false;
+    const isUnknownName = unknownNameCodes.has(code) || (code === 'MP202' && related.length === 0);
+    if (isUnknownName && (spanText(span).match(/\w+/g) ?? []).some((word) => unparsedWords.has(word))) return false;
+    if (errorLines.has(lineOf(span))) return false;
     // A call does not fit a declaration that has lost parameters.
-    if (
-      related.some(
-        (other) => lines.has(lineOf(other.span)) || damaged.some((part) => overlap(part, other.span)),
-      )
-    )
-      return false;
-    if (needsDeclaration(code) && undeclared.some((part) => part === undefined || overlap(part, span)))
-      return false;
-    const isAboutNames = code.startsWith('MP2') || unknown.has(code);
+    const isDamaged = (other: Span): boolean =>
+      errorLines.has(lineOf(other)) || damaged.some((part) => overlap(part, other));
+    if (related.some((other) => isDamaged(other.span))) return false;
+    const mayUseLostName = lostScopes.some((scope) => scope === undefined || overlap(scope, span));
+    if (mayMeanLostDeclaration(code) && mayUseLostName) return false;
+    // The labels and the control flow of a damaged body mean nothing, but a name in it can still be wrong.
+    const isAboutNames = code.startsWith('MP2') || unknownNameCodes.has(code);
     return isAboutNames || !damaged.some((part) => overlap(part, span));
   });
 }
 
-/** The hints for other languages turn an unknown name such as `in` into MP103. */
-function needsDeclaration(code: DiagnosticCode): boolean {
-  return unknown.has(code) || code === 'MP103' || code === 'MP209' || code === 'MP214';
+/**
+ * True for the errors that a lost declaration can cause. MP103 is among them, because the hints for habits from other
+ * languages turn an unknown name such as `in` into a syntax error.
+ */
+function mayMeanLostDeclaration(code: DiagnosticCode): boolean {
+  return unknownNameCodes.has(code) || code === 'MP103' || code === 'MP209' || code === 'MP214';
 }
 
+/** The kinds of node whose bound names are invisible outside them. */
 const selfContained: ReadonlySet<string> = new Set([
   'operatorDefinition',
   'functionDefinition',
@@ -68,15 +87,17 @@ const selfContained: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * For each error, the text that could use the names which its line has lost: the rest of its definition, simple statement
- * or body. Undefined if the line is among declarations, whose names may be used anywhere.
+ * A line with a syntax error may have declared names that are now lost. For each error, this returns the text that
+ * could use them: the rest of its definition, simple statement or body. An entry is undefined if the line is among
+ * declarations, whose names may be used anywhere.
  */
-function scopesOfLoss(errors: readonly Span[], module: Module): readonly (Span | undefined)[] {
+function scopesOfLostNames(errors: readonly Span[], module: Module): readonly (Span | undefined)[] {
   const starts = errors.map(({ start }) => start).sort((a, b) => a - b);
   const scopes = starts.map((): Span | undefined => undefined);
   walk(module.units, (node) => {
     const { span, body } = node as { readonly span?: Span; readonly body?: readonly Statement[] | object };
     if (span === undefined) return 'skip';
+    // The errors from `from` up to `to` lie inside this node.
     const from = countUpTo(starts, span.start);
     const to = countUpTo(starts, span.end - 1);
     const first = Array.isArray(body) ? (body as readonly Statement[])[0] : undefined;
@@ -103,10 +124,13 @@ function countUpTo(offsets: readonly number[], limit: number): number {
   return low;
 }
 
-/** Up to this many unknown names are all reported, and a repeated one points to this many further uses. */
+/** Up to this many errors about unknown names are left alone. A merged error points to this many further uses. */
 const fewUses = 3;
 
-/** A lost declaration makes every use of its name an error. Where there are many, each file reports a name once. */
+/**
+ * A lost declaration makes every use of its name an error. If there are many such errors, this keeps the first for each
+ * name and file, and attaches the next uses to it as related spans.
+ */
 export function withoutRepeatedNames<T>(result: PhaseResult<T>): PhaseResult<T> {
   const unknowns = result.diagnostics.filter(({ code }) => code === 'MP201');
   if (unknowns.length <= fewUses) return result;
@@ -128,15 +152,20 @@ export function withoutRepeatedNames<T>(result: PhaseResult<T>): PhaseResult<T> 
 }
 
 /**
- * An instance that misnames its archetype hides that archetype's locals from formulas. Report only the wrong name. A
- * label or process that is used as a value may also be unknown there, lack an argument, or make a formula an action.
+ * Drops the follow-on errors of two mistakes that parse well.
+ *
+ * - An instance that misnames its archetype (MP701) hides that archetype's locals from formulas (MP209).
+ * - A label or process that is used as a value (MP211) may also be unknown there (MP201), lack an argument (MP202), or
+ *   turn a formula into an action (MP213).
  */
 export function withoutFollowOnNames(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
-  const isMisnamed = diagnostics.some(({ code }) => code === 'MP701');
-  const actions = diagnostics.filter(({ code }) => code === 'MP211');
+  const hasUnknownArchetype = diagnostics.some(({ code }) => code === 'MP701');
+  const misusedActions = diagnostics.filter(({ code }) => code === 'MP211');
   return diagnostics.filter(({ code, span }) => {
-    if (code === 'MP201' || code === 'MP202') return !actions.some((action) => overlap(action.span, span));
-    return code === 'MP213' ? actions.length === 0 : !isMisnamed || code !== 'MP209';
+    if (code === 'MP201' || code === 'MP202') return !misusedActions.some((action) => overlap(action.span, span));
+    if (code === 'MP213') return misusedActions.length === 0;
+    if (code === 'MP209') return !hasUnknownArchetype;
+    return true;
   });
 }
 
@@ -158,6 +187,7 @@ function damagedParts(algorithm: Algorithm, broken: readonly Span[]): readonly S
     .map((span) => parts.find((part) => overlap(part, span)) ?? algorithm.span);
 }
 
+/** An empty span counts as one character, so that an error about a missing token belongs to the text at its place. */
 function overlap(a: Span, b: Span): boolean {
   return (
     a.source === b.source && a.start < Math.max(b.end, b.start + 1) && b.start < Math.max(a.end, a.start + 1)

@@ -1,24 +1,31 @@
 /**
- * A configuration often replaces an infinite set only to keep the search finite, as `Nat <- Small` does. A program must
- * not have that replacement: its types would refuse the number 4. But it needs one if it lists the set's elements, as
- * in `with (n \in Nat)`. And replacing a definition of the spec is no mere bound if a step decides by it, as with
- * `Allowed == STRING`, `Allowed <- Staff` and `if (user \in Allowed)`.
+ * Decides which replacements of a configuration only bound the search, and so must not reach a running program.
+ *
+ * A configuration often replaces an infinite set to keep the search finite, as `Nat <- Small` does. A program with that
+ * replacement would be wrong: its types would refuse the number 4. But the program needs the replacement in two cases:
+ *
+ * - It lists the set's elements, as in `with (n \in Nat)`.
+ * - The set is a definition of the spec, and a step decides by it. An example is `if (user \in Allowed)`, with
+ *   `Allowed == STRING` and `Allowed <- Staff`.
+ *
+ * So each use of a name is classified. It is *tested* if only membership matters, and *computed* if the whole value
+ * does.
  */
-import { stepsWithin } from './emit/index.ts';
-import { coreChildren, definitionChildren, definitionUsedBy, operatorUsedBy } from './lower/index.ts';
-import type { Core, CoreArgument, LoweredSpec } from './lower/index.ts';
+import { stepsWithin } from '../emit/index.ts';
+import { coreChildren, definitionChildren, definitionUsedBy, operatorUsedBy } from '../lower/index.ts';
+import type { Core, CoreArgument, LoweredSpec } from '../lower/index.ts';
 import { programExpressions } from './program-expressions.ts';
 
 const infiniteSets = ['Nat', 'Int', 'Real', 'STRING', 'Seq'];
 const memberships = ['\\in', '\\notin', '\\subseteq'];
-/** A test for an element of the result needs only such tests of the operands. */
+/** Membership in the result of these operators depends only on membership in their operands. */
 const setOperators = ['\\cup', '\\cap', '\\', 'SUBSET'];
 
 export class SearchBounds {
   private readonly spec: LoweredSpec;
   /** The names whose whole value the program computes. */
   private readonly computed: ReadonlySet<string>;
-  /** The names that it uses outside of assertions. */
+  /** The names that the program uses outside of assertions, in either way. */
   private readonly deciding: ReadonlySet<string>;
 
   constructor(spec: LoweredSpec) {
@@ -47,7 +54,9 @@ export class SearchBounds {
     return this.computed.has(name) || (!infiniteSets.includes(name) && this.deciding.has(name));
   }
 
-  /** Follows the definitions. `areTested` says how the roots themselves are used. */
+  /**
+   * The names that the roots use, directly or through definitions. `areTested` is true if the roots are only tested.
+   */
   private usesIn(
     roots: readonly CoreArgument[],
     areTested: boolean,
@@ -83,6 +92,7 @@ function nameOf(node: CoreArgument): string | undefined {
   return node.kind === 'builtinSet' ? node.name : operatorUsedBy(node)?.name;
 }
 
+/** True if evaluating `parent` asks only whether values are members of `child`. */
 function isOnlyTested(child: CoreArgument, parent: CoreArgument, isParentTested: boolean): boolean {
   if (parent.kind === 'primitive' && memberships.includes(parent.operator)) return child === parent.args[1];
   if (!isParentTested) return false;

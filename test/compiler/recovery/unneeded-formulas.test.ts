@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { compile } from '../../compiler/compile.ts';
-import { Source } from '../../compiler/source/index.ts';
+import { compile } from '../../../compiler/compile.ts';
+import { Source } from '../../../compiler/source/index.ts';
 
 /** Compiles a block. Returns its diagnostics as `severity CODE marked text`, and the exported functions. */
 function compiled(

@@ -1,5 +1,9 @@
 /**
- * Decides which uses of a definition a configuration overrides. TLC attaches an override to a node of SANY's graph
+ * Decides which uses of a definition a configuration overrides.
+ *
+ * One definition can be reached through several modules and instances, and in TLC an override does not cover them all.
+ * For example, `Nat <- Small` misses the uses in a module that has `LOCAL INSTANCE Naturals`. To get TLC's verdicts, we
+ * must miss the same uses. TLC attaches an override to a node in the graph of its parser SANY
  * (`SpecProcessor.processSpec`), so the rules follow from the way SANY shares nodes (`Generator.generateInstance`).
  *
  * - `Def <- Other` overrides the definition that the root module knows as Def. EXTENDS and INSTANCE pass a definition on.
@@ -9,11 +13,11 @@
  *   substitution. The override covers every definition whose body is or contains that one.
  * - The override of a definition takes precedence, and then that of the outermost body.
  */
-import type { OperatorSymbol } from './lower/index.ts';
-import { yieldsToFile } from './resolve/index.ts';
-import type { Outline, StandardOperatorSymbol } from './resolve/index.ts';
-import { isSamePlace, startsIn, spanText } from './source/index.ts';
-import type { Span } from './source/index.ts';
+import type { OperatorSymbol } from '../lower/index.ts';
+import { yieldsToFile } from '../resolve/index.ts';
+import type { Outline, StandardOperatorSymbol } from '../resolve/index.ts';
+import { isSamePlace, startsIn, spanText } from '../source/index.ts';
+import type { Span } from '../source/index.ts';
 
 /** A constant, definition or standard operator to override. `module` is the M of `[M]`. */
 export interface Overridden {
@@ -24,7 +28,10 @@ export interface Overridden {
   readonly isValue?: boolean;
 }
 
-/** One of SANY's definitions for an operator. Definitions and bodies are named by the place that makes them. */
+/**
+ * The node that SANY would have for an operator in some module. Nodes and bodies are identified by the module and the
+ * name that create them, as in `"Main I!Op"`.
+ */
 interface Definition {
   readonly id: string;
   /** The bodies that wrap the original one, outermost first. */
@@ -64,7 +71,7 @@ export class OverrideRules {
     return this.modulesAround(place)[0] ?? this.root;
   }
 
-  /** The innermost comes first. */
+  /** The modules that contain a span, innermost first. */
   private modulesAround(place: Span): readonly string[] {
     const around = [...this.outline.modules].filter(([, { span }]) => startsIn(place, span));
     return around.sort(([, a], [, b]) => b.span.start - a.span.start).map(([name]) => name);
@@ -87,7 +94,10 @@ export class OverrideRules {
     return this.definition(module, name, true).id === `${this.homeOf(symbol)} ${ownName(symbol)}`;
   }
 
-  /** TLC installs its Java code after `Nat = [M] value`, so that value is lost unless M has a body of its own. */
+  /**
+   * True if TLC's Java code implements the operator as `module` sees it. TLC installs that code after
+   * `Nat = [M] value`, so the value is lost unless M has a body of its own.
+   */
   isInJava({ module: home }: StandardOperatorSymbol, name: string, module: string): boolean {
     return !yieldsToFile(home) && this.definition(module, name).wrappers.length === 0;
   }
@@ -109,7 +119,9 @@ export class OverrideRules {
     // Of two overrides of one body, `<-` beats `=`, and then the later module wins.
     const { importOrder } = this.outline;
     const lateness = module === this.root ? importOrder.length : importOrder.indexOf(module);
-    return depth < 0 ? undefined : 1 + depth + (override.isValue === true ? 0.5 : 0) + 1 / (lateness + 4);
+    if (depth < 0) return undefined;
+    // The two tie-breakers add up to less than 1, so the depth always decides first.
+    return 1 + depth + (override.isValue === true ? 0.5 : 0) + 1 / (lateness + 4);
   }
 
   /** The definition that an application names. A constant of an instance stands for its substitute. */
@@ -127,7 +139,9 @@ export class OverrideRules {
       : this.definition(this.declaring(module, prefix, symbol), prefix + ownName(symbol));
   }
 
-  /** The module that has a name. A nested module also sees those of the modules around it. */
+  /**
+   * The module that gives the symbol, or its instance, a name. A nested module also sees the names of those around it.
+   */
   private declaring(module: string, prefix: string, symbol: OperatorSymbol): string {
     const { modules } = this.outline;
     const [instance = ''] = prefix.split('!');
@@ -137,7 +151,7 @@ export class OverrideRules {
     return (place && this.modulesAround(place).find(hasName)) ?? module;
   }
 
-  /** With `isOriginal`, it follows all imports to the definition as written. */
+  /** The node that `name` denotes in a module. With `isOriginal`, follows all imports to the definition as written. */
   private definition(module: string, name: string, isOriginal = false): Definition {
     const { modules, parameterised } = this.outline;
     const [head = name, rest = ''] = name.split(/(?<=^\w+)!/);
