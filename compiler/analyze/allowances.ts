@@ -1,3 +1,13 @@
+/**
+ * Lets a spec silence one warning at one place:
+ *
+ *     \* mpcal-ts-allow MP901: the host reads it
+ *     archetype A(ref out) { ... }
+ *
+ * A comment covers the next item, but not the items inside it: here the archetype's parameters, but not its variables
+ * or body. A comment that silences nothing gets a warning itself (MP911), so that it cannot outlive its reason. Errors
+ * cannot be allowed.
+ */
 import { diagnosticTitles, hasErrors, warningAt } from '../diagnostics/index.ts';
 import type { Diagnostic } from '../diagnostics/index.ts';
 import { startsIn } from '../source/index.ts';
@@ -13,9 +23,8 @@ const itemKinds: ReadonlySet<string> = new Set(
 );
 
 /**
- * Drops the warnings that `\* mpcal-ts-allow CODE` comments acknowledge, and reports the comments that have no effect. A
- * comment covers the next item, but not the items inside it: an archetype's parameters, but not its variables or body.
- * `unsought` has the codes that the caller has not looked for.
+ * Drops the allowed warnings, and reports the comments that have no effect.
+ * @param unsought The codes that the caller has not looked for. A comment that allows one of them is not reported.
  */
 export function withoutAllowed(
   diagnostics: readonly Diagnostic[],

@@ -1,3 +1,12 @@
+/**
+ * What every rule receives, and the walks over statements that rules share.
+ *
+ * Most rules hold alike for archetypes, procedures and processes, so they see each as a `Body`. They also should not
+ * care about blocks, which braces and expanded macros leave in the tree. So they walk flattened lists, in which
+ * `a: { x := 1; y := 2 }` is `a: x := 1` followed by `y := 2`.
+ *
+ * The tree may contain errors. A rule skips unknown names and unparsed statements, which have been reported already.
+ */
 import type { Diagnostic } from '../diagnostics/index.ts';
 import type { ResolvedSpec, Symbol } from '../resolve/index.ts';
 import type { Span } from '../source/index.ts';
@@ -81,27 +90,30 @@ export function statementLists({ algorithm, bodies }: Analysis): readonly (reado
 }
 
 /** A statement and its label, after flattening blocks (`{ ... }` and expanded macros). */
-export interface Step {
+export interface FlatStatement {
   readonly statement: Statement;
   readonly label: Label | undefined;
 }
 
 /** Most rules walk the same sequences. */
-const flattened = new WeakMap<readonly Statement[], readonly Step[]>();
+const flattened = new WeakMap<readonly Statement[], readonly FlatStatement[]>();
 
 /** Flattens the blocks in a sequence. A block's label moves to its first statement. */
-export function stepsOf(statements: readonly Statement[]): readonly Step[] {
-  let steps = flattened.get(statements);
-  if (steps === undefined) flattened.set(statements, (steps = flatten(statements)));
-  return steps;
+export function flatStatements(statements: readonly Statement[]): readonly FlatStatement[] {
+  let items = flattened.get(statements);
+  if (items === undefined) {
+    items = flatten(statements);
+    flattened.set(statements, items);
+  }
+  return items;
 }
 
-function flatten(statements: readonly Statement[]): readonly Step[] {
-  return statements.flatMap((statement): readonly Step[] => {
+function flatten(statements: readonly Statement[]): readonly FlatStatement[] {
+  return statements.flatMap((statement): readonly FlatStatement[] => {
     if (statement.kind !== 'block') return [{ statement, label: statement.label }];
-    const [first, ...rest] = stepsOf(statement.body);
+    const [first, ...rest] = flatStatements(statement.body);
     if (statement.label === undefined) return first === undefined ? [] : [first, ...rest];
-    const own: Step = { statement, label: statement.label };
+    const own: FlatStatement = { statement, label: statement.label };
     if (first === undefined) return [own];
     if (first.label !== undefined) return [own, first, ...rest];
     return [{ ...first, label: statement.label }, ...rest];
@@ -113,22 +125,22 @@ export function branchesOf(statement: Statement): readonly (readonly Statement[]
   return statement.kind === 'block' ? [] : listsIn(statement);
 }
 
-const nested = new WeakMap<readonly Statement[], readonly Step[]>();
+const nested = new WeakMap<readonly Statement[], readonly FlatStatement[]>();
 
 /** Every statement, including nested ones, in source order. */
-export function allSteps(statements: readonly Statement[]): readonly Step[] {
+export function allStatements(statements: readonly Statement[]): readonly FlatStatement[] {
   const known = nested.get(statements);
   if (known !== undefined) return known;
-  const steps: Step[] = [];
-  nested.set(statements, steps);
+  const items: FlatStatement[] = [];
+  nested.set(statements, items);
   const add = (sequence: readonly Statement[]): void => {
-    stepsOf(sequence).forEach((step) => {
-      steps.push(step);
-      branchesOf(step.statement).forEach(add);
+    flatStatements(sequence).forEach((item) => {
+      items.push(item);
+      branchesOf(item.statement).forEach(add);
     });
   };
   add(statements);
-  return steps;
+  return items;
 }
 
 /** The first line of a statement, without its label. Diagnostics underline this when the whole statement is too long. */

@@ -1,4 +1,4 @@
-// Checks that calls of procedures and instances of archetypes share.
+/** The checks that `call P(...)` and `instance A(...)` share, since both pass values and references to parameters. */
 import { countHint, errorAt } from '../diagnostics/index.ts';
 import type { Diagnostic } from '../diagnostics/index.ts';
 import type { Span } from '../source/index.ts';

@@ -1,3 +1,14 @@
+/**
+ * Finds expressions whose TLA+ level is too high for their context, such as `x''` or an ASSUME about a variable.
+ *
+ * The hard part is an operator's parameters. `Next(v) == v' = v + 1` is fine, but `Next(x')` primes twice. So checking
+ * a body records a *limit* for each parameter, and each application checks its arguments against those. With recursion,
+ * a use can come before the fact that it needs, so passes repeat until nothing changes. A later pass skips the
+ * definitions whose inputs are unchanged.
+ *
+ * Unlike `lower/levels.ts`, this runs on syntax trees that may contain errors. It computes a lower bound, so that it
+ * never rejects a legal spec. For example, a primed constant is constant here.
+ */
 import type { RelatedSpan } from '../diagnostics/index.ts';
 import type {
   Bindings,
@@ -16,7 +27,7 @@ import {
   applied,
   constantLevel,
   enabled,
-  isStep,
+  isAction,
   joined,
   fixedLevel,
   levelOfParameter,
@@ -42,36 +53,30 @@ interface Limit {
 }
 
 /** An argument with its level. Recomputing the level at every use would take exponential time. */
-interface Given {
+interface ArgumentLevel {
   readonly span: Span;
   readonly level: Level;
 }
 
 /** The result of checking one top-level definition. */
-interface Checked {
+interface DefinitionCheck {
   readonly found: Map<string, LevelProblem>;
   /** The definitions and parameters whose levels and limits it has read. */
   readonly inputs: Set<Symbol>;
-  /** The number of changes before it began. */
+  /** The length of `changes` when this check began. Later changes to its inputs make it outdated. */
   readonly time: number;
 }
 
 const logical: ReadonlySet<string> = new Set(['/\\', '\\/', '=>', '<=>']);
 const writeBox = 'Write [][A]_v or <><<A>>_v, where v lists the variables of the action.';
 
-/**
- * Reports expressions whose level is too high for their context. A pass may discover facts that earlier definitions
- * needed, so passes repeat until nothing changes. A later pass skips the definitions whose inputs are unchanged.
- *
- * Unlike `lower/levels.ts`, this runs on syntax trees that may contain errors, and it computes a lower bound so that it
- * never rejects a legal spec. For example, a primed constant is constant here.
- */
+/** One pass is `begin`, `topLevel`, any calls of `require`, and `substitutions`. Repeat it while `needsAnotherPass`. */
 export class LevelChecker {
   /** True if this pass made a discovery that calls for another pass. */
   needsAnotherPass = false;
   private found = new Map<string, LevelProblem>();
   private inputs = new Set<Symbol>();
-  private readonly checked = new Map<DefinitionSymbol, Checked>();
+  private readonly checked = new Map<DefinitionSymbol, DefinitionCheck>();
   /** The definitions and parameters whose level or limit has changed after a use, in that order. */
   private readonly changes: Symbol[] = [];
   private readonly bindings: Bindings;
@@ -79,7 +84,7 @@ export class LevelChecker {
   private readonly limits = new Map<OperatorParameterSymbol, Limit>();
   /** Definitions that were used before their level was known. */
   private readonly assumed = new Set<DefinitionSymbol>();
-  /** Those of them that only their own bodies used so early. They need no further pass over the others. */
+  /** The assumed definitions that were first used by their own bodies. Checking that body again is enough for them. */
   private readonly selfAssumed = new Set<DefinitionSymbol>();
   /** The parameters that have been given an argument. */
   private readonly passed = new Set<OperatorParameterSymbol>();
@@ -116,7 +121,8 @@ export class LevelChecker {
       if (checked === undefined || this.isOutdated(checked)) {
         checked = { found: new Map(), inputs: new Set(), time: this.changes.length };
         this.checked.set(symbol, checked);
-        ({ found: this.found, inputs: this.inputs } = checked);
+        this.found = checked.found;
+        this.inputs = checked.inputs;
         this.definition(symbol);
       }
       for (const [key, problem] of checked.found) if (!all.has(key)) all.set(key, problem);
@@ -125,7 +131,7 @@ export class LevelChecker {
     this.inputs = new Set();
   }
 
-  private isOutdated({ inputs, time }: Checked): boolean {
+  private isOutdated({ inputs, time }: DefinitionCheck): boolean {
     return this.changes.some((symbol, index) => index >= time && inputs.has(symbol));
   }
 
@@ -171,6 +177,7 @@ export class LevelChecker {
     return level;
   }
 
+  /** Requires a level to be at most `max`. Reports it if it is higher, and limits the parameters that it depends on. */
   private limit(
     level: Level,
     max: FormulaLevel,
@@ -243,11 +250,11 @@ export class LevelChecker {
     }
   }
 
-  private given(argument: Argument): Given {
+  private given(argument: Argument): ArgumentLevel {
     return { span: argument.span, level: this.argument(argument) };
   }
 
-  private ofSymbol(symbol: Symbol, args: readonly Given[] = [], at?: Span): Level {
+  private ofSymbol(symbol: Symbol, args: readonly ArgumentLevel[] = [], at?: Span): Level {
     switch (symbol.kind) {
       case 'operator':
         return this.ofApplication(symbol, args);
@@ -281,7 +288,7 @@ export class LevelChecker {
 
   private ofApplication(
     symbol: Extract<DefinitionSymbol, { kind: 'operator' }>,
-    args: readonly Given[],
+    args: readonly ArgumentLevel[],
   ): Level {
     const known = this.known(symbol);
     const most = this.substituted.get(symbol);
@@ -414,7 +421,7 @@ export class LevelChecker {
   private ofInfix(chain: Infix): Level {
     if (chain.left.kind !== 'infix') return this.ofLink(chain, undefined);
     const links = [chain];
-    for (let left: Expression = chain.left; left.kind === 'infix'; { left } = left) links.push(left);
+    for (let left: Expression = chain.left; left.kind === 'infix'; left = left.left) links.push(left);
     let level: Level | undefined;
     for (const link of links.reverse()) level = this.ofLink(link, level);
     return level ?? constantLevel;
@@ -435,7 +442,11 @@ export class LevelChecker {
     if (logical.has(operator)) this.unmixed([left, right], levels);
     if (levelOfConstruct(operator) === levelOf.temporal) {
       [left, right].forEach((operand, index) => {
-        this.noStep(operand, levels[index], `${operator} needs a state predicate or a temporal formula`);
+        this.rejectAction(
+          operand,
+          levels[index],
+          `${operator} needs a state predicate or a temporal formula`,
+        );
       });
       return fixedLevel(levelOf.temporal, span);
     }
@@ -486,7 +497,7 @@ export class LevelChecker {
 
   private temporal(operator: '[]' | '<>', operand: Expression): void {
     const level = this.of(operand);
-    if (!isStep(level) || this.hasForm(operand, operator === '[]')) return;
+    if (!isAction(level) || this.hasForm(operand, operator === '[]')) return;
     const form = operator === '[]' ? '[A]_v' : '<<A>>_v';
     const message = `${operator} is applied to ${inWords(operand.span)}, which is ${levelWords[2]} but not of the form ${form}.`;
     const hint = `Write ${operator}${form}, where v lists the variables of the action.`;
@@ -510,12 +521,16 @@ export class LevelChecker {
     const sets = this.ofBounds(bounds);
     const level = this.of(body);
     if (temporal) {
-      this.noStep(body, level, `${quantifier.quantifier} needs a state predicate or a temporal formula`);
+      this.rejectAction(
+        body,
+        level,
+        `${quantifier.quantifier} needs a state predicate or a temporal formula`,
+      );
       return fixedLevel(levelOf.temporal, span);
     }
     if (level.base === levelOf.temporal) {
       bounds.forEach(({ set }, index) => {
-        this.noStep(set, sets[index], 'the body of the quantifier is a temporal formula');
+        this.rejectAction(set, sets[index], 'the body of the quantifier is a temporal formula');
       });
     }
     return joined([...sets, level]);
@@ -529,13 +544,14 @@ export class LevelChecker {
   /** Reports an action that is combined with a temporal formula. */
   private unmixed(operands: readonly Expression[], levels: readonly Level[]): void {
     if (!levels.some(({ base }) => base === levelOf.temporal)) return;
-    const index = levels.findIndex(isStep);
+    const index = levels.findIndex(isAction);
     const operand = operands[index];
-    if (operand !== undefined) this.noStep(operand, levels[index], 'it is combined with a temporal formula');
+    if (operand !== undefined)
+      this.rejectAction(operand, levels[index], 'it is combined with a temporal formula');
   }
 
-  private noStep(operand: Expression, level: Level | undefined, because: string): void {
-    if (level === undefined || !isStep(level)) return;
+  private rejectAction(operand: Expression, level: Level | undefined, because: string): void {
+    if (level === undefined || !isAction(level)) return;
     const message = `${capitalized(inWords(operand.span))} is ${levelWords[2]}, but ${because}.`;
     this.report(operand.span, message, writeBox, causeOf(level, operand.span));
   }

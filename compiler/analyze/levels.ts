@@ -1,3 +1,10 @@
+/**
+ * The arithmetic of levels for level-checker.ts. The levels are 0 (constant), 1 (state), 2 (action) and 3 (temporal).
+ *
+ * The level of an operator's body depends on its arguments. So a `Level` is a base, plus a table for each parameter
+ * that maps the argument's level to the result's. In `Next(v) == v'`, the table of v is [0, 2, 2, 2]: a constant stays
+ * constant, and a variable gives an action. A body is then examined once, and not at each application.
+ */
 import type { FormulaLevel, OperatorParameterSymbol } from '../resolve/index.ts';
 import type { Span } from '../source/index.ts';
 
@@ -81,12 +88,12 @@ export function applied(body: Level, given: ReadonlyMap<OperatorParameterSymbol,
   body.params.forEach((effect, param) => {
     const level = given.get(param);
     if (level === undefined) rest.set(param, effect);
-    else parts.push(through(effect, level, level.cause ?? body.cause ?? nowhere(param)));
+    else parts.push(through(effect, level, level.cause ?? body.cause ?? spanOfParameter(param)));
   });
   return joined(parts);
 }
 
-function nowhere(param: OperatorParameterSymbol): Span {
+function spanOfParameter(param: OperatorParameterSymbol): Span {
   if (param.span === undefined) throw new Error('a parameter without a place');
   return param.span;
 }
@@ -103,7 +110,7 @@ export function limitOf(effect: Effect, max: FormulaLevel): FormulaLevel {
 }
 
 /** True if the expression is an action for all arguments. */
-export function isStep({ base, params }: Level): boolean {
+export function isAction({ base, params }: Level): boolean {
   return base === 2 && [...params.values()].every((effect) => effect[3] <= 2);
 }
 

@@ -1,7 +1,13 @@
+/**
+ * Finds where a body reads, writes and passes on its `ref` parameters, for the rules about references.
+ *
+ * In the syntax tree, `net[i].f` is a field of an application of a name. A rule needs it as one access to `net` with
+ * its indices, to compare their number with the parameter's arity.
+ */
 import type { ArchetypeParameterSymbol } from '../resolve/index.ts';
 import { accessChain, walk } from '../syntax/index.ts';
 import type { Application, AssignmentTarget, CallStatement, Expression } from '../syntax/index.ts';
-import { allSteps } from './analysis.ts';
+import { allStatements } from './analysis.ts';
 import type { Analysis, Body } from './analysis.ts';
 
 /**
@@ -37,8 +43,10 @@ const accessesOfBodies = new WeakMap<Body, readonly Access[]>();
 /** The accesses in a body's initial values and statements. Several rules need them. */
 export function accessesOf(body: Body, symbolOf: Analysis['symbolOf']): readonly Access[] {
   let accesses = accessesOfBodies.get(body);
-  if (accesses === undefined)
-    accessesOfBodies.set(body, (accesses = accessesIn([body.variables, body.statements], symbolOf)));
+  if (accesses === undefined) {
+    accesses = accessesIn([body.variables, body.statements], symbolOf);
+    accessesOfBodies.set(body, accesses);
+  }
   return accesses;
 }
 
@@ -58,7 +66,7 @@ export function refTargetsOf(
   body: Body,
   symbolOf: Analysis['symbolOf'],
 ): readonly { readonly param: ArchetypeParameterSymbol; readonly target: AssignmentTarget }[] {
-  return allSteps(body.statements).flatMap(({ statement }) =>
+  return allStatements(body.statements).flatMap(({ statement }) =>
     statement.kind !== 'assign'
       ? []
       : statement.assignments.flatMap(({ target }) => {
@@ -70,7 +78,9 @@ export function refTargetsOf(
 
 /** The procedure calls of a body. */
 export function callsIn(body: Body): readonly CallStatement[] {
-  return allSteps(body.statements).flatMap(({ statement }) => (statement.kind === 'call' ? [statement] : []));
+  return allStatements(body.statements).flatMap(({ statement }) =>
+    statement.kind === 'call' ? [statement] : [],
+  );
 }
 
 /** `x` of arity 2 is written `x[_][_]`. */

@@ -1,3 +1,4 @@
+/** The one list of all rules. Each is named after what must hold, and its file opens with the requirement. */
 import type { ModuleAnalysis, Rule } from './analysis.ts';
 import { annotationsHaveEffect } from './rules/annotations-have-effect.ts';
 import { assignmentsAreSingle } from './rules/assignments-are-single.ts';

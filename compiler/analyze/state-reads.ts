@@ -1,3 +1,10 @@
+/**
+ * Finds the variables that a statement reads through operators.
+ *
+ * With `Full == Len(queue) = N` in the `define` section, `await ~Full` reads `queue` without naming it. Two rules care:
+ * an archetype must not see globals, and an operator does not see an earlier assignment of the same step. The search
+ * follows definitions transitively, and counts every mention, whether or not it would be evaluated.
+ */
 import type { Bindings, DefinitionSymbol, Symbol, VariableSymbol } from '../resolve/index.ts';
 import { walk } from '../syntax/index.ts';
 import type { Algorithm, Name, TreeNode } from '../syntax/index.ts';

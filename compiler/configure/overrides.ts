@@ -143,7 +143,10 @@ class Replacer {
       return typeof by === 'function' ? by(own, span) : applied(by, own, span);
     };
     // The ids of processes may be overridden too. The algorithm itself cannot name these formulas.
-    this.mappedAlgorithm ??= mapSpec({ ...this.spec, operators: [], assumptions: [], annotations: [] }, this.replace);
+    this.mappedAlgorithm ??= mapSpec(
+      { ...this.spec, operators: [], assumptions: [], annotations: [] },
+      this.replace,
+    );
     return new TranslatedFormulas(this.mappedAlgorithm, replacement, span).formula(name, args);
   }
 

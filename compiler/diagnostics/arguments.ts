@@ -1,4 +1,7 @@
-/** A wrong argument is a mistake of the calling program, and has no place in a spec. So it is thrown. */
+/**
+ * Checks the arguments of the compiler's public functions, for callers without types. A wrong argument is a mistake of
+ * the calling program and has no position in a spec, so it is thrown instead of becoming a diagnostic.
+ */
 import * as rule from '../../catalogue/option-rules.ts';
 import { optionCheck, warnOfIgnored } from '../../catalogue/options.ts';
 import type { OptionCheck, Rules } from '../../catalogue/options.ts';

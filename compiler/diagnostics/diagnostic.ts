@@ -1,3 +1,10 @@
+/**
+ * How the compiler reports a mistake in a spec.
+ *
+ * A user wants all mistakes from one run, and a terminal, an editor and `--json` each show them differently. So a phase
+ * neither throws nor prints. It returns its best result together with diagnostics, which are plain data. Programs may
+ * rely on a diagnostic's code, but not on its wording.
+ */
 import type { Span } from '../source/index.ts';
 import type { DiagnosticCode } from './codes.ts';
 import { changeTo } from './fixes.ts';
@@ -83,11 +90,8 @@ export function inSourceOrder(diagnostics: readonly Diagnostic[]): readonly Diag
     seen.add(key);
     return true;
   });
-  return unique.sort((a, b) =>
-    a.span.source === b.span.source
-      ? a.span.start - b.span.start
-      : a.span.source.name < b.span.source.name
-        ? -1
-        : 1,
-  );
+  return unique.sort(({ span: a }, { span: b }) => {
+    if (a.source === b.source) return a.start - b.start;
+    return a.source.name < b.source.name ? -1 : 1;
+  });
 }

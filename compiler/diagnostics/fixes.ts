@@ -1,3 +1,4 @@
+/** Edits that an editor can offer as quick fixes. Each replaces one span, so a remedy that needs more stays a hint. */
 import type { Span } from '../source/index.ts';
 
 /** An edit that follows a hint. It replaces `span`, which may be empty, with `text`. */

@@ -1,3 +1,13 @@
+/**
+ * Explains errors that come from the habits of other languages.
+ *
+ * A newcomer writes `x != 1` or `x++`. The parser can only say which token it did not expect, and that rarely names the
+ * mistake. Teaching the grammar every foreign form would complicate it. So this file looks at the text around an error
+ * afterwards. If it recognises a habit, it replaces the hint, and often the message.
+ *
+ * The patterns are guesses. They only change or merge existing errors, so they cannot reject a valid spec. Some match
+ * the parser's messages, and must change when those are reworded.
+ */
 import type { Span } from '../source/index.ts';
 import { spanText } from '../source/index.ts';
 import type { DiagnosticCode } from './codes.ts';
@@ -16,7 +26,7 @@ const causedByHabits: ReadonlySet<DiagnosticCode> = new Set([
 ]);
 
 /** The text around a problem. */
-interface Surroundings {
+interface ErrorContext {
   readonly code: DiagnosticCode;
   /** The text from the start of the span to the end of its line. */
   readonly from: string;
@@ -127,7 +137,7 @@ export function withRemedies(diagnostics: readonly Diagnostic[]): readonly Diagn
   /** The ranges in which follow-on diagnostics are dropped. */
   const foreign: Span[] = [];
   const remedied = new Set<Diagnostic>();
-  const told = diagnostics.map((diagnostic): Diagnostic => {
+  const improved = diagnostics.map((diagnostic): Diagnostic => {
     const habit = habitIn(diagnostic);
     if (habit === undefined) return diagnostic;
     const start = diagnostic.span.start + habit.start;
@@ -149,7 +159,7 @@ export function withRemedies(diagnostics: readonly Diagnostic[]): readonly Diagn
     return better;
   });
   if (foreign.length === 0) return diagnostics;
-  return told.filter(
+  return improved.filter(
     (diagnostic) =>
       !['MP101', 'MP103'].includes(diagnostic.code) ||
       !foreign.some(({ source, start, end }) => {
@@ -172,7 +182,7 @@ function habitIn({ code, severity, message, span }: Diagnostic): Habit | undefin
   const lineStart = text.lastIndexOf('\n', span.start - 1) + 1;
   const lineEnd = text.indexOf('\n', span.start);
   const end = lineEnd < 0 ? text.length : lineEnd;
-  const around: Surroundings = {
+  const around: ErrorContext = {
     code,
     from: text.slice(span.start, end),
     after: text.slice(span.end, Math.max(span.end, end)),
@@ -191,7 +201,7 @@ function habitIn({ code, severity, message, span }: Diagnostic): Habit | undefin
 }
 
 /** Recognises `//`, `/*` and `#` used as comments. */
-function commentIn({ line, from, after }: Surroundings): Habit | undefined {
+function commentIn({ line, from, after }: ErrorContext): Habit | undefined {
   const hint = 'Start a comment with `\\*`, or enclose it in `(*` and `*)`.';
   const message = 'This is not a TLA+ comment.';
   const whole = line + from;
@@ -208,7 +218,7 @@ function commentIn({ line, from, after }: Surroundings): Habit | undefined {
 }
 
 /** Recognises a `for` loop, whose head may parse as the call of a macro. */
-function loopIn({ code, from, before, message }: Surroundings): Habit | undefined {
+function loopIn({ code, from, before, message }: ErrorContext): Habit | undefined {
   // The brace may stand on the line below the head.
   const line = before.slice((from.startsWith('{') ? before.trimEnd() : before).lastIndexOf('\n') + 1);
   const loop = /(?<=(?:^|[:;{}]|\b(?:begin|do|then|else))\s*)(for(?:[eE]ach)?)(?:\s*\(|\s+(?=\w))/.exec(
@@ -238,7 +248,7 @@ function loopIn({ code, from, before, message }: Surroundings): Habit | undefine
 }
 
 /** Recognises names common in other languages, and operators applied like functions or vice versa. */
-function nameIn({ code, line, after, message }: Surroundings, name: string): Habit | undefined {
+function nameIn({ code, line, after, message }: ErrorContext, name: string): Habit | undefined {
   const hint = foreignNames.get(name.toLowerCase());
   if (code === 'MP201' && hint !== undefined && name !== 'NULL') return { start: 0, text: name, hint };
   if (code === 'MP201' && name === '/')
@@ -268,7 +278,7 @@ function nameIn({ code, line, after, message }: Surroundings, name: string): Hab
 }
 
 /** Recognises `x++`, `x += 1`, and `:=` used for a comparison or a definition. */
-function assignmentIn({ code, line, from, before, message: said }: Surroundings): Habit | undefined {
+function assignmentIn({ code, line, from, before, message: said }: ErrorContext): Habit | undefined {
   const target = /([\w.]+(?:\[[^\]]*\])*)\s*$/.exec(line)?.[1];
   const change = /^(\+\+|--|([-+*/%])=)\s*([^;}\s]*)/.exec(from);
   // In a precedence conflict, `/=` may be the real inequality operator.
@@ -494,7 +504,7 @@ const foreignConstructs: readonly ForeignConstruct[] = [
 ];
 
 /** Recognises statements and expressions from other languages. */
-function constructIn({ code, line, from, before, message }: Surroundings): Habit | undefined {
+function constructIn({ code, line, from, before, message }: ErrorContext): Habit | undefined {
   const arrow = code === 'MP207' ? /^\(?([\w, ]+?)\)?\s*=>/.exec(from) : null;
   if (arrow !== null)
     return {
@@ -543,7 +553,7 @@ function styleHint(message: string): string | undefined {
   return message === 'Expected a statement, but found `;`.' ? 'Remove the extra `;`.' : undefined;
 }
 
-function symbolIn({ code, line, from, after, message: told }: Surroundings, span: Span): Habit | undefined {
+function symbolIn({ code, line, from, after, message: told }: ErrorContext, span: Span): Habit | undefined {
   if (told === 'Expected an expression after this.') return comparisonBelow(span);
   if (code === 'MP104') {
     // In `x < 3 && y < 3`, `&&` binds tighter than `<`.

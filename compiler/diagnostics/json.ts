@@ -1,9 +1,6 @@
-import type { Span } from '../source/index.ts';
-import type { DiagnosticCode } from './codes.ts';
-import type { Diagnostic, Severity } from './diagnostic.ts';
-
-/*
- * What `--json` prints of problems, for editors and other programs. Fields may be added; none changes its meaning or goes away.
+/**
+ * The form in which `--json` prints diagnostics. Editors and other programs depend on it, so fields may be added, but
+ * none changes its meaning or goes away.
  *
  *   diagnostics  an array in the order of the text, one element per problem:
  *     code       stable, such as "MP301"; `mpcal-ts explain MP301` says what it means
@@ -18,6 +15,9 @@ import type { Diagnostic, Severity } from './diagnostic.ts';
  *     line, column         where it begins; both count from 1, columns in UTF-16 units, a tab is one
  *     endLine, endColumn   where it ends; the character there does not belong to it
  */
+import type { Span } from '../source/index.ts';
+import type { DiagnosticCode } from './codes.ts';
+import type { Diagnostic, Severity } from './diagnostic.ts';
 
 export interface JsonPlace {
   readonly file: string;

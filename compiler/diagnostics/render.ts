@@ -1,3 +1,7 @@
+/**
+ * Formats diagnostics for a terminal: a headline with the position, severity, code and message, then the source line
+ * with the span underlined, the related spans, and the hint. Only the first line of a span is shown.
+ */
 import { createColors } from 'picocolors';
 import type { Span } from '../source/index.ts';
 import { checkOptions } from './arguments.ts';

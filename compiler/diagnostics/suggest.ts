@@ -1,3 +1,7 @@
+/**
+ * Hints that several phases share, above all "Did you mean ...?". A wrong suggestion misleads more than none does, so a
+ * candidate must be close: `clock` suggests `clocks`, but `x` does not suggest `y`.
+ */
 import { editDistance } from '../../catalogue/edit-distance.ts';
 
 /**

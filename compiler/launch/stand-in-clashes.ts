@@ -58,7 +58,9 @@ export function standInClashes(spec: LoweredSpec, constants: readonly GivenValue
     value.modelValues.some((one) => standIns.has(one)) ? name.text : [],
   );
   const isSelfAnId = namesInIds.some((name) => constantsWithIds.includes(name));
-  const constantsWithoutIds = constants.map(({ name }) => name.text).filter((name) => !constantsWithIds.includes(name));
+  const constantsWithoutIds = constants
+    .map(({ name }) => name.text)
+    .filter((name) => !constantsWithIds.includes(name));
   const textOfId = keptTextOfId(algorithm, nodes, ({ kind, name }) =>
     kind === 'self' ? isSelfAnId : kind !== 'constant' || !constantsWithoutIds.includes(name),
   );

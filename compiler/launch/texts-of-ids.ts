@@ -19,7 +19,17 @@ export type MayNameId = (symbol: { readonly kind: string; readonly name: string 
 /** An archetype never reads back what it has written to the resources of these macros. */
 const outputMacros: readonly unknown[] = ['OutputChannel', 'SingleOutputChannel', 'Endpoint', 'Task'];
 /** Operators whose result is a number, a sequence or a longer text. */
-const operatorsWithoutIds: readonly string[] = ['+', '-', '*', '^', '%', '\\div', '\\o', 'Len', 'Cardinality'];
+const operatorsWithoutIds: readonly string[] = [
+  '+',
+  '-',
+  '*',
+  '^',
+  '%',
+  '\\div',
+  '\\o',
+  'Len',
+  'Cardinality',
+];
 
 /**
  * The place of a `ToString` that may give the bare name of an id, and whose result the program keeps.
@@ -59,7 +69,9 @@ function operatorNameOf(node: CoreArgument): string | undefined {
 function cannotBeId(core: Core): boolean {
   const literals = ['integer', 'string', 'boolean', 'tuple', 'set', 'record', 'function'];
   const others = ['setMap', 'setFilter', 'except', 'quantifier', 'primitive'];
-  return [...literals, ...others].includes(core.kind) || operatorsWithoutIds.includes(operatorNameOf(core) ?? '');
+  return (
+    [...literals, ...others].includes(core.kind) || operatorsWithoutIds.includes(operatorNameOf(core) ?? '')
+  );
 }
 
 /** The values that a statement prints or hands to the host. */

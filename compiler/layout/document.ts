@@ -1,3 +1,15 @@
+/**
+ * Describes text without deciding where its lines break.
+ *
+ * A printer that walks a tree cannot know whether a call will fit on its line. So it builds a `Doc`, which marks the
+ * possible breaks, and render.ts chooses among them. `callOf('f', ['a', 'b'])` becomes `f(a, b)` if that fits, and
+ * otherwise:
+ *
+ *     f(
+ *       a,
+ *       b
+ *     )
+ */
 import type { Span } from '../source/index.ts';
 
 /**

@@ -1,3 +1,11 @@
+/**
+ * Chooses the line breaks of a document.
+ *
+ * `render` makes one greedy pass: a group goes on one line if it fits, and otherwise its own breaks are taken. That is
+ * enough for generated code. Specs align their lines under an opening bracket, which can push text off the page. So
+ * `layout` renders again with less and less alignment, and keeps the result that overflows least. A line that has no
+ * possible break stays too long.
+ */
 import type { Span } from '../source/index.ts';
 import { fill, group, isSequence, join, line, spelledOut } from './document.ts';
 import type { Doc } from './document.ts';
@@ -24,7 +32,7 @@ export interface LayoutSink {
 const codePage: Page = { width: 110, column: 0 };
 
 /** The limits on loose alignment, relative to the start column. They are tried in turn while lines are too long. */
-const reaches: readonly number[] = [Infinity, 48, 32, 16, 0];
+const alignmentLimits: readonly number[] = [Infinity, 48, 32, 16, 0];
 
 /** The indentation of lines that would be too long if aligned. */
 const looseIndent = 4;
@@ -36,7 +44,7 @@ const looseIndent = 4;
 export function layout(doc: Doc, page: Required<Page>): string {
   let best = '';
   let least = Infinity;
-  for (const reach of reaches) {
+  for (const reach of alignmentLimits) {
     const lines = renderText(doc, page, page.column + reach).split('\n');
     const text = lines.map((one) => one.trimEnd()).join('\n');
     const excess = `${' '.repeat(page.column)}${text}${page.after}`
@@ -62,7 +70,7 @@ export function renderText(doc: Doc, page?: Page, rightmost?: number): string {
 }
 
 /** Pending work: the documents from `next` on. They are outside any group that fits. */
-interface Task {
+interface PendingDocs {
   readonly docs: readonly Doc[];
   next: number;
   readonly indent: number;
@@ -72,13 +80,13 @@ interface Task {
 export function render(whole: Doc, sink: LayoutSink, page = codePage, rightmost = Infinity): void {
   let { column } = page;
   // An explicit stack, because generated code is nested as deeply as the spec.
-  const tasks: Task[] = [];
+  const tasks: PendingDocs[] = [];
   const begin = (doc: Doc, indent: number): void => {
     tasks.push({ docs: isSequence(doc) ? doc : [doc], next: 0, indent });
   };
   begin(whole, column);
   while (tasks.length > 0) {
-    const task = tasks[tasks.length - 1] as Task;
+    const task = tasks[tasks.length - 1] as PendingDocs;
     if (task.next === task.docs.length) {
       tasks.pop();
       continue;
@@ -88,7 +96,7 @@ export function render(whole: Doc, sink: LayoutSink, page = codePage, rightmost 
     while (typeof doc !== 'string' && !isSequence(doc) && (doc.kind === 'mark' || doc.kind === 'nest')) {
       if (doc.kind === 'mark') sink.mark?.(doc.span);
       else indent += doc.by;
-      ({ doc } = doc);
+      doc = doc.doc;
     }
     if (typeof doc === 'string') {
       sink.write(doc);
@@ -139,11 +147,11 @@ function writeFlat(doc: Doc, sink: LayoutSink): void {
 }
 
 /** True if `width`, which remains after a group, has room for the text up to the next possible break. */
-function fits(width: number, rest: readonly Task[], after: string | undefined): boolean {
+function fits(width: number, rest: readonly PendingDocs[], after: string | undefined): boolean {
   let left = width;
   if (after === undefined) return left >= 0;
   for (let index = rest.length - 1; index >= 0 && left >= 0 && left < Infinity; index--) {
-    const { docs, next } = rest[index] as Task;
+    const { docs, next } = rest[index] as PendingDocs;
     left = widthAfter(docs, left, false, next);
   }
   return left >= after.length;

@@ -67,7 +67,12 @@ function assignInTurn(assignments: readonly SingleAssignment[], context: Assignm
     const { target } = assignment;
     const symbol = bindings.references.get(target) as VariableSymbol;
     const old = latest.get(symbol)?.value ?? { kind: 'name', symbol, span: target.name.span };
-    const value = updated(old, expressions.path(target.path), expressions.lower(assignment.value), target.span);
+    const value = updated(
+      old,
+      expressions.path(target.path),
+      expressions.lower(assignment.value),
+      target.span,
+    );
     latest.set(symbol, { assignment, value: captured(value, target.name.text, context) });
   }
   for (const { assignment, value } of latest.values()) store(assignment, [], value, context);

@@ -76,10 +76,7 @@ export function lower(spec: ResolvedSpec): LoweredSpec {
 }
 
 /** Lowers an expression outside any statement. */
-export function lowerExpression(
-  expression: Expression,
-  bindings: Bindings,
-): Core {
+export function lowerExpression(expression: Expression, bindings: Bindings): Core {
   return new ExpressionLowering(bindings).lower(expression);
 }
 
@@ -173,7 +170,8 @@ class AlgorithmLowering {
 
   private parameter(parameter: Parameter): ArchetypeParameterSymbol {
     const symbol = this.bindings.declarations.get(parameter.name);
-    if (symbol?.kind !== 'archetypeParameter') throw internalError(`${parameter.name.text} is not a parameter`);
+    if (symbol?.kind !== 'archetypeParameter')
+      throw internalError(`${parameter.name.text} is not a parameter`);
     return symbol;
   }
 

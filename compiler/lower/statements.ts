@@ -149,7 +149,6 @@ class BodyLowering {
     steps: Step[],
   ): number {
     const span = spanWithoutLabel(statement);
-
     const following = statements[position + 1];
     const after = following?.label === undefined ? next : sectionTarget(following.label);
     // A statement that contains labels or jumps ends its section, so each of its branches must jump to what follows.
@@ -336,7 +335,6 @@ class BodyLowering {
 }
 
 // --- helpers ---
-
 
 /** The span of a statement after its label, and after any space and comments that follow the label. */
 function spanWithoutLabel(statement: Statement): Span {

@@ -1,3 +1,7 @@
+/**
+ * Lists the reads of `ref` parameters in an expression. A mapping macro runs once for each, and may have effects, so
+ * the order must be the one in which lowering hoists them. In `net[net[self]]`, the inner read comes first.
+ */
 import type { ArchetypeParameterSymbol, Bindings } from '../resolve/index.ts';
 import { accessChain } from '../syntax/index.ts';
 import type {

@@ -1,3 +1,10 @@
+/**
+ * Pushes and pops explicit activation records, for specs that PlusCal's own stack cannot express.
+ *
+ * PlusCal cannot save a variable that the calling step has changed. Nor can it keep a reference to a local valid across
+ * another activation of the same procedure. Each process then gets a sequence of records, newest first, that hold the
+ * parameters and locals. assembly.ts has an example.
+ */
 import type { Expression, Name, ProcedureDefinition, Statement } from '../syntax/index.ts';
 import type { BodyTranslator } from './body-translator.ts';
 import { activationsOf } from './frames.ts';
@@ -15,12 +22,8 @@ import {
   withStatement,
 } from './trees.ts';
 
-/**
- * A procedure entry, when parameters and locals live in explicit activation records. Records are needed because PlusCal
- * cannot save a variable that the calling step has changed. Nor can it keep a reference to a local valid across another
- * activation of the same procedure.
- */
-export interface Entry {
+/** What is needed to enter a procedure. */
+export interface ProcedureEntry {
   /** The global variable that holds the records. */
   readonly name: string;
   /** The calling process. */
@@ -37,7 +40,7 @@ export interface Entry {
 
 /** Pushes an activation record. `inner` makes the call itself. */
 export function entering(
-  { name, self, fresh, definition, levels, bind, translator }: Entry,
+  { name, self, fresh, definition, levels, bind, translator }: ProcedureEntry,
   args: readonly Expression[],
   isTail: boolean,
   inner: readonly Statement[],

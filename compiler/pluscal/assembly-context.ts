@@ -1,3 +1,7 @@
+/**
+ * MPCal gives each body its own names, but PlusCal has one namespace for the whole module. So the translations of all
+ * processes and procedures share this context, which hands out names and collects diagnostics.
+ */
 import { errorAt, warningAt } from '../diagnostics/index.ts';
 import type { Diagnostic } from '../diagnostics/index.ts';
 import type { ResolvedSpec, Symbol } from '../resolve/index.ts';

@@ -1,3 +1,14 @@
+/**
+ * Removes references from a body, by replacing each with its target and inlining its mapping macro.
+ *
+ * If `in` refers to the variable q, through a macro that takes the head of a queue, then in outline:
+ *
+ *     x := in;    =>    await q # <<>>; with (m = Head(q)) { q := Tail(q); x := m; }
+ *
+ * PlusCal can name a value only with a `with`, which encloses the code that uses it. So most methods here take a
+ * function that builds the rest of the statement, and call it inside the bindings that they create. The result may
+ * assign a variable several times in one step, which single-assignment.ts then repairs.
+ */
 import type { ArchetypeParameterSymbol, Bindings } from '../resolve/index.ts';
 import { nodesIn } from '../syntax/index.ts';
 import type {
@@ -62,7 +73,7 @@ export interface CalledProcedure {
 export type Initial = NonNullable<StateVariable['initial']>;
 
 /** The context needed to translate a body's statements. */
-export interface Surroundings extends Meanings {
+export interface BodyContext extends Meanings {
   readonly bindings: Bindings;
   readonly fresh: FreshNames;
   readonly referenceOf: (symbol: ArchetypeParameterSymbol) => Reference | undefined;
@@ -82,15 +93,12 @@ type Target = Location & Pick<Reference, 'mapping'>;
 /** Builds the statements that use some expressions, given their PlusCal translations. */
 type Build = (expressions: readonly Expression[]) => readonly Statement[];
 
-/**
- * Translates the statements of an archetype, process or procedure. References are replaced by their targets, and
- * mapping macros are inlined. The result may assign a variable several times in one step.
- */
+/** Translates the statements of one archetype, process or procedure. */
 export class BodyTranslator {
-  private readonly around: Surroundings;
+  private readonly around: BodyContext;
   private readonly rewriting: Rewriting;
 
-  constructor(around: Surroundings) {
+  constructor(around: BodyContext) {
     this.around = around;
     this.rewriting = new Rewriting(around.bindings, around.fresh, around);
   }

@@ -1,4 +1,9 @@
-/** Ends each step that changes a mapped variable with the operator `M_Commit` of its mapping macro, if there is one. */
+/**
+ * Ends each step that changes a mapped variable with the operator `M_Commit` of its mapping macro, if there is one.
+ *
+ * The checker applies that operator when a step ends, but PlusCal has no such hook. So an assignment is inserted on
+ * every path out of the step: before a label, a goto, a call or a return, and at the end of the body.
+ */
 import { innerStatements, leavesStep, mapInnerStatements, nodesIn } from '../syntax/index.ts';
 import type { Expression, Statement, WithBinding } from '../syntax/index.ts';
 import type { OperatorDefinitionSymbol } from '../resolve/index.ts';
@@ -42,7 +47,7 @@ export function withCommits(
         assign(assignment(name, path, committed(valueAt(reference), arity, operator, context))),
     });
   }
-  return commits.size === 0 ? statements : ended(statements, [], [...commits.values()], context);
+  return commits.size === 0 ? statements : withCommitsAtEnds(statements, [], [...commits.values()], context);
 }
 
 /** Applies the operator's body to each element. An element that the step has not touched is committed already. */
@@ -77,7 +82,7 @@ function committed(
 }
 
 /** Rewrites a list after which the step ends. `before` are the commits that the step needs so far. */
-function ended(
+function withCommitsAtEnds(
   statements: readonly Statement[],
   before: readonly Commit[],
   all: readonly Commit[],
@@ -104,7 +109,7 @@ function ended(
       });
       const end = position + (statements[position + 1]?.label === undefined ? 2 : 1);
       const call = [...flush(), { ...statement, args }, ...statements.slice(position + 1, end)];
-      const rest = ended(statements.slice(end), [], all, context);
+      const rest = withCommitsAtEnds(statements.slice(end), [], all, context);
       return [...result, ...(held.length === 0 ? call : [withStatement(held, call)]), ...rest];
     }
     const next = statements[position + 1];
@@ -115,7 +120,7 @@ function ended(
       (isLast || statement.kind === 'while' || leavesStep({ ...statement, label: undefined }))
     ) {
       const whole = statement.kind === 'if' ? { ...statement, else: statement.else ?? [] } : statement;
-      result.push(mapInnerStatements(whole, (list) => ended(list, due, all, context)));
+      result.push(mapInnerStatements(whole, (list) => withCommitsAtEnds(list, due, all, context)));
       due = [];
     } else {
       result.push(statement);

@@ -1,3 +1,7 @@
+/**
+ * Two archetypes may both have a local `x` or a label `loop`, but PlusCal has one namespace for all of them. Which one
+ * keeps its name is known only when all bodies are translated, so declarations get placeholders until then.
+ */
 import { disambiguate } from '../resolve/index.ts';
 import type { Span } from '../source/index.ts';
 import { freeName } from './names.ts';

@@ -1,3 +1,8 @@
+/**
+ * Says where each variable of a body lives in the PlusCal form. A local `n` may be the variable `n`, the element
+ * `n[self]` of a global function, or the field `activations[self][1].n`. The translation of statements sees only the
+ * `Location`.
+ */
 import type { Symbol } from '../resolve/index.ts';
 import type { Expression, MappingMacroDefinition } from '../syntax/index.ts';
 import type { Reference } from './accesses.ts';

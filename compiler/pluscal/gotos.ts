@@ -1,3 +1,11 @@
+/**
+ * The fallback for bodies whose translation would break PlusCal's rules for labels.
+ *
+ * Inlining a mapping macro can put a statement inside a `with`, or put other statements before a `while`. But a `with`
+ * must not contain a label, and a `while` must have one. Such a body is flattened first, and then translated again:
+ *
+ *     a: while (c) { b: x := 1; }    =>    a: if (c) { goto b; } else { goto Done; };  b: x := 1; goto a;
+ */
 import { innerStatements, leavesStep } from '../syntax/index.ts';
 import type { Statement } from '../syntax/index.ts';
 import { goto, ifStatement, skip } from './trees.ts';
@@ -7,14 +15,14 @@ import { goto, ifStatement, skip } from './trees.ts';
  * that follows the body, if any.
  */
 export function withGotos(statements: readonly Statement[], end: string | undefined): readonly Statement[] {
-  return new GotoWriter().body(opened(statements), end);
+  return new GotoWriter().body(withoutBlocks(statements), end);
 }
 
 /** Flattens blocks. A block's label moves to its first statement. */
-function opened(statements: readonly Statement[]): readonly Statement[] {
+function withoutBlocks(statements: readonly Statement[]): readonly Statement[] {
   return statements.flatMap((statement): readonly Statement[] => {
     if (statement.kind !== 'block') return [statement];
-    const [first = skip(), ...rest] = opened(statement.body);
+    const [first = skip(), ...rest] = withoutBlocks(statement.body);
     if (statement.label === undefined || first.label !== undefined) return [first, ...rest];
     return [{ ...first, label: statement.label }, ...rest];
   });
@@ -30,7 +38,7 @@ class GotoWriter {
 
   /** The statements up to the first label inside the list, with a `goto` at the end of each path; the rest becomes sections. */
   private list(statements: readonly Statement[], end: string | undefined): readonly Statement[] {
-    const all = opened(statements);
+    const all = withoutBlocks(statements);
     const split = all.findIndex((statement, index) => index > 0 && statement.label !== undefined);
     const own = split < 0 ? all : all.slice(0, split);
     const rest = split < 0 ? [] : all.slice(split);
@@ -73,7 +81,7 @@ class GotoWriter {
   }
 
   private branch(statements: readonly Statement[], next: string | undefined): readonly Statement[] {
-    const all = opened(statements);
+    const all = withoutBlocks(statements);
     const first = all[0];
     if (first?.label === undefined) return this.list(all, next);
     const place = this.sections.length;

@@ -1,6 +1,9 @@
 /**
- * In the PlusCal form, a guard drops the outcomes of a mapping macro that it refuses. The checker also lets the process
- * wait in front of them (`M_Refused`). This finds the statements at which the two may differ.
+ * Finds a statement at which TLC could miss a hang that our checker finds.
+ *
+ * In the PlusCal form, a guard drops the outcomes of a mapping macro that it refuses, as if the process could choose
+ * its input. The checker also lets the process wait in front of them (`M_Refused`). So this follows the values that
+ * such macros yield through each section, and looks for a statement that may block depending on one.
  */
 import { anyCore } from '../lower/index.ts';
 import type {
@@ -19,11 +22,11 @@ export interface GuardedChoice {
   readonly macro: string;
 }
 
-/** The names that depend on the choice of a macro. One that `isReading` is just the value that was read. */
+/** For each name that depends on a macro's choice, that macro. `isReading` is true if it is exactly the value read. */
 type Origins = Map<object, { readonly macro: string; readonly isReading: boolean }>;
 type Macros = ReadonlyMap<object, string | undefined>;
 
-/** These never block for good, whatever their code says. */
+/** The built-in macros that never block for good, whatever their code says. */
 const alwaysReady =
   /^(Clock|(Election)?Timer|FailureDetector|MailboxLength|Crdt|(Single)?OutputChannel|FileSystem|PersistentLog)$/;
 const alwaysWritable = /^(RelaxedMailbox|Nested)$/;

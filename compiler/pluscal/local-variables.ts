@@ -1,3 +1,10 @@
+/**
+ * Declares the locals of a process set whose initial values PlusCal cannot express.
+ *
+ * pcal.trans turns `variable v \in S` into `v \in [P -> S]`, where S cannot mention `self`. If it must, the locals
+ * become global functions of the process instead. `v \in S(self)` then chooses from those functions f with
+ * `f[self] \in S(self)` for every process.
+ */
 import type { Expression, StateVariable } from '../syntax/index.ts';
 import type { Initial } from './body-translator.ts';
 import type { FreshNames } from './names.ts';

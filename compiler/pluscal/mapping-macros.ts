@@ -1,3 +1,13 @@
+/**
+ * Inlines the body of a mapping macro at one access. PlusCal has no `yield`, so the value must reach the statement in
+ * some other way. There are four, from the most readable to the most general:
+ *
+ * - `asExpression`: a body that only computes becomes an expression.
+ * - `possibilities`: in an initial value, a body that chooses or waits becomes the set of its results.
+ * - `branching`: each `yield` is replaced by a copy of the statement that uses the value.
+ * - `straight`: the branches become guarded straight-line code, so the statement appears once. This is for statements
+ *   that contain others, or that have several branching reads.
+ */
 import { anyStatement } from '../syntax/index.ts';
 import type { Expression, Statement, WithBinding } from '../syntax/index.ts';
 import { isFixed } from './names.ts';
@@ -217,7 +227,7 @@ function plain(statement: Statement, use: Use): readonly Statement[] {
 }
 
 /** One operation of a body in straight-line form. */
-type Op =
+type Operation =
   | { readonly kind: 'bind'; readonly binding: WithBinding }
   | { readonly kind: 'do'; readonly statement: Statement };
 
@@ -234,7 +244,7 @@ export function straight(body: readonly Statement[], use: Use, yielded: Yielded)
   return nested(ops, () => yielded(value));
 }
 
-function nested(ops: readonly Op[], innermost: () => readonly Statement[]): readonly Statement[] {
+function nested(ops: readonly Operation[], innermost: () => readonly Statement[]): readonly Statement[] {
   const [op, ...rest] = ops;
   if (op === undefined) return innermost();
   const inner = nested(rest, innermost);
@@ -243,14 +253,17 @@ function nested(ops: readonly Op[], innermost: () => readonly Statement[]): read
 
 class Straightening {
   private readonly use: Use;
-  private readonly ops: Op[] = [];
+  private readonly ops: Operation[] = [];
   private readonly values: { readonly guard: Expression | undefined; readonly value: Expression }[] = [];
 
   constructor(use: Use) {
     this.use = use;
   }
 
-  run(body: readonly Statement[]): { readonly ops: readonly Op[]; readonly values: Straightening['values'] } {
+  run(body: readonly Statement[]): {
+    readonly ops: readonly Operation[];
+    readonly values: Straightening['values'];
+  } {
     this.list(body, undefined);
     return { ops: this.ops, values: this.values };
   }

@@ -1,3 +1,8 @@
+/**
+ * Puts the PlusCal form into the text of a spec: between the translation markers, or in place of the MPCal. It edits
+ * the text instead of printing the module, so the rest of the file stays as it is. The form must end up inside a
+ * comment.
+ */
 import type { Source } from '../source/index.ts';
 import type { Algorithm, Module } from '../syntax/index.ts';
 

@@ -1,3 +1,10 @@
+/**
+ * Keeps inlined code from capturing names.
+ *
+ * The translation works on syntax trees, where names are text. A macro that binds `m` may be inlined into a statement
+ * that has an `m` of its own, and TLA+ forbids shadowing. So every bound name first becomes a unique placeholder, such
+ * as `m§7`. At the end, each gets its written name back, with a number added only if that name is taken.
+ */
 import { binderOf } from '../resolve/binders.ts';
 import type { Expression, Name, Statement, TreeNode, WithStatement } from '../syntax/index.ts';
 import { copyTree, nameOf } from './trees.ts';
@@ -30,14 +37,16 @@ export class FreshNames {
 }
 
 /** True for the placeholder of a bound name. It is bound once, so its value never changes. */
-function isUndecided(text: string): boolean {
+function isBoundPlaceholder(text: string): boolean {
   return text.includes(mark);
 }
 
 /** True for a literal or a bound placeholder, either of which can be moved anywhere. */
 export function isFixed(expression: Expression): boolean {
   const text = nameOf(expression);
-  return text === undefined ? ['number', 'string', 'boolean'].includes(expression.kind) : isUndecided(text);
+  return text === undefined
+    ? ['number', 'string', 'boolean'].includes(expression.kind)
+    : isBoundPlaceholder(text);
 }
 
 /** Returns `base` if it is free, or else `base` with the first numeric suffix that is. */
@@ -50,7 +59,7 @@ export function freeName(base: string, isTaken: (candidate: string) => boolean, 
   }
 }
 
-interface Decided {
+interface NameScope {
   readonly names: ReadonlyMap<string, string>;
   /** The first suffix to try for each base name. Enclosing binders have the smaller ones. */
   readonly next: ReadonlyMap<string, number>;
@@ -64,7 +73,7 @@ export function withNames<T>(tree: T, declared: ReadonlyMap<string, string>, tak
   return decide(tree, { names: declared, next: new Map() }, new Set([...taken, ...declared.values()]));
 }
 
-function decide<T>(tree: T, decided: Decided, taken: ReadonlySet<string>): T {
+function decide<T>(tree: T, decided: NameScope, taken: ReadonlySet<string>): T {
   return copyTree(tree, (node) => {
     if (node.kind === 'name') {
       const text = decided.names.get((node as Name).text);
@@ -85,7 +94,12 @@ function decide<T>(tree: T, decided: Decided, taken: ReadonlySet<string>): T {
 }
 
 /** The sets of bounds are outside the scope of the names that they bind. */
-function decideBounds(child: unknown, outer: Decided, inner: Decided, taken: ReadonlySet<string>): unknown {
+function decideBounds(
+  child: unknown,
+  outer: NameScope,
+  inner: NameScope,
+  taken: ReadonlySet<string>,
+): unknown {
   if (!Array.isArray(child)) return decide(child, outer, taken);
   return child.map((bound: TreeNode) =>
     bound.kind === 'bound'
@@ -99,7 +113,7 @@ function decideBounds(child: unknown, outer: Decided, inner: Decided, taken: Rea
   );
 }
 
-function decideWith(statement: WithStatement, decided: Decided, taken: ReadonlySet<string>): Statement {
+function decideWith(statement: WithStatement, decided: NameScope, taken: ReadonlySet<string>): Statement {
   let inner = decided;
   const bindings = statement.bindings.map((binding) => {
     const value = decide(binding.value, inner, taken);
@@ -118,12 +132,12 @@ function decideWith(statement: WithStatement, decided: Decided, taken: ReadonlyS
   };
 }
 
-function bind(names: readonly Name[], decided: Decided, taken: ReadonlySet<string>): Decided {
+function bind(names: readonly Name[], decided: NameScope, taken: ReadonlySet<string>): NameScope {
   const inner = new Map(decided.names);
   const next = new Map(decided.next);
   const used = new Set(decided.names.values());
   for (const { text } of names) {
-    if (!isUndecided(text) || inner.has(text)) continue;
+    if (!isBoundPlaceholder(text) || inner.has(text)) continue;
     const written = writtenName(text);
     const first = next.get(written) ?? 1;
     const chosen = freeName(written, (candidate) => taken.has(candidate) || used.has(candidate), first);

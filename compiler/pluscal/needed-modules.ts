@@ -1,3 +1,8 @@
+/**
+ * The output of pcal.trans uses operators that the spec may not import: `assert` needs the module TLC, and procedures
+ * need Sequences. Our own tools do not, so a valid spec can lack them. This finds the missing modules and adds them to
+ * EXTENDS.
+ */
 import { algorithmOf } from '../print/index.ts';
 import { modulesNeededBy, standardModules, yieldsToFile } from '../resolve/index.ts';
 import type { FindModule, NeededModule } from '../resolve/index.ts';

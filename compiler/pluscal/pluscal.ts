@@ -1,3 +1,10 @@
+/**
+ * The entry of `mpcal-ts pluscal`, which lets TLC check a spec in Modular PlusCal.
+ *
+ * It checks the spec, translates the algorithm (assembly.ts), prints it into the file (markers.ts), and adds the
+ * modules that TLC needs. The result is then parsed and checked as plain PlusCal, so an invalid translation is an error
+ * here and not in TLC. A spec that PlusCal cannot express gets MP801, and one whose meaning may change gets MP907.
+ */
 import { analyze, withoutAllowed } from '../analyze/index.ts';
 import { depthProblem } from '../recovery/depth.ts';
 import { checkArguments, rule } from '../diagnostics/arguments.ts';

@@ -1,3 +1,9 @@
+/**
+ * PlusCal has no `ref` parameters. So a procedure is copied for each combination of references that it is passed, with
+ * their targets written into the copy. `call Add(ref x)` and `call Add(ref y)` call two procedures, `Add` and `Add2`.
+ *
+ * `body` is also the sequence of passes that every body goes through, including those of processes.
+ */
 import { errorAt } from '../diagnostics/index.ts';
 import type { ArchetypeParameterSymbol } from '../resolve/index.ts';
 import { byName } from '../syntax/index.ts';
@@ -11,7 +17,7 @@ import type {
 } from '../syntax/index.ts';
 import { entering, leaving } from './activations.ts';
 import { BodyTranslator } from './body-translator.ts';
-import type { CalledProcedure, Initial, Surroundings } from './body-translator.ts';
+import type { CalledProcedure, Initial, BodyContext } from './body-translator.ts';
 import { withCommits } from './commits.ts';
 import { fieldOfRunning, activationsOf, locationIn, plainly, referenceIn } from './frames.ts';
 import type { Frame, StoredReference } from './frames.ts';
@@ -25,7 +31,7 @@ import type { AssemblyContext } from './assembly-context.ts';
 const mostProcedures = 200;
 
 /** A procedure specialised for particular references. */
-interface MadeProcedure {
+interface Specialisation {
   readonly name: string;
   /** The PlusCal variables that a call saves. */
   readonly variables: readonly string[];
@@ -36,7 +42,7 @@ interface MadeProcedure {
 export class ProcedureAssembly {
   private readonly context: AssemblyContext;
   private readonly sourceProcedures: ReadonlyMap<string, ProcedureDefinition>;
-  private readonly procedures = new Map<string, MadeProcedure>();
+  private readonly procedures = new Map<string, Specialisation>();
   /** The value parameters and locals of each specialised procedure, by its PlusCal name. */
   private readonly ofProcedures = new Map<string, readonly string[]>();
 
@@ -64,7 +70,7 @@ export class ProcedureAssembly {
     return isMisplaced(structured) ? translate(withGotos(statements, end)) : structured;
   }
 
-  surroundings(frame: Frame): Surroundings {
+  surroundings(frame: Frame): BodyContext {
     const { activations } = this.context;
     return {
       bindings: this.context.spec.bindings,
@@ -211,7 +217,7 @@ export class ProcedureAssembly {
     definition: ProcedureDefinition,
     given: readonly (StoredReference | undefined)[],
     call: CallStatement,
-  ): MadeProcedure | undefined {
+  ): Specialisation | undefined {
     if (this.procedures.size >= mostProcedures) {
       if (this.context.activations === undefined) this.context.needsActivations = true;
       else
@@ -238,7 +244,7 @@ export class ProcedureAssembly {
       const reference = given[position];
       if (symbol !== undefined && reference !== undefined) frame.references.set(symbol, reference);
     });
-    const procedure: MadeProcedure = {
+    const procedure: Specialisation = {
       name: chosen,
       variables: this.context.activations === undefined ? own.map(({ text }) => text) : [],
       made: undefined,

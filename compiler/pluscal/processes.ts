@@ -1,3 +1,7 @@
+/**
+ * Turns each instance into a PlusCal process with its own copy of the archetype's body. An argument `ref x` makes the
+ * parameter stand for the global x. Any other argument becomes a local of the process, with that initial value.
+ */
 import { byName, mappingAt } from '../syntax/index.ts';
 import type {
   ArchetypeDefinition,

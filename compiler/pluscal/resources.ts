@@ -1,6 +1,7 @@
 /**
- * TLC does not have the built-in module Resources. So its name leaves the EXTENDS clause, and its definitions follow that
- * clause between markers. The parser reads these markers as `EXTENDS Resources`.
+ * Lets TLC read a spec that extends Resources, which is built into our tools and unknown to TLC. The name is removed
+ * from the EXTENDS clause, and the module's definitions are copied below that clause, between markers. Our parser reads
+ * those markers as `EXTENDS Resources`, so the file still works with both tools.
  */
 import { warningAt } from '../diagnostics/index.ts';
 import type { Diagnostic } from '../diagnostics/index.ts';

@@ -1,3 +1,7 @@
+/**
+ * Translates the names in an expression. The same source expression is copied for each instance and each use of a
+ * macro, and its names mean something else in each copy. The resolver's bindings tell which symbol a name is.
+ */
 import type { Bindings, Symbol } from '../resolve/index.ts';
 import type { Application, Expression, MappingSpecial, Name } from '../syntax/index.ts';
 import type { FreshNames } from './names.ts';

@@ -1,3 +1,10 @@
+/**
+ * Turns an `if` that only computes values into one assignment, for single-assignment.ts:
+ *
+ *     if (b = 1) { a := 1; };    =>    a := IF b = 1 THEN 1 ELSE a;
+ *
+ * Otherwise the rest of the step would be copied into both branches, and would double with each further `if`.
+ */
 import { innerStatements } from '../syntax/index.ts';
 import type { Expression, IfStatement, Statement } from '../syntax/index.ts';
 import { isFixed } from './names.ts';

@@ -1,3 +1,7 @@
+/**
+ * The earlier passes leave a `with` for each name and a `skip` for each empty list. This last one cleans up for the
+ * reader.
+ */
 import { mapInnerStatements } from '../syntax/index.ts';
 import type { Statement } from '../syntax/index.ts';
 

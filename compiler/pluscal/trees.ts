@@ -1,3 +1,6 @@
+/**
+ * Builds and inspects the syntax trees of the PlusCal form. Generated nodes have no source, so their span is `nowhere`.
+ */
 import { copyTree } from '../resolve/copy.ts';
 import { Source } from '../source/index.ts';
 import type { Span } from '../source/index.ts';

@@ -1,3 +1,9 @@
+/**
+ * Prints an algorithm's declarations, in the brace syntax or the begin/end syntax, whichever it was written in.
+ *
+ * It serves two cases. When formatting, `Trivia` supplies the source's comments, and the parts keep their order. A
+ * generated tree, such as the PlusCal form, has no source, so its parts come in PlusCal's standard order.
+ */
 import { spanText } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
 import type {
@@ -23,7 +29,8 @@ import { callArgumentDoc, StatementPrinter, step } from './statement-printer.ts'
 import type { Trivia } from './trivia.ts';
 import { Writer } from './writer.ts';
 
-interface Section {
+/** A top-level part of the algorithm, such as a macro or a process, with its offset in the source. */
+interface AlgorithmPart {
   readonly start: number;
   readonly print: () => void;
 }
@@ -101,23 +108,23 @@ class AlgorithmPrinter {
     return withWord ? '--fair algorithm' : '--algorithm';
   }
 
-  private sections(): readonly Section[] {
+  private sections(): readonly AlgorithmPart[] {
     const { algorithm, indent } = this;
     const at = <T extends { readonly span: Span }>(
       items: readonly T[],
       print: (item: T) => void,
-    ): Section[] =>
+    ): AlgorithmPart[] =>
       items.map((item) => ({
         start: item.span.start,
         print: () => {
           print(item);
         },
       }));
-    const variables = this.grouped(algorithm.variables, ['variable', 'variables'], 1, (group_) => {
-      this.variables(group_, indent);
+    const variables = this.grouped(algorithm.variables, ['variable', 'variables'], 1, (declarations) => {
+      this.variables(declarations, indent);
     });
-    const define = this.grouped(algorithm.define, ['define'], this.braces ? 2 : 1, (group_) => {
-      this.define(group_);
+    const define = this.grouped(algorithm.define, ['define'], this.braces ? 2 : 1, (declarations) => {
+      this.define(declarations);
     });
     const macros = at(algorithm.macros, (macro) => {
       this.macro(macro);
@@ -153,7 +160,7 @@ class AlgorithmPrinter {
     words: readonly string[],
     distance: number,
     print: (items: readonly T[]) => void,
-  ): readonly Section[] {
+  ): readonly AlgorithmPart[] {
     const groups: { readonly start: number; readonly items: T[] }[] = [];
     for (const item of items) {
       const keyword = this.writer.trivia?.tokenBefore(item.span.start, distance - 1);
@@ -161,10 +168,10 @@ class AlgorithmPrinter {
       if (isFirst) groups.push({ start: keyword?.start ?? item.span.start, items: [item] });
       else groups.at(-1)?.items.push(item);
     }
-    return groups.map((group_) => ({
-      start: group_.start,
+    return groups.map((declarations) => ({
+      start: declarations.start,
       print: () => {
-        print(group_.items);
+        print(declarations.items);
       },
     }));
   }

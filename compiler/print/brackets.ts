@@ -1,3 +1,11 @@
+/**
+ * Decides where a printed expression needs parentheses.
+ *
+ * A generated tree has none of its own: substituting `a + b` for x in `x * 2` must print as `(a + b) * 2`. Comparing
+ * with the parent operator is not enough in TLA+. Precedences are ranges, and IF, LET and quantifiers extend as far
+ * right as they can. So the printer passes down the operators that will stand directly to the left and right of each
+ * expression.
+ */
 import { infixOperators, postfixOperators, prefixOperators } from '../syntax/index.ts';
 import type { Application, Argument, Expression } from '../syntax/index.ts';
 

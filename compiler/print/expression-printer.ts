@@ -1,3 +1,9 @@
+/**
+ * Turns expressions and definitions into documents that parse back to the same tree.
+ *
+ * In TLA+, layout has meaning: the column of a `/\` bullet decides where its item ends. So bulleted lists always break
+ * and are aligned strictly, while other alignment may give way on a narrow page. brackets.ts decides on parentheses.
+ */
 import { spanText } from '../source/index.ts';
 import type {
   Application,

@@ -1,3 +1,9 @@
+/**
+ * The formatter behind `mpcal-ts format`. It overwrites the user's file, so it must never change a spec's meaning or
+ * lose a comment. It does not trust the printer for that: it parses its own output, and compares the tree and the
+ * comments with the original. If either differs, it reports an error instead. Only the algorithm is formatted, not the
+ * TLA+ around it.
+ */
 import { depthProblem } from '../recovery/depth.ts';
 import { errorAt, hasErrors } from '../diagnostics/index.ts';
 import type { Diagnostic, PhaseResult } from '../diagnostics/index.ts';

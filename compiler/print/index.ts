@@ -1,6 +1,6 @@
 /**
  * Prints syntax trees as text that parses back to the same tree, and formats specs. New syntax needs a case in the
- * printer for expressions, statements or algorithms. document.ts breaks lines, brackets.ts decides on parentheses, and
+ * printer for expressions, statements or algorithms. ../layout breaks lines, brackets.ts decides on parentheses, and
  * trivia.ts preserves comments.
  */
 export { algorithmText } from './algorithm-printer.ts';

@@ -1,3 +1,7 @@
+/**
+ * Exports a syntax tree as JSON, for other tools. The tree itself has bigints, and spans that refer to the whole
+ * source.
+ */
 import { Source } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
 import type { Module } from '../syntax/index.ts';

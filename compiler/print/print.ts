@@ -1,3 +1,4 @@
+/** Prints a whole tree without its source's comments and blank lines. To keep those, use format.ts. */
 import { spanText } from '../source/index.ts';
 import type { Algorithm, Expression, Module, Unit } from '../syntax/index.ts';
 import { algorithmText } from './algorithm-printer.ts';

@@ -1,3 +1,4 @@
+/** The formatter's proof that it has changed only the layout: two trees that differ in nothing but positions. */
 import { Source } from '../source/index.ts';
 
 /** True if two syntax trees are equal, ignoring spans. */

@@ -1,3 +1,7 @@
+/**
+ * Keeps the author's spelling. The tree has one form for `#` and `/=`, and for `255` and `\hFF`. So the printer reuses
+ * the text at a node's span, provided that it still means the same. A generated node gets the canonical spelling.
+ */
 import { spanText } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
 import type { NumberLiteral, StringLiteral } from '../syntax/index.ts';

@@ -1,3 +1,9 @@
+/**
+ * Prints statements, with labels outdented, and short blocks on one line where they fit.
+ *
+ * The tree does not say where in a statement a comment belongs. So a simple statement or a condition that contains a
+ * comment is copied from the source, and only shifted to its new column.
+ */
 import { spanText } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
 import type {

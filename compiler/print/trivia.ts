@@ -1,3 +1,9 @@
+/**
+ * Supplies what the formatter needs and the syntax tree lacks: comments, blank lines, and the positions of keywords.
+ *
+ * The comments form a queue in source order. Before the printer writes a node, it takes those that start before the
+ * node. Each comment is therefore printed once, provided that nodes are printed in source order.
+ */
 import { firstWhere, spanText } from '../source/index.ts';
 import type { Source, Span } from '../source/index.ts';
 import type { AlgorithmText, Comment } from '../syntax/index.ts';

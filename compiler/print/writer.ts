@@ -1,3 +1,7 @@
+/**
+ * Collects the printer's lines, and puts the source's comments between them. A comment that followed code on its line
+ * stays at the end of the last line written. Any other gets a line of its own.
+ */
 import { layout } from '../layout/index.ts';
 import type { Doc } from '../layout/index.ts';
 import type { PendingComment, Trivia } from './trivia.ts';

@@ -150,7 +150,11 @@ export function withinStack<T>(
  * longer `/\` or `\/` list takes its place. Definitions are matched by name, which is close enough for a message. Each
  * module must come after those that it uses.
  */
-function longestChainOrList(modules: readonly Module[], above: number, withLists: boolean): Diagnostic | undefined {
+function longestChainOrList(
+  modules: readonly Module[],
+  above: number,
+  withLists: boolean,
+): Diagnostic | undefined {
   const chains = new Map<string, number>();
   let longest: { readonly length: number; readonly diagnostic?: Diagnostic } = { length: above };
   const note = (length: number, span: Span, what: string, hint: string): void => {

@@ -39,7 +39,8 @@ export function withoutFollowOnsOfSyntax(
   const errors = syntaxErrors.filter(({ severity }) => severity === 'error').map(({ span }) => span);
   const damaged = algorithm === undefined ? [] : damagedParts(algorithm, [...broken, ...errors]);
   // An algorithm that lacks its `(*` is parsed as the faulty end of the definition above it. It may declare any name.
-  const isAlgorithmLost = algorithm === undefined && (unparsedWords.has('algorithm') || unparsedWords.has('mpcal'));
+  const isAlgorithmLost =
+    algorithm === undefined && (unparsedWords.has('algorithm') || unparsedWords.has('mpcal'));
   const lostScopes = isAlgorithmLost ? errors.map(() => undefined) : scopesOfLostNames(errors, module);
   const lineOf = ({ source, start }: Span): string => `${source.name}:${source.positionAt(start).line}`;
   const errorLines = new Set(syntaxErrors.map(({ span }) => lineOf(span)));
@@ -52,7 +53,8 @@ export function withoutFollowOnsOfSyntax(
     if (code === 'MP209' && damaged.length > 0) return false;
     // `x: Nat = 0` among the variables is read as a label, whose action takes an argument.
     const isUnknownName = unknownNameCodes.has(code) || (code === 'MP202' && related.length === 0);
-    if (isUnknownName && (spanText(span).match(/\w+/g) ?? []).some((word) => unparsedWords.has(word))) return false;
+    if (isUnknownName && (spanText(span).match(/\w+/g) ?? []).some((word) => unparsedWords.has(word)))
+      return false;
     if (errorLines.has(lineOf(span))) return false;
     // A call does not fit a declaration that has lost parameters.
     const isDamaged = (other: Span): boolean =>
@@ -162,7 +164,8 @@ export function withoutFollowOnNames(diagnostics: readonly Diagnostic[]): readon
   const hasUnknownArchetype = diagnostics.some(({ code }) => code === 'MP701');
   const misusedActions = diagnostics.filter(({ code }) => code === 'MP211');
   return diagnostics.filter(({ code, span }) => {
-    if (code === 'MP201' || code === 'MP202') return !misusedActions.some((action) => overlap(action.span, span));
+    if (code === 'MP201' || code === 'MP202')
+      return !misusedActions.some((action) => overlap(action.span, span));
     if (code === 'MP213') return misusedActions.length === 0;
     if (code === 'MP209') return !hasUnknownArchetype;
     return true;

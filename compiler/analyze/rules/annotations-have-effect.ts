@@ -1,9 +1,12 @@
+/**
+ * `@reads` stands at a parameter that is read, and `@writes` at one that is written (MP912). The other way round, the
+ * annotation would check nothing.
+ */
 import { warningAt } from '../../diagnostics/index.ts';
 import type { ArchetypeParameterSymbol } from '../../resolve/index.ts';
 import type { Analysis, Rule } from '../analysis.ts';
 import { accessesOf, callsIn, refTargetsOf } from '../references.ts';
 
-/** `@reads` is about a parameter that is read, and `@writes` about one that is written. */
 export const annotationsHaveEffect: Rule = (analysis) =>
   analysis.spec.annotations.flatMap(({ target, roles: [role, ...others], span }) => {
     if (target.kind !== 'parameter' || others.length > 0 || role === undefined || role === 'indices')

@@ -1,18 +1,18 @@
+/**
+ * A step assigns each variable at most once on every path, as pcal.trans requires. This is an error without
+ * `multipleWrites`, and otherwise a warning in plain PlusCal. In plain PlusCal, the implicit assignments of calls and
+ * returns count too.
+ */
 import { warningAt } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
 import { assignedByJump } from '../../resolve/index.ts';
 import type { Span } from '../../source/index.ts';
 import { byName } from '../../syntax/index.ts';
 import type { ProcedureDefinition } from '../../syntax/index.ts';
-import { branchesOf, headOf, stepsOf } from '../analysis.ts';
-import type { Analysis, Rule, Step } from '../analysis.ts';
+import { branchesOf, headOf, flatStatements } from '../analysis.ts';
+import type { Analysis, Rule, FlatStatement } from '../analysis.ts';
 import { assignedTwice } from './parallel-assignments-differ.ts';
 
-/**
- * A step assigns each variable at most once on every path, as pcal.trans requires. This is an error without
- * `multipleWrites`, and otherwise a warning in plain PlusCal. In plain PlusCal, the implicit assignments of calls and
- * returns count too.
- */
 export const assignmentsAreSingle: Rule = (analysis) => {
   const { algorithm, options, bodies } = analysis;
   if (options.multipleWrites && algorithm.dialect === 'mpcal') return [];
@@ -45,13 +45,13 @@ class Paths {
   }
 
   /** Follows every path through a sequence. Returns the variables that the current step may have assigned by its end. */
-  follow(statements: Parameters<typeof stepsOf>[0], before: Assigned): Assigned {
+  follow(statements: Parameters<typeof flatStatements>[0], before: Assigned): Assigned {
     let assigned = before;
-    const steps = stepsOf(statements);
-    steps.forEach((step, position) => {
-      const { statement, label } = step;
+    const items = flatStatements(statements);
+    items.forEach((item, position) => {
+      const { statement, label } = item;
       if (label !== undefined) assigned = new Map();
-      this.checkJump(step, steps[position + 1], assigned);
+      this.checkJump(item, items[position + 1], assigned);
       if (statement.kind === 'call') assigned = new Map();
       if (statement.kind === 'assign') {
         assigned = this.afterAssignment(statement, assigned);
@@ -66,7 +66,7 @@ class Paths {
   }
 
   private afterAssignment(
-    { assignments }: Extract<Step['statement'], { kind: 'assign' }>,
+    { assignments }: Extract<FlatStatement['statement'], { kind: 'assign' }>,
     before: Assigned,
   ): Assigned {
     const after = new Map(before);
@@ -74,13 +74,15 @@ class Paths {
       const symbol = this.analysis.symbolOf(target);
       if (symbol === undefined) continue;
       const earlier = before.get(symbol);
-      if (earlier !== undefined) this.problems.push(this.told(assignedTwice(target, earlier, 'in one step')));
+      if (earlier !== undefined)
+        this.problems.push(this.withSeverity(assignedTwice(target, earlier, 'in one step')));
       after.set(symbol, target.span);
     }
     return after;
   }
 
-  private told(problem: Diagnostic): Diagnostic {
+  /** With `multipleWrites`, the error becomes a warning that pcal.trans would reject the step. */
+  private withSeverity(problem: Diagnostic): Diagnostic {
     if (!this.analysis.options.multipleWrites) return problem;
     const { span, message, related, hint } = problem;
     return warningAt('MP908', span, `${message.slice(0, -1)}, which pcal.trans rejects.`, {
@@ -90,7 +92,7 @@ class Paths {
   }
 
   /** Reports a call or return that sets or restores a variable which the step has already assigned. */
-  private checkJump({ statement }: Step, next: Step | undefined, assigned: Assigned): void {
+  private checkJump({ statement }: FlatStatement, next: FlatStatement | undefined, assigned: Assigned): void {
     const { algorithm, spec } = this.analysis;
     if (algorithm.dialect !== 'pluscal' || assigned.size === 0) return;
     const following = next?.label === undefined ? next?.statement : undefined;

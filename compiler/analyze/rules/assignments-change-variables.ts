@@ -1,11 +1,14 @@
+/**
+ * The target of an assignment is a variable of the algorithm, or a parameter of its archetype or procedure (MP501). The
+ * parser accepts any name there, so `N := 1` for a constant N ends here.
+ */
 import { errorAt, relatedAt } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
 import type { Symbol } from '../../resolve/index.ts';
 import type { AssignmentTarget, Statement } from '../../syntax/index.ts';
-import { allSteps, statementLists } from '../analysis.ts';
+import { allStatements, statementLists } from '../analysis.ts';
 import type { Rule } from '../analysis.ts';
 
-/** The target of an assignment is a variable of the algorithm or a parameter of its archetype or procedure. */
 export const assignmentsChangeVariables: Rule = (analysis) =>
   statementLists(analysis).flatMap((statements) =>
     targetsIn(statements).flatMap((target) => {
@@ -22,7 +25,7 @@ export const assignmentsChangeVariables: Rule = (analysis) =>
   );
 
 function targetsIn(statements: readonly Statement[]): readonly AssignmentTarget[] {
-  return allSteps(statements).flatMap(({ statement }) =>
+  return allStatements(statements).flatMap(({ statement }) =>
     statement.kind === 'assign' ? statement.assignments.map((assignment) => assignment.target) : [],
   );
 }

@@ -1,3 +1,7 @@
+/**
+ * In plain PlusCal, no step binds the name of an earlier label, process or procedure. The translation defines those
+ * names, and SANY rejects `\E a \in S` below `a == ...`.
+ */
 import { warningAt } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
 import { hasActions } from '../../resolve/index.ts';
@@ -6,10 +10,6 @@ import { nodesIn } from '../../syntax/index.ts';
 import type { Name, Statement } from '../../syntax/index.ts';
 import type { Rule } from '../analysis.ts';
 
-/**
- * In plain PlusCal, no step binds the name of an earlier label, process or procedure. The translation defines those
- * names, and SANY rejects `\E a \in S` below `a == ...`.
- */
 export const boundNamesAreFree: Rule = ({ algorithm, bodies, spec }) => {
   if (algorithm.dialect === 'mpcal') return [];
   const problems: Diagnostic[] = [];

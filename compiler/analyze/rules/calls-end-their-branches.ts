@@ -1,3 +1,7 @@
+/**
+ * Warns of a place where pcal.trans and this compiler disagree (MP908). In `if (c) call P(); return`, pcal.trans moves
+ * the `return` or `goto` into the branch. We read it as written, so TLC would check another algorithm.
+ */
 import { warningAt } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
 import { innerStatements, listsIn } from '../../syntax/index.ts';
@@ -5,7 +9,6 @@ import type { Statement } from '../../syntax/index.ts';
 import { headOf } from '../analysis.ts';
 import type { Rule } from '../analysis.ts';
 
-/** In `if (c) call P(); return`, pcal.trans moves the `return` or `goto` into the branch. We read it as written. */
 export const callsEndTheirBranches: Rule = ({ algorithm, bodies }) =>
   algorithm.dialect === 'pluscal' && algorithm.syntax === 'c'
     ? bodies.flatMap(({ statements }) => inSequence(statements))

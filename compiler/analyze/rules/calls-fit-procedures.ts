@@ -1,3 +1,4 @@
+/** A call names a procedure and passes one argument per parameter. A `ref` parameter gets a reference of the same arity. */
 import { errorAt, fewSearches, nameHint, relatedAt } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
 import { libraryModuleWith } from '../../resolve/index.ts';
@@ -7,7 +8,6 @@ import type { Analysis, Rule } from '../analysis.ts';
 import { argumentProblems, arityProblem, countOfIndices } from '../arguments.ts';
 import { callsIn, withPlaceholders } from '../references.ts';
 
-/** A call names a procedure and passes one argument per parameter. A `ref` parameter gets a reference of the same arity. */
 export const callsFitProcedures: Rule = (analysis) => {
   const procedures = new Map(
     analysis.algorithm.procedures.map((procedure) => [procedure.name.text, procedure]),

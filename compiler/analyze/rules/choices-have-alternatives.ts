@@ -1,16 +1,16 @@
-import { warningAt } from '../../diagnostics/index.ts';
-import { bare } from '../../syntax/index.ts';
-import { allSteps, headOf, statementLists } from '../analysis.ts';
-import type { Rule } from '../analysis.ts';
-
 /**
  * An `either` has at least two branches, as pcal.trans requires. A `with` does not choose from the empty set, which
  * would block for ever.
  */
+import { warningAt } from '../../diagnostics/index.ts';
+import { bare } from '../../syntax/index.ts';
+import { allStatements, headOf, statementLists } from '../analysis.ts';
+import type { Rule } from '../analysis.ts';
+
 export const choicesHaveAlternatives: Rule = (analysis) => {
   const isPlain = analysis.algorithm.dialect === 'pluscal';
   return statementLists(analysis).flatMap((statements) =>
-    allSteps(statements).flatMap(({ statement }) => {
+    allStatements(statements).flatMap(({ statement }) => {
       if (statement.kind === 'either' && statement.branches.length < 2) {
         return [
           warningAt(isPlain ? 'MP908' : 'MP903', headOf(statement), 'This `either` has only one branch.', {

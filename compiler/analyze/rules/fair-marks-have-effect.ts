@@ -1,3 +1,4 @@
+/** `\* @fair` stands above an `either`, or above a statement that uses a resource. Neither may be in a mapping macro. */
 import { warningAt } from '../../diagnostics/index.ts';
 import { fairStatements } from '../../syntax/index.ts';
 import type { Statement } from '../../syntax/index.ts';
@@ -5,7 +6,6 @@ import { headOf, statementLists } from '../analysis.ts';
 import type { Analysis, Rule } from '../analysis.ts';
 import { accessesIn } from '../references.ts';
 
-/** `\* @fair` stands above an `either`, or above a statement that uses a resource. Neither may be in a mapping macro. */
 export const fairMarksHaveEffect: Rule = (analysis) => {
   const ofBodies = new Set(fairStatements(analysis.bodies.flatMap(({ statements }) => statements)));
   return fairStatements(statementLists(analysis).flat()).flatMap((statement) => {

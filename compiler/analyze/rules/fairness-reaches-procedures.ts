@@ -1,9 +1,9 @@
+/** A fair process is fair in the procedures that it calls. pcal.trans omits those that only a macro calls. */
 import { warningAt } from '../../diagnostics/index.ts';
 import { unfairProcedures } from '../../resolve/index.ts';
 import { fairnessOf } from '../../syntax/index.ts';
 import type { Rule } from '../analysis.ts';
 
-/** A fair process is fair in the procedures that it calls. pcal.trans omits those that only a macro calls. */
 export const fairnessReachesProcedures: Rule = ({ algorithm }) =>
   algorithm.processes
     .filter(({ fairness }) => fairnessOf(algorithm).ofProcess(fairness) !== 'unfair')

@@ -1,3 +1,7 @@
+/**
+ * Primed, assumed, ENABLED and substituted expressions stay within their allowed levels. `[]` and `<>` apply to actions
+ * only as `[][A]_v` and `<><<A>>_v` (Specifying Systems, sections 17.2 and 16.2.4).
+ */
 import { errorAt } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
 import { levelOf } from '../../resolve/index.ts';
@@ -5,10 +9,6 @@ import type { ModuleAnalysis, Rule } from '../analysis.ts';
 import { LevelChecker } from '../level-checker.ts';
 import type { LevelProblem } from '../level-checker.ts';
 
-/**
- * Primed, assumed, ENABLED and substituted expressions stay within their allowed levels. `[]` and `<>` apply to actions
- * only as `[][A]_v` and `<><<A>>_v` (Specifying Systems, sections 17.2 and 16.2.4).
- */
 export const formulasKeepTheirLevel: Rule<ModuleAnalysis> = ({ spec }) => {
   const checker = new LevelChecker(spec.bindings);
   do {

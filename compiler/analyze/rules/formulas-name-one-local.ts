@@ -1,3 +1,7 @@
+/**
+ * Warns once when a formula names a local that several archetypes declare (MP909). If both Client and Server have a
+ * local `n`, the `n` of an invariant means only one of them, and the formula does not show which.
+ */
 import { warningAt } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
 import { shownName } from '../../resolve/modular-names.ts';
@@ -9,10 +13,6 @@ interface Local {
   readonly shown: string;
 }
 
-/**
- * Warns once when a formula names a local that several archetypes declare. The name means the first archetype's local,
- * which the formula does not show.
- */
 export const formulasNameOneLocal: Rule = (analysis) => {
   if (analysis.algorithm.dialect !== 'mpcal') return [];
   const locals = localsOf(analysis);

@@ -1,14 +1,17 @@
+/**
+ * The target of a goto is a label of the same body, or `Done` (MP304). Each body has its own table of sections, so a
+ * jump cannot leave it.
+ */
 import { errorAt, fewSearches, nameHint } from '../../diagnostics/index.ts';
-import { allSteps } from '../analysis.ts';
+import { allStatements } from '../analysis.ts';
 import type { Rule } from '../analysis.ts';
 
-/** The target of a goto is a label of the same body, or `Done`. */
 export const gotosHaveTargets: Rule = ({ bodies }) => {
   const closest = fewSearches();
   return bodies.flatMap((body) => {
-    const steps = allSteps(body.statements);
-    const labels = new Set(steps.flatMap(({ label }) => (label === undefined ? [] : [label.name.text])));
-    return steps.flatMap(({ statement }) => {
+    const items = allStatements(body.statements);
+    const labels = new Set(items.flatMap(({ label }) => (label === undefined ? [] : [label.name.text])));
+    return items.flatMap(({ statement }) => {
       if (statement.kind !== 'goto') return [];
       const { target } = statement;
       if (labels.has(target.text) || target.text === 'Done') return [];

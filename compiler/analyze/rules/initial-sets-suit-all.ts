@@ -1,12 +1,12 @@
+/**
+ * In plain PlusCal, all processes of a set choose a local from the same set. `variable v \in S` becomes `v \in [P ->
+ * S]`, where `self` is not in scope.
+ */
 import { warningAt } from '../../diagnostics/index.ts';
 import { nodesIn } from '../../syntax/index.ts';
 import type { ProcessDefinition, StateVariable } from '../../syntax/index.ts';
 import type { Analysis, Rule } from '../analysis.ts';
 
-/**
- * In plain PlusCal, all processes of a set choose a local from the same set. `variable v \in S` becomes `v \in [P ->
- * S]`, where `self` is not in scope.
- */
 export const initialSetsSuitAll: Rule = (analysis) => {
   const { algorithm } = analysis;
   if (algorithm.dialect === 'mpcal') return [];

@@ -1,13 +1,13 @@
+/**
+ * An instance names an archetype and passes one argument per parameter. A value parameter gets a value. A `ref`
+ * parameter gets a global variable with the same arity, or an expression, which becomes a local of the process.
+ */
 import { errorAt, fewSearches, nameHint, relatedAt, warningAt } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
 import type { CallArgument, Parameter } from '../../syntax/index.ts';
 import type { Analysis, Rule } from '../analysis.ts';
 import { argumentProblems, arityProblem } from '../arguments.ts';
 
-/**
- * An instance names an archetype and passes one argument per parameter. A value parameter gets a value. A `ref`
- * parameter gets a global variable with the same arity, or an expression, which becomes a local of the process.
- */
 export const instancesFitArchetypes: Rule = (analysis) => {
   const archetypes = new Map(
     analysis.algorithm.archetypes.map((archetype) => [archetype.name.text, archetype]),

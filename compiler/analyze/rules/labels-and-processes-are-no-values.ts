@@ -1,3 +1,7 @@
+/**
+ * The name of a process or label stands for its action. A formula needs the id of the process instead, and the label as
+ * a string. `pc` never equals any other string, so an invariant such as `pc[1] = "typo" => P` would always hold.
+ */
 import { closest, errorAt, nameHint, warningAt } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
 import { labelsIn } from '../../resolve/index.ts';
@@ -9,16 +13,12 @@ import type { Analysis, Rule } from '../analysis.ts';
 
 const comparisons: ReadonlySet<string> = new Set(['=', '#', '/=', '\\in', '\\notin']);
 
-/**
- * The name of a process or label stands for its action. A formula needs the id of the process instead, and the label as
- * a string. `pc` never equals any other string, so an invariant such as `pc[1] = "typo" => P` would always hold.
- */
 export const labelsAndProcessesAreNoValues: Rule = (analysis) => {
   const { algorithm, spec } = analysis;
   // An instance of another algorithm may have this pc in place of its own.
   const own = spec.operators.filter(({ name }) => !name.includes('!'));
   const trees = [...own.map(({ definition }) => definition.body), ...statementLists(analysis)];
-  const processIn = (use: Expression, isCompared = false): readonly Diagnostic[] => {
+  const processProblems = (use: Expression, isCompared = false): readonly Diagnostic[] => {
     const name = actionName(use, analysis);
     if (name === undefined) return [];
     const process = [...algorithm.processes, ...algorithm.instances].find(
@@ -37,6 +37,7 @@ export const labelsAndProcessesAreNoValues: Rule = (analysis) => {
       ? [warningAt('MP916', name.span, message, { hint })]
       : [errorAt('MP211', name.span, message, { hint })];
   };
+  // A cheap first filter. Only a name that is unknown or belongs to the translation can be a label, a process or `pc`.
   const isSuspect = (use: Expression): boolean => {
     let inner = use;
     while (inner.kind === 'postfix' || inner.kind === 'functionApplication')
@@ -57,12 +58,12 @@ export const labelsAndProcessesAreNoValues: Rule = (analysis) => {
     if (hasSuspect(node as Expression)) suspects.push(node as Expression);
   });
   return suspects.flatMap((node) => {
-    if (node.kind === 'fieldAccess') return processIn(node.record);
+    if (node.kind === 'fieldAccess') return processProblems(node.record);
     if (node.kind === 'functionApplication')
-      return [node.function, ...node.args].flatMap((e) => processIn(e));
+      return [node.function, ...node.args].flatMap((e) => processProblems(e));
     if (node.kind !== 'infix') return [];
     return [
-      ...[node.left, node.right].flatMap((side) => processIn(side, true)),
+      ...[node.left, node.right].flatMap((side) => processProblems(side, true)),
       ...labelProblems(node.left, node.right, analysis),
       ...labelProblems(node.right, node.left, analysis),
     ];

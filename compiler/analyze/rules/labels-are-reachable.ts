@@ -1,10 +1,15 @@
+/**
+ * Control can reach every label: from the statement before it, or by a goto that can itself be reached (MP902).
+ *
+ * A goto may jump backwards, so the body is followed again until no further label is found. Conditions are not
+ * evaluated, except for `while (TRUE)`.
+ */
 import { warningAt } from '../../diagnostics/index.ts';
 import { isBooleanLiteral } from '../../syntax/index.ts';
 import type { Statement } from '../../syntax/index.ts';
-import { allSteps, branchesOf, stepsOf } from '../analysis.ts';
+import { allStatements, branchesOf, flatStatements } from '../analysis.ts';
 import type { Rule } from '../analysis.ts';
 
-/** Control can reach every label: from the statement before it, or by a goto that can itself be reached. */
 export const labelsAreReachable: Rule = ({ bodies }) =>
   bodies.flatMap((body) => {
     const reached = new Set<string>();
@@ -13,7 +18,7 @@ export const labelsAreReachable: Rule = ({ bodies }) =>
       size = reached.size + targets.size;
       follow(body.statements, true, reached, targets);
     }
-    return allSteps(body.statements).flatMap(({ label }) =>
+    return allStatements(body.statements).flatMap(({ label }) =>
       label === undefined || reached.has(label.name.text)
         ? []
         : [
@@ -32,7 +37,7 @@ function follow(
   targets: Set<string>,
 ): boolean {
   let alive = entered;
-  for (const { statement, label } of stepsOf(statements)) {
+  for (const { statement, label } of flatStatements(statements)) {
     if (label !== undefined) {
       alive = alive || targets.has(label.name.text);
       if (alive) reached.add(label.name.text);

@@ -1,13 +1,13 @@
+/** No body has a label twice (MP303), since a label names exactly one section. Different bodies may share a name. */
 import { errorAt } from '../../diagnostics/index.ts';
 import type { Name } from '../../syntax/index.ts';
-import { allSteps } from '../analysis.ts';
+import { allStatements } from '../analysis.ts';
 import type { Rule } from '../analysis.ts';
 
-/** No body has a label twice. */
 export const labelsAreUnique: Rule = ({ bodies }) =>
   bodies.flatMap((body) => {
     const seen = new Map<string, Name>();
-    return allSteps(body.statements).flatMap(({ label }) => {
+    return allStatements(body.statements).flatMap(({ label }) => {
       if (label === undefined) return [];
       const earlier = seen.get(label.name.text);
       if (earlier === undefined) {

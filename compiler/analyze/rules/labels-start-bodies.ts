@@ -1,11 +1,14 @@
+/**
+ * The first statement of every archetype, procedure, process and algorithm body has a label (MP301). That label names
+ * the section at which the body starts.
+ */
 import { addLabel, errorAt } from '../../diagnostics/index.ts';
-import { headOf, stepsOf } from '../analysis.ts';
+import { headOf, flatStatements } from '../analysis.ts';
 import type { Rule } from '../analysis.ts';
 
-/** The first statement of every archetype, procedure, process and algorithm body has a label. */
 export const labelsStartBodies: Rule = ({ bodies }) =>
   bodies.flatMap((body) => {
-    const [first] = stepsOf(body.statements);
+    const [first] = flatStatements(body.statements);
     if (first === undefined) {
       return [
         errorAt('MP301', body.span, `The body of ${body.kind} ${body.name} is empty.`, {

@@ -1,16 +1,16 @@
+/** Every `while` has a label, because control returns to it. `labelsStartBodies` covers the first statement of a body. */
 import { addLabel, errorAt } from '../../diagnostics/index.ts';
 import { anyStatement } from '../../syntax/index.ts';
 import type { Statement } from '../../syntax/index.ts';
-import { allSteps, branchesOf, headOf, stepsOf } from '../analysis.ts';
+import { allStatements, branchesOf, headOf, flatStatements } from '../analysis.ts';
 import type { Rule } from '../analysis.ts';
 
-/** Every `while` has a label, because control returns to it. `labelsStartBodies` covers the first statement of a body. */
 export const labelsStartLoops: Rule = ({ bodies }) =>
   bodies.flatMap((body) => {
-    const [first] = stepsOf(body.statements);
-    return allSteps(body.statements)
-      .filter((step) => step.statement.kind === 'while' && step.label === undefined)
-      .filter((step) => step.statement !== first?.statement)
+    const [first] = flatStatements(body.statements);
+    return allStatements(body.statements)
+      .filter((item) => item.statement.kind === 'while' && item.label === undefined)
+      .filter((item) => item.statement !== first?.statement)
       .map(({ statement }) => {
         const call = macroCallOf(statement, body.statements);
         return errorAt('MP301', headOf(statement), 'A while loop needs a label of its own.', {

@@ -1,3 +1,7 @@
+/**
+ * Plain PlusCal also has the labels that pcal.trans demands without need, such as one before the `return` in
+ * `{ call P() }; return`. The other rules explain a missing label better, so this one waits until they are met.
+ */
 import { addLabel, warningAt } from '../../diagnostics/index.ts';
 import { lackingLabels } from '../../resolve/index.ts';
 import { headOf } from '../analysis.ts';
@@ -9,10 +13,6 @@ import { labelsStartLoops } from './labels-start-loops.ts';
 
 const labelRules = [labelsStartBodies, labelsStartLoops, labelsFollowJumps, assignmentsAreSingle];
 
-/**
- * Plain PlusCal also has the labels that pcal.trans demands without need, such as one before the `return` in
- * `{ call P() }; return`. The other rules explain a missing label better, so this one waits until they are met.
- */
 export const labelsSuitTheTranslator: Rule = (analysis) => {
   const lacking = analysis.algorithm.dialect === 'pluscal' ? lackingLabels(analysis.algorithm) : [];
   if (lacking.length === 0 || labelRules.some((rule) => rule(analysis).length > 0)) return [];

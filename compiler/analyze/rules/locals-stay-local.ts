@@ -1,12 +1,12 @@
+/**
+ * Warns when a PlusCal body uses another body's local. pcal.trans allows it, but indexes the variable with the reader's
+ * own `self`, which is rarely intended.
+ */
 import { relatedAt, warningAt } from '../../diagnostics/index.ts';
 import { nodesIn } from '../../syntax/index.ts';
 import type { Name } from '../../syntax/index.ts';
 import type { Rule } from '../analysis.ts';
 
-/**
- * Warns when a PlusCal body uses another body's local. pcal.trans allows it, but indexes the variable with the reader's
- * own `self`, which is rarely intended.
- */
 export const localsStayLocal: Rule = ({ algorithm, bodies, symbolOf }) => {
   if (algorithm.dialect !== 'pluscal') return [];
   return bodies.flatMap((body) => {

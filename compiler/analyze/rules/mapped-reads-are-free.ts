@@ -1,3 +1,7 @@
+/**
+ * The indices of a mapped reference use no name bound by a quantifier, a constructor or a LET parameter. The mapping
+ * macro runs once per occurrence, before the expression is evaluated.
+ */
 import { errorAt, relatedAt } from '../../diagnostics/index.ts';
 import type { ArchetypeParameterSymbol, Symbol } from '../../resolve/index.ts';
 import { byName, nodesIn } from '../../syntax/index.ts';
@@ -6,10 +10,6 @@ import type { Analysis, Rule } from '../analysis.ts';
 import { mappedPositions } from './mappings-apply-to-references.ts';
 import { accessesOf, callsIn } from '../references.ts';
 
-/**
- * The indices of a mapped reference use no name bound by a quantifier, a constructor or a LET parameter. The mapping
- * macro runs once per occurrence, before the expression is evaluated.
- */
 export const mappedReadsAreFree: Rule = (analysis) => {
   const mapped = mappedParameters(analysis);
   return analysis.bodies.flatMap((body) =>

@@ -1,15 +1,15 @@
+/**
+ * No path through a mapping macro yields twice, and every path through a read body yields. A write path without a yield
+ * stores only its assignments to `$variable`. A path that ends in `assert FALSE` is exempt.
+ */
 import { errorAt, relatedAt } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
 import type { Span } from '../../source/index.ts';
 import { isBooleanLiteral } from '../../syntax/index.ts';
 import type { Statement } from '../../syntax/index.ts';
-import { branchesOf, headOf, stepsOf } from '../analysis.ts';
+import { branchesOf, headOf, flatStatements } from '../analysis.ts';
 import type { Rule } from '../analysis.ts';
 
-/**
- * No path through a mapping macro yields twice, and every path through a read body yields. A write path without a yield
- * stores only its assignments to `$variable`. A path that ends in `assert FALSE` is exempt.
- */
 export const mappingBodiesYieldOnce: Rule = ({ algorithm }) =>
   algorithm.mappingMacros.flatMap((macro) => {
     const { text } = macro.name;
@@ -47,7 +47,7 @@ function follow(
   problems: Diagnostic[],
 ): Paths {
   let paths = before;
-  for (const { statement } of stepsOf(statements)) {
+  for (const { statement } of flatStatements(statements)) {
     if (statement.kind === 'errorStatement' || isNeverLeft(statement))
       return { withoutYield: false, yielded: undefined };
     if (statement.kind === 'yield') {

@@ -1,3 +1,7 @@
+/**
+ * A mapping clause names an existing mapping macro and a reference argument, by name or position, with a matching
+ * number of `[_]`. No argument is mapped twice, and each built-in resource is mapped.
+ */
 import { errorAt, fewSearches, nameHint, warningAt } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
 import { libraryModuleWith, resourceStates } from '../../resolve/index.ts';
@@ -6,10 +10,6 @@ import type { Analysis, Rule } from '../analysis.ts';
 import { countOfIndices } from '../arguments.ts';
 import { withPlaceholders } from '../references.ts';
 
-/**
- * A mapping clause names an existing mapping macro and a reference argument, by name or position, with a matching
- * number of `[_]`. No argument is mapped twice, and each built-in resource is mapped.
- */
 export const mappingsApplyToReferences: Rule = (analysis) => {
   const { algorithm, spec } = analysis;
   const archetypes = new Map(algorithm.archetypes.map((archetype) => [archetype.name.text, archetype]));

@@ -1,9 +1,12 @@
+/**
+ * No variable or parameter takes a name that the algorithm or its translation defines, such as `pc` (MP208). Some names
+ * are reserved only for those declarations that become variables of the translation.
+ */
 import { errorAt } from '../../diagnostics/index.ts';
 import { reservedNames } from '../../resolve/index.ts';
 import type { Algorithm, Name } from '../../syntax/index.ts';
 import type { Rule } from '../analysis.ts';
 
-/** No variable or parameter takes a name that the algorithm or its translation defines. */
 export const namesAreNotReserved: Rule = ({ algorithm, bodies }) => {
   const globals = algorithm.variables.map(({ name }) => name);
   const locals = bodies.flatMap((body) => [...body.params, ...body.variables].map(({ name }) => name));

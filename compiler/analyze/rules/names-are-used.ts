@@ -1,10 +1,10 @@
+/** Every variable and parameter is used. A leading `_` marks a name as deliberately unused. */
 import { warningAt } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
 import { nodesIn } from '../../syntax/index.ts';
 import type { MacroDefinition, Name } from '../../syntax/index.ts';
 import type { Rule } from '../analysis.ts';
 
-/** Every variable and parameter is used. A leading `_` marks a name as deliberately unused. */
 export const namesAreUsed: Rule = ({ algorithm, bodies, spec }) => {
   const used = new Set<unknown>(spec.bindings.references.values());
   const isUsed = (name: Name): boolean => used.has(spec.bindings.declarations.get(name));

@@ -1,11 +1,11 @@
-import { errorAt, relatedAt } from '../../diagnostics/index.ts';
-import type { Rule } from '../analysis.ts';
-import { StateReads } from '../state-reads.ts';
-
 /**
  * In Modular PlusCal, archetypes, procedures and mapping macros cannot read global variables, even through operators.
  * Globals do not exist in a running program.
  */
+import { errorAt, relatedAt } from '../../diagnostics/index.ts';
+import type { Rule } from '../analysis.ts';
+import { StateReads } from '../state-reads.ts';
+
 export const operatorsHideNoGlobals: Rule = ({ algorithm, bodies, spec }) => {
   if (algorithm.dialect !== 'mpcal') return [];
   const reads = new StateReads(spec.bindings);

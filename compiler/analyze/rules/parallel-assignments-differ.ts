@@ -1,14 +1,14 @@
+/** A `||` that assigns a whole variable does not assign it again, since the result would be ambiguous. */
 import { errorAt } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
 import type { Span } from '../../source/index.ts';
 import type { AssignmentTarget } from '../../syntax/index.ts';
-import { allSteps, statementLists } from '../analysis.ts';
+import { allStatements, statementLists } from '../analysis.ts';
 import type { Rule } from '../analysis.ts';
 
-/** A `||` that assigns a whole variable does not assign it again, since the result would be ambiguous. */
 export const parallelAssignmentsDiffer: Rule = (analysis) =>
   statementLists(analysis).flatMap((statements) =>
-    allSteps(statements).flatMap(({ statement }) =>
+    allStatements(statements).flatMap(({ statement }) =>
       statement.kind === 'assign' ? clashes(statement.assignments.map(({ target }) => target)) : [],
     ),
   );

@@ -1,3 +1,7 @@
+/**
+ * A read of a `ref` parameter of arity k has at least k indices, and any others apply to the value read. An assignment
+ * has exactly k, because more would require a read too. A field counts as an index: `p.f` is `p["f"]`.
+ */
 import { errorAt, relatedAt } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
 import type { ArchetypeParameterSymbol } from '../../resolve/index.ts';
@@ -6,10 +10,6 @@ import type { AssignmentTarget } from '../../syntax/index.ts';
 import type { Rule } from '../analysis.ts';
 import { accessesOf, refTargetsOf, withPlaceholders } from '../references.ts';
 
-/**
- * A read of a `ref` parameter of arity k has at least k indices, and any others apply to the value read. An assignment
- * has exactly k, because more would require a read too. A field counts as an index: `p.f` is `p["f"]`.
- */
 export const referencesHaveIndices: Rule = ({ bodies, symbolOf }) =>
   bodies.flatMap((body) => {
     const reads = accessesOf(body, symbolOf)

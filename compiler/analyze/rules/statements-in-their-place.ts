@@ -1,13 +1,13 @@
-import { errorAt } from '../../diagnostics/index.ts';
-import type { Diagnostic } from '../../diagnostics/index.ts';
-import type { Statement } from '../../syntax/index.ts';
-import { allSteps, headOf } from '../analysis.ts';
-import type { Rule } from '../analysis.ts';
-
 /**
  * `return` appears only in procedures, and `yield` only in mapping macros. A mapping macro runs within one step, so it
  * cannot jump, call or loop.
  */
+import { errorAt } from '../../diagnostics/index.ts';
+import type { Diagnostic } from '../../diagnostics/index.ts';
+import type { Statement } from '../../syntax/index.ts';
+import { allStatements, headOf } from '../analysis.ts';
+import type { Rule } from '../analysis.ts';
+
 export const statementsInTheirPlace: Rule = ({ algorithm, bodies }) => [
   ...bodies.flatMap((body) =>
     misplaced(body.statements, {
@@ -40,7 +40,7 @@ function misplaced(
   statements: readonly Statement[],
   messages: Readonly<Partial<Record<Statement['kind'], readonly [message: string, hint: string]>>>,
 ): readonly Diagnostic[] {
-  return allSteps(statements).flatMap(({ statement }) => {
+  return allStatements(statements).flatMap(({ statement }) => {
     const found = messages[statement.kind];
     if (found === undefined) return [];
     const [message, hint] = found;

@@ -1,4 +1,9 @@
 /**
+ * The form of an explanation. Its examples are short fragments, which `completeSpec` expands so that they can be
+ * compiled.
+ */
+
+/**
  * A fragment of a spec, which `completeSpec` expands to a file. The kinds are:
  * - `module`: a whole file.
  * - `units`: the text between a module's first and last lines.
