@@ -1,3 +1,8 @@
+/**
+ * `node.close()` must always end, but it waits for disks and for the host's own resources, and either can hang. So each
+ * of its waits has a time limit, after which the node goes on to close its other parts. The stuck work is only
+ * abandoned, since a promise cannot be cancelled.
+ */
 import type { Clock } from '../kernel/environment.ts';
 import { ResourceError } from '../resources/errors.ts';
 import { setLongTimer } from '../timers.ts';
@@ -5,7 +10,7 @@ import { setLongTimer } from '../timers.ts';
 /** The time is counted in steps, so that a process that was suspended does not give up as soon as it resumes. */
 const steps = 10;
 
-/** Limits each wait of a closing node, so that one stuck part cannot keep the others open. */
+/** The option `closeTimeoutMilliseconds`. Each call of `within` gets the whole time. */
 export class CloseLimit {
   private readonly clock: Clock;
   private readonly milliseconds: number;
@@ -17,8 +22,8 @@ export class CloseLimit {
 
   /**
    * Settles as `work` does, or rejects with CLOSE_TIMED_OUT.
-   * @param what Completes "the node stopped waiting for".
-   * @param isExempt The time does not count while this holds, because the work has a limit of its own.
+   * @param what Completes the sentence "the closing node stopped waiting for ...".
+   * @param isExempt True while the work has a limit of its own. The count starts again when it becomes false.
    */
   within(work: Promise<unknown>, what: string, isExempt = (): boolean => false): Promise<void> {
     return new Promise((resolve, reject) => {

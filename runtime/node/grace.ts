@@ -1,4 +1,14 @@
-/** The grace period of contexts that are about to stop: their tasks end, and no others start. */
+/**
+ * Stopping an archetype while one of its tasks runs throws the task's result away. If that task charges a card, the
+ * next start cannot tell whether the charge happened. A *grace period* avoids this: running tasks may end, and their
+ * archetypes take the results, but no new task starts.
+ *
+ *     start: work := "job";     \* in a grace period, this section blocks
+ *     collect: out := work;     \* but a context that is here already gets to commit
+ *
+ * `node.close({ graceMilliseconds })` uses it, and so does the hand-over of instances to another process. The period
+ * has a time limit, and this file stops nothing. The caller stops the contexts afterwards.
+ */
 import type { Clock, Environment, MPCalContext, Resource } from '../kernel/index.ts';
 import { partsOf } from '../kernel/owned-resources.ts';
 import { closedFault, numberFault } from '../option-faults.ts';
@@ -12,7 +22,10 @@ export interface CloseOptions {
   readonly graceMilliseconds?: number | undefined;
 }
 
-/** The grace period in milliseconds. `close` may be the listener of an event, so other arguments do not refuse it. */
+/**
+ * Returns the grace period in milliseconds, or the error with which `close` should reject. A host may register `close`
+ * as the listener of an event, so an argument such as "SIGTERM" means 0 and is no error.
+ */
 export function graceOf(options: CloseOptions | undefined, environment: Environment): number | Error {
   const problem = (fault: string): Error => new ResourceError('RESOURCE_BAD_OPTION', `close: ${fault}`);
   if (typeof options === 'number')
@@ -31,17 +44,17 @@ export function graceOf(options: CloseOptions | undefined, environment: Environm
  * if they share a map of tasks with these.
  */
 export function drain(contexts: Iterable<MPCalContext>, clock: Clock, milliseconds: number): Promise<void> {
-  const held = new Map<object | undefined, ContextGrace>();
+  const graceByContext = new Map<object | undefined, ContextGrace>();
   const bound = new Set<Resource>();
   for (const context of contexts) {
     const grace = (graces.get(context) as ContextGrace | undefined) ?? new ContextGrace(context);
     graces.set(context, grace);
-    held.set(context, grace);
+    graceByContext.set(context, grace);
     for (const resource of context.refParams.values()) bound.add(resource);
   }
   for (const part of [...bound].flatMap(partsOf))
-    if (part instanceof Task) held.get(part.caller)?.calls.add(part);
-  const busy = [...held.values()].filter((grace) => grace.begin());
+    if (part instanceof Task) graceByContext.get(part.caller)?.calls.add(part);
+  const busy = [...graceByContext.values()].filter((grace) => grace.begin());
   if (busy.length === 0) return Promise.resolve();
   const timer = setLongTimer(clock, milliseconds, () => {
     for (const grace of busy) grace.end();
@@ -50,25 +63,30 @@ export function drain(contexts: Iterable<MPCalContext>, clock: Clock, millisecon
 }
 
 /**
- * A context that cannot reach a result without starting another call would lose that result if it were held back. So
- * once it has parked for that reason, one section may start calls, and the grace period covers those too.
+ * The grace period of one context. `Task` asks it before each call, and tells it when a call ends.
+ *
+ * There is one exception to the rule that no task starts. A context may be unable to reach a finished result without
+ * starting another call first, and blocking it would lose that result. So once it has parked for that reason, one
+ * section may start calls, and the grace period covers those too.
  */
 class ContextGrace implements Grace {
   /** The tasks whose results the context may still take. */
   readonly calls = new Set<AnyTask>();
   private resolve = (): void => undefined;
+  /** Resolves when no result is outstanding, or the time is up. */
   readonly ended = new Promise<void>((resolve) => (this.resolve = resolve));
   private readonly context: MPCalContext;
-  /** The current section was kept from starting a task. */
-  private isRefused = false;
-  private isExcused = false;
+  /** True if the current section has been kept from starting a task. */
+  private wasTaskRefused = false;
+  /** True while the current section is the exception that may start tasks. Never true once `isOver`. */
+  private mayStartTasks = false;
   private isOver = false;
 
   constructor(context: MPCalContext) {
     this.context = context;
   }
 
-  /** Returns false if there is nothing to wait for. */
+  /** Looks at the tasks now, and again after the next section. Returns false if there is nothing to wait for. */
   begin(): boolean {
     this.review();
     const isRunning = !this.isOver && this.context.currentLabel !== undefined;
@@ -76,12 +94,16 @@ class ContextGrace implements Grace {
     return !this.isOver;
   }
 
+  /** True if the current section may start this task. */
   admits(task: AnyTask): boolean {
-    if (this.isExcused) this.calls.add(task);
-    else this.isRefused = true;
-    return this.isExcused;
+    if (this.mayStartTasks) this.calls.add(task);
+    else this.wasTaskRefused = true;
+    return this.mayStartTasks;
   }
 
+  /**
+   * Ends the period if no result is outstanding, or grants the exception if a result is stuck behind a refused call.
+   */
   review(): void {
     if (this.isOver) return;
     const canTake = this.context.currentLabel !== undefined;
@@ -92,8 +114,8 @@ class ContextGrace implements Grace {
       else if (task.stage === 'ended' && canTake) hasResult = true;
     }
     if (!hasResult && !isRunning) this.end();
-    else if (hasResult && this.isRefused && !this.isExcused) {
-      this.isExcused = true;
+    else if (hasResult && this.wasTaskRefused && !this.mayStartTasks) {
+      this.mayStartTasks = true;
       // The refused task could not wake it, since the context may be parking on another task first.
       this.context.wake();
     }
@@ -101,13 +123,13 @@ class ContextGrace implements Grace {
 
   end(): void {
     this.isOver = true;
-    this.isExcused = false;
+    this.mayStartTasks = false;
     this.resolve();
   }
 
   private nextSection(): void {
-    this.isRefused = false;
-    this.isExcused = false;
+    this.wasTaskRefused = false;
+    this.mayStartTasks = false;
     this.begin();
   }
 }

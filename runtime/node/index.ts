@@ -1,4 +1,4 @@
-/** A node: the network, the storage and the clock of one process, and the archetypes that run on them. */
+/** The exports of the node: the network, storage and clock of one process, and its archetypes. See README.md. */
 export type { NodeMailboxesOptions } from './binding/types.ts';
 export type { CloseOptions } from './grace.ts';
 export type { InstanceQuery, Instances, InstancesOptions } from './instances/instances.ts';

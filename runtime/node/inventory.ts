@@ -1,7 +1,7 @@
 /**
- * The inventory of a store says whose data it holds, and what they are. It lies among the data, so a copy or a backup has
- * it too. No entry reaches the disk later than the changes of the sections that it describes. Only this module reads and
- * writes it, and released versions read the same keys.
+ * Stored bytes do not say what they mean. Node 2 could be started on the directory of node 1, or an edited spec could
+ * read an old variable as something else, and both would run on with wrong data. So each store has an *inventory*,
+ * which says whose data it holds and what they are. A start that contradicts it is refused.
  *
  * | key | says | a start is refused if |
  * | --- | --- | --- |
@@ -9,8 +9,11 @@
  * | `binding:NAME:` | what a default name stands for | the name now stands for something else |
  * | `node:contents` | all that the launcher keeps there | the launcher would leave some of it behind |
  *
- * A host program may open a part of its data, or open it late. So only the launcher, which knows the whole run in advance,
- * writes and compares the contents.
+ * The inventory lies among the data, so a copy or a backup has it too. No entry reaches the disk later than the changes
+ * of the sections that it describes. Only this module reads and writes it, and released versions read the same keys.
+ *
+ * A host program may open only a part of its data, or open it late. So only the launcher, which knows the whole run in
+ * advance, writes and compares the contents.
  */
 import type { DurableStore, Storage, StorageOperation } from '../kernel/index.ts';
 import { directoryOf } from '../resources/durable/directory-size.ts';
@@ -25,14 +28,18 @@ export const ownerKey = 'node:owner';
 const contentsKey = 'node:contents';
 const ownerPrefix = 'the node ';
 
-/** The form in which the data have the model values of the configuration. */
+/** Says whether the stored data have the model values of the configuration as such, or as strings. */
 export type FormOfIds = 'strings' | 'model values';
 
+/** The launcher's list of what it keeps in a store. The names of the fields are stored. */
 export interface Contents {
   /** Such as `the variable disk of 2`. Stored data and users' settings have these texts, so they must never change. */
   readonly entries: readonly string[];
   readonly formOfIds: FormOfIds;
-  /** The lines that the file CONTENTS had at the time. Release 0.3.0 keeps its entries there, beside the store. */
+  /**
+   * The lines that the file CONTENTS had when this list was written. Release 0.3.0 keeps its entries in that file,
+   * beside the store.
+   */
   readonly fileLines: readonly string[];
   /** The names of the constants that a file of settings gave, if any. */
   readonly constantsOfFile?: readonly string[];
@@ -76,8 +83,14 @@ export async function readInventory(
 }
 
 /**
- * The file stays as it is, because it guards the directory after a rollback to 0.3.0. That release may then add lines, and
- * its user may delete some. So the changes to the file since our last write count, and the rest of it does not.
+ * Applies to the stored list whatever has changed in the file CONTENTS since the list was written.
+ *
+ * We never change that file, because it guards the directory after a rollback to 0.3.0. That release may then add
+ * lines, and its user may delete some. For example:
+ *
+ *     stored entries   a b c     (written when the file had a b)
+ *     the file now     b d       (a was deleted, and d added)
+ *     result           b c d
  */
 function withChangesOfFile(stored: Contents | undefined, fileLines: readonly string[]): Contents {
   if (stored === undefined) return { entries: fileLines, formOfIds: 'model values', fileLines };
@@ -102,7 +115,7 @@ export function entriesLeftBy(resumed: Iterable<string>, contents: Contents | un
   return contents?.entries.filter((entry) => !known.has(entry)) ?? [];
 }
 
-/** Resolves with what a default name stands for. A new name gets `meaning`, in the store's next batch. */
+/** Resolves with what a default name has stood for so far. A new name gets `meaning`, in the store's next batch. */
 export async function settleMeaning(store: DurableStore, name: string, meaning: string): Promise<string> {
   const key = `binding:${escapedName(name)}:`;
   const stored = (await store.storage.entries(key))[0]?.[1];
@@ -119,10 +132,12 @@ function ownerOf(self: Value | undefined): string {
 }
 
 /**
- * Refuses the directory of another node with STORAGE_IDENTITY_MISMATCH, and then closes it.
+ * Checks that a directory belongs to this node. If it belongs to another, closes it and rejects with
+ * STORAGE_IDENTITY_MISMATCH.
  *
- * A directory gets its owner with the first write. An earlier version has stored none, and a node that opens such a
- * directory by mistake must not claim it before its resources have had their chance to refuse the data.
+ * A directory without an owner gets one with its first write, and not when it opens. It may come from an earlier
+ * release, which stored no owner. A node that opens it by mistake must not claim it before its resources have had their
+ * chance to refuse the data.
  */
 export async function ownedStorage(
   storage: IdentifiedStorage,
@@ -148,6 +163,7 @@ export async function ownedStorage(
   }
 }
 
+/** The same storage, except that its first batch begins with `operation`. */
 function writingFirst(operation: StorageOperation, storage: IdentifiedStorage): IdentifiedStorage {
   const unwritten = [operation];
   const write: Storage['write'] = (batch) =>

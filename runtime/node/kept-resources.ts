@@ -1,7 +1,17 @@
 /**
  * A node keeps the host's resources open between runs, and closes them when it closes. But a host may create resources
- * for each of a million runs. So the node holds on to a resource only while closing it would make a difference. It refers
- * to the others weakly, and they leave memory once the host has dropped them.
+ * for each of a million runs, and a list of them all would grow without bound.
+ *
+ * So the node holds a resource strongly only while closing it would make a difference. It refers to the others weakly,
+ * and they leave memory once the host has dropped them.
+ *
+ * | resource | held strongly |
+ * | --- | --- |
+ * | one whose `close` may free a file, a socket or a stored name | until somebody closes it |
+ * | an endpoint or a channel to or from the host | while the host waits on it |
+ * | a timer, a task, a variable in memory and the like | never |
+ *
+ * The node cannot see what the `close` of an unknown class does, so it puts those in the first row.
  */
 import { Resource } from '../kernel/index.ts';
 import type { Carrier } from '../kernel/index.ts';
@@ -18,7 +28,11 @@ const awaitableKinds = [
 ];
 type Awaitable = InstanceType<(typeof awaitableKinds)[number]>;
 
-/** Their `close` concerns only those who can reach the resource. A timer that is set can reach it too. */
+/**
+ * The `close` methods whose effect only a holder of the resource could notice, so an unreachable resource needs no
+ * call. A timer that is set counts as a holder. Methods are compared instead of classes, since a subclass may override
+ * `close`.
+ */
 const harmlessCloses = new Set<unknown>(
   [
     ...awaitableKinds,
@@ -35,19 +49,23 @@ const harmlessCloses = new Set<unknown>(
   ].map(({ prototype }) => prototype.close),
 );
 
-/** A list is cleaned when it has doubled, and grown by this many entries. */
+/**
+ * A collection drops its dead entries when it exceeds twice its last size plus this, which takes constant amortised
+ * time.
+ */
 const slack = 8;
 
 export class KeptResources {
-  /** The node counts as one user of each, so no context closes them. */
+  /** The resources that were added. The node counts as one user of each, so no context closes them. */
   private readonly known = new WeakSet<Resource>();
+  /** The stores and hubs that these resources use. They close after the resources. */
   private readonly carriers = new Set<Carrier>();
   /** All known resources, in the order of their arrival. */
   private references: WeakRef<Resource>[] = [];
   private referencesLimit = slack;
-  /** Those that may hold a file, a socket or a stored name, until somebody closes them. */
+  /** Strong references to the resources that may hold a file, a socket or a stored name. Closing one removes it. */
   private readonly unclosed = new Set<Resource>();
-  /** Those on which the host waits, or did so lately. */
+  /** Strong references to the resources on which the host waits, or did so lately. */
   private readonly awaited = new Set<Awaitable>();
   private awaitedLimit = slack;
 
@@ -72,7 +90,7 @@ export class KeptResources {
     return userCountOf(resource) === Number(this.known.has(resource));
   }
 
-  /** As `OwnedResources.close`. */
+  /** Gives up the node's use of everything, and closes what nobody else uses. See `OwnedResources.close`. */
   close(closeOne: (thing: Carrier) => Promise<void>): Promise<void> {
     const all = this.all();
     for (const resource of all) {
@@ -106,7 +124,10 @@ export class KeptResources {
     this.referencesLimit = 2 * this.references.length + slack;
   }
 
-  /** False if the resource reports its waits to another node. */
+  /**
+   * Arranges to hold the resource while the host waits on it. Returns false if that is impossible, because another node
+   * has taken its only listener.
+   */
   private followWaits(part: Resource): boolean {
     if (!isAwaitable(part)) return true;
     if (part.onAwaited !== undefined) return false;

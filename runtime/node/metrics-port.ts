@@ -1,3 +1,7 @@
+/**
+ * Prometheus collects metrics over HTTP, but many hosts have no HTTP server. This is a minimal one, which answers
+ * `/metrics` and optionally a health check. It has neither TLS nor authentication. metrics.ts produces the text.
+ */
 import type { ServerResponse } from 'node:http';
 import { reasonOf } from '../kernel/errors.ts';
 import { formatAddress, parseAddress } from '../net/index.ts';
@@ -6,7 +10,7 @@ import { rule } from '../option-faults.ts';
 import { checkResourceOptions } from '../resources/options.ts';
 
 export interface MetricsPort {
-  /** With the actual port. */
+  /** The `host:port` on which it listens. If port 0 was asked for, this has the port that the system chose. */
   readonly address: string;
   /** Closes the port and every connection to it. */
   close(): Promise<void>;

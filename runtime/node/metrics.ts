@@ -1,3 +1,13 @@
+/**
+ * An operator wants to see where archetypes wait, how slow the disk is, and what the network drops. The scheduler, the
+ * store and the hub count these things anyway, in plain numbers. This file reads those numbers at each scrape, and
+ * renders them in Prometheus' text format:
+ *
+ *     mpcal_commits_total{label="AServer.serve"} 42
+ *
+ * prom-client only formats the text, and is loaded at the first scrape. Nothing is registered with it, so the host's
+ * own metrics and those of other nodes in the process are not affected.
+ */
 import { activityOf } from '../kernel/activity.ts';
 import type { Durations, LabelActivity } from '../kernel/activity.ts';
 import { ContextConfigError, loadFailure } from '../kernel/errors.ts';
@@ -13,10 +23,11 @@ export interface MetricSources {
   readonly scheduler: Scheduler;
   readonly hub?: Hub | undefined;
   readonly store?: DurableStore | undefined;
-  /** The program's own. */
+  /** Further histograms that the program keeps itself. */
   readonly histograms?: readonly Histogram[] | undefined;
 }
 
+/** The part of `Instances` that the metrics read. */
 interface Counted {
   readonly name: string;
   readonly census: Census;
@@ -56,7 +67,7 @@ export async function runtimeMetrics(sources: MetricSources): Promise<string> {
   return nodeMetrics(sources, []);
 }
 
-/** The same, with the counts of a node's instances. */
+/** Like `runtimeMetrics`, and adds the counts of a node's instances. */
 export async function nodeMetrics(
   { scheduler, hub, store, histograms = [] }: MetricSources,
   instances: readonly Counted[],
@@ -102,7 +113,7 @@ async function storeMetrics({ syncs, storage }: DurableStore): Promise<Metric[]>
   const metrics = [histogram({ name: 'mpcal_sync_seconds', help, series: [[{}, syncs]] })];
   const directory = directoryOf(storage);
   if (directory === undefined) return metrics;
-  // The other metrics matter most when the disk has failed.
+  // A failure is ignored, because the other metrics matter most when the disk has failed.
   const bytes = await directoryBytes(directory).catch(() => undefined);
   if (bytes !== undefined)
     metrics.push({
@@ -152,11 +163,12 @@ async function instanceMetrics(instances: readonly Counted[]): Promise<Metric[]>
 function histogram({ name, help, series }: Histogram): Metric {
   const values = series.flatMap(([labels, { boundsMilliseconds, counts, totalMilliseconds }]) => {
     let count = 0;
-    const buckets = boundsMilliseconds.map((bound, bucket) => ({
-      metricName: `${name}_bucket`,
-      labels: { le: bound === Infinity ? '+Inf' : bound / 1000, ...labels },
-      value: (count += counts[bucket] ?? 0),
-    }));
+    // Prometheus' buckets are cumulative, and ours are not.
+    const buckets = boundsMilliseconds.map((bound, bucket) => {
+      count += counts[bucket] ?? 0;
+      const le = bound === Infinity ? '+Inf' : bound / 1000;
+      return { metricName: `${name}_bucket`, labels: { le, ...labels }, value: count };
+    });
     return [
       ...buckets,
       { metricName: `${name}_sum`, labels, value: totalMilliseconds / 1000 },

@@ -1,6 +1,7 @@
 /**
  * Some methods of a node take schemas before their options. Without a type check, `node.tcpMailboxes({ local })` would
- * take the options for a schema, and fail much later. A program that only sends works that way, so this is no refusal.
+ * take the options for a schema, and fail much later. The node detects this mistake, warns, and uses the object as the
+ * options. It does not refuse the call, because a program that only sends works despite the mistake.
  */
 import type { Environment } from '../kernel/index.ts';
 import { ResourceError } from '../resources/errors.ts';

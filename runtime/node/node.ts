@@ -1,3 +1,18 @@
+/**
+ * To run an archetype, a host program needs a scheduler, a hub, a store and one resource for each `ref` parameter. It
+ * must later close them all in the right order, or committed changes never reach the disk or the peers. `SystemNode`
+ * does this work for one process.
+ *
+ * The class has three groups of methods:
+ *
+ * - `tcpMailboxes`, `endpoint`, `persistent` and the like create a resource on the node's hub, store and clock.
+ * - `run` and `start` go through `launch`, which binds the parameters, creates a context and runs it. `instances` runs
+ *   many stored processes of one archetype (instances/instances.ts).
+ * - `close` goes through `shutDown`, which stops the archetypes, then the resources, and last the store and the hub.
+ *
+ * The node adds nothing to the meaning of a section, which is the kernel's job. It does not restart anything either. If
+ * an archetype fails, the whole node closes, which to its peers looks like a crash.
+ */
 import type { StateHome } from '../kernel/durable-state/keeper.ts';
 import type { DurableStateOptions } from '../kernel/durable-state/migration.ts';
 import { ContextConfigError, Resource, withAssumptions, withScheduler } from '../kernel/index.ts';
@@ -27,8 +42,8 @@ import type { Schema } from '../schema/index.ts';
 import { toTlaString, toValue } from '../tla/index.ts';
 import type { Plain } from '../tla/index.ts';
 import { Binder, Binding, startOf } from './binding/binder.ts';
-import type { Given } from './binding/binder.ts';
-import { openParameters } from './binding/plan.ts';
+import type { StartArguments } from './binding/binder.ts';
+import { unboundParameters } from './binding/plan.ts';
 import type {
   HostBindings,
   HostParams,
@@ -92,7 +107,8 @@ export interface NodeCrdtOptions extends Pick<resources.CrdtOptions, 'peers' | '
   readonly durable?: boolean;
 }
 
-interface Parts {
+/** The parts that `openNode` has created. The node owns them from then on. */
+interface NodeParts {
   readonly scheduler: Scheduler;
   readonly hub: Hub;
   readonly store: DurableStore | undefined;
@@ -113,28 +129,33 @@ export class SystemNode<Self = Plain> {
   readonly hub: Hub;
   readonly store: DurableStore | undefined;
   readonly scheduler: Scheduler;
-  private readonly parts: Parts;
+  private readonly parts: NodeParts;
+  /** The resources that outlive a start. No context closes them, so the node must. */
   private readonly kept: KeptResources;
+  /** The contexts of `run` and `start`, until they have closed. One that has failed stays here for `shutDown`. */
   private readonly contexts = new Set<MPCalContext>();
-  /** By name. Undefined while they open. */
+  /** The results of `instances`, by name. An entry is undefined while it opens, which reserves the name. */
   private readonly allInstances = new Map<string, Instances | undefined>();
   private readonly hostEnds = new HostEnds();
   private readonly binder: Binder = new Binder(this, (resource) => this.own(resource));
   private readonly metricsPorts: Promise<MetricsPort>[] = [];
   private readonly nestedResources = new Set<Pick<resources.NestedArchetype, 'inspect' | 'close'>>();
-  /** The reads from the storage that have not finished. */
+  /** The resources and states that are still being read from the storage. `shutDown` waits for them. */
   private readonly opening = new Set<Promise<unknown>>();
-  /** Fails if the node has closed without waiting for everything. */
+  /** Fails if `shutDown` has timed out. A `run` whose context is stuck in closing then rejects instead of hanging. */
   private readonly abandoned = new FailureSignal();
+  /** The calls of `run` and `start` so far, including those that were refused. */
   private startCount = 0;
+  /** The result of `shutDown`. Once it is set, no archetype starts. */
   private closing: Promise<void> | undefined = undefined;
-  /** A `close` that began with a grace period. `closing` is set when that is over. */
-  private graceful: Promise<void> | undefined = undefined;
-  /** The failure of a section that was stopped while others were deciding on it. */
-  private doubt: Error | undefined = undefined;
+  /** The result of a `close` with a grace period. `closing` stays undefined until that period is over. */
+  private gracefulClosing: Promise<void> | undefined = undefined;
+  /** The failure of a section that was stopped while other nodes were deciding on it. `close` rejects with it. */
+  private sectionInDoubt: Error | undefined = undefined;
+  /** The first failure of an archetype, with which every `run` rejects. It is boxed since any value can be thrown. */
   private failure: { readonly error: unknown } | undefined = undefined;
 
-  constructor(self: Self, parts: Parts) {
+  constructor(self: Self, parts: NodeParts) {
     const { scheduler, hub, store } = parts;
     this.self = self;
     this.parts = parts;
@@ -229,7 +250,7 @@ export class SystemNode<Self = Plain> {
     this.requireOpen();
     if (!durable) return this.own(resources.newCrdt(type, all));
     const store = this.storeFor(`the durable CRDT ${name}`);
-    return this.own(await this.opened(resources.newCrdt(type, { ...all, store })));
+    return this.own(await this.trackOpening(resources.newCrdt(type, { ...all, store })));
   }
 
   /** Reads TRUE once the timeout and a random part of the offset have passed. A write restarts it. */
@@ -265,7 +286,7 @@ export class SystemNode<Self = Plain> {
     options: resources.PersistentVariableOptions<T> = {},
   ): Promise<PersistentVariable<T>> {
     const store = this.storeFor(`the persistent variable ${name}`);
-    return this.own(await this.opened(PersistentVariable.open(name, store, initial, options)));
+    return this.own(await this.trackOpening(PersistentVariable.open(name, store, initial, options)));
   }
 
   /** A variable that this node shares with other nodes. It is on disk if the node has storage. */
@@ -281,7 +302,7 @@ export class SystemNode<Self = Plain> {
     const opening =
       checked?.then(() => resources.newReplicatedVariable(all)) ?? resources.newReplicatedVariable(all);
     // Even a node that has begun to close must own it, so that the replica stops before the hub and the store.
-    await this.opened(opening.then((variable) => this.kept.add(variable)));
+    await this.trackOpening(opening.then((variable) => this.kept.add(variable)));
     return opening;
   }
 
@@ -329,18 +350,24 @@ export class SystemNode<Self = Plain> {
     if (this.allInstances.has(key))
       throw new ContextConfigError(`the instances ${key} are open already; give each kind its own name`);
     const { scheduler, clock, binder } = this;
-    const home = { store, scheduler, clock, binder, keep: (resource: Resource) => this.kept.add(resource) };
+    const services = {
+      store,
+      scheduler,
+      clock,
+      binder,
+      keep: (resource: Resource) => this.kept.add(resource),
+    };
     this.allInstances.set(key, undefined);
     const open = async (): Promise<Instances> => {
       const id = toTlaString(toValue(this.self as Plain));
-      const opened = await Instances.open(key, factory, { ...options } as never, home, id);
-      this.allInstances.set(key, opened);
-      if (this.graceful !== undefined) opened.hold();
-      if (this.closing !== undefined) await opened.close();
-      return opened;
+      const trackOpening = await Instances.open(key, factory, { ...options } as never, services, id);
+      this.allInstances.set(key, trackOpening);
+      if (this.gracefulClosing !== undefined) trackOpening.hold();
+      if (this.closing !== undefined) await trackOpening.close();
+      return trackOpening;
     };
     try {
-      return (await this.opened(open())) as never;
+      return (await this.trackOpening(open())) as never;
     } catch (error) {
       this.allInstances.delete(key);
       throw error;
@@ -380,16 +407,27 @@ export class SystemNode<Self = Plain> {
   close(options?: CloseOptions): Promise<void> {
     const grace = graceOf(options, this.environment);
     if (grace instanceof Error) return Promise.reject(grace);
-    if (grace === 0 || this.closing !== undefined) return (this.closing ??= this.shutDown());
+    if (grace === 0 || this.closing !== undefined) {
+      this.closing ??= this.shutDown();
+      return this.closing;
+    }
     for (const instances of this.allInstances.values()) instances?.hold();
-    return (this.graceful ??= drain(this.allContexts(), this.environment.clock, grace).then(() =>
+    this.gracefulClosing ??= drain(this.allContexts(), this.environment.clock, grace).then(() =>
       this.close(),
-    ));
+    );
+    return this.gracefulClosing;
   }
 
+  /**
+   * The life of one start: check the options, bind the parameters, open the stored state, run the context, and release
+   * what was created for it.
+   *
+   * An error before the context exists *refuses* the start, and the node goes on. A later error fails the node.
+   * @param onStarted Given by `start`. It gets the resources just before the first section runs.
+   */
   private async launch<Bindings>(
     factory: Factory<Bindings>,
-    passed: RunOptions & Partial<Given> = {},
+    passed: RunOptions & Partial<StartArguments> = {},
     configs: readonly MPCalContextConfig[],
     onStarted?: (resources: object) => void,
   ): Promise<void> {
@@ -398,50 +436,54 @@ export class SystemNode<Self = Plain> {
     this.requireOpen();
     this.startCount += 1;
     const given = { self: this.self, ...bindings };
-    const options = durable === true ? {} : durable === false ? undefined : durable;
-    const isInstance = bindings.self !== undefined || options?.name !== undefined;
-    const claims = [this.hostEnds.claim(given.params)];
-    const made = new Binding();
+    const durableOptions = durableOptionsOf(durable);
+    // A start with an id or a name of its own is probably one of several, so the node expects further starts.
+    const isOneOfSeveral = bindings.self !== undefined || durableOptions?.name !== undefined;
+    const attachments = [this.hostEnds.attach(given.params)];
+    const binding = new Binding();
     const ended = new AbortController();
     let home: StateHome | undefined;
     let context: MPCalContext | undefined;
     try {
       checkStart(`node.${method}`, factory, passed, this.environment);
-      const all = [withAssumptions({ waive }), ...configs];
-      const isBound = this.bind(factory, method, given, configs, made);
-      claims.push(this.hostEnds.claim(made.params));
-      if (made.opening.length > 0) await this.opened(Promise.all(made.opening));
-      // The node may have closed meanwhile.
-      if (options !== undefined && this.closing === undefined) home = await this.stateHome(options);
-      if ((this.closing ?? this.graceful) === undefined) {
-        if (home !== undefined) all.unshift(withStateHome(home));
-        const complete = !isBound ? given : { ...given, params: { ...given.params, ...made.params } };
-        context = factory(complete as Bindings, withScheduler(this.parts.scheduler), ...all);
+      const allConfigs = [withAssumptions({ waive }), ...configs];
+      const isBound = this.bind(factory, method, given, configs, binding);
+      attachments.push(this.hostEnds.attach(binding.params));
+      if (binding.opening.length > 0) await this.trackOpening(Promise.all(binding.opening));
+      // The node may begin to close during each of these waits.
+      if (durableOptions !== undefined && this.closing === undefined)
+        home = await this.stateHome(durableOptions);
+      if (this.closing === undefined && this.gracefulClosing === undefined) {
+        if (home !== undefined) allConfigs.unshift(withStateHome(home));
+        const complete = isBound ? { ...given, params: { ...given.params, ...binding.params } } : given;
+        context = factory(complete as Bindings, withScheduler(this.parts.scheduler), ...allConfigs);
         this.recoverFiles(context);
-        const reachable = reachableByHost(context, made, method);
+        const reachable = resourcesReachableByHost(context, binding, method);
         for (const resource of reachable) this.kept.add(resource);
-        for (const work of made.work) work(ended.signal).catch((error: unknown) => this.fail(error));
-        onStarted?.({ ...Object.fromEntries(context.refParams), ...made.resources });
+        for (const work of binding.work) work(ended.signal).catch((error: unknown) => this.fail(error));
+        onStarted?.({ ...Object.fromEntries(context.refParams), ...binding.resources });
+
         await this.runContext(context);
-        const [ofHost, ofNode] = claims;
-        ofHost?.finish(!isInstance && this.closing === undefined);
-        ofNode?.finish(this.closing === undefined);
-        // A resource may have gained parts.
+
+        const [passedByHost, createdByNode] = attachments;
+        passedByHost?.finish(!isOneOfSeveral && this.closing === undefined);
+        createdByNode?.finish(this.closing === undefined);
+        // A map may have gained elements during the run, and the node must keep those too.
         for (const resource of reachable) this.kept.add(resource);
-        await this.release(made, method);
+        await this.release(binding, method);
       }
     } catch (error) {
-      // A program with one archetype has nothing left to do, and must be able to end.
-      if (context === undefined && (isInstance || this.startCount > 1)) {
-        for (const claim of claims) claim.refuse(error);
-        await Promise.all([home?.variable.close(), this.binder.discard(made)]);
+      // If a program's only start is refused, it has nothing left to do. Its node then closes, so the process can end.
+      if (context === undefined && (isOneOfSeveral || this.startCount > 1)) {
+        for (const attachment of attachments) attachment.refuse(error);
+        await Promise.all([home?.variable.close(), this.binder.discard(binding)]);
         throw error;
       }
       this.fail(error);
     }
-    if (made.work.length > 0) ended.abort();
-    // The failure comes first, since it explains whatever was lost on closing.
-    await (this.closing ?? this.graceful)?.catch(() => undefined);
+    if (binding.work.length > 0) ended.abort();
+    // An error of closing is dropped here, because the archetype's failure explains whatever was lost.
+    await (this.closing ?? this.gracefulClosing)?.catch(() => undefined);
     if (this.failure !== undefined) throw this.failure.error;
   }
 
@@ -451,30 +493,34 @@ export class SystemNode<Self = Plain> {
       if (part instanceof FileSystem) part.recoverFrom(this.store);
   }
 
-  /** False if the host has given all resources, or if the factory does not say what the spec maps. */
+  /**
+   * Creates the resources that the host has left to the node, and adds them to `binding`. Returns false if the host has
+   * given all resources, or if the factory is a wrapper that does not say what the spec maps.
+   */
   private bind(
     factory: object,
     method: Method,
-    given: Given,
+    given: StartArguments,
     configs: readonly MPCalContextConfig[],
-    made: Binding,
+    binding: Binding,
   ): boolean {
     const archetype = linkedArchetypes.get(factory);
     if (archetype === undefined) return false;
     this.binder.requireOneSource(archetype, given.params);
-    if (openParameters(archetype, given.params ?? {}).length === 0) return false;
-    this.binder.bind(startOf(archetype, method, given, this.store !== undefined, configs), made);
+    if (unboundParameters(archetype, given.params ?? {}).length === 0) return false;
+    this.binder.bind(startOf(archetype, method, given, this.store !== undefined, configs), binding);
     return true;
   }
 
   /** Lets go of what the node has created for a start. The context has closed whatever it alone could reach. */
-  private async release(made: Binding, method: Method): Promise<void> {
+  private async release(binding: Binding, method: Method): Promise<void> {
     if (this.closing !== undefined) return;
-    for (const part of Object.values(made.params).flatMap(partsOf))
+    for (const part of Object.values(binding.params).flatMap(partsOf))
       if (hasTimers(part) && this.kept.isUnused(part)) part.onUnused();
-    await this.binder.release(made, method);
+    await this.binder.release(binding, method);
   }
 
+  /** Closes the node because an archetype has failed. Open calls of the host reject with the same failure. */
   private fail(error: unknown): void {
     this.failure ??= { error };
     void this.close().catch(() => undefined);
@@ -485,6 +531,10 @@ export class SystemNode<Self = Plain> {
     return [...this.contexts, ...[...this.allInstances.values()].flatMap((one) => one?.contexts ?? [])];
   }
 
+  /**
+   * Closes the layers from the top down, since each still needs those below it. A step that fails or times out does not
+   * keep the later ones from running.
+   */
   private async shutDown(): Promise<void> {
     const { limit } = this.parts;
     const contexts = [...this.contexts];
@@ -498,24 +548,28 @@ export class SystemNode<Self = Plain> {
     const instances = [...this.allInstances].flatMap(([name, one]) =>
       one === undefined ? [] : [limit.within(one.close(), `the instances ${name}`)],
     );
+    // 1. Stop all sections, and wait until their commits are on disk.
     await settle([...contexts.map((context) => this.stop(context)), ...instances, openings]);
+    // 2. Close the resources that belong to a single context.
     await settle(
       contexts.map((context) => limit.within(context.close(), `the resources of ${context.archetype.name}`)),
     );
-    // Nested archetypes use the node's other resources, so they stop first.
-    const bound = this.kept
+    // 3. Stop the nested archetypes, which use the node's other resources.
+    const nestedOfHost = this.kept
       .all()
       .filter((part) => part instanceof resources.NestedArchetype && this.kept.isUnused(part));
-    const nested = [...new Set([...this.nestedResources, ...bound])];
+    const nested = [...new Set([...this.nestedResources, ...nestedOfHost])];
     await settle(nested.map((one) => limit.within(one.close(), 'a nested archetype')));
+    // 4. Close the remaining resources, and then the store and the hub.
     await settle([this.kept.close((part) => this.closePart(part))]);
-    const parts = failures.flatMap((one) =>
+
+    const errors = failures.flatMap((one) =>
       one instanceof AggregateError ? (one.errors as unknown[]) : [one],
     );
-    const timeout = parts.find((failure) => hasCode(failure, 'CLOSE_TIMED_OUT'));
+    const timeout = errors.find((failure) => hasCode(failure, 'CLOSE_TIMED_OUT'));
     if (timeout !== undefined) this.abandoned.fail(timeout as Error);
     if (failures.length > 0) throw timeout ?? failures.at(-1);
-    if (this.doubt !== undefined) throw this.doubt;
+    if (this.sectionInDoubt !== undefined) throw this.sectionInDoubt;
   }
 
   private async stop(context: MPCalContext): Promise<void> {
@@ -530,16 +584,18 @@ export class SystemNode<Self = Plain> {
 
   private closePart(part: Carrier): Promise<void> {
     const { limit, hub, store } = this.parts;
+    // The hub and lingering resources wait for their peers, under time limits of their own.
     const isExempt = (): boolean => part === hub || isLingering(part);
     return limit.within(part.close(), part === store ? 'its storage' : part.constructor.name, isExempt);
   }
 
+  /** Runs a context to its end, and closes it. */
   private async runContext(context: MPCalContext): Promise<void> {
     this.contexts.add(context);
     try {
       await context.run();
     } catch (error) {
-      if (hasCode((error as Error).cause, 'RESOURCE_IN_DOUBT')) this.doubt ??= error as Error;
+      if (hasCode((error as Error).cause, 'RESOURCE_IN_DOUBT')) this.sectionInDoubt ??= error as Error;
       throw error;
     }
     await new Promise<void>((resolve, reject) => {
@@ -550,10 +606,11 @@ export class SystemNode<Self = Plain> {
   }
 
   private stateHome({ name = 'main', ...options }: DurableOptions): Promise<StateHome> {
-    return this.opened(openStateHome(this.storeFor('a durable archetype'), name, options));
+    return this.trackOpening(openStateHome(this.storeFor('a durable archetype'), name, options));
   }
 
-  private async opened<T>(reading: Promise<T>): Promise<T> {
+  /** Settles as `reading` does, and makes `shutDown` wait for it. */
+  private async trackOpening<T>(reading: Promise<T>): Promise<T> {
     this.opening.add(reading);
     try {
       return await reading;
@@ -589,6 +646,10 @@ export class SystemNode<Self = Plain> {
     };
   }
 
+  /**
+   * Keeps a resource open until the node closes. One that is created inside the `params` of `node.instances` is left
+   * alone, because it belongs to that instance's stay.
+   */
   private own<Kind extends Resource>(resource: Kind): Kind {
     if (isCreating()) return resource;
     // A node that has begun to close owns it too, so that it has stopped before the store and the hub do.
@@ -598,11 +659,17 @@ export class SystemNode<Self = Plain> {
   }
 }
 
+/** Undefined if the archetype is not durable. */
+function durableOptionsOf(durable: boolean | DurableOptions): DurableOptions | undefined {
+  if (durable === false) return undefined;
+  return durable === true ? {} : durable;
+}
+
 /** The node keeps these open, because the host may give them to a later archetype. */
-function reachableByHost(context: MPCalContext, made: Binding, method: Method): Resource[] {
-  const bound = new Set(Object.values(made.params));
+function resourcesReachableByHost(context: MPCalContext, binding: Binding, method: Method): Resource[] {
+  const bound = new Set(Object.values(binding.params));
   const ofHost = [...context.refParams.values()].filter((resource) => !bound.has(resource));
-  return method === 'start' ? [...ofHost, ...Object.values(made.resources)] : ofHost;
+  return method === 'start' ? [...ofHost, ...Object.values(binding.resources)] : ofHost;
 }
 
 function hasTimers(

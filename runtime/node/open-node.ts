@@ -1,3 +1,14 @@
+/**
+ * `openNode` is where a host program begins. It turns a few options into the parts that all archetypes of a process
+ * share: a scheduler, a durable store and a hub. It hands them to a `SystemNode` (node.ts), which runs the archetypes.
+ *
+ *     const node = await openNode({ self: 1, listen: '127.0.0.1:8001', directory: 'data/1' });
+ *     await node.run(newAServer, { params: { timeout: 500 } });
+ *     await node.close();
+ *
+ * The options are checked before anything opens. The storage opens before the socket, so peers never reach a node whose
+ * directory turns out to be locked or to belong to another node. `openNode` does not contact any peer.
+ */
 import { strictSchedulers } from '../kernel/assumptions/audit.ts';
 import { ContextConfigError, DurableStore, nameNode, nodeEnvironment, Scheduler } from '../kernel/index.ts';
 import type { Environment, SchedulerOptions, Storage } from '../kernel/index.ts';
@@ -63,6 +74,9 @@ const optionRules: Rules<NodeOptions<Plain>> = {
   storage: rule.object('an open storage (await it, or give a path as directory)'),
 };
 
+/** Matches `0.0.0.0:8001`, `[::]:8001` and `:8001`. */
+const allInterfaces = /^(0\.0\.0\.0|\[::\]|):\d+$/;
+
 /** Opens the storage, then listens. If either fails, nothing stays open. */
 export async function openNode<Self extends Plain = string>(
   options: NodeOptions<Self>,
@@ -82,14 +96,11 @@ export async function openNode<Self extends Plain = string>(
   const scheduler = new Scheduler(environment, options.scheduler);
   if (options.strict === true) strictSchedulers.add(scheduler);
   if (self !== undefined) nameNode(scheduler, toTlaString(toValue(self)));
-  const storage =
-    directory === undefined
-      ? options.storage
-      : await ownedStorage(
-          await (environment.simulation?.openStorage(directory) ?? openLevelStorage(directory)),
-          directory,
-          ids,
-        );
+  let { storage } = options;
+  if (directory !== undefined) {
+    const disk = await (environment.simulation?.openStorage(directory) ?? openLevelStorage(directory));
+    storage = await ownedStorage(disk, directory, ids);
+  }
   const store = storage && new DurableStore(storage, scheduler);
   try {
     // A simulated process has written no real files.
@@ -102,6 +113,7 @@ export async function openNode<Self extends Plain = string>(
       advertisedAddress: advertise,
       transport,
     });
+    // Peers recognise the next life of this node by the id of its data, even if it has no fixed address.
     const incarnation = storage && incarnationOf(storage);
     if (incarnation !== undefined) hub.nameAfter(incarnation);
     return new SystemNode((self ?? hub.advertisedAddress) as Self, {
@@ -130,6 +142,7 @@ function secureTransport(options: NodeOptions<Plain>, environment: Environment):
   );
 }
 
+/** The first mistake in the options, in words for the user. Undefined if there is none. */
 function faultOf(options: NodeOptions<Plain>): string | undefined {
   if (!isFields(options as unknown)) return 'expected options such as { self, listen, directory }';
   const { self, listen, advertise, directory, storage, tls, transport } = options;
@@ -143,6 +156,6 @@ function faultOf(options: NodeOptions<Plain>): string | undefined {
   if (tls !== undefined && transport !== undefined) return 'give either tls or transport, not both';
   if (self !== undefined) return undefined;
   if (listen === undefined) return 'the node needs an id. Give self, or listen to use the address as the id.';
-  if (advertise !== undefined || !/^(0\.0\.0\.0|\[::\]|):\d+$/.test(listen)) return undefined;
+  if (advertise !== undefined || !allInterfaces.test(listen)) return undefined;
   return `peers cannot dial ${listen}, so it cannot be the id. Give self or advertise, or listen on one interface.`;
 }

@@ -1,4 +1,8 @@
-/** The options of a node's methods, where the node itself reads them or supplies defaults. */
+/**
+ * A host without a type check can misspell an option, and an ignored `durable` would lose data in silence. These are
+ * the rules for the options that the node reads itself, or for which it supplies defaults. Each resource checks its
+ * own.
+ */
 import { ContextConfigError } from '../kernel/index.ts';
 import type { Environment } from '../kernel/index.ts';
 import { bindingRules, checkContextOptions } from '../kernel/options.ts';
@@ -7,7 +11,7 @@ import { faultText, optionFaults, rule, watchful } from '../option-faults.ts';
 import type { Policy, Rules } from '../option-faults.ts';
 import { durableStateRules } from '../resources/durable/durable-state.ts';
 import { mailboxesRules } from '../resources/mailboxes/mailboxes.ts';
-import type { Given } from './binding/binder.ts';
+import type { StartArguments } from './binding/binder.ts';
 import type { DurableOptions, NodeCrdtOptions, RunOptions } from './node.ts';
 
 export const nodeMailboxesRules: typeof mailboxesRules = { ...mailboxesRules, hub: true, local: true };
@@ -19,16 +23,19 @@ export const crdtRules: Rules<NodeCrdtOptions> = {
   lingerMilliseconds: true,
 };
 
-/** A factory of the host's own may take any other bindings. */
+/** For a factory that the host has written. It may take any other bindings, so only the node's options are checked. */
 const ownRules: Rules<RunOptions> = { durable: rule.durability, waive: { resembles: rule.isNames } };
-const runRules: Rules<RunOptions & Given> = { ...bindingRules, ...ownRules };
+const runRules: Rules<RunOptions & StartArguments> = { ...bindingRules, ...ownRules };
 const runPolicy: Policy = {
   nearMisses: 'refuse',
   strays: { version: 'Write durable: { version }.', migrate: 'Write durable: { migrate }.' },
 };
 const durableRules: Rules<DurableOptions> = { name: rule.vital, ...durableStateRules };
 
-/** Throws a ContextConfigError, before anything is opened or stored. */
+/**
+ * Checks the arguments of `run` or `start`. Throws a ContextConfigError, before anything is opened or stored.
+ * @param owner The method's name in messages, such as `node.run`.
+ */
 export function checkStart(
   owner: string,
   factory: object,
@@ -52,7 +59,7 @@ export function checkStart(
   const name = durable.name ?? 'main';
   for (const fault of optionFaults(durable, durableRules, watchful, 'durable.')) {
     const text = faultText(fault);
-    // Correcting the name of a program that has run would leave its state behind.
+    // Both messages give the stored name. Correcting a misspelt `name` would otherwise leave the old state behind.
     if (fault.isRefused)
       throw new ContextConfigError(
         `${text} If this program has run before, the state is stored as "${name}".`,

@@ -1,3 +1,8 @@
+/**
+ * A spec sends to ids, but the network needs addresses. The host gives the mapping as an object, an array, a `Map` or a
+ * function, and this file turns each form into one lookup. It discovers nothing: an id that the host has not covered
+ * has no address.
+ */
 import { NetworkError, parseAddress } from '../net/index.ts';
 import { fromValue, toTlaString, toValue, ValueMap } from '../tla/index.ts';
 import type { Plain, Value } from '../tla/index.ts';
@@ -9,9 +14,13 @@ export type Peers =
   | ReadonlyMap<Plain, string>
   | ((id: Plain) => string | undefined);
 
+/** Returns the `host:port` of an id, or undefined if it has none. */
 export type AddressBook = (id: Value) => string | undefined;
 
-/** Throws ADDRESS_INVALID. A function may get any id that a peer makes up, so it may return anything. */
+/**
+ * Throws ADDRESS_INVALID if a listed address is malformed. A function is not held to that: it may be called with any id
+ * that a peer makes up, so a result that is no address counts as none.
+ */
 export function addressBookOf(peers: Peers): AddressBook {
   if (typeof peers === 'function') {
     return (id) => {
@@ -29,6 +38,7 @@ export function addressBookOf(peers: Peers): AddressBook {
     }
     addresses.set(id, address);
   }
+  // The keys of an object or an array are strings, so the id 1 is found under "1".
   return (id) => addresses.get(!isMap && typeof id === 'number' ? String(id) : id);
 }
 

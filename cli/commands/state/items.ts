@@ -2,8 +2,8 @@
 import { storedStateOf } from '../../../runtime/kernel/durable-state/stored-state.ts';
 import type { StoredState } from '../../../runtime/kernel/durable-state/stored-state.ts';
 import { reasonOf } from '../../../runtime/kernel/errors.ts';
-import { timesOf } from '../../../runtime/node/instances/notes.ts';
-import type { Times } from '../../../runtime/node/instances/notes.ts';
+import { timesOf } from '../../../runtime/node/instances/metadata.ts';
+import type { Times } from '../../../runtime/node/instances/metadata.ts';
 import { stateOf as valueOf } from '../../../runtime/node/instances/rows.ts';
 import type {
   InstanceFilter,

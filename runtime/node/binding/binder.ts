@@ -1,3 +1,18 @@
+/**
+ * Creates the resources that a host has left to the node. plan.ts has decided which kind each parameter needs, and
+ * makers.ts knows how to create each kind. This file joins the two, and decides who shares a resource and how long it
+ * lives:
+ *
+ * | resource | pool | lives until |
+ * | --- | --- | --- |
+ * | mailboxes, replicas, shared variables, and the node's stored variables | `lasting` | the node closes |
+ * | a stored variable of a process with its own id | `storedByProcess` | its last run ends |
+ * | any other variable, channel, timer or task | that of the `Binding` | the run ends |
+ * | any resource of `node.instances` | none | the stay ends |
+ *
+ * Resources that `node.start` has handed to the host stay open for longer. The binder sees only its own node, so it
+ * must take the host's word that all users of a shared variable run there.
+ */
 import { bindableModelOf, isMailbox, modelTraits } from '../../../catalogue/resource-models.ts';
 import type { CompiledMapping, MPCalArchetype, MPCalModule } from '../../kernel/archetype.ts';
 import { boundValue } from '../../kernel/binding.ts';
@@ -14,15 +29,15 @@ import { applyFunction, sameValue, toTlaString, toValue } from '../../tla/index.
 import type { Plain, Value } from '../../tla/index.ts';
 import { claimOptionsOf } from './claimed-state.ts';
 import { makers } from './makers.ts';
-import type { Maker, Order, Workshop } from './makers.ts';
+import type { Maker, ResourceRequest, NodeServices } from './makers.ts';
 import { isResource, mapDepthOf, planOf, refusalText } from './plan.ts';
 import type { Plan, Start } from './plan.ts';
 import { Pool } from './pool.ts';
-import { claimName, defaultName, isNamedByProcess } from './stored-names.ts';
+import { registerName, defaultName, isNamedByProcess } from './stored-names.ts';
 import type { Method, NodeMailboxesOptions } from './types.ts';
 
 /** What a host has passed for one start. */
-export interface Given {
+export interface StartArguments {
   readonly self: unknown;
   readonly constants?: object | undefined;
   readonly params?: Readonly<Record<string, unknown>> | undefined;
@@ -30,21 +45,26 @@ export interface Given {
 
 /** The resources that a node creates for one start. */
 export class Binding {
-  /** As the archetype gets them. */
+  /** By parameter, the resource that the archetype gets. For `x[self]`, that is a map with one element. */
   readonly params: Record<string, Resource> = {};
-  /** As the host gets them: for `x[self]`, the element. */
+  /** By parameter, the resource that the host gets. For `x[self]`, that is the element itself. */
   readonly resources: Record<string, Resource> = {};
-  /** Both are complete once these have resolved. */
+  /** Stored resources open asynchronously. `params` and `resources` are complete once these have resolved. */
   readonly opening: Promise<void>[] = [];
-  readonly work: Parameters<Order['alongside']>[0][] = [];
+  /** Jobs that run beside the archetype, such as feeding its input channel. */
+  readonly work: Parameters<ResourceRequest['alongside']>[0][] = [];
+  /** The resources that only the parameters of this start share. */
   readonly pool = new Pool();
 }
 
-/** Throws a ContextConfigError if a constant or the id has the wrong type. */
+/**
+ * Gathers what `planOf` needs from the host's bindings and configs. Throws a ContextConfigError if a constant or the id
+ * has the wrong type.
+ */
 export function startOf(
   archetype: MPCalArchetype,
   method: Method,
-  given: Given,
+  given: StartArguments,
   hasStorage: boolean,
   configs: readonly MPCalContextConfig[] = [],
 ): Start {
@@ -62,7 +82,7 @@ export function startOf(
 
 /** Creates the resources of a node that the spec's mappings describe. */
 export class Binder {
-  private readonly node: Workshop;
+  private readonly node: NodeServices;
   private readonly keep: (resource: Resource) => void;
   /** The resources that outlive a start: mailboxes, replicas, and variables that are shared or stored for the whole node. */
   private readonly lasting = new Pool();
@@ -74,17 +94,20 @@ export class Binder {
   private readonly specsOfMailboxes = new Map<string | undefined, Set<string>>();
 
   /** @param keep Leaves a resource for the node to close. The context closes all others. */
-  constructor(node: Workshop, keep: (resource: Resource) => void) {
+  constructor(node: NodeServices, keep: (resource: Resource) => void) {
     this.node = node;
     this.keep = keep;
   }
 
-  /** Throws a ContextConfigError with all parameters that cannot be bound. */
+  /**
+   * Creates a resource for each parameter that has none. Throws a ContextConfigError that lists all those that cannot
+   * be bound, before it creates any.
+   */
   bind(start: Start, binding = new Binding()): Binding {
     const { plans, refusals } = planOf(start);
     if (refusals.length > 0)
       throw new ContextConfigError(`${start.archetype.name}: ${refusals.map(refusalText).join('\n')}`);
-    // A length would create the mailboxes without their options.
+    // A `MailboxLength` comes last. If it came first, it would create the mailboxes without their options.
     const isLength = ({ model }: Plan): number => Number(model === 'MailboxLength');
     for (const plan of plans.sort((a, b) => isLength(a) - isLength(b))) {
       const finish = (resource: Resource): void => {
@@ -94,13 +117,15 @@ export class Binder {
       };
       const create = (): Resource | Promise<Resource> => this.create(start, plan, binding, []);
       const { store } = this.node;
-      const isClaimed = plan.isStored && plan.options['name'] === undefined && store !== undefined;
-      const made = isClaimed ? claimName(store, start, plan, this.id).then(create) : create();
+      const isStoredByDefaultName =
+        plan.isStored && plan.options['name'] === undefined && store !== undefined;
+      const made = isStoredByDefaultName ? registerName(store, start, plan, this.id).then(create) : create();
       if (isResource(made)) finish(made);
       else {
-        binding.opening.push(made.then(finish));
-        // A later parameter may throw before anybody waits.
-        binding.opening.at(-1)?.catch(() => undefined);
+        const opening = made.then(finish);
+        binding.opening.push(opening);
+        // If a later parameter throws, nobody awaits this promise, and its rejection must not go unhandled.
+        opening.catch(() => undefined);
       }
     }
     return binding;
@@ -120,17 +145,14 @@ export class Binder {
   }
 
   /** Throws if the host has given a shared variable its own resource in one start, and left it to the node in another. */
-  requireOneSource({ name, module }: MPCalArchetype, params: Given['params'] = {}): void {
+  requireOneSource({ name, module }: MPCalArchetype, params: StartArguments['params'] = {}): void {
     const [own, ...others] = module.system?.().processes.filter(({ archetype }) => archetype === name) ?? [];
     for (const [parameter, { isShared, variable, place }] of Object.entries(own?.mappings ?? {})) {
       const given = params[parameter];
       const key = `${module.name} ${variable}`;
-      if (
-        isShared !== true ||
-        given === undefined ||
-        others.some(({ mappings }) => mappings[parameter]?.variable !== variable)
-      )
-        continue;
+      if (isShared !== true || given === undefined) continue;
+      // If the archetype's `instance` lines disagree, we cannot tell which variable this start uses.
+      if (others.some(({ mappings }) => mappings[parameter]?.variable !== variable)) continue;
       if (this.isBoundByNode.get(key) === isResource(given))
         throw new ContextConfigError(
           `${name}: the node and the host would each have a resource for ${variable} (${place}). Pass the same resource in all starts, or in none.`,
@@ -139,6 +161,10 @@ export class Binder {
     }
   }
 
+  /**
+   * Creates the resource of a parameter, or of its element at `indices`. A parameter such as `ref work[_]` becomes a
+   * map that comes back here for each new index.
+   */
   private create(
     start: Start,
     plan: Plan,
@@ -160,14 +186,14 @@ export class Binder {
         `${mapping.place}: a node has one replica of ${parameter}, but this process has an id of its own. ` +
           `List the ids of the nodes in the option ${model === 'Crdt' ? 'peers' : 'replicas'}.`,
       );
-    const shared: Order['shared'] = (agreed, create) => {
+    const shared: ResourceRequest['shared'] = (agreed, create) => {
       if (method === 'instances') return create();
       const key = [archetype.module.name, name, ...indices.map((index) => toTlaString(index))].join(' ');
       const pool = this.poolOf(start, plan) ?? binding.pool;
       const made = pool.take(key, binding, `${archetype.name}.${parameter}`, agreed, create);
       return pool === binding.pool ? made : this.kept(made);
     };
-    const order: Order = {
+    const request: ResourceRequest = {
       node: this.node,
       parameter,
       name,
@@ -182,7 +208,7 @@ export class Binder {
       alongside: (work) => void binding.work.push(work),
     };
     const forMaker = Object.entries(options).filter(([key]) => !claimOptionsOf(model, mapping).includes(key));
-    return (makers[model] as Maker<object>).make(order, Object.fromEntries(forMaker));
+    return (makers[model] as Maker<object>).make(request, Object.fromEntries(forMaker));
   }
 
   /** Undefined if the resource belongs to one start. */
@@ -192,6 +218,7 @@ export class Binder {
     return isNamedByProcess(start, plan, this.id) ? this.storedByProcess : this.lasting;
   }
 
+  /** Leaves a resource for the node to close, as soon as it has opened. */
   private kept<Made extends Resource | Promise<Resource>>(made: Made): Made {
     if (made instanceof Promise) return made.then((resource: Resource) => this.kept(resource)) as Made;
     this.keep(made);
@@ -202,7 +229,10 @@ export class Binder {
     return toValue(this.node.self as Plain);
   }
 
-  /** A spec's only set has no name, so it fits peers that create theirs by hand. */
+  /**
+   * Creates the set of mailboxes for one variable. If the spec has several sets, each gets the name of its variable. A
+   * spec's only set has no name, so it fits peers that create theirs by hand.
+   */
   private newMailboxes(
     module: MPCalModule,
     { variable, place }: CompiledMapping,
@@ -220,7 +250,10 @@ export class Binder {
       : this.node.relaxedMailboxes(undefined, options);
   }
 
-  /** Two specs may mean to talk to each other, and peers know the sets by these names. So we neither refuse nor rename. */
+  /**
+   * Warns if two specs get the same set of mailboxes. We cannot refuse that, since they may mean to talk to each other.
+   * Nor can we rename a set, since peers know it by its name.
+   */
   private warnIfShared(name: string | undefined, spec: string, place: string): void {
     const specs = this.specsOfMailboxes.get(name) ?? new Set<string>();
     const [first] = specs;

@@ -1,6 +1,11 @@
 /**
- * The initial value of a built-in macro tells the node how to create the resource, as `NewChannel(3)` does. Behind a
- * claim stands a macro of the user's, whose variable has some other form. Options then give the same facts.
+ * The initial value of a built-in macro tells the node how to create the resource: `NewChannel(3)` gives the capacity.
+ * But a user may write a macro of their own, and *claim* in a file of settings that it behaves like a built-in one. Its
+ * variable then has some other form, such as `<<>>`, from which the node can read nothing.
+ *
+ * So a claimed resource takes further options, such as `{ capacity: 3 }`. This file turns them into the state that the
+ * built-in macro would have had, and makers.ts need not know the difference. It does not test that the claim is true.
+ * Log validation does that.
  */
 import { isMailbox } from '../../../catalogue/resource-models.ts';
 import type { BindableModel, Mapping } from '../../../catalogue/resource-models.ts';
@@ -30,7 +35,8 @@ export function claimOptionsOf(model: BindableModel, { claim }: Mapping): readon
  * Throws a TypeError for a wrong option.
  */
 export function claimedState(model: BindableModel, options: Fields, constants: Fields): Value | undefined {
-  // A queue of the user's seldom has a bound, and one that the check did not have could block the program.
+  // The default capacity is unlimited. A user's queue seldom has a bound, and one that the check did not have could
+  // block the program.
   const {
     capacity = Number.MAX_SAFE_INTEGER,
     default: signal = true,
@@ -76,7 +82,10 @@ const queues: readonly BindableModel[] = [
   'RelaxedMailbox',
 ];
 
-/** True if a claimed queue, mailbox or log starts with entries in the spec, which a new resource would lack. */
+/**
+ * True if a claimed queue, mailbox or log starts with entries in the spec, which a new resource would lack.
+ * @param arity The number of indices that lead from `initial` to one queue.
+ */
 export function startsFilled(model: BindableModel, initial: Value, arity: number): boolean {
   if (!queues.includes(model)) return false;
   if (arity === 0) return hasEntries(initial, isMailbox(model));
@@ -84,7 +93,8 @@ export function startsFilled(model: BindableModel, initial: Value, arity: number
 }
 
 /**
- * The entries may be in a sequence, a set or a bag. That may be a field, as in `[queue |-> <<>>, enabled |-> TRUE]`.
+ * True if the state of one queue is not empty. Its entries may be in a sequence, a set or a bag. That may be a field,
+ * as in `[queue |-> <<>>, enabled |-> TRUE]`.
  * @param maySplit The state may have a queue for each sender, as in `[sender \in Nodes |-> <<>>]`.
  */
 function hasEntries(state: Value, maySplit: boolean): boolean {
@@ -94,6 +104,7 @@ function hasEntries(state: Value, maySplit: boolean): boolean {
   return resultsOf(state).some((part) => !isQueue(part) || hasEntries(part, false));
 }
 
+/** The values of a function, record or sequence. */
 function resultsOf(value: Value): readonly Value[] {
   return entriesOf(value).map(([, result]) => result);
 }

@@ -1,4 +1,14 @@
-/** For each model, the options that a host may give, and the way to create its resource. */
+/**
+ * Each built-in mapping macro, or *model*, stands for a resource with its own constructor and options. This file is the
+ * table that connects them. A model's `Maker` lists the options that a host may give, which plan.ts checks, and creates
+ * the resource when binder.ts asks.
+ *
+ * For example, `params: { timeout: 500 }` for a parameter mapped via `Timer` is short for `{ milliseconds: 500 }`,
+ * since that is the maker's `main` option. Its `make` then calls `newTimerResource(500, 0, environment)`.
+ *
+ * A maker decides nothing about names, sharing or lifetimes, which come with its request. types.ts repeats the options
+ * for tsc, so a new model needs an entry in both files.
+ */
 import type { BindableModel } from '../../../catalogue/resource-models.ts';
 import type { DurableStore, Environment, Resource } from '../../kernel/index.ts';
 import type { Transport } from '../../net/index.ts';
@@ -12,8 +22,8 @@ import { addressBookOf } from '../peers.ts';
 import { OneOutput } from './one-output.ts';
 import type { Kinds, NodeMailboxesOptions } from './types.ts';
 
-/** The parts of a node that create resources. */
-export interface Workshop {
+/** The members of `SystemNode` that makers use. */
+export interface NodeServices {
   readonly self: unknown;
   readonly environment: Environment;
   readonly transport: Transport;
@@ -30,17 +40,20 @@ export interface Workshop {
   ): Promise<Resource>;
 }
 
-/** All that is known about one resource. */
-export interface Order {
-  readonly node: Workshop;
+/** All that the spec and the node say about one resource that is to be created. */
+export interface ResourceRequest {
+  readonly node: NodeServices;
   readonly parameter: string;
   /** Its default name on the disk or on the network. */
   readonly name: string;
-  /** Its place in a map. */
+  /** Its indices, if it is an element of a map such as `ref work[_]`. */
   readonly indices: readonly Value[];
+  /** The initial state of the macro's variable, such as the value of `NewChannel(3)`. */
   readonly initial: Value;
+  /** The types of the values that the spec reads and writes. Without an annotation, they accept anything. */
   readonly reads: Schema<Plain>;
   readonly writes: Schema<Plain>;
+  /** True if `reads` comes from an annotation. */
   readonly isTyped: boolean;
   /** The mailboxes that the process reads, or the ids of all replicas. */
   readonly ids: readonly Value[];
@@ -48,18 +61,21 @@ export interface Order {
   mailboxes(options: NodeMailboxesOptions): resources.Mailboxes;
   /** Creates the resource, unless another parameter on this node is the same variable. The options must then agree. */
   shared<Made extends Resource | Promise<Resource>>(options: object, create: () => Made): Made;
-  /** Runs `work` once the archetype has started. `ended` aborts when that ends. A failure is that of the node. */
+  /**
+   * Runs `work` once the archetype has started. `ended` aborts when the archetype ends. If `work` fails, so does the
+   * node.
+   */
   alongside(work: (ended: AbortSignal) => Promise<void>): void;
 }
 
 export interface Maker<Options> {
   /** The names of the options, apart from `onOneNode`. */
   readonly options?: readonly string[];
-  /** The option that may stand for the whole object, with its test and its description. */
+  /** The option that a host may pass alone instead of an object, with its test and its description for messages. */
   readonly main?: readonly [name: string, fits: (given: unknown) => boolean, description: string];
-  /** The host may use the resource itself, instead of giving the main option. */
+  /** Set if the host may leave out the main option, and use the resource itself. See host-ends.ts. */
   readonly isHostEnd?: true;
-  make(order: Order, options: Options): Resource | Promise<Resource>;
+  make(request: ResourceRequest, options: Options): Resource | Promise<Resource>;
 }
 
 type MakerOf<Model extends BindableModel> = Maker<Omit<Kinds[Model]['options'], 'onOneNode'>>;
@@ -72,12 +88,13 @@ const duration = [
   'a duration in milliseconds',
 ] as const;
 
-/** The tests of incoming messages. A later start that reads the same mailbox adds its own. */
+/** The options of each open mailbox, such as `isAcceptable`. A later start that reads the same mailbox adds its own. */
 const rulesOfMailboxes = new WeakMap<Resource, object>();
 
 const mailboxes: MakerOf<'TcpMailbox'> = {
   options: mailboxesOptionNames.filter((name) => name !== 'hub' && name !== 'schema'),
-  make(order, options) {
+  make(request, options) {
+    // These five options concern single mailboxes. All users of the set must agree on the others.
     const {
       local: _l,
       senderOf: _s,
@@ -86,9 +103,9 @@ const mailboxes: MakerOf<'TcpMailbox'> = {
       keepsReceived: _k,
       ...common
     } = options;
-    const set = order.mailboxes(common);
-    const given = Object.entries({ ...options, schema: order.isTyped ? order.reads : undefined });
-    for (const id of order.ids) {
+    const set = request.mailboxes(common);
+    const given = Object.entries({ ...options, schema: request.isTyped ? request.reads : undefined });
+    for (const id of request.ids) {
       const known = set.localMailbox(id);
       const rules = (known && rulesOfMailboxes.get(known)) ?? {};
       Object.assign(rules, Object.fromEntries(given.filter(([, value]) => value !== undefined)));
@@ -126,12 +143,13 @@ const variable: MakerOf<'SharedVariable'> = {
   make: ({ shared, initial }) => shared({}, () => resources.newLocalSharedVariable(initial)),
 };
 
-const channelOf = ({ shared, initial }: Order): Resource =>
+const channelOf = ({ shared, initial }: ResourceRequest): Resource =>
   shared({}, () => resources.newChannel(asInteger(fieldOf(initial, 'capacity'))));
 
-/** The channels whose `inputs` have ended. */
+/** The input channels that have been given all their `inputs`. The launcher asks, to tell whether a run is idle. */
 export const exhaustedChannels = new WeakSet<object>();
 
+/** Supplies the host's inputs to a channel, as fast as it has room, until they or the archetype end. */
 async function feed(
   channel: resources.InputChannel,
   inputs: Iterable<Plain> | AsyncIterable<Plain>,
@@ -139,7 +157,7 @@ async function feed(
 ): Promise<void> {
   const iterator =
     Symbol.asyncIterator in inputs ? inputs[Symbol.asyncIterator]() : inputs[Symbol.iterator]();
-  // A stream may be waiting for its next input, and would keep the process alive.
+  // End the iterator too. A stream that is waiting for its next input would keep the process alive.
   ended.addEventListener('abort', () => void (async () => iterator.return?.())().catch(() => undefined));
   try {
     for (let next = await iterator.next(); next.done !== true && !ended.aborted; next = await iterator.next())
@@ -150,7 +168,7 @@ async function feed(
   }
 }
 
-function crdtTypeOf({ initial, writes }: Order): resources.CrdtType<Plain, unknown, never> {
+function crdtTypeOf({ initial, writes }: ResourceRequest): resources.CrdtType<Plain, unknown, never> {
   const type = fieldOf(initial, 'type');
   if (type === 'counter') return resources.growOnlyCounter() as never;
   return (type === 'add wins' ? resources.addWinsSet(writes) : resources.lastWriterWinsSet(writes)) as never;
@@ -160,7 +178,7 @@ export const makers: { readonly [Model in BindableModel]: MakerOf<Model> } = {
   TcpMailbox: mailboxes,
   RelaxedMailbox: mailboxes,
   MailboxLength: {
-    make: (order) => resources.mailboxLength(mailboxes.make(order, {}) as resources.Mailboxes),
+    make: (request) => resources.mailboxLength(mailboxes.make(request, {}) as resources.Mailboxes),
   },
   FailureDetector: {
     options: ['pullIntervalMilliseconds', 'timeoutMilliseconds'],
@@ -201,11 +219,11 @@ export const makers: { readonly [Model in BindableModel]: MakerOf<Model> } = {
   IntervalChannel: {
     options: ['signalsRestartInterval'],
     main: duration,
-    make: (order, { milliseconds, ...options }) =>
-      resources.newCustomInChan(channelOf(order), milliseconds, {
+    make: (request, { milliseconds, ...options }) =>
+      resources.newCustomInChan(channelOf(request), milliseconds, {
         ...options,
-        defaultValue: fieldOf(order.initial, 'default'),
-        environment: order.node.environment,
+        defaultValue: fieldOf(request.initial, 'default'),
+        environment: request.node.environment,
       }),
   },
   InputChannel: {
@@ -230,9 +248,9 @@ export const makers: { readonly [Model in BindableModel]: MakerOf<Model> } = {
   Placeholder: { make: ({ parameter }) => resources.newPlaceholder(parameter) },
   Persistent: {
     options: ['name', 'schema', 'migrate'],
-    make(order, options) {
-      const { name = order.name, ...rest } = options;
-      return order.shared(options, () => order.node.persistent(name, order.initial, rest));
+    make(request, options) {
+      const { name = request.name, ...rest } = options;
+      return request.shared(options, () => request.node.persistent(name, request.initial, rest));
     },
   },
   PersistentLog: {
@@ -258,20 +276,20 @@ export const makers: { readonly [Model in BindableModel]: MakerOf<Model> } = {
   },
   Replicated: {
     options: ['name', 'replicas', 'timeoutMilliseconds', 'lingerMilliseconds', 'trustCopy'],
-    make(order, { replicas: _, ...options }) {
-      const { node, initial, ids, reads } = order;
-      const { name = order.name, ...rest } = options;
-      return order.shared(options, () =>
+    make(request, { replicas: _, ...options }) {
+      const { node, initial, ids, reads } = request;
+      const { name = request.name, ...rest } = options;
+      return request.shared(options, () =>
         node.replicated(name, initial, { ...rest, replicas: ids, schema: reads }),
       );
     },
   },
   Crdt: {
     options: ['name', 'peers', 'lingerMilliseconds'],
-    make(order, { peers: _, ...options }) {
-      const { name = order.name, ...rest } = options;
-      const all = { ...rest, peers: order.ids, durable: fieldOf(order.initial, 'durable') === true };
-      return order.shared(options, () => order.node.crdt(name, crdtTypeOf(order), all));
+    make(request, { peers: _, ...options }) {
+      const { name = request.name, ...rest } = options;
+      const all = { ...rest, peers: request.ids, durable: fieldOf(request.initial, 'durable') === true };
+      return request.shared(options, () => request.node.crdt(name, crdtTypeOf(request), all));
     },
   },
 };

@@ -1,4 +1,16 @@
-/** Decides how each parameter of a start is bound. It creates nothing. */
+/**
+ * A spec already says which resource each parameter needs, so the host should not have to repeat it:
+ *
+ *     process (Server \in 1..3) == instance AServer(ref net[_], ref timeout)
+ *       mapping net[_] via TcpMailbox mapping timeout via Timer;
+ *
+ * The compiled module carries these mappings. This file compares them with what the host has passed, and gives each
+ * parameter without a resource either a `Plan` or a `Refusal`. For `params: { timeout: 500 }`, it plans mailboxes and a
+ * timer of 500 ms. For no `params`, it refuses `timeout`, because the spec does not say how long a timer runs.
+ *
+ * Planning has no effects. So a start is refused before anything is created, and the launcher can plan a whole run in
+ * advance. Where the spec is ambiguous the plan refuses instead of guessing, and the host can always pass a resource.
+ */
 import { bindableModelOf, isMailbox, modelTraits } from '../../../catalogue/resource-models.ts';
 import type { BindableModel } from '../../../catalogue/resource-models.ts';
 import type {
@@ -21,26 +33,31 @@ import type { Method } from './types.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
+/** One start of an archetype, with all that the host has passed for it. */
 export interface Start {
   readonly archetype: MPCalArchetype;
   readonly method: Method;
-  /** It has `self`, and throws when a missing constant is read. */
+  /** Evaluates the spec's expressions for this process. It has `self`, and throws when a missing constant is read. */
   readonly iface: ArchetypeInterface;
   readonly constants: Fields;
   readonly params: Fields;
   readonly hasStorage: boolean;
 }
 
+/** The way to create the resource of one parameter. */
 export interface Plan {
   readonly parameter: string;
   readonly model: BindableModel;
   readonly mapping: CompiledMapping;
+  /** The host's options, with a short form such as `500` expanded to `{ milliseconds: 500 }`. */
   readonly options: Fields;
+  /** The initial state of the macro's variable. */
   readonly initial: Value;
   /** True if `initial` is the state of each element, and not a function that has them all. */
   readonly isUniform: boolean;
   /** Set if the node creates just one element of the parameter, which has this index. */
   readonly index: Value | undefined;
+  /** True if the resource keeps its state in the node's storage. */
   readonly isStored: boolean;
   /** The mailboxes that the process reads, or the ids of all replicas. */
   readonly ids: readonly Value[];
@@ -50,38 +67,43 @@ export interface Plan {
 export interface Refusal {
   readonly parameter: string;
   readonly mapping: CompiledMapping | undefined;
-  /** `setting` and `shared` ask for an option, and `resource` for an explicit binding. */
+  /** The thing that is missing. `setting` and `shared` ask for an option, and `resource` for an explicit binding. */
   readonly lack: 'resource' | 'setting' | 'shared' | 'constant' | 'storage';
-  /** A clause. */
+  /** A clause that says what is wrong, such as "its value must survive a restart". */
   readonly cause: string;
-  /** A sentence for a host program. */
+  /** A sentence that tells the author of a host program what to do. */
   readonly remedy: string;
 }
 
-type Lack = Omit<Refusal, 'parameter' | 'mapping'>;
+type RefusalReason = Omit<Refusal, 'parameter' | 'mapping'>;
 
-/** A resource may come from another copy of the package. */
+/** Tests for a method instead of the class, because a resource may come from another copy of the package. */
 export function isResource(given: unknown): given is Resource {
   return typeof (given as Partial<Resource> | null | undefined)?.commit === 'function';
 }
 
 /** The `ref` parameters for which the host has given no resource. */
-export function openParameters({ requiredRefParams }: MPCalArchetype, params: Fields): readonly string[] {
+export function unboundParameters({ requiredRefParams }: MPCalArchetype, params: Fields): readonly string[] {
   return requiredRefParams.map(shortName).filter((name) => !isResource(params[name]));
 }
 
+/** Plans each `ref` parameter for which the host has given no resource. */
 export function planOf(start: Start): { readonly plans: Plan[]; readonly refusals: Refusal[] } {
   const { archetype, iface, params } = start;
   const declarations = declarationsOf(archetype.module.system?.(), archetype.name, iface);
   const plans: Plan[] = [];
   const refusals: Refusal[] = [];
-  for (const parameter of openParameters(archetype, params)) {
-    const outcome = agreedPlan(start, parameter, declarations);
+  for (const parameter of unboundParameters(archetype, params)) {
+    const planned = agreedPlan(start, parameter, declarations);
+    if (!('lack' in planned)) {
+      plans.push(planned);
+      continue;
+    }
+    // A parameter that the archetype never touches needs nothing, but wrong options for it are still reported.
     const mapping = declarations[0]?.mappings[parameter];
-    if (!('lack' in outcome)) plans.push(outcome);
-    else if (mapping?.uses === '' && (outcome.lack !== 'setting' || params[parameter] === undefined))
-      plans.push(placeholderPlan(parameter, mapping));
-    else refusals.push({ ...outcome, parameter, mapping });
+    const hasWrongOptions = planned.lack === 'setting' && params[parameter] !== undefined;
+    if (mapping?.uses === '' && !hasWrongOptions) plans.push(placeholderPlan(parameter, mapping));
+    else refusals.push({ ...planned, parameter, mapping });
   }
   return { plans, refusals };
 }
@@ -105,23 +127,26 @@ function placeholderPlan(parameter: string, { place, uses }: CompiledMapping): P
   };
 }
 
-function needsResource(cause: string): Lack {
+function needsResource(cause: string): RefusalReason {
   return { lack: 'resource', cause, remedy: 'Pass a resource for it.' };
 }
 
-/** If the process may belong to several declarations, all must ask for the same. */
+/**
+ * An archetype may have several `instance` lines, and the id and constants may not tell to which one this process
+ * belongs. All that remain must then lead to the same plan.
+ */
 function agreedPlan(
   start: Start,
   parameter: string,
   declarations: readonly ProcessDeclaration[],
-): Plan | Lack {
+): Plan | RefusalReason {
   const outcomes = declarations.map(({ mappings }) =>
     planFor(start, parameter, mappings[parameter] as CompiledMapping),
   );
   const [first] = outcomes;
   if (first === undefined)
     return needsResource(`the spec has no instance of ${start.archetype.name} that maps it`);
-  const keyOf = (one: Plan | Lack): string =>
+  const keyOf = (one: Plan | RefusalReason): string =>
     'lack' in one ? one.cause : [one.model, one.mapping.variable, toTlaString(one.initial)].join();
   if (outcomes.length === 1 || outcomes.every((one) => keyOf(one) === keyOf(first))) return first;
   const cause = `the processes ${declarations.map(({ name }) => name).join(' and ')} map it differently`;
@@ -132,8 +157,10 @@ function agreedPlan(
   };
 }
 
-function planFor(start: Start, parameter: string, mapping: CompiledMapping): Plan | Lack {
+/** Plans one parameter by one mapping. The first obstacle that it meets is the reason for the refusal. */
+function planFor(start: Start, parameter: string, mapping: CompiledMapping): Plan | RefusalReason {
   const { macro, isOwnMacro, obstacle, variable, isShared, constants = [] } = mapping;
+  // Can a node create this kind of resource at all?
   const model = bindableModelOf(mapping);
   if (model === undefined)
     return needsResource(
@@ -146,15 +173,16 @@ function planFor(start: Start, parameter: string, mapping: CompiledMapping): Pla
     return needsResource(`its ${model} would outlive an instance's stay in memory`);
   if (start.method === 'instances' && model === 'Endpoint' && (mapping.arity ?? 0) > 0)
     return needsResource('instances can only be called through an endpoint without an index');
+  // Has the host supplied what the spec leaves open?
   const given = Object.hasOwn(start.params, parameter) ? start.params[parameter] : undefined;
-  const read = optionsIn(given, model, mapping, canReach(start, model, mapping));
-  if (typeof read === 'string')
+  const optionsOrRemedy = optionsIn(given, model, mapping, canHostReach(start, model, mapping));
+  if (typeof optionsOrRemedy === 'string')
     return {
       lack: 'setting',
       cause: macro === undefined ? 'it is a plain variable' : `it is mapped via ${macro}`,
-      remedy: read,
+      remedy: optionsOrRemedy,
     };
-  const { onOneNode, ...options } = read;
+  const { onOneNode, ...options } = optionsOrRemedy;
   if (isShared === true && onOneNode !== true) {
     const remedy = `If they all run on this node, pass ${parameter}: { onOneNode: true } in params. Otherwise use mailboxes, Replicated or Crdt.`;
     return {
@@ -170,16 +198,15 @@ function planFor(start: Start, parameter: string, mapping: CompiledMapping): Pla
       cause: `its resource depends on ${missing}`,
       remedy: `Add ${missing} to the constants.`,
     };
-  const rival = explicitRival(start, mapping, model);
+  const rival = aliasBoundByHost(start, mapping, model);
   if (rival !== undefined)
     return needsResource(`${rival} is the same variable, and has a resource of the host's`);
+  // The rest evaluates expressions of the spec, which may fail for these constants.
   try {
     const declared = mapping.initial?.(start.iface) ?? defaultInitValue;
     const isClaimed = mapping.claim !== undefined;
-    if (
-      isClaimed &&
-      startsFilled(model, declared, (mapping.arity ?? 0) - Number(mapping.isOwnElement === true))
-    )
+    const depth = (mapping.arity ?? 0) - Number(mapping.isOwnElement === true);
+    if (isClaimed && startsFilled(model, declared, depth))
       return needsResource(`it starts with contents, which a new ${model} would lack`);
     const claimed = isClaimed ? claimedState(model, options, start.constants) : undefined;
     const initial = claimed ?? declared;
@@ -196,16 +223,14 @@ function planFor(start: Start, parameter: string, mapping: CompiledMapping): Pla
         remedy: 'Give openNode the option directory or storage.',
       };
     const ids = idsOf(start, model, mapping, options);
-    if (ids !== undefined) {
-      const isUniform = claimed !== undefined || mapping.initial === undefined;
-      return { parameter, model, mapping, options, initial, isUniform, index, ids, isStored };
-    }
-    const remedy = 'List the ids of the mailboxes of this process in the option local.';
-    return {
-      lack: 'setting',
-      cause: 'the spec does not tell which mailboxes this process alone reads',
-      remedy,
-    };
+    if (ids === undefined)
+      return {
+        lack: 'setting',
+        cause: 'the spec does not tell which mailboxes this process alone reads',
+        remedy: 'List the ids of the mailboxes of this process in the option local.',
+      };
+    const isUniform = claimed !== undefined || mapping.initial === undefined;
+    return { parameter, model, mapping, options, initial, isUniform, index, ids, isStored };
   } catch (error) {
     return {
       lack: 'constant',
@@ -215,7 +240,10 @@ function planFor(start: Start, parameter: string, mapping: CompiledMapping): Pla
   }
 }
 
-/** The first indices for which the node creates the one resource of a parameter, as for `disk[self]` or `plog[srvId]`. */
+/**
+ * Some models have one resource for a whole process, although the spec indexes the parameter, as in `disk[self]` or
+ * `plog[srvId]`. Returns the first indices that the process uses. A plan needs at most one.
+ */
 function indicesOf(start: Start, model: BindableModel, mapping: CompiledMapping): readonly Value[] {
   if (mapping.isOwnElement === true) return [start.iface.self];
   if (modelTraits[model].indices !== 'self' || (mapping.arity ?? 0) === 0) return [];
@@ -223,18 +251,20 @@ function indicesOf(start: Start, model: BindableModel, mapping: CompiledMapping)
   return used.length > 0 ? used : [start.iface.self];
 }
 
-/** The number of indices for which the node creates one resource each. */
+/**
+ * The number of maps that lie around the resource: 1 for `ref work[_]` via `Task`, where each index has its own task.
+ */
 export function mapDepthOf(model: BindableModel, { arity = 0, isOwnElement }: CompiledMapping): number {
   return modelTraits[model].indices === 'each' ? arity - Number(isOwnElement === true) : 0;
 }
 
-function canReach({ method }: Start, model: BindableModel, mapping: CompiledMapping): boolean {
-  return method === 'start'
-    ? mapDepthOf(model, mapping) === 0
-    : method === 'instances' && model === 'Endpoint';
+/** True if the host gets a way to use the resource: from `node.start`, or through `instances.call`. */
+function canHostReach({ method }: Start, model: BindableModel, mapping: CompiledMapping): boolean {
+  if (method === 'start') return mapDepthOf(model, mapping) === 0;
+  return method === 'instances' && model === 'Endpoint';
 }
 
-/** The options, or else the remedy. */
+/** Reads what the host has passed for a parameter as options. If that fails, returns the remedy as a sentence. */
 function optionsIn(
   given: unknown,
   model: BindableModel,
@@ -267,8 +297,11 @@ function optionsIn(
   return fits?.(value) === false ? `Pass ${description}.` : options;
 }
 
-/** The node would not know that resource, and would create a second one. */
-function explicitRival(
+/**
+ * Finds another parameter that is the same variable, and for which the host has passed a resource. The node's pools do
+ * not have that resource, so the node would create a second one.
+ */
+function aliasBoundByHost(
   { archetype, params }: Start,
   mapping: CompiledMapping,
   model: BindableModel,
@@ -290,6 +323,10 @@ function isOnePerNode(model: BindableModel): boolean {
   );
 }
 
+/**
+ * Computes `Plan.ids`, from the host's options or else from the spec. Undefined if neither says which mailboxes the
+ * process reads.
+ */
 function idsOf(
   start: Start,
   model: BindableModel,
@@ -318,7 +355,7 @@ function idsOf(
   );
 }
 
-/** See `CompiledMapping.elements`. */
+/** The indices at which the process uses a parameter, if the compiler could tell. See `CompiledMapping.elements`. */
 export function elementsOf(
   { archetype, iface, params }: Start,
   { elements }: CompiledMapping,

@@ -1,22 +1,34 @@
+/**
+ * Two parameters that are one variable in the spec must get one resource in the program, even if they belong to
+ * different starts. A pool finds the resource by a key, creates it for its first user, and closes it after its last.
+ *
+ * A *user* is the `Binding` of one start. The pool does not decide how long a resource should live. binder.ts does, by
+ * its choice of a pool and by calling `keepOpen`.
+ */
 import { ContextConfigError } from '../../kernel/index.ts';
 import type { Resource } from '../../kernel/index.ts';
 import { afterClose } from '../kept-resources.ts';
 
 interface Entry {
   readonly key: string;
+  /** Those of the first user. Later users must agree with them. */
   readonly options: Readonly<Record<string, unknown>>;
+  /** The resource, or a promise of it. */
   readonly made: unknown;
   /** The number of starts that have taken it, and have not given it back. */
   users: number;
+  /** True if it is not closed when `users` falls to 0. */
   staysOpen: boolean;
 }
 
-/** Gives all parameters that are one variable the same resource. */
 export class Pool {
   private readonly entries = new Map<string, Entry>();
   private readonly takenBy = new WeakMap<object, Set<Entry>>();
 
-  /** Throws a ContextConfigError if the resource exists with other options. */
+  /**
+   * Returns the resource for `key`, and calls `create` if there is none. Throws a ContextConfigError if it exists with
+   * other options.
+   */
   take<Made>(key: string, user: object, parameter: string, options: object, create: () => Made): Made {
     const entry: Entry = this.entries.get(key) ?? {
       key,
@@ -25,12 +37,12 @@ export class Pool {
       users: 0,
       staysOpen: false,
     };
-    const [other] =
-      Object.entries(options).find(([name, value]) => value !== undefined && value !== entry.options[name]) ??
-      [];
-    if (other !== undefined)
+    const conflict = Object.entries(options).find(
+      ([name, value]) => value !== undefined && value !== entry.options[name],
+    );
+    if (conflict !== undefined)
       throw new ContextConfigError(
-        `${parameter} shares its resource with an earlier start, which had another ${other}. Pass the same value to both.`,
+        `${parameter} shares its resource with an earlier start, which had another ${conflict[0]}. Pass the same value to both.`,
       );
     const taken = this.takenBy.get(user) ?? new Set();
     if (!taken.has(entry)) entry.users += 1;
@@ -59,7 +71,7 @@ export class Pool {
     await Promise.allSettled(taken.map((entry) => this.closeIfUnused(entry)));
   }
 
-  /** It forgets and closes in one step, since a stored name cannot be opened twice. */
+  /** No await separates forgetting the entry from closing it, since a stored name cannot be opened twice. */
   private async closeIfUnused(entry: Entry): Promise<void> {
     const resource = await Promise.resolve(entry.made).catch(() => undefined);
     if (entry.users > 0 || entry.staysOpen || this.entries.get(entry.key) !== entry) return;

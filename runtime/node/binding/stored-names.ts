@@ -1,4 +1,16 @@
-/** The default names of resources. Stored data have them, so they must never change. */
+/**
+ * A stored or replicated resource needs a name, by which it finds its data after a restart. Unless the host gives one,
+ * the node derives it from the spec:
+ *
+ * | the parameter is given | default name |
+ * | --- | --- |
+ * | the global variable `disk` | `disk` |
+ * | `disk[self]`, and the process has the node's id | `disk` |
+ * | `disk[self]`, and the process has its own id, 2 | `disk[2]` |
+ * | an expression, for `store` of `AServer` | `AServer.store` |
+ *
+ * Users' data are stored under these names, so the rules must never change.
+ */
 import { ContextConfigError } from '../../kernel/index.ts';
 import type { DurableStore } from '../../kernel/index.ts';
 import { sameValue, toTlaString } from '../../tla/index.ts';
@@ -7,9 +19,11 @@ import { settleMeaning } from '../inventory.ts';
 import { isAddress } from '../peers.ts';
 import type { Plan, Start } from './plan.ts';
 
+/** The name without any index. */
 const stemOf = ({ archetype }: Pick<Start, 'archetype'>, { parameter, mapping }: Plan): string =>
   mapping.variable ?? `${archetype.name}.${parameter}`;
 
+/** True if each process has its own value. */
 const isPrivate = ({ mapping }: Plan): boolean =>
   mapping.variable === undefined || mapping.isOwnElement === true;
 
@@ -25,10 +39,15 @@ export function defaultName(start: Pick<Start, 'archetype' | 'iface'>, plan: Pla
 }
 
 /**
- * Stores what a default name stands for, and rejects if it stood for something else. A small edit of a spec can turn
- * `disk[self]` into a whole function, and the old value would then be misread.
+ * Stores in the inventory what a default name stands for, and rejects if it stood for something else. A small edit of a
+ * spec can turn `disk[self]` into a whole function, and the old value would then be misread.
  */
-export async function claimName(store: DurableStore, start: Start, plan: Plan, node: Value): Promise<void> {
+export async function registerName(
+  store: DurableStore,
+  start: Start,
+  plan: Plan,
+  node: Value,
+): Promise<void> {
   const stem = stemOf(start, plan);
   const part = plan.mapping.isOwnElement === true ? `${stem}[self]` : stem;
   const owner = isPrivate(plan) && !isAddress(node) ? ` on node ${toTlaString(node)}` : '';

@@ -1,4 +1,18 @@
-/** Derives what a host must pass to a node from the `~models` of generated bindings. */
+/**
+ * plan.ts refuses a start whose `params` are incomplete, but only at run time. These types make tsc report the same
+ * mistakes in the editor.
+ *
+ * The bindings of a generated factory have a field `~models`, which exists only as a type. It names the model of each
+ * mapped parameter. From it, `HostBindings` derives what a host must pass:
+ *
+ * | model | the factory requires | the node accepts |
+ * | --- | --- | --- |
+ * | `TcpMailbox` | a resource | a resource, options, or nothing |
+ * | `Timer` | a resource | a resource, `{ milliseconds: 500 }`, or `500` |
+ *
+ * Nothing here is checked against plan.ts and makers.ts, except the options that each maker takes. Change them
+ * together.
+ */
 import type { Resource } from '../../kernel/index.ts';
 import type * as resources from '../../resources/index.ts';
 import type { Plain } from '../../tla/index.ts';
@@ -20,7 +34,14 @@ interface Duration extends Placed {
   readonly milliseconds: number;
 }
 
-/** An option that may stand for the whole object is `Short`. Without `Reach`, only `node.start` lets the host use it. */
+/**
+ * The types that belong to one model.
+ * - `Made` is the resource that the node creates.
+ * - `Options` is the object that a host may pass instead.
+ * - `Short` is the main option, which may stand for that whole object.
+ * - `Reach` is what the options must have if the host does not get the resource from `node.start`, such as a consumer
+ *   for an output. `never` means that the host must get it.
+ */
 interface Kind<Made, Options = never, Short = never, Reach = unknown> {
   readonly made: Made;
   readonly options: Options;
@@ -40,6 +61,7 @@ type Timer = Kind<resources.TimerResource, Duration & { readonly offsetMilliseco
 /** A function without a result gives TRUE, unless the spec has a type for it. */
 type Work<Read, Written> = resources.TaskFunction<Written, Plain extends Read ? unknown : Read>;
 
+/** The `Kind` of each model, for a parameter from which the spec reads `Read`, and to which it writes `Written`. */
 export interface Kinds<Read = Plain, Written = Plain> {
   readonly TcpMailbox: Kind<resources.Mailboxes<Read>, NodeMailboxesOptions>;
   readonly RelaxedMailbox: Kind<resources.Mailboxes<Read>, NodeMailboxesOptions>;
@@ -107,9 +129,11 @@ export const modelsOfInstances = [
 /** The method of the node that gets the bindings. */
 export type Method = 'run' | 'start' | 'instances';
 
+/** The type of a field, or `Otherwise` if `Owner` has no such field. */
 type Field<Owner, Name, Otherwise> = Name extends keyof Owner ? NonNullable<Owner[Name]> : Otherwise;
 export type ParamsOf<Bindings> = Field<Bindings, 'params', unknown>;
 
+/** The entries of `~models` for the parameters that the method `By` can bind. */
 type ModelsOf<Bindings, By extends Method = 'run', All = Field<Bindings, '~models', unknown>> = {
   [
     Name in keyof All as By extends 'instances'
@@ -120,6 +144,7 @@ type ModelsOf<Bindings, By extends Method = 'run', All = Field<Bindings, '~model
   ]: All[Name];
 };
 
+/** The `Kind` for one entry of `~models`. */
 type KindOf<Model> = Kinds<Field<Model, 'reads', Plain>, Field<Model, 'writes', Plain>>[Field<
   Model,
   'model',
@@ -127,17 +152,21 @@ type KindOf<Model> = Kinds<Field<Model, 'reads', Plain>, Field<Model, 'writes', 
 > &
   keyof Kinds];
 
-/** What the options must have beyond their own type. */
+/**
+ * The options that are required for this parameter, although its model does not always need them: `onOneNode` for a
+ * shared variable, or those of `Reach`.
+ */
 type Demands<Model, By extends Method> = Readonly<Record<Field<Model, 'options', never> & string, unknown>> &
   ([By, Model] extends ['start', { model: string; isMap?: never }] | ['instances', { model: 'Endpoint' }]
     ? unknown
     : KindOf<Model>['reach']);
 
-/** A resource of the wrong type must not pass for options. */
+/** The options or their short form. `commit?: never` keeps a resource of the wrong type from passing for options. */
 type Setting<Model, By extends Method> =
   | (KindOf<Model>['options'] & Demands<Model, By> & object & { readonly commit?: never })
   | ('options' extends keyof Model ? never : KindOf<Model>['short']);
 
+/** The parameters that a host may leave out, because their models have no options or `{}` would do. */
 type OptionalNames<Models, By extends Method> = {
   [Name in keyof Models]: [KindOf<Models[Name]>['options']] extends [never]
     ? Name
@@ -146,6 +175,7 @@ type OptionalNames<Models, By extends Method> = {
       : never;
 }[keyof Models];
 
+/** `Params`, in which a setting may stand for the resource of each mapped parameter. */
 type Widened<Params, Models, By extends Method> = {
   readonly [Name in keyof Params]: Name extends keyof Models
     ? Params[Name] | Setting<Models[Name], By>
@@ -160,7 +190,7 @@ export type HostParams<Bindings, By extends Method, Params = ParamsOf<Bindings>>
   OptionalNames<ModelsOf<Bindings, By>, By>
 >;
 
-/** The constants, unless the host passes `Instead` for the parameter. */
+/** Requires the constants, unless the host passes `Instead` for the parameter. */
 type Either<Constants, Name extends PropertyKey, Instead> = [Constants] extends [never]
   ? unknown
   : | { readonly constants: Readonly<Record<Constants & string, unknown>> }
@@ -170,6 +200,7 @@ type Either<Constants, Name extends PropertyKey, Instead> = [Constants] extends 
 type Needs<Name extends PropertyKey, Model> = Either<Field<Model, 'constants', never>, Name, Resource> &
   Either<Field<Model, 'ids', never>, Name, Resource | { replicas: unknown } | { peers: unknown }>;
 
+/** The intersection of the `Needs` of all parameters. Inferring one argument from a union of functions computes it. */
 type AllNeeds<Models> = {
   [Name in keyof Models]: (needs: Needs<Name, Models[Name]>) => void;
 }[keyof Models] extends (needs: infer All) => void

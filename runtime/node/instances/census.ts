@@ -1,3 +1,8 @@
+/**
+ * The metrics include the number of instances with each status, which takes a query. But a scrape matters most when the
+ * storage is slow or away, so it must not hang on that query. A census waits for a second at most, and then gives the
+ * last counts with their age. Concurrent scrapes share one query.
+ */
 import type { Clock, Timer } from '../../kernel/index.ts';
 import type { InstanceStatus } from './table.ts';
 
@@ -8,11 +13,13 @@ const patienceMilliseconds = 1000;
 /** A query without an answer for this long no longer keeps the next one from starting. */
 const abandonedMilliseconds = 60_000;
 
-/** Counts instances for the metrics. While the storage is slow or away, it gives the last counts and their age. */
+/** Counts the instances of one name for the metrics. */
 export class Census {
   private readonly count: () => Promise<Counts>;
   private readonly clock: Clock;
+  /** The latest counts, and the time at which their query began. */
   private last: { readonly counts: Counts | undefined; readonly time: number };
+  /** The latest query if it has no answer yet, with the scrapes that wait for it. */
   private pending: { readonly time: number; readonly waiters: Set<() => void> } | undefined = undefined;
 
   constructor(count: () => Promise<Counts>, clock: Clock) {
@@ -40,8 +47,10 @@ export class Census {
   }
 
   private ask(time: number): NonNullable<Census['pending']> {
-    const pending = (this.pending = { time, waiters: new Set<() => void>() });
+    const pending = { time, waiters: new Set<() => void>() };
+    this.pending = pending;
     void Promise.allSettled([this.count()]).then(([outcome]) => {
+      // An abandoned query may still answer, and must not replace newer counts.
       if (outcome.status === 'fulfilled' && time >= this.last.time)
         this.last = { counts: outcome.value, time };
       if (this.pending === pending) this.pending = undefined;

@@ -1,17 +1,28 @@
 /**
- * Keeps instances as plain entries of a storage. Below `instances:NAME:`, the keys are:
- * - `row:ID`: the instance;
- * - `base:ID`: an earlier version of a large state, if the row has only a patch for that;
- * - `group:STATUS:LABEL:PROGRAM:ID` and `time:STATUS:TIME:ID`: two indexes, without values.
+ * Implements `InstanceTable` on a node's own storage, which offers only keys and values in order. Finding the due
+ * instances among a million must not read them all, so this file maintains indexes as further keys. They change in the
+ * same batch as the row.
  *
- * `instance-groups:NAME` has the size of each group. So nothing is read at the start, and memory holds no ids.
+ * Below `instances:NAME:`, the keys are:
+ *
+ * | key | value |
+ * | --- | --- |
+ * | `row:ID` | the instance |
+ * | `base:ID` | an earlier version of a large state, if the row has only a patch against it |
+ * | `group:STATUS:LABEL:PROGRAM:ID` | none: the index for `list` and `outdated` |
+ * | `time:STATUS:TIME:ID` | none: the index for `timed` |
+ *
+ * A *group* is the set of rows that agree in status, label and program. The entry `instance-groups:NAME` has the size
+ * of each group. So no row is read at the start, and memory holds no ids.
+ *
+ * Only one process can open such a storage, so nothing here forwards requests or moves instances.
  */
 import { crc32 } from 'node:zlib';
 import { ContextConfigError } from '../../kernel/index.ts';
 import type { DurableStore, Storage, WriteBatch } from '../../kernel/index.ts';
 import { escapedName, openBytes, sealBytes } from '../../resources/durable/durable-record.ts';
 import { directoryOf } from '../../resources/durable/directory-size.ts';
-import { blackBoxIn } from './crashes/thread.ts';
+import { crashLogIn } from './crashes/thread.ts';
 import { patchBetween, patched } from './patch.ts';
 import { encodeRow, rowOf, splitHeader, withHeader } from './rows.ts';
 import type { InstanceFilter, InstanceReader, InstanceRow, InstanceStatus } from './table.ts';
@@ -23,20 +34,25 @@ interface Group extends Pick<InstanceRow, 'status' | 'label' | 'program'> {
   count: number;
 }
 
+/** The earlier state against which a row is a patch. The row repeats the checksum, to detect the wrong base. */
 interface Base {
   readonly state: Uint8Array;
   readonly checksum: number;
 }
 
-/** Of the rows that are stored as patches. */
+/** The base of each row that is stored as a patch. */
 const bases = new WeakMap<InstanceRow, Base>();
+/** Smaller states are always written whole. */
 const leastPatchedBytes = 16_384;
 
 const groupsPrefix = 'instance-groups:';
+/** Times in keys are padded to this length, so that they sort as numbers. */
 const timeDigits = 16;
 const nothing = new Uint8Array();
 
-/** Keeps the order of ids, and makes keys ASCII. */
+/**
+ * Makes an id ASCII without changing the order of ids: `~` and each higher code unit become `~` and four hex digits.
+ */
 function escapedId(id: string): string {
   if (!/[^\0-}]/.test(id)) return id;
   return id.replace(/[^\0-}]/g, (unit) => `~${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
@@ -46,6 +62,7 @@ function unescapedId(text: string): string {
   return text.replace(/~(.{4})/g, (_, code: string) => String.fromCharCode(parseInt(code, 16)));
 }
 
+/** Undefined if the record is damaged. */
 function payloadOf(key: string, record: Uint8Array): Uint8Array | undefined {
   try {
     return openBytes(key, record);
@@ -63,11 +80,12 @@ export async function instanceNames(storage: Pick<Storage, 'entries'>): Promise<
   return (await storage.entries(groupsPrefix)).map(([key, record]) => groupsIn(key, record).name);
 }
 
+/** The reading half, which `mpcal-ts state` also uses without a node. */
 export class EntryReader implements InstanceReader {
   protected readonly groupsKey: string;
   private readonly storage: PagedStorage;
   private readonly prefix: string;
-  /** Each change of a row needs its escaped label several times. */
+  /** A cache of escaped labels, because each change of a row needs its label several times. */
   private readonly labels = new Map<string, string>();
 
   constructor(storage: Pick<Storage, 'get' | 'page'>, name: string) {
@@ -89,6 +107,7 @@ export class EntryReader implements InstanceReader {
     return record && this.rowIn(key, record);
   }
 
+  /** Decodes a row, and applies its patch if it has one. Undefined if the row was deleted meanwhile. */
   private async rowIn(key: string, record: Uint8Array): Promise<InstanceRow | undefined> {
     const payload = payloadOf(key, record);
     if (payload === undefined) return this.damagedRow(key, record, 'has a wrong checksum or format');
@@ -98,7 +117,7 @@ export class EntryReader implements InstanceReader {
     const found = await this.storage.get(this.baseKey(id));
     const state = found && payloadOf(this.baseKey(id), found);
     if (state === undefined || crc32(state) !== checksum) {
-      // A write may have come between the two reads.
+      // A write may have come between our two reads. The row is only damaged if it is still the same.
       const newer = await this.storage.get(key);
       if (newer !== undefined && Buffer.compare(newer, record) === 0)
         return this.damagedRow(key, record, 'has lost its base');
@@ -109,7 +128,10 @@ export class EntryReader implements InstanceReader {
     return row;
   }
 
-  /** Finds the row's entries in the indexes, so that they are deleted with it. Sweeps pass over one that is left. */
+  /**
+   * Describes an unreadable row as well as the indexes allow, so that deleting it also deletes its index entries. If
+   * one is missed, the sweeps pass over it.
+   */
   private async damagedRow(key: string, record: Uint8Array, problem: string): Promise<InstanceRow> {
     const id = unescapedId(key.slice(this.rowKey('').length));
     const groups = await this.groups();
@@ -134,7 +156,8 @@ export class EntryReader implements InstanceReader {
     const fits = (row: Pick<Group, 'status' | 'label'> | undefined): boolean =>
       row !== undefined && row.status === (status ?? row.status) && row.label === (label ?? row.label);
     const rows: InstanceRow[] = [];
-    // An instance may move on while we read, and a short page would look like the last one.
+    // An instance may leave its group between the read of the index and that of its row. We then read further, because
+    // a short page would look like the last one.
     for (let last: string | undefined = after; last !== undefined && rows.length < limit;) {
       const wanted = limit - rows.length;
       const ids: string[] = await this.idsIn(fits, last, wanted);
@@ -179,7 +202,10 @@ export class EntryReader implements InstanceReader {
 
   protected groupKey({ status, label, program = '' }: Omit<Group, 'count'>, id = ''): string {
     let escaped = this.labels.get(label);
-    if (escaped === undefined) this.labels.set(label, (escaped = escapedName(label)));
+    if (escaped === undefined) {
+      escaped = escapedName(label);
+      this.labels.set(label, escaped);
+    }
     return `${this.prefix}group:${status}:${escaped}:${program}:${escapedId(id)}`;
   }
 
@@ -187,6 +213,7 @@ export class EntryReader implements InstanceReader {
     return `${this.prefix}time:${status}:${String(time).padStart(timeDigits, '0')}:${escapedId(id)}`;
   }
 
+  /** The first `limit` ids after `after`, merged from all groups that fit. */
   private async idsIn(fits: (group: Group) => boolean, after: string, limit: number): Promise<string[]> {
     const pages = (await this.groups()).filter(fits).map(async (group) => {
       const prefix = this.groupKey(group);
@@ -199,11 +226,12 @@ export class EntryReader implements InstanceReader {
 
 /** One process has the storage, so its share is everything. All stays use its store. */
 export class EntryTable extends EntryReader implements InstanceTable {
-  readonly blackBox: InstanceTable['blackBox'];
+  readonly crashLog: InstanceTable['crashLog'];
   private readonly store: DurableStore;
   private readonly name: string;
-  /** As of the last change that was collected. */
+  /** The groups that are not empty, by key, as of the last change that was added to a batch. */
   private readonly sizes = new Map<string, Group>();
+  /** True if the batch that is being built will write `sizes` already. */
   private isCounting = false;
 
   private constructor(store: DurableStore, name: string) {
@@ -211,7 +239,7 @@ export class EntryTable extends EntryReader implements InstanceTable {
     this.store = store;
     this.name = name;
     const directory = directoryOf(store.storage);
-    if (directory !== undefined) this.blackBox = () => Promise.resolve(blackBoxIn(directory, name));
+    if (directory !== undefined) this.crashLog = () => Promise.resolve(crashLogIn(directory, name));
   }
 
   static async open(store: DurableStore, name: string): Promise<EntryTable> {
@@ -237,6 +265,7 @@ export class EntryTable extends EntryReader implements InstanceTable {
     const patch = before && this.collectBase(batch, before, after);
     if (after === undefined) batch.delete(key);
     else batch.put(key, sealBytes(key, patch ?? encodeRow(after)));
+    // The first index key names the group. The sizes change only if that does.
     if (old[0] === now[0]) return undefined;
     if (before !== undefined) this.count(before, -1);
     if (after !== undefined) this.count(after, 1);
@@ -257,7 +286,10 @@ export class EntryTable extends EntryReader implements InstanceTable {
     return Promise.resolve();
   }
 
-  /** Returns the row as a patch, if a large state has changed a little. Each patch has all changes since the base. */
+  /**
+   * Returns the new row as a patch, if a large state has changed only a little. Writes or deletes the base to match.
+   * Each patch has all changes since the base, so a read never needs more than one.
+   */
   private collectBase(
     batch: WriteBatch,
     before: InstanceRow,
@@ -268,7 +300,8 @@ export class EntryTable extends EntryReader implements InstanceTable {
     const old = known?.state ?? before.state;
     if (old.length < leastPatchedBytes) return undefined;
     const key = this.baseKey(before.id);
-    // The root balances the growing patches against the next base.
+    // Patches grow until the state is written whole again. A limit near the square root of its size minimises the sum
+    // of both costs.
     const patch = after && patchBetween(old, after.state, 16 * Math.sqrt(old.length));
     if (after === undefined || patch === undefined) {
       if (known !== undefined) batch.delete(key);
@@ -297,7 +330,10 @@ export class EntryTable extends EntryReader implements InstanceTable {
     else this.sizes.set(key, group);
   }
 
-  /** The store runs an iterator after all participants have been collected. */
+  /**
+   * Writes the sizes once for a whole batch. It is an iterator, because the store runs those after all rows have been
+   * collected.
+   */
   private addSizes(batch: WriteBatch): Iterator<void, void> {
     return {
       next: () => {

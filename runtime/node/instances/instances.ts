@@ -1,4 +1,16 @@
-/** `node.instances`: many durable processes of one archetype, each under its own id. */
+/**
+ * A shop has one workflow for each order: a million processes of one archetype, nearly all of which are waiting. A
+ * context for each would not fit in memory. `node.instances` stores each as a row, and gives it a context only while it
+ * has something to do. ../README.md follows one instance through its life.
+ *
+ * This file is the host's interface. It checks the arguments, and routes each request to the process that owns the id:
+ *
+ *     start, call, wait, ... -> route -> this process owns the id:   Share.perform
+ *                                     -> another process owns it:    table.forward -> its serve -> Share.perform
+ *
+ * A request that has had no effect is routed again if the instance moves. One that may have had an effect is never
+ * repeated, and rejects with INSTANCE_IN_DOUBT. `get`, `list` and `counts` read the table directly.
+ */
 import type { DurableStateOptions } from '../../kernel/durable-state/migration.ts';
 import { errorOf } from '../../kernel/errors.ts';
 import { ContextConfigError } from '../../kernel/index.ts';
@@ -23,7 +35,7 @@ import {
   runsSpec,
   titleOf,
 } from './requests.ts';
-import type { Request, Result } from './requests.ts';
+import type { Request, WaitResult } from './requests.ts';
 import { instanceOf, listedInstanceOf, textOf } from './rows.ts';
 import type { Instance, InstanceId } from './rows.ts';
 import { Share } from './share.ts';
@@ -32,10 +44,12 @@ import type { InstanceHost, InstanceRow, InstanceStatus, InstanceTable, SharedSt
 import { conversionsFault, Versions } from './versions.ts';
 import type { Conversions } from './versions.ts';
 
+/** The names of the parameters whose values are resources. */
 type RefNames<Params> = {
   [Name in keyof Params]: Params[Name] extends Resource ? Name : never;
 }[keyof Params];
 export type RefParamsOf<Bindings> = Pick<ParamsOf<Bindings>, RefNames<ParamsOf<Bindings>>>;
+/** The value parameters, which `start` takes. */
 export type InputOf<Bindings> = Omit<ParamsOf<Bindings>, RefNames<ParamsOf<Bindings>>>;
 /** The host's resources, and those that the node adds. */
 export type BoundParams<Bindings, Params> = Pick<Params, RefNames<Params>> &
@@ -44,7 +58,7 @@ export type IdOf<Bindings> = Bindings extends { readonly self: infer Self }
   ? Extract<Self, InstanceId>
   : never;
 
-type RequestOf<Param> = Param extends Endpoint<infer Given, infer _> ? Given : never;
+type RequestOf<Param> = Param extends Endpoint<infer StartArguments, infer _> ? StartArguments : never;
 type ReplyOf<Param> = Param extends Endpoint<infer _, infer Reply> ? Reply : never;
 type EndpointNames<Params> = {
   [Name in keyof Params & string]: Params[Name] extends {
@@ -83,7 +97,7 @@ export interface InstanceQuery<Id = InstanceId> {
 }
 
 /** The parts of a node that its instances use. */
-export interface InstancesHome {
+export interface InstancesServices {
   readonly store: DurableStore;
   readonly scheduler: Scheduler;
   readonly clock: ClockResource;
@@ -100,7 +114,7 @@ const optionRules: Rules<Options> = {
   waive: true,
 };
 
-/** An option such as `timeout` would be ignored, and the request could then wait for ever. */
+/** Returns the signal, and refuses any other option. If `timeout` were ignored, the request could wait for ever. */
 function signalOf(method: string, options: CallOptions | undefined): AbortSignal | undefined {
   const fault = closedFault(options, { signal: rule.signal });
   if (fault !== undefined) throw new ResourceError('RESOURCE_BAD_OPTION', `${method}: ${fault}`);
@@ -112,14 +126,17 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
   readonly name: string;
   /** Resolves when the node has closed. Rejects if its disk has failed, which ends all its instances. */
   readonly closed: Promise<void>;
-  /** Node only. */
+  /** Node only: the counts for its metrics. */
   readonly census: Census;
   private readonly program: Program;
   private readonly table: InstanceTable;
   private readonly share: Share;
   private readonly versions: Versions;
+  /** Aborts when `close` is first called. Its reason is the error for all later requests. */
   private readonly closing = new AbortController();
+  /** The result of the first `close`. */
   private ending: Promise<void> | undefined = undefined;
+  /** Settles `closed`. */
   private settle: (failure: Error | undefined) => void = () => {};
 
   private constructor(
@@ -142,16 +159,16 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
     this.closed.catch(() => {});
   }
 
-  /** Node only. */
+  /** Node only: checks the options, opens the table, and begins to resume the stored instances. */
   static async open(
     name: string,
     factory: Factory,
     options: Options,
-    home: InstancesHome,
+    services: InstancesServices,
     nodeId?: string,
   ): Promise<Instances> {
     const { retentionMilliseconds = Infinity, version = 1, onFailure } = options;
-    const { store, scheduler } = home;
+    const { store, scheduler } = services;
     const fault = closedFault(options, optionRules) ?? conversionsFault(options.convert, version);
     if (fault !== undefined) throw new ContextConfigError(`instances: ${fault}`);
     requireNumber('retentionMilliseconds', retentionMilliseconds, 0, false);
@@ -161,18 +178,19 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
       throw new ContextConfigError(
         'instances: share is false, but no other process can run the instances of this storage. Use PostgreSQL, or leave the option out.',
       );
-    const program = new Program(factory, options, isShared, home);
+    const program = new Program(factory, options, isShared, services);
     const warn = (error: unknown): void => scheduler.environment.warn?.(errorOf(error));
     const warnOf = (id: InstanceId, cause: Error): void => {
       const message = `${titleOf(name, id)} has failed: ${cause.message}`;
       warn(new ResourceError('INSTANCE_ENDED', message, { cause }));
     };
-    const failed = (id: InstanceId, error: Error): void =>
+    const onFailed = (id: InstanceId, error: Error): void =>
       void Promise.resolve()
         .then(() => program.inHostContext(() => (onFailure ?? warnOf)(id as never, error)))
         .catch(warn);
     const versions = new Versions(name, program, warn, options.convert);
-    // A table may call its host before it is open.
+    // The table needs its host first, and may call it before `instances` and `share` exist. Requests then find nobody,
+    // and dry runs wait for `sharing`.
     let instances: Instances | undefined = undefined;
     let beginTrials: (share: Share) => void = () => {};
     const sharing = new Promise<Share>((resolve) => (beginTrials = resolve));
@@ -191,17 +209,12 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
       ? await (store.storage as SharedStorage).openInstances(name, host)
       : await EntryTable.open(store, name);
     const owner = isShared ? undefined : nodeId;
-    const share = new Share({ ...home, name, owner, program, table, retentionMilliseconds, failed });
-    const opened = (instances = new Instances(
-      name,
-      program,
-      table,
-      share,
-      scheduler.environment.clock,
-      versions,
-    ));
+    const share = new Share({ ...services, name, owner, program, table, retentionMilliseconds, onFailed });
+    const opened = new Instances(name, program, table, share, scheduler.environment.clock, versions);
+    instances = opened;
     share.gained();
-    // A trial calls `params`, which may use the result of `node.instances`. The node's clock may be one that stands still.
+    // A dry run calls `params`, which may use the result of `node.instances`, so the host must get that first. We wait
+    // on the event loop, because the node's clock may be a manual one that stands still.
     if (isShared) setImmediate(() => beginTrials(share));
     else
       store.onFailure((failure) => {
@@ -244,7 +257,7 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
 
   /** Resolves once the instance has finished, has failed or was stopped. */
   async wait(id: Id, options?: CallOptions): Promise<Instance<Id>> {
-    const row = (await this.ask(id, 'wait', signalOf('wait', options))) as Result;
+    const row = (await this.ask(id, 'wait', signalOf('wait', options))) as WaitResult;
     return this.versions.resultOf(row) as Instance<Id>;
   }
 
@@ -300,19 +313,20 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
     return this.share.contexts;
   }
 
-  /** Node only: its grace period begins. */
+  /** Node only: the node's grace period begins, so instances that enter memory from now on start no task. */
   hold(): void {
     this.share.hold();
   }
 
-  /** Node only. */
+  /** Node only: ends all stays and gives up the share. With `failure`, `closed` and all requests reject with it. */
   close(failure?: Error): Promise<void> {
     const closure = failure ?? closedError('node');
     this.closing.abort(closure);
-    return (this.ending ??= this.share
+    this.ending ??= this.share
       .close(closure)
       .finally(() => this.table.close())
-      .finally(() => this.settle(failure)));
+      .finally(() => this.settle(failure));
+    return this.ending;
   }
 
   private instanceOf(row: InstanceRow): Instance<Id> {
@@ -323,7 +337,7 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
     return this.route(textOf(id), { op, self: id as InstanceId }, signal);
   }
 
-  /** Passes a request to the owner of the instance, again and again while it has had no effect. */
+  /** Passes a request to the owner of the instance, and repeats that for as long as the request has had no effect. */
   private async route(id: string, request: Request, signal?: AbortSignal): Promise<unknown> {
     for (;;) {
       this.closing.signal.throwIfAborted();
@@ -333,12 +347,15 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
         const reply = await this.table.forward(id, encodeRequest(request), signal, runsSpec(request));
         if (reply !== undefined) return decodeReply(request, reply, this.program);
       } catch (error) {
-        const isInDoubt = hasCode(error, 'INSTANCE_IN_DOUBT');
-        if (!(error instanceof Moved) && !(isInDoubt && request.op === 'wait')) throw error;
+        // A `wait` changes nothing, so it can be repeated even if it is in doubt.
+        const mayRepeat =
+          error instanceof Moved || (request.op === 'wait' && hasCode(error, 'INSTANCE_IN_DOUBT'));
+        if (!mayRepeat) throw error;
       }
     }
   }
 
+  /** Serves a request that another process has forwarded. See `InstanceHost.serve`. */
   private async serve(
     id: string,
     bytes: Uint8Array,
@@ -346,16 +363,15 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
     version: number | undefined,
   ): Promise<Uint8Array | undefined> {
     const { versions } = this;
-    // The next owner may have the sender's version.
+    // This comes before the test of versions, because the next owner may have the sender's version.
     if (!this.table.owns(id)) return undefined;
     try {
       const request = versions.admit(decodeRequest(bytes), version);
       const result = await this.share.perform(id, request, signal);
-      if (request.op === 'wait') return encodeReply(request, versions.resultFor(result as Result, version));
-      return encodeReply(
-        request,
-        request.op === 'call' ? versions.replyTo(request, result, version) : result,
-      );
+      if (request.op === 'wait')
+        return encodeReply(request, versions.resultFor(result as WaitResult, version));
+      if (request.op === 'call') return encodeReply(request, versions.replyTo(request, result, version));
+      return encodeReply(request, result);
     } catch (error) {
       return error instanceof Moved ? undefined : encodeFailure(error);
     }

@@ -1,4 +1,17 @@
-/** What all instances of one name have in common: the archetype, its constants and types, and the way to bind it. */
+/**
+ * An instance gets a new context and new resources each time that it enters memory. A `Program` has what stays the same
+ * for all instances of one name: the archetype, its constants and types, its version, and the host's `params`.
+ *
+ * It has three jobs:
+ *
+ * - `bind` and `newContext` build the parts of a stay. A resource that `params` creates is the stay's *own*, and closes
+ *   with it. One that existed before is *shared*.
+ * - `digest` identifies the program. With `await clock >= since + Patience`, a stored deadline is wrong once `Patience`
+ *   changes. So a waiting row has the digest, and a program with another one resumes the row once.
+ * - `inputOf`, `typesOf` and `positionOf` translate between the host's view and the spec's.
+ *
+ * The digest cannot cover the host's functions. stay.ts marks the waits that depend on them.
+ */
 import { createHash } from 'node:crypto';
 import { currentAsyncContext } from '../../async-context.ts';
 import { Audit } from '../../kernel/assumptions/audit.ts';
@@ -35,7 +48,7 @@ import {
 } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
 import type { Binder } from '../binding/binder.ts';
-import { openParameters } from '../binding/plan.ts';
+import { unboundParameters } from '../binding/plan.ts';
 import type { Start } from '../binding/plan.ts';
 import type { InstanceId } from './rows.ts';
 import type { InstanceRow } from './table.ts';
@@ -49,15 +62,17 @@ export interface ProgramOptions extends DurableStateOptions {
 }
 
 /** The resources of one stay. */
-export interface Bound {
+export interface StayResources {
   readonly params: Readonly<Record<string, Resource>>;
+  /** All that `params` and the binder have created for this stay, even if no parameter leads to it. */
   readonly created: readonly Resource[];
   /** The parts that existed before, and outlive the stay. */
   readonly shared: ReadonlySet<Resource>;
+  /** Its own endpoints, by parameter. `instances.call` reaches only these. */
   readonly endpoints: ReadonlyMap<string, Endpoint>;
 }
 
-export type Types = Pick<Endpoint, 'requests' | 'replies'>;
+export type EndpointSchemas = Pick<Endpoint, 'requests' | 'replies'>;
 
 /** Raise it when the same program would now store another status for a wait. */
 const digestEdition = 2;
@@ -69,20 +84,24 @@ export class Program {
   readonly digest: string;
   readonly version: number;
   readonly options: ProgramOptions;
-  /** The line of each label. */
+  /** The place of each label in the spec, such as `orders.tla:12`. */
   readonly places: ReadonlyMap<string, string | undefined>;
-  /** That of `node.instances`. An instance outlives the request that happens to bring it into memory. */
+  /**
+   * Runs a function in the async context in which the host called `node.instances`. An instance outlives the request
+   * that happens to bring it into memory, so it must not inherit that request's context.
+   */
   readonly inHostContext = currentAsyncContext();
   /** The parameters that were reported for keeping instances in memory. */
   readonly warnedOf = new Set<string>();
-  /** The `digest` of the same program in release 0.2.0. */
+  /** The `digest` that release 0.2.0 computed for the same program. */
   private readonly firstDigest: string;
   private readonly factory: Factory;
   private readonly isShared: boolean;
   private readonly binder: Binder;
   private readonly scope: ArchetypeInterface;
   private readonly waivers: MPCalContextConfig;
-  private endpointTypes: ReadonlyMap<string, Types> | undefined = undefined;
+  /** Undefined until `bind` has run once. */
+  private endpointTypes: ReadonlyMap<string, EndpointSchemas> | undefined = undefined;
 
   /** @param isShared Other processes may run the instances too. */
   constructor(
@@ -105,7 +124,8 @@ export class Program {
     this.isShared = isShared;
     this.binder = node.binder;
     this.waivers = withAssumptions({ waive: options.waive });
-    const scope = (this.scope = withConstants(module, constants, archetype.schemas));
+    const scope = withConstants(module, constants, archetype.schemas);
+    this.scope = scope;
     this.schemas = archetype.schemas?.(scope) ?? {};
     const given = settingsOf([...constantConfigs(constants), this.waivers]);
     const texts = module.constantNames.map((constant, position) => {
@@ -114,7 +134,8 @@ export class Program {
       given.constants.set(constant, value);
       return toTlaString(value);
     });
-    // A strict node refuses wrong constants now, instead of parking every stored instance.
+    // The audit is created only for its checks. A strict node thus refuses wrong constants now, instead of parking
+    // every stored instance.
     new Audit(archetype, { ...scope, ...bindConstants(archetype, given) }, given, node.scheduler);
     const code = module.digest ?? jumpTable.map(({ body }) => String(body));
     this.digest = digestOf([digestEdition, code, version, texts]);
@@ -133,9 +154,11 @@ export class Program {
   }
 
   /**
-   * The label and the line of a stored state. A procedure's first `ref` argument tells its calls apart, as in
-   * `Retry(charge).retryPause`. The line of a library says little, so its caller's next line is given instead, or
-   * that of the call if nothing follows.
+   * The label and the line that a row shows for a stored state.
+   *
+   * Inside a procedure, the label includes the first `ref` argument, which tells its calls apart:
+   * `Retry(charge).retryPause`. A line in a library says little to the user. So the place is then the caller's next
+   * line, or that of the call if nothing follows.
    */
   positionOf(state: Value): Pick<InstanceRow, 'label' | 'place'> {
     const own = asString(fieldOf(state, 'label'));
@@ -144,10 +167,12 @@ export class Program {
     if (top === undefined) return { label: own, place: this.places.get(own) ?? '' };
     const namesOf = (call: Value) => ['procedure', 'label'].map((field) => asString(fieldOf(call, field)));
     const [procedure, label] = namesOf(top);
-    const first = this.archetype.procTable.find(({ name }) => name === procedure)?.refParams[0];
+    const firstRefParam = this.archetype.procTable.find(({ name }) => name === procedure)?.refParams[0];
     const references = fieldOf(top, 'references');
-    const target = first !== undefined && isRecord(references) ? references.get(first) : undefined;
+    const target =
+      firstRefParam !== undefined && isRecord(references) ? references.get(firstRefParam) : undefined;
     const argument = typeof target === 'string' ? `(${target.replace(/^\d+\.&?/, '')})` : '';
+    // Of the places along the call stack, take the innermost that lies in the archetype's own file.
     const file = this.places.get(this.labelOf(this.archetype.label))?.replace(/\d+$/, '') ?? '';
     const from = asFunction(calls[0] as Value).get('from');
     const places = [asString(from ?? own), ...calls.map((call) => namesOf(call).join('.'))].map((one) =>
@@ -162,10 +187,10 @@ export class Program {
     const { name, requiredValParams } = this.archetype;
     const place = `the start of ${name}`;
     const names = requiredValParams.map(shortName);
-    const listed = names.join(', ') || 'none';
+    const nameList = names.join(', ') || 'none';
     this.schemaOf('self').toValue(id, `the id of ${name}`);
     if (typeof input !== 'object' || input === null || Array.isArray(input))
-      throw new TlaValueError(place, '', `must be an object with the value parameters (${listed}).`);
+      throw new TlaValueError(place, '', `must be an object with the value parameters (${nameList}).`);
     const unknown = Object.keys(input).find((key) => !names.includes(key));
     if (unknown !== undefined)
       throw new TlaValueError(place, `.${unknown}`, `is no value parameter. ${choiceAmong(unknown, names)}`);
@@ -183,7 +208,7 @@ export class Program {
   }
 
   /** Calls the host's `params`. Throws a ContextConfigError if instances could not work with its resources. */
-  bind(self: InstanceId): Bound {
+  bind(self: InstanceId): StayResources {
     const { result, created } = createdBy(() =>
       this.completed(self, this.options.params?.(self as never) ?? {}),
     );
@@ -209,25 +234,25 @@ export class Program {
     this.endpointTypes ??= new Map(
       [...endpoints].map(([name, { requests, replies }]) => [name, { requests, replies }]),
     );
-    return { params: result as Bound['params'], created, shared, endpoints };
+    return { params: result as StayResources['params'], created, shared, endpoints };
   }
 
   /**
-   * The state of an instance that has ended, in the form of our version. Throws a StoredStateError. It needs no `params`,
-   * which a process without a share may lack.
+   * Migrates the state of an instance that has ended to our version. Throws a StoredStateError. It does not call
+   * `params`, which a process without a share may lack.
    */
   fit(state: Value): FittingState {
     const { archetype, version, options } = this;
     const iface = { ...this.scope, self: fieldOf(state, 'self') };
     const resumer = resumerOf(archetype, iface, new Map(), { version, isInstance: true });
-    // Any parameter may be a task, or the same resource as another.
+    // Without `params`, any parameter may be a task, or the same resource as another. One object stands for them all.
     const anything = {};
     const resources = new Map(archetype.requiredRefParams.map((name) => [shortName(name), anything]));
     return fittingState(state, { ...resumer, resources, tasks: { named: () => anything } }, options.migrate);
   }
 
-  /** The schemas of an endpoint, even if no instance has been in memory. */
-  typesOf(name: string, id: InstanceId): Types {
+  /** The schemas of an endpoint. If no instance has been in memory yet, it calls `params` just to learn them. */
+  typesOf(name: string, id: InstanceId): EndpointSchemas {
     if (this.endpointTypes === undefined) this.inHostContext(() => discard(this.bind(id).created));
     const types = this.endpointTypes?.get(name);
     if (types === undefined) throw this.noEndpoint(name, this.endpointTypes ?? new Map());
@@ -250,12 +275,12 @@ export class Program {
     );
   }
 
-  /** Adds the resources that the spec's mappings describe. */
+  /** Adds to the result of `params` the resources that the spec's mappings describe. */
   private completed(self: InstanceId, given: object): object {
     const { archetype, options } = this;
     const params = given as Start['params'];
     const isMapped = archetype.module.system?.().processes.some((one) => one.archetype === archetype.name);
-    if (isMapped !== true || given instanceof Promise || openParameters(archetype, params).length === 0)
+    if (isMapped !== true || given instanceof Promise || unboundParameters(archetype, params).length === 0)
       return given;
     const iface = { ...this.scope, self };
     const constants = { ...options.constants };
@@ -278,6 +303,7 @@ export class Program {
       : 'Give a value parameter to start, or make it a constant.';
   }
 
+  /** The reason why instances cannot share this resource, if any. It completes "the parameter NAME ...". */
   private faultOf(part: Resource, isOwn: boolean): string | undefined {
     if (isOwn) return undefined;
     if (part instanceof Interruptible)
@@ -289,7 +315,9 @@ export class Program {
   }
 }
 
-/** Closes resources that no context has used. A map would close its elements, which may be shared. */
+/**
+ * Closes resources that no context has used. It skips maps, because a map closes its elements, and those may be shared.
+ */
 export function discard(created: readonly Resource[]): void {
   for (const resource of created) if (partsOf(resource).length === 1) resource.close().catch(() => {});
 }

@@ -1,9 +1,18 @@
-/** What a host asks of an instance, and the form in which that travels to the process that owns it. */
+/**
+ * The process that gets a request from its host may not own the instance. This file defines the requests, and their
+ * form as bytes on the way to the owner and back. Each message is a line of JSON, followed by an encoded value if it
+ * has one:
+ *
+ *     {"op":"call","self":"o-1","endpoint":"api"}\n<the request>
+ *
+ * Processes of different releases exchange these messages, so their fields must not change. The table carries the
+ * bytes.
+ */
 import { ResourceError } from '../../resources/errors.ts';
 import { decodeValue, encodeValue, fieldOf, makeRecordFromObject } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
-import { errorFrom, failureOf } from './failures.ts';
-import type { Failure } from './failures.ts';
+import { decodeError, encodeError } from './remote-errors.ts';
+import type { EncodedError } from './remote-errors.ts';
 import type { Program } from './program.ts';
 import { decodeRow, encodeRow, splitHeader, withHeader } from './rows.ts';
 import type { InstanceId } from './rows.ts';
@@ -20,7 +29,7 @@ export function runsSpec({ op }: Request): boolean {
   return op === 'start' || op === 'call' || op === 'retry';
 }
 
-/** The request has had no effect, and the owner of the instance must get it again. It never reaches the host. */
+/** Thrown if a request has had no effect, and must be routed to the owner again. It never reaches the host. */
 export class Moved extends Error {}
 
 /** Names an instance in a message. */
@@ -28,6 +37,7 @@ export function titleOf(name: string, id: InstanceId): string {
   return `the instance ${JSON.stringify(id)} of ${name}`;
 }
 
+/** The error for a request that may or may not have taken effect. `why` completes "gave no answer, because ...". */
 export function inDoubt(name: string, id: string, why: string, options?: ErrorOptions): ResourceError {
   const message = `${titleOf(name, id)} gave no answer, because ${why}. The request may have taken effect.`;
   return new ResourceError('INSTANCE_IN_DOUBT', message, options);
@@ -51,34 +61,34 @@ export function decodeRequest(bytes: Uint8Array): Request {
 }
 
 /** The row of an instance that has ended, on its way to a `wait`. */
-export interface Result extends InstanceRow {
-  /** The owner's `convert` lets the caller have it, whatever its version is. */
+export interface WaitResult extends InstanceRow {
+  /** True if the owner's `convert` covers the caller's version, so the caller may accept a newer state. */
   readonly isConverted?: boolean | undefined;
 }
 
-interface ReplyHeader extends Pick<Result, 'isConverted'> {
+interface ReplyHeader extends Pick<WaitResult, 'isConverted'> {
   readonly result?: boolean;
-  readonly error?: Failure;
+  readonly error?: EncodedError;
 }
 
-/** @param reply A `Result` for a wait, a value for a call, and otherwise a boolean. */
+/** @param reply A `WaitResult` for a wait, a value for a call, and otherwise a boolean. */
 export function encodeReply(request: Request, reply: unknown): Uint8Array {
   if (request.op === 'wait')
-    return withHeader({ isConverted: (reply as Result).isConverted }, encodeRow(reply as Result));
+    return withHeader({ isConverted: (reply as WaitResult).isConverted }, encodeRow(reply as WaitResult));
   if (request.op !== 'call') return withHeader({ result: reply });
   return withHeader({}, encodeValue(reply as Value));
 }
 
 export function encodeFailure(error: unknown): Uint8Array {
-  return withHeader({ error: failureOf(error) });
+  return withHeader({ error: encodeError(error) });
 }
 
-/** Throws the owner's error. */
+/** Returns the result of a forwarded request, or throws the error that its owner has sent. */
 export function decodeReply(request: Request, bytes: Uint8Array, program: Program): unknown {
   const [header, body] = splitHeader(bytes);
   const { result, error, isConverted } = header as ReplyHeader;
-  if (error !== undefined) throw errorFrom(error);
-  if (request.op === 'wait') return { ...decodeRow(body), isConverted } satisfies Result;
+  if (error !== undefined) throw decodeError(error);
+  if (request.op === 'wait') return { ...decodeRow(body), isConverted } satisfies WaitResult;
   if (request.op !== 'call') return result;
   return program.typesOf(request.endpoint, request.self).replies.fromValue(decodeValue(body), 'the reply');
 }

@@ -1,4 +1,11 @@
-/** The forms of a stored instance: as bytes, and as the host sees it. */
+/**
+ * An `InstanceRow` has three other forms, and this file converts to them: the `Instance` that the host sees, the
+ * decoded state that the kernel resumes, and the bytes that are stored or sent. It also checks the texts that go into a
+ * row, so that every kind of table can store them.
+ *
+ * A row may have been damaged on disk, or edited with SQL. Reading it then throws STORAGE_CORRUPT, and names the
+ * instance. These checks cover only the outline of a state. The kernel tests whether it fits the spec.
+ */
 import { plainStateOf } from '../../kernel/durable-state/migration.ts';
 import { reasonOf } from '../../kernel/errors.ts';
 import type { Schema } from '../../schema/index.ts';
@@ -6,8 +13,8 @@ import { corrupt } from '../../resources/durable/durable-record.ts';
 import { ResourceError } from '../../resources/errors.ts';
 import { asInteger, asTuple, decodeValue, defaultInitValue, fieldOf } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
-import { timesOf } from './notes.ts';
-import type { Times } from './notes.ts';
+import { timesOf } from './metadata.ts';
+import type { Times } from './metadata.ts';
 import { instanceStatuses } from './table.ts';
 import type { InstanceRow, InstanceStatus } from './table.ts';
 
@@ -31,7 +38,10 @@ export interface Instance<Id = InstanceId> extends Times {
   readonly error: string | undefined;
 }
 
-/** @param schemas The types of the variables, if the spec is at hand. */
+/**
+ * The host's view of a row. Throws STORAGE_CORRUPT.
+ * @param schemas The types of the variables, if the spec is at hand.
+ */
 export function instanceOf(
   row: InstanceRow,
   schemas: Readonly<Record<string, Schema<unknown>>> = {},
@@ -71,14 +81,17 @@ export function listedInstanceOf(
   }
 }
 
-/** Throws STORAGE_CORRUPT. A database checks nothing that SQL has written there. */
+/**
+ * Decodes the state, or throws STORAGE_CORRUPT. It checks the other fields too, since a database accepts whatever SQL
+ * writes there.
+ */
 export function stateOf(row: InstanceRow): Value {
   return reading(row, () => {
     if (row.damage !== undefined) throw new Error(row.damage);
     if (!instanceStatuses.includes(row.status)) throw new Error(`${row.status} is no status`);
     if (Number.isNaN(row.time)) throw new Error('its time is NaN');
     const state = decodeValue(row.state);
-    // These are read before the kernel tests the rest.
+    // The node reads these fields before the kernel tests the state, so they must be present.
     asInteger(fieldOf(state, 'version'));
     asTuple(fieldOf(state, 'tasks'));
     fieldOf(state, 'self');
@@ -86,6 +99,7 @@ export function stateOf(row: InstanceRow): Value {
   });
 }
 
+/** Turns any failure of `read` into STORAGE_CORRUPT. */
 function reading<Result>({ id }: InstanceRow, read: () => Result): Result {
   try {
     return read();
@@ -98,7 +112,7 @@ function reading<Result>({ id }: InstanceRow, read: () => Result): Result {
 }
 
 const longestTextBytes = 512;
-/** No database stores these in a text. */
+/** NUL and half a surrogate pair, which a database cannot store in a text. */
 const forbidden = /[\0\p{Surrogate}]/gu;
 
 /** The text under which an id or a name is stored. So `1` and `"1"` are the same instance. */
@@ -118,12 +132,13 @@ export function textOf(id: unknown, what = 'the id of an instance'): string {
 
 const longestError = 4000;
 
+/** Shortens a message, and replaces the characters that a row cannot have. */
 export function storableError(message: string): string {
   const short = message.length > longestError ? `${message.slice(0, longestError)}...` : message;
   return short.replace(forbidden, '\uFFFD');
 }
 
-/** A line of JSON, followed by bytes. */
+/** Encodes a line of JSON, followed by bytes. JSON escapes its own line breaks, so the first one ends the header. */
 export function withHeader(header: unknown, body: Uint8Array = new Uint8Array()): Uint8Array {
   const line = `${JSON.stringify(header)}\n`;
   const bytes = Buffer.allocUnsafe(Buffer.byteLength(line) + body.length);

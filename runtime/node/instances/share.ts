@@ -1,54 +1,79 @@
-/** The instances that this process owns: it serves their requests, and resumes them when they are due. */
+/**
+ * The *share* is the set of instances that this process owns. Nearly all of them are only on disk, and memory has no
+ * list of them. An instance needs attention for two reasons, and this file handles both:
+ *
+ * - A request arrives for it. `perform` reads its row if it is not in memory, and starts, calls, stops or deletes it.
+ * - It becomes due. Four sweeps follow the table's indexes: for instances that were running, for deadlines, for waits
+ *   that another program has computed, and for finished instances past their retention.
+ *
+ * Both go through `withRecord`, which lets one action at a time work on an id. The share can shrink during any await.
+ * An action that finds its id gone before it has had an effect throws `Moved`, and instances.ts routes the request
+ * again.
+ *
+ * The table decides which ids are in the share, and stay-manager.ts looks after the instances in memory.
+ */
 import { errorOf, reasonOf } from '../../kernel/errors.ts';
 import { DeadlockError, DurabilityError } from '../../kernel/index.ts';
 import type { MPCalContext } from '../../kernel/index.ts';
 import { recordDeletion } from '../../kernel/new-context.ts';
 import { hasCode, ResourceError } from '../../resources/errors.ts';
 import { drain } from '../grace.ts';
+import { KeyedMutex } from './keyed-mutex.ts';
 import { hasEnded, unfit } from './record.ts';
-import type { InstanceRecord, Standing } from './record.ts';
+import type { InstanceRecord, Lifecycle } from './record.ts';
 import { Moved } from './requests.ts';
 import type { Request } from './requests.ts';
-import { Residents, stopped } from './residents.ts';
-import type { ResidentsOptions } from './residents.ts';
+import { StayManager, stopped } from './stay-manager.ts';
+import type { StayManagerOptions } from './stay-manager.ts';
 import { Sweep } from './sweep.ts';
 import type { SweepOptions } from './sweep.ts';
 import { InstanceFault } from './table.ts';
 import type { InstanceRow, InstanceStatus, InstanceTable } from './table.ts';
-import { Turns, unlessAborted, Waiters } from './turns.ts';
+import { unlessAborted, Waiters } from './waiters.ts';
 
-export interface ShareOptions extends Omit<ResidentsOptions, 'ended' | 'left' | 'requireOwn' | 'bringBack'> {
+export interface ShareOptions extends Omit<
+  StayManagerOptions,
+  'onEnded' | 'onLeft' | 'requireOwn' | 'resumePostponed'
+> {
   readonly retentionMilliseconds: number;
 }
 
 /** The time that running tasks get before their instances move to another process. */
 const handOverMilliseconds = 2000;
-/** With more instances in memory, due ones are resumed at a page a second. They cannot wait for ever, as the others may. */
-const crowd = 10_000;
+/**
+ * With more instances in memory than this, a sweep pauses for up to `crowdedMilliseconds` after each page. It does not
+ * wait until there is room, because the instances in memory may never leave.
+ */
+const crowdedStayCount = 10_000;
 const crowdedMilliseconds = 1000;
 const crowdedSteps = 50;
 
 export class Share {
   private readonly options: ShareOptions;
   private readonly table: InstanceTable;
-  private readonly residents: Residents;
-  private readonly turns = new Turns();
+  private readonly stayManager: StayManager;
+  private readonly mutex = new KeyedMutex();
+  /** The callers of `wait`. */
   private readonly waiters = new Waiters<InstanceRow>();
   private readonly sweeps: Partial<Record<InstanceStatus | 'outdated', Sweep>>;
+  /** Set once the node closes. It is the reason that open calls are given. */
   private closure: Error | undefined = undefined;
-  /** Running instances have left memory because the process had nothing to do. It may go on all the same. */
+  /**
+   * True if running instances have left memory with a DeadlockError, because the process had nothing left to do. The
+   * process may go on all the same, so the next request resumes them.
+   */
   private isStalled = false;
 
   constructor(options: ShareOptions) {
     const { table, program, retentionMilliseconds } = options;
     this.options = options;
     this.table = table;
-    this.residents = new Residents({
+    this.stayManager = new StayManager({
       ...options,
-      ended: (row) => this.waiters.resolve(row.id, row),
+      onEnded: (row) => this.waiters.resolve(row.id, row),
       requireOwn: (id) => this.requireOwn(id),
-      bringBack: (id) => this.bringBack(id),
-      left: (id, standing, error) => this.onLeft(id, standing, error),
+      resumePostponed: (id) => this.resumePostponed(id),
+      onLeft: (id, lifecycle, error) => this.onLeft(id, lifecycle, error),
     });
     const timed = (status: InstanceStatus): SweepOptions['read'] => table.timed.bind(table, status);
     const outdated: SweepOptions['read'] = async (after, limit) =>
@@ -63,42 +88,47 @@ export class Share {
   }
 
   get contexts(): MPCalContext[] {
-    return [...this.residents.stays.values()].map(({ context }) => context);
+    return [...this.stayManager.stays.values()].map(({ context }) => context);
   }
 
-  /** Rejects with `Moved` if the request had no effect and must be routed again. */
+  /**
+   * Carries out a request for an id of this share. Rejects with `Moved` if it had no effect and must be routed again.
+   */
   async perform(id: string, request: Request, signal: AbortSignal | undefined): Promise<unknown> {
-    if (this.isStalled) this.lookAgain();
+    if (this.isStalled) this.restartSweeps();
     try {
-      // The turn ends when the request has been passed on, and not when it is answered.
-      const turn = this.inTurn(id, (record) => {
+      // The id is locked until the request has been passed on, and not until it is answered.
+      const begun = this.withRecord(id, (record) => {
         signal?.throwIfAborted();
         return this.begin(record, request, signal);
       });
-      if (signal === undefined || (request.op !== 'call' && request.op !== 'wait'))
-        return await (
-          await turn
-        ).outcome;
+      if (signal === undefined || (request.op !== 'call' && request.op !== 'wait')) {
+        const { reply } = await begun;
+        return await reply;
+      }
       return await unlessAborted(
-        turn.then(({ outcome }) => outcome),
+        begun.then(({ reply }) => reply),
         signal,
       );
     } catch (error) {
       if (!(error instanceof DurabilityError)) throw error;
-      await this.residents.stays.get(id)?.leaving;
+      // A write has failed. Only an InstanceFault proves that nothing was stored, so anything else leaves the request
+      // in doubt.
+      await this.stayManager.stays.get(id)?.leaving;
       if (!(error.cause instanceof InstanceFault))
-        throw this.residents.doubt(id, reasonOf(error.cause), error);
+        throw this.stayManager.inDoubtError(id, reasonOf(error.cause), error);
       const { message } = error.cause;
       if (request.op !== 'start') {
-        // The storage may have refused to park it, too.
+        // The instance should be parked by now, but the storage may have refused that write too.
         const row = await this.table.get(id).catch(() => undefined);
         throw row?.status === 'failed'
-          ? this.residents.endError(id, row)
-          : this.residents.doubt(id, message, error);
+          ? this.stayManager.endError(id, row)
+          : this.stayManager.inDoubtError(id, message, error);
       }
-      // The first sections share a transaction with the start, so there is no commit to park it at.
+      // The first sections share a transaction with the start, so there is no earlier commit at which to park the
+      // instance.
       if ((await this.table.get(id)) !== undefined) return false;
-      throw new InstanceFault(`${this.residents.titleOf(id)} was not started, because ${message}`, {
+      throw new InstanceFault(`${this.stayManager.titleOf(id)} was not started, because ${message}`, {
         cause: error.cause,
       });
     }
@@ -106,129 +136,147 @@ export class Share {
 
   /** See `InstanceHost.obstacleTo`. */
   obstacleTo(row: InstanceRow): Promise<Error | undefined> {
-    return this.options.program.inHostContext(() => this.residents.obstacleTo(row));
+    return this.options.program.inHostContext(() => this.stayManager.obstacleTo(row));
   }
 
-  /** Looks through the whole share again. */
+  /** The share has grown, so the sweeps begin again at the start of their indexes. */
   gained(): void {
-    this.residents.gainedAt = this.options.clock.now();
-    this.lookAgain();
+    this.stayManager.gainedAt = this.options.clock.now();
+    this.restartSweeps();
   }
 
-  private lookAgain(): void {
+  private restartSweeps(): void {
     this.isStalled = false;
     for (const sweep of Object.values(this.sweeps)) sweep.note();
   }
 
+  /** The share has shrunk. See `InstanceHost.release`. */
   async release(isLost: boolean): Promise<void> {
     const isGone = (id: string): boolean => !this.table.owns(id);
     for (const id of this.waiters.ids.filter(isGone)) this.waiters.reject(id, () => new Moved());
-    await this.clear(isGone, isLost ? 0 : handOverMilliseconds);
+    await this.endStays(isGone, isLost ? 0 : handOverMilliseconds);
   }
 
   /** Instances that enter memory from now on start no task. */
   hold(): void {
-    this.residents.isHeld = true;
+    this.stayManager.isDraining = true;
   }
 
   async close(closure: Error): Promise<void> {
     this.closure = closure;
-    this.residents.suspects?.noteClosing();
+    this.stayManager.crashDetector?.noteClosing();
     const sweeps = Object.values(this.sweeps).map((sweep) => sweep.close());
-    await this.clear(() => true, 0);
+    await this.endStays(() => true, 0);
     for (const id of this.waiters.ids) this.waiters.reject(id, () => new Moved());
     await Promise.all(sweeps);
-    await this.residents.suspects?.close();
+    await this.stayManager.crashDetector?.close();
   }
 
-  private async clear(isGone: (id: string) => boolean, graceMilliseconds: number): Promise<void> {
-    const { residents, turns, options } = this;
-    const stays = [...residents.stays].flatMap(([id, stay]) => (isGone(id) ? [stay] : []));
+  /**
+   * Ends the stays of the ids that are gone, after a grace period for their tasks, and waits for the actions on those
+   * ids.
+   */
+  private async endStays(isGone: (id: string) => boolean, graceMilliseconds: number): Promise<void> {
+    const { stayManager, mutex, options } = this;
+    const stays = [...stayManager.stays].flatMap(([id, stay]) => (isGone(id) ? [stay] : []));
     const contexts = stays.map(({ context }) => context);
     if (graceMilliseconds > 0) await drain(contexts, options.scheduler.environment.clock, graceMilliseconds);
-    await Promise.all(stays.map((stay) => residents.leave(stay, undefined, this.closure)));
-    await turns.taken(isGone);
-    for (const id of residents.postponed) if (isGone(id)) residents.postponed.delete(id);
+    await Promise.all(stays.map((stay) => stayManager.leave(stay, undefined, this.closure)));
+    await mutex.drained(isGone);
+    for (const id of stayManager.postponed) if (isGone(id)) stayManager.postponed.delete(id);
   }
 
-  /** Gives `action` the row, which it alone may change. After an await, it needs `requireOwn` to begin a stay, or `clear` could miss that. */
-  private inTurn<Result>(id: string, action: (record: InstanceRecord) => Promise<Result>): Promise<Result> {
-    const { residents } = this;
-    const turn = async (): Promise<Result> => {
-      const stay = residents.stays.get(id);
-      if (stay?.record.store.failure !== undefined) void residents.leave(stay, stay.record.store.failure);
+  /**
+   * Locks an id and gives `action` its record: that of its stay, or else a new one from the table. Only `action` may
+   * change the row meanwhile. If it awaits anything, it must call `requireOwn` again before it begins a stay. Otherwise
+   * `endStays` could miss that stay.
+   */
+  private withRecord<Result>(
+    id: string,
+    action: (record: InstanceRecord) => Promise<Result>,
+  ): Promise<Result> {
+    const { stayManager } = this;
+    const locked = async (): Promise<Result> => {
+      const stay = stayManager.stays.get(id);
+      if (stay?.record.store.failure !== undefined) void stayManager.leave(stay, stay.record.store.failure);
       if (stay?.leaving !== undefined) await stay.leaving;
       this.requireOwn(id);
-      const record = residents.stays.get(id)?.record ?? (await residents.read(id));
+      const record = stayManager.stays.get(id)?.record ?? (await stayManager.read(id));
       this.requireOwn(id);
       return action(record);
     };
-    return this.turns.take(id, () => this.options.program.inHostContext(turn));
+    return this.mutex.run(id, () => this.options.program.inHostContext(locked));
   }
 
   private requireOwn(id: string): void {
     if (this.closure !== undefined || !this.table.owns(id)) throw new Moved();
   }
 
+  /**
+   * The part of a request that needs the lock. The reply is wrapped in an object, so that a promise of it is awaited
+   * only after the lock is released.
+   */
   private async begin(
     record: InstanceRecord,
     request: Request,
     signal: AbortSignal | undefined,
-  ): Promise<{ readonly outcome: unknown }> {
-    const { residents } = this;
-    const { id, standing } = record;
-    const stay = residents.stays.get(id);
+  ): Promise<{ readonly reply: unknown }> {
+    const { stayManager } = this;
+    const { id, lifecycle } = record;
+    const stay = stayManager.stays.get(id);
     if (stay?.leaving !== undefined || record.store.failure !== undefined) throw new Moved();
     if (request.op === 'start') {
-      if (standing === undefined) await residents.start(record, request.self, request.input);
+      if (lifecycle === undefined) await stayManager.start(record, request.self, request.input);
       // A closing or a hand-over has stopped the instance while its initial values waited for a resource.
-      if (record.standing === undefined) throw new Moved();
-      return { outcome: record.synced().then(() => standing === undefined) };
+      if (record.lifecycle === undefined) throw new Moved();
+      return { reply: record.synced().then(() => lifecycle === undefined) };
     }
-    if (request.op === 'delete') return { outcome: await this.delete(record) };
-    if (standing === undefined) throw this.unknown(id);
+    if (request.op === 'delete') return { reply: await this.delete(record) };
+    if (lifecycle === undefined) throw this.unknown(id);
     record.decode();
-    if (request.op === 'stop') return { outcome: await this.stop(record) };
-    if (request.op === 'retry') return { outcome: await this.retry(record) };
-    const mustResume = standing.program === unfit || (request.op === 'call' && !hasEnded(standing));
-    const refusal = stay === undefined && mustResume ? await residents.resume(record) : undefined;
+    if (request.op === 'stop') return { reply: await this.stop(record) };
+    if (request.op === 'retry') return { reply: await this.retry(record) };
+    // A call needs the instance in memory. An unfit instance gets another try at a `wait` too, since this program may
+    // be able to run it.
+    const mustResume = lifecycle.program === unfit || (request.op === 'call' && !hasEnded(lifecycle));
+    const refusal = stay === undefined && mustResume ? await stayManager.resume(record) : undefined;
     if (request.op === 'call' && hasCode(refusal, 'INSTANCE_VERSION')) throw refusal as Error;
-    if (hasEnded(record.standing as Standing)) {
+    if (hasEnded(record.lifecycle as Lifecycle)) {
       await record.synced();
-      if (request.op === 'wait') return { outcome: record.row };
-      throw residents.endError(id, record.standing as Standing);
+      if (request.op === 'wait') return { reply: record.row };
+      throw stayManager.endError(id, record.lifecycle as Lifecycle);
     }
     this.requireOwn(id);
-    if (request.op !== 'call') return { outcome: this.waiters.add(id, signal) };
-    const present = residents.stays.get(id);
+    if (request.op !== 'call') return { reply: this.waiters.add(id, signal) };
+    const present = stayManager.stays.get(id);
     if (present === undefined || present.leaving !== undefined) throw new Moved();
-    return { outcome: present.call(request.endpoint, request.value, signal) };
+    return { reply: present.call(request.endpoint, request.value, signal) };
   }
 
   private async stop(record: InstanceRecord): Promise<boolean> {
-    const { status, program } = record.standing as Standing;
-    const stay = this.residents.stays.get(record.id);
+    const { status, program } = record.lifecycle as Lifecycle;
+    const stay = this.stayManager.stays.get(record.id);
     const goesOn = status === 'running' || status === 'waiting' || program === unfit;
-    if (goesOn && stay !== undefined) await this.residents.leave(stay, stopped);
+    if (goesOn && stay !== undefined) await this.stayManager.leave(stay, stopped);
     else if (goesOn) record.update(stopped);
     await record.synced();
-    return goesOn && record.standing?.status === 'stopped';
+    return goesOn && record.lifecycle?.status === 'stopped';
   }
 
   private async retry(record: InstanceRecord): Promise<boolean> {
-    const { status } = record.standing as Standing;
+    const { status } = record.lifecycle as Lifecycle;
     const isParked = status === 'failed' || status === 'stopped';
-    const refusal = isParked ? await this.residents.resume(record) : undefined;
+    const refusal = isParked ? await this.stayManager.resume(record) : undefined;
     if (refusal !== undefined) throw refusal;
     await record.synced();
     return isParked;
   }
 
   private async delete(record: InstanceRecord): Promise<boolean> {
-    if (record.standing === undefined) return false;
-    const stay = this.residents.stays.get(record.id);
+    if (record.lifecycle === undefined) return false;
+    const stay = this.stayManager.stays.get(record.id);
     this.waiters.reject(record.id, () => new Moved());
-    if (stay !== undefined) await this.residents.leave(stay, stopped);
+    if (stay !== undefined) await this.stayManager.leave(stay, stopped);
     try {
       recordDeletion(this.options, this.options.program.archetype.name, record, this.options.scheduler);
     } catch (error) {
@@ -241,25 +289,27 @@ export class Share {
   }
 
   private unknown(id: string): ResourceError {
-    const message = `${this.residents.titleOf(id)} does not exist: it was never started, or has been deleted`;
+    const message = `${this.stayManager.titleOf(id)} does not exist: it was never started, or has been deleted`;
     return new ResourceError('INSTANCE_UNKNOWN', message);
   }
 
-  private onLeft(id: string, standing: Standing | undefined, error: Error | undefined): void {
-    if (this.residents.postponed.has(id)) return;
+  /** An instance has left memory. Tells the sweep that must bring it back, or the waiters if no sweep will. */
+  private onLeft(id: string, lifecycle: Lifecycle | undefined, error: Error | undefined): void {
+    if (this.stayManager.postponed.has(id)) return;
     if (error instanceof DeadlockError) {
       this.isStalled = true;
       this.waiters.reject(id, () => error);
-    } else if (standing?.time !== undefined) this.sweeps[standing.status]?.note(standing.time);
-    else if (standing === undefined) {
-      // Nobody knows which of its commits are stored.
+    } else if (lifecycle?.time !== undefined) this.sweeps[lifecycle.status]?.note(lifecycle.time);
+    else if (lifecycle === undefined) {
+      // Its store has failed, so we cannot tell which commits were stored. The waiters ask again, and read the row.
       this.waiters.reject(id, () => new Moved());
-      if (error instanceof DurabilityError) this.lookAgain();
+      if (error instanceof DurabilityError) this.restartSweeps();
     }
   }
 
   // --- instances that are due ---
 
+  /** A sweep that applies `action` to each due instance that is not in memory. */
   private sweep(
     read: SweepOptions['read'],
     delayMilliseconds: number,
@@ -267,17 +317,17 @@ export class Share {
   ): Sweep {
     const { name, clock, scheduler } = this.options;
     const warn = (cause: unknown): void => {
-      // Its advice to restart does not apply to the store of one stay.
+      // A DurabilityError advises a restart, which does not apply to the store of one stay. So we report its cause.
       const reason = reasonOf(cause instanceof DurabilityError ? (cause.cause ?? cause) : cause);
       const message = `instances of ${name} cannot be resumed for now: ${reason}`;
       scheduler.environment.warn?.(new ResourceError('STORAGE_UNUSABLE', message, { cause }));
     };
     const visitOne = async (id: string): Promise<void> => {
-      if (this.residents.postponed.has(id)) return;
+      if (this.stayManager.postponed.has(id)) return;
       try {
-        await this.inTurn(id, async (record) => {
+        await this.withRecord(id, async (record) => {
           record.decode();
-          if (!this.residents.stays.has(id)) await action(record);
+          if (!this.stayManager.stays.has(id)) await action(record);
         });
       } catch (error) {
         // One damaged row must not hold up the others.
@@ -295,44 +345,50 @@ export class Share {
     return new Sweep({ clock, delayMilliseconds, read, visit, warn });
   }
 
-  private async bringBack(id: string): Promise<void> {
-    const { residents } = this;
-    if (!residents.postponed.has(id) || residents.isHeld) return;
+  /** Resumes an instance that has waited on disk for room in a queue of calls. Never rejects. */
+  private async resumePostponed(id: string): Promise<void> {
+    const { stayManager } = this;
+    if (!stayManager.postponed.has(id) || stayManager.isDraining) return;
     try {
-      await this.inTurn(id, async (record) => {
-        if (!residents.postponed.has(id) || residents.stays.has(id)) return;
+      await this.withRecord(id, async (record) => {
+        if (!stayManager.postponed.has(id) || stayManager.stays.has(id)) return;
         await this.wake(record);
-        residents.postponed.delete(id);
-        await residents.stays.get(id)?.admit();
+        stayManager.postponed.delete(id);
+        await stayManager.stays.get(id)?.admit();
       });
     } catch {
       // The sweep tries again, and reports what is wrong.
-      residents.postponed.delete(id);
+      stayManager.postponed.delete(id);
       this.sweeps.running?.note();
     }
   }
 
   private isCrowded(): boolean {
-    return this.residents.stays.size > crowd && this.closure === undefined;
+    return this.stayManager.stays.size > crowdedStayCount && this.closure === undefined;
   }
 
+  /** Resumes an instance if it is still due. Its row may have changed since the sweep read the index. */
   private async wake(record: InstanceRecord): Promise<void> {
-    const { standing } = record;
-    const isDue = (standing?.time ?? Infinity) <= this.options.clock.now();
-    if (standing !== undefined && !hasEnded(standing) && isDue) await this.residents.resume(record);
+    const { lifecycle } = record;
+    const isDue = (lifecycle?.time ?? Infinity) <= this.options.clock.now();
+    if (lifecycle !== undefined && !hasEnded(lifecycle) && isDue) await this.stayManager.resume(record);
   }
 
-  /** Another spec, version, constant or setting may give a waiting instance another deadline. */
+  /**
+   * Resumes an instance whose wait another program has computed. Another spec, version, constant or setting may give it
+   * another deadline.
+   */
   private async renew(record: InstanceRecord): Promise<void> {
     const { digest } = this.options.program;
-    if ((record.standing?.program ?? digest) === digest) return;
-    await this.residents.resume(record);
+    if ((record.lifecycle?.program ?? digest) === digest) return;
+    await this.stayManager.resume(record);
   }
 
+  /** Deletes a finished instance after its retention, unless a newer program has stored it. */
   private async expire(record: InstanceRecord): Promise<void> {
     const { clock, retentionMilliseconds } = this.options;
-    const { status, time = Infinity } = record.standing ?? {};
-    if (status === 'finished' && this.residents.refusalOf(record) !== undefined) return;
+    const { status, time = Infinity } = record.lifecycle ?? {};
+    if (status === 'finished' && this.stayManager.refusalOf(record) !== undefined) return;
     if (status === 'finished' && time + retentionMilliseconds <= clock.now()) await this.delete(record);
   }
 }

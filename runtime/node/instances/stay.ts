@@ -1,3 +1,19 @@
+/**
+ * A *stay* is one period that an instance spends in memory. It is an ordinary durable context, with new resources and
+ * with the instance's row as its state variable (record.ts).
+ *
+ * The hard question is when a stay may end. Dropping the context is safe only if a later one would be woken by the same
+ * events. So whenever a section parks, the stay looks at the resources on which it has parked:
+ *
+ *     take: either with (c = api) { ... } or { await clock >= deadline; goto Done; };
+ *
+ * Only a call or the deadline can wake this section, and both work without a context. The row becomes `waiting` with
+ * that deadline, usually in the same batch as the previous section, and the stay may end. A section that waits for a
+ * task or a mailbox leaves the row `running`, and stays in memory. So does an instance with a resource that would lose
+ * its state.
+ *
+ * The stay only reports that it is idle. stay-manager.ts decides when it ends.
+ */
 import { Interruptible, withDurability, withScheduler } from '../../kernel/index.ts';
 import type { MPCalContext, MPCalContextConfig, Resource, Scheduler } from '../../kernel/index.ts';
 import type { Supervisor } from '../../kernel/resource.ts';
@@ -6,16 +22,17 @@ import { withStateHome } from '../../resources/durable/durable-state.ts';
 import { ResourceError } from '../../resources/errors.ts';
 import { ClockResource, Endpoint, OutputChannel } from '../../resources/index.ts';
 import type { Value } from '../../tla/index.ts';
-import type { Probation } from './crashes/suspects.ts';
+import type { SuspectTracker } from './crashes/tracker.ts';
 import { discard } from './program.ts';
-import type { Bound, Program } from './program.ts';
+import type { StayResources, Program } from './program.ts';
 import { running } from './record.ts';
 import type { InstanceRecord } from './record.ts';
 import type { InstanceId } from './rows.ts';
 
+/** Registers a callback for the time when a full queue of calls has room. */
 export type WhenRoom = Parameters<Supervisor['waitsFor']>[0];
 
-export interface StayHome {
+export interface StayServices {
   readonly name: string;
   readonly owner?: string | undefined;
   readonly program: Program;
@@ -23,36 +40,41 @@ export interface StayHome {
   /** Keeps a resource open until the node closes. */
   keep(resource: Resource): void;
   /** The stay may have become idle. */
-  rested(stay: Stay): void;
+  noteIdle(stay: Stay): void;
   /** The stay waits for room in a queue of calls, and would lose nothing by leaving. */
   postpone(stay: Stay, whenRoom: WhenRoom): void;
 }
 
 /**
- * The `program` of a wait that has read a setting. `params` may give each instance another, so no digest can cover them,
- * and every start looks at the instance again.
+ * The `program` of a row whose wait has read a setting, such as the duration of a timer. `params` may give each
+ * instance another value, so no digest can cover it. This word equals no digest, so every start looks at the instance
+ * again.
  */
 const withSettings = 'settings';
 
-/** One period that an instance spends in memory: a context, its own resources, and its row. */
+/** A context, its own resources, and its row. As the context's `Supervisor`, it has a say in the tasks that start. */
 export class Stay implements Supervisor {
   readonly self: InstanceId;
   readonly record: InstanceRecord;
   readonly context: MPCalContext;
-  /** Set once it has begun to leave. Never rejects. */
+  /** Set by `StayManager.leave` once the stay has begun to end. Never rejects. */
   leaving: Promise<void> | undefined = undefined;
-  private readonly home: StayHome;
-  private readonly bound: Bound;
-  /** Its own, as of its last wait. */
+  private readonly services: StayServices;
+  private readonly bound: StayResources;
+  /** Its own output channels, as `canRecreateResources` last found them. */
   private readonly outputs: OutputChannel[] = [];
-  /** Of the current section. */
+  /** True if the current section has read a setting. */
   private hasReadSetting = false;
-  /** A constant operator may close over a setting, and a definition keeps its result for the whole stay. */
+  /**
+   * True once any section has called a constant operator, which may close over a setting. It is never reset, because a
+   * definition keeps its result for the whole stay.
+   */
   private hasCalledOperator = false;
-  private probation: Probation | undefined = undefined;
-  /** Set if a full queue has blocked the current section. */
+  /** Set if the instance is suspected of crashing the process. */
+  private tracker: SuspectTracker | undefined = undefined;
+  /** Set if a full queue of calls has blocked the current section. */
   private whenRoom: WhenRoom | undefined = undefined;
-  /** Set if it has waited for room already. */
+  /** Set by `admit` if the instance has been postponed once already. It then waits for room in memory. */
   private onTried: (() => void) | undefined = undefined;
 
   /** Throws if the bindings are wrong, or the stored state does not fit. */
@@ -60,19 +82,19 @@ export class Stay implements Supervisor {
     self: InstanceId,
     input: Record<string, Value>,
     record: InstanceRecord,
-    home: StayHome,
+    services: StayServices,
     ...configs: MPCalContextConfig[]
   ) {
-    const { program } = home;
+    const { program } = services;
     const { version = 1, migrate } = program.options;
     this.self = self;
     this.record = record;
-    this.home = home;
+    this.services = services;
     this.bound = program.bind(self);
-    for (const resource of this.bound.shared) home.keep(resource);
+    for (const resource of this.bound.shared) services.keep(resource);
     const instance = {
-      name: home.name,
-      owner: home.owner,
+      name: services.name,
+      owner: services.owner,
       onParked: (resources: readonly Resource[]) => this.onParked(resources),
       onSetting: () => this.onSetting(),
       watching: (operators: MPCalContext['constantOperators']) =>
@@ -85,7 +107,7 @@ export class Stay implements Supervisor {
       this.context = program.newContext(
         self,
         { ...this.bound.params, ...input },
-        withScheduler(home.scheduler),
+        withScheduler(services.scheduler),
         withDurability(record.store),
         withStateHome({ version, ...(migrate && { migrate }), variable: record, instance }),
         ...configs,
@@ -98,7 +120,7 @@ export class Stay implements Supervisor {
   }
 
   get name(): string {
-    return this.home.name;
+    return this.services.name;
   }
 
   get hasCalls(): boolean {
@@ -110,35 +132,41 @@ export class Stay implements Supervisor {
   get isIdle(): boolean {
     return (
       this.leaving === undefined &&
-      this.record.standing?.status === 'waiting' &&
+      this.record.lifecycle?.status === 'waiting' &&
       !this.hasCalls &&
       this.outputs.every(({ isDrained }) => isDrained)
     );
   }
 
-  /** Only a suspect's sections pay for being watched. */
-  putOn(probation: Probation): void {
+  /**
+   * Runs all sections through the tracker. The method is replaced on this context alone, so other instances pay
+   * nothing.
+   */
+  trackWith(tracker: SuspectTracker): void {
     const runSection = this.context.runSection.bind(this.context);
-    this.context.runSection = () => probation.run(runSection);
-    this.probation = probation;
+    this.context.runSection = () => tracker.run(runSection);
+    this.tracker = tracker;
   }
 
   perform<Result>(
     work: () => Result | PromiseLike<Result>,
     signal: AbortSignal,
   ): Result | PromiseLike<Result> {
-    return this.probation === undefined ? work() : this.probation.perform(work, signal);
+    return this.tracker === undefined ? work() : this.tracker.perform(work, signal);
   }
 
+  /**
+   * A task has found its queue full. Returns true if the instance can wait for room on disk, which blocks the section.
+   */
   waitsFor(whenRoom: WhenRoom): boolean {
-    if (this.onTried !== undefined || this.hasCalls || !this.isRenewable()) return false;
+    if (this.onTried !== undefined || this.hasCalls || !this.canRecreateResources()) return false;
     if (!this.outputs.every(({ isDrained }) => isDrained)) return false;
     if (this.whenRoom === undefined) this.context.afterSection(() => (this.whenRoom = undefined));
     this.whenRoom = whenRoom;
     return true;
   }
 
-  /** Lets it join full queues. Resolves once its next section has committed or blocked. */
+  /** Lets a postponed instance join full queues. Resolves once its next section has committed or blocked. */
   admit(): Promise<void> {
     return new Promise((resolve) => {
       this.onTried = resolve;
@@ -149,8 +177,8 @@ export class Stay implements Supervisor {
 
   call(name: string, request: Value, signal: AbortSignal | undefined): Promise<unknown> {
     const endpoint = this.bound.endpoints.get(name);
-    if (endpoint === undefined) throw this.home.program.noEndpoint(name, this.bound.endpoints);
-    return endpoint.call(request, signal && { signal }).finally(() => this.home.rested(this));
+    if (endpoint === undefined) throw this.services.program.noEndpoint(name, this.bound.endpoints);
+    return endpoint.call(request, signal && { signal }).finally(() => this.services.noteIdle(this));
   }
 
   /** Rejects the calls without an answer. Those that the spec has not read get `unread`. */
@@ -158,11 +186,14 @@ export class Stay implements Supervisor {
     for (const endpoint of this.bound.endpoints.values()) endpoint.rejectCalls(error, unread);
   }
 
-  /** Closes its own resources, also those that no parameter leads to. */
+  /** Closes the context and the stay's own resources, including those that `params` created but did not return. */
   async close(): Promise<void> {
-    this.probation?.end();
+    this.tracker?.end();
     const bound = new Set<Resource>();
-    this.everyOwnPart((part) => bound.add(part).has(part));
+    this.everyOwnPart((part) => {
+      bound.add(part);
+      return true;
+    });
     try {
       await this.context.close();
     } finally {
@@ -170,7 +201,10 @@ export class Stay implements Supervisor {
     }
   }
 
-  /** A map may grow, and the new elements of a shared one are shared too. */
+  /**
+   * True if `holds` is true of all the stay's own resources and their elements. It walks them each time, because a map
+   * may grow. It skips a shared map entirely, since the new elements of that are shared too.
+   */
   private everyOwnPart(
     holds: (part: Resource) => boolean,
     parts: Iterable<Resource> = Object.values(this.bound.params),
@@ -186,6 +220,7 @@ export class Stay implements Supervisor {
     this.hasReadSetting = true;
   }
 
+  /** The current section has blocked on these resources. Decides whether the row is `running` or `waiting`. */
   private onParked(resources: readonly Resource[]): void {
     const { whenRoom } = this;
     this.whenRoom = undefined;
@@ -193,10 +228,10 @@ export class Stay implements Supervisor {
     if (whenRoom !== undefined) {
       // A call may have come since an earlier attempt was blocked.
       if (this.hasCalls) this.context.wake();
-      else this.home.postpone(this, whenRoom);
+      else this.services.postpone(this, whenRoom);
       return;
     }
-    // Reading the row takes longer than an exact time lasts.
+    // A test such as `clock = t` holds for one millisecond, and reading the row takes longer. So that instance stays.
     const deadline = this.context.forecast?.isFleeting === true ? undefined : this.deadlineOf(resources);
     if (deadline === undefined) {
       this.record.update(running);
@@ -205,49 +240,56 @@ export class Stay implements Supervisor {
     const time = deadline > Number.MAX_SAFE_INTEGER ? undefined : Math.max(0, Math.ceil(deadline));
     const hasSettings =
       this.hasReadSetting || this.hasCalledOperator || resources.some(({ isStateless }) => isStateless);
-    const program = hasSettings ? withSettings : this.home.program.digest;
+    const program = hasSettings ? withSettings : this.services.program.digest;
     this.record.update({ status: 'waiting', time, error: undefined, program });
-    this.probation?.rested();
-    this.home.rested(this);
+    this.tracker?.noteIdle();
+    this.services.noteIdle(this);
   }
 
-  /** Undefined if anything but a call or a deadline could wake the section, or if new resources would differ from its own. */
+  /**
+   * The time at which the parked section must run again, or Infinity if only a call can wake it. Undefined if the
+   * instance must stay in memory: something else could wake it, or its resources would lose their state.
+   */
   private deadlineOf(parkedOn: readonly Resource[]): number | undefined {
     const endpoints: Resource[] = [...this.bound.endpoints.values()];
     let deadline = Infinity;
     for (const resource of parkedOn) {
-      // An idle task is not among them: it blocks a section only during a grace period.
-      const isPatient =
+      // An idle task does not count here. It blocks a section only during a grace period, which the next stay will not
+      // have.
+      const survivesLeaving =
         resource.isStateless === true || resource instanceof FrameVariable || endpoints.includes(resource);
-      if (isPatient) continue;
+      if (survivesLeaving) continue;
       const bound = resource instanceof ClockResource ? resource.deadlineOf(this.context) : undefined;
       if (bound === undefined) return undefined;
       deadline = Math.min(deadline, bound);
     }
-    if (this.isRenewable()) return deadline;
+    if (this.canRecreateResources()) return deadline;
+    // A running task ends by itself. Any other obstacle is permanent, so the host should hear of it.
+    const isNoObstacle = (part: Resource): boolean => part instanceof Interruptible || this.canRecreate(part);
     for (const [name, resource] of Object.entries(this.bound.params))
-      if (
-        !this.everyOwnPart((part) => part instanceof Interruptible || this.forgetsNothing(part), [resource])
-      )
-        this.warnOf(name);
+      if (!this.everyOwnPart(isNoObstacle, [resource])) this.warnOf(name);
     return undefined;
   }
 
-  private isRenewable(): boolean {
+  /** True if calling `params` again would give resources that are as good as the present ones. */
+  private canRecreateResources(): boolean {
     this.outputs.length = 0;
-    return this.everyOwnPart((part) => this.forgetsNothing(part));
+    return this.everyOwnPart((part) => this.canRecreate(part));
   }
 
-  private forgetsNothing(part: Resource): boolean {
+  private canRecreate(part: Resource): boolean {
     if (part instanceof Interruptible) return !part.isUnderWay;
     if (part instanceof Endpoint) return [...this.bound.endpoints.values()].includes(part);
-    if (part instanceof OutputChannel) return this.follows(part);
+    if (part instanceof OutputChannel) return this.trackOutput(part);
     return part instanceof ClockResource || part.isStateless === true;
   }
 
-  /** False if the host holds the channel to receive from it. A consumer may call its instance, so it finishes first. */
-  private follows(output: OutputChannel): boolean {
-    output.onDrained ??= () => this.home.rested(this);
+  /**
+   * Makes `isIdle` wait until the channel is drained, since a consumer may call its instance. Returns false if there is
+   * no consumer: the host then holds this very channel to receive from it.
+   */
+  private trackOutput(output: OutputChannel): boolean {
+    output.onDrained ??= () => this.services.noteIdle(this);
     this.outputs.push(output);
     return output.hasConsumer;
   }
@@ -256,8 +298,9 @@ export class Stay implements Supervisor {
     const {
       program: { warnedOf, archetype },
       scheduler,
-    } = this.home;
-    if (warnedOf.size === warnedOf.add(parameter).size) return;
+    } = this.services;
+    if (warnedOf.has(parameter)) return;
+    warnedOf.add(parameter);
     const message = `idle instances of ${archetype.name} stay in memory as "running", because their own resource ${parameter} would lose its state. Create it outside params, keep the state in a variable of the archetype, or give an output channel a consumer.`;
     scheduler.environment.warn?.(new ResourceError('INSTANCE_STAYS', message));
   }

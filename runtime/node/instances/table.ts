@@ -1,4 +1,14 @@
-/** What `node.instances` needs from the place that keeps its instances. */
+/**
+ * Instances live either in one node's directory, or in a PostgreSQL database that several processes share. The rest of
+ * this folder should not care which. This file is the contract between the two sides:
+ *
+ * - `InstanceTable` is what the storage offers: rows, two indexes, and who owns which id. entry-table.ts implements it
+ *   on plain entries, and runtime/postgres/sharing/instance-table.ts on a database.
+ * - `InstanceHost` is what the process offers in return, so that the table can forward requests and move instances.
+ *
+ * The *share* of a process is the set of ids that it owns. With a directory, that is all of them. A table never runs a
+ * section.
+ */
 import type { DurableStore, Scheduler, Storage, WriteBatch } from '../../kernel/index.ts';
 
 /**
@@ -21,9 +31,13 @@ export interface InstanceRow {
   /** In Unix milliseconds: the deadline of a waiting instance, and the end of a finished one. 0 for a running one. */
   readonly time: number | undefined;
   readonly error: string | undefined;
-  /** Set if another program must look at the instance again. It is a digest of the program that did so last. */
+  /**
+   * Says which programs must look at the instance again: all whose digest differs from this text. It is the digest of
+   * the program that computed the deadline, or a word that equals no digest, `settings` (stay.ts) or `unfit`
+   * (record.ts). Undefined if no program has to.
+   */
   readonly program: string | undefined;
-  /** The encoded value of a `StoredState`, with its notes. */
+  /** The encoded value of a `StoredState`, with the fields of metadata.ts. */
   readonly state: Uint8Array;
   /** Set if the stored record cannot be read. The state is then empty, and the rest comes from the indexes. */
   readonly damage?: string;
@@ -51,8 +65,11 @@ export interface InstanceReader {
   counts(): Promise<Record<InstanceStatus, number>>;
 }
 
-/** A place that a thread can write by itself while the process ends. It holds a short text for each of a few ids. */
-export interface BlackBox {
+/**
+ * A place that a thread can write by itself while the process dies. It holds a short text for each of a few ids. See
+ * crashes/thread.ts.
+ */
+export interface CrashLog {
   /** The source of an async function. Given `settings`, it returns `{ list(), put(id, text), remove(id), close() }`. */
   readonly open: string;
   readonly settings: unknown;
@@ -78,10 +95,11 @@ export interface InstanceTable extends InstanceReader {
   /** True if the instance is in this process's share. */
   owns(id: string): boolean;
   /**
-   * Has the owner `serve` a request, and resolves with its reply. Waits while there is no owner. Resolves with undefined
-   * if nobody has served the request and this process has become the owner. Rejects with INSTANCE_IN_DOUBT if an owner
-   * may have served it, but no reply will come.
-   * @param runsSpec An owner that could read the request under another version counts as none.
+   * Has the owner `serve` a request, and resolves with its reply. Waits while there is no owner. Resolves with
+   * undefined if nobody has served the request and this process has become the owner. Rejects with INSTANCE_IN_DOUBT if
+   * an owner may have served it, but no reply will come.
+   * @param runsSpec If true, an owner that could misread the request under another version is not asked. The call waits
+   *   as if there were none.
    */
   forward(
     id: string,
@@ -91,10 +109,13 @@ export interface InstanceTable extends InstanceReader {
   ): Promise<Uint8Array | undefined>;
   /** Says that this process has stored the `program` `unfit` for an instance. Another process may be able to run it. */
   noteUnfit?(id: string, obstacle: Error): void;
-  /** True if the spec with this digest may take the instances back from ours. Without it, none does. */
+  /**
+   * True if a process whose spec has this digest may still take the instances back from us. If the method is missing,
+   * none will.
+   */
   mayReturn?(spec: string): Promise<boolean>;
-  /** Without it, an instance that ends the process is not parked. */
-  readonly blackBox?: (() => Promise<BlackBox>) | undefined;
+  /** If it is missing, an instance that keeps crashing the process is not detected. */
+  readonly crashLog?: (() => Promise<CrashLog>) | undefined;
   /** Gives up the share. All stays have ended. */
   close(): Promise<void>;
 }
@@ -102,17 +123,18 @@ export interface InstanceTable extends InstanceReader {
 /** The process that runs the instances of a table. */
 export interface InstanceHost {
   readonly scheduler: Scheduler;
-  /** That of its program. */
+  /** The option `version` of its program. */
   readonly version: number;
   /** The digest of its spec. Undefined for a module that has none. */
   readonly spec: string | undefined;
-  /** The `program` of the rows that it leaves waiting. */
+  /** The digest of its program, which it stores as the `program` of waiting rows. */
   readonly program: string;
   /** False for a process that only sends requests. */
   readonly takesShare: boolean;
   /**
-   * Never rejects. Resolves with undefined if the request had no effect, because the instance has left the share.
-   * @param version That of the sender, if it is known.
+   * Serves a forwarded request, and never rejects. Resolves with undefined if the request had no effect, because the
+   * instance has left the share.
+   * @param version The sender's version, if it is known.
    */
   serve(
     id: string,
@@ -120,7 +142,10 @@ export interface InstanceHost {
     signal: AbortSignal,
     version: number | undefined,
   ): Promise<Uint8Array | undefined>;
-  /** The reason why it could not resume an instance. Nothing runs or is stored. It waits until the table is open. */
+  /**
+   * Resumes an instance as a dry run, and resolves with the reason why that would fail, if any. No section runs, and
+   * nothing is stored. It waits until the table is open.
+   */
   obstacleTo(row: InstanceRow): Promise<Error | undefined>;
   /** The share has grown. */
   gained(): void;

@@ -1,4 +1,15 @@
-/** The border between versions of a program. Data crosses it only through a function of the host. */
+/**
+ * During a rolling deployment, processes of two versions share the instances. A request from version 1 may then reach
+ * an owner of version 2, whose spec could read the same data differently. So data crosses between versions only through
+ * a function of the host, and is otherwise refused with INSTANCE_VERSION.
+ *
+ *     version: 2,
+ *     convert: { 1: { input: ({ euros }) => ({ cents: 100 * euros }) } }
+ *
+ * With these options, the owner accepts a `start` from version 1, and rewrites its input. Conversion only serves older
+ * callers: a request from a newer version is always refused. Stored states are a separate matter, which `migrate`
+ * handles.
+ */
 import { reasonOf, synchronous } from '../../kernel/errors.ts';
 import { closedFault, rule } from '../../option-faults.ts';
 import { ResourceError } from '../../resources/errors.ts';
@@ -16,7 +27,7 @@ import {
 import type { Plain, Value } from '../../tla/index.ts';
 import type { Program } from './program.ts';
 import { inDoubt, titleOf } from './requests.ts';
-import type { Request, Result } from './requests.ts';
+import type { Request, WaitResult } from './requests.ts';
 import { instanceOf, stateOf } from './rows.ts';
 import type { Instance } from './rows.ts';
 import type { InstanceRow } from './table.ts';
@@ -35,10 +46,12 @@ export interface Conversion {
 
 export type Conversions = Readonly<Record<number, Conversion>>;
 
+/** The version of the program that has stored a state. */
 export function versionOf(state: Value): number {
   return asInteger(fieldOf(state, 'version'));
 }
 
+/** The first mistake in the option `convert`, if any. `own` is the program's version. */
 export function conversionsFault(conversions: Conversions | undefined, own: number): string | undefined {
   if (conversions === undefined) return undefined;
   const form = `convert must map versions below ${own} to functions, as in { 1: { input, request, reply, result } }`;
@@ -68,7 +81,9 @@ export class Versions {
     this.conversions = conversions;
   }
 
-  /** A request of the version `from`, in the terms of ours. Throws INSTANCE_VERSION. */
+  /**
+   * Converts a request from the version `from` to ours. Only `start` and `call` carry data. Throws INSTANCE_VERSION.
+   */
   admit(request: Request, from: number | undefined): Request {
     if (from === this.own || (request.op !== 'start' && request.op !== 'call')) return request;
     const { program, own } = this;
@@ -98,7 +113,10 @@ export class Versions {
     }
   }
 
-  /** The spec's answer to a call that `admit` has passed, in the terms of the version `to`. */
+  /**
+   * Converts the spec's answer for a caller of the version `to`. The call has had its effect, so a failure is
+   * INSTANCE_IN_DOUBT.
+   */
   replyTo({ endpoint, self }: Request & { op: 'call' }, reply: unknown, to: number | undefined): Value {
     const conversion = this.conversions[to ?? NaN];
     if (conversion?.reply === undefined)
@@ -110,8 +128,11 @@ export class Versions {
     }
   }
 
-  /** The result of a `wait` of the version `reader`. Throws INSTANCE_VERSION if it is too new for that. */
-  resultFor(row: InstanceRow, reader: number | undefined): Result {
+  /**
+   * On the owner's side: the row to send for a `wait` of the version `reader`. Throws INSTANCE_VERSION if the state is
+   * too new for that version.
+   */
+  resultFor(row: InstanceRow, reader: number | undefined): WaitResult {
     const version = versionOf(stateOf(row));
     if (reader !== undefined && version <= reader) return row;
     const conversion = this.conversions[reader ?? NaN];
@@ -126,8 +147,11 @@ export class Versions {
     }
   }
 
-  /** The result of `wait`. Nothing resumes an instance that has ended, so its variables are migrated for each reader. */
-  resultOf(row: Result): Instance {
+  /**
+   * On the caller's side: the result of `wait`. An instance that has ended is never resumed, so its stored state may be
+   * old. Its variables are migrated here for each caller.
+   */
+  resultOf(row: WaitResult): Instance {
     const { schemas, options } = this.program;
     const stored = instanceOf(row, schemas);
     if (stored.version > this.own && row.isConverted !== true) throw this.tooNew(row);
@@ -144,7 +168,7 @@ export class Versions {
     }
   }
 
-  /** The row with the variables of our version. Throws if it could not resume. */
+  /** The row with its variables migrated to our version. Throws if the state does not fit. */
   private migrated(row: InstanceRow): InstanceRow {
     const state = stateOf(row);
     if (versionOf(state) === this.own) return row;

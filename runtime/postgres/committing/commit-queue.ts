@@ -15,13 +15,13 @@ import { isAborted } from './backend.ts';
 import { DeferredTriggers } from './deferred-triggers.ts';
 import { Gate } from './gate.ts';
 import type { AdvisoryLock } from './gate.ts';
-import { Habits } from './host-call.ts';
+import { StatementProfiles } from './host-call.ts';
 import { ourLockLimit, SharedTransaction } from './shared-transaction.ts';
 import type { Ending } from './shared-transaction.ts';
 import { StallClock } from './stall-clock.ts';
 import type { HostWork } from './statements.ts';
-import { outOfMemoryState, readOnlyState } from './trouble.ts';
-import type { Trouble } from './trouble.ts';
+import { outOfMemoryState, readOnlyState } from './failure.ts';
+import type { TransactionFailure } from './failure.ts';
 
 /** It is stored whole or not at all. Changes that are in a queue together may commit in any order. */
 export interface Change {
@@ -35,12 +35,12 @@ export interface Change {
   readonly reject: (error: unknown) => void;
 }
 
-export interface QueueHome<C> {
+export interface QueueServices<C> {
   /** Has the locks that entitle this process to make the changes. */
   readonly holder: LockHolder;
   readonly lanes: Lanes;
-  /** See `Terms.badge`. */
-  readonly badge?: AdvisoryLock;
+  /** See `Terms.laneTag`. */
+  readonly laneTag?: AdvisoryLock;
   readonly warn?: Warn;
   endingOf(changes: readonly C[]): Promise<Ending>;
 }
@@ -54,7 +54,7 @@ interface Entry<C> {
   mayGuess: boolean;
   /** It has failed in company, and now runs as if it had the connection to itself. Only a failure then is its fault. */
   isIsolated: boolean;
-  /** Set once it has met trouble that should pass. Other changes overtake it until `dueAt`. */
+  /** Set once it has met a transient failure. Other changes overtake it until `dueAt`. */
   retry: { readonly since: number; readonly count: number; readonly dueAt: number } | undefined;
 }
 
@@ -67,13 +67,13 @@ const firstPauseMilliseconds = 10;
 const longestPauseMilliseconds = 500;
 
 /**
- * A change rejects with an InstanceFault if it is at fault, and with STORAGE_UNUSABLE if other trouble lasts too long.
+ * A change rejects with an InstanceFault if it is at fault, and with STORAGE_UNUSABLE if other failures last too long.
  * Neither has stored anything. If a commit is in doubt, the holder is lost.
  */
 export class CommitQueue<C extends Change> {
-  private readonly home: QueueHome<C>;
+  private readonly services: QueueServices<C>;
   private readonly holder: LockHolder;
-  private readonly habits = new Habits();
+  private readonly profiles = new StatementProfiles();
   private readonly triggers = new DeferredTriggers();
   private readonly gate = new Gate();
   private readonly stalls: StallClock;
@@ -85,10 +85,10 @@ export class CommitQueue<C extends Change> {
   private alarm: NodeJS.Timeout | undefined = undefined;
   private warnedAt = -Infinity;
 
-  constructor(home: QueueHome<C>) {
-    this.home = home;
-    this.holder = home.holder;
-    this.stalls = new StallClock(home.holder.database.timeoutMilliseconds);
+  constructor(services: QueueServices<C>) {
+    this.services = services;
+    this.holder = services.holder;
+    this.stalls = new StallClock(services.holder.database.timeoutMilliseconds);
     this.holder.lost.onFailure((error) => {
       clearTimeout(this.alarm);
       this.reject([...this.entries], error);
@@ -132,7 +132,7 @@ export class CommitQueue<C extends Change> {
   }
 
   private async run(): Promise<void> {
-    const { lanes } = this.home;
+    const { lanes } = this.services;
     const lane = await this.takeLane();
     const stalledBefore = this.stalls.now;
     const group = await lane.turn(async () => {
@@ -151,7 +151,7 @@ export class CommitQueue<C extends Change> {
 
   /** The wait counts as a stall as far as other names were stuck meanwhile, and not if they were only busy. */
   private async takeLane(): Promise<Session> {
-    const { lanes } = this.home;
+    const { lanes } = this.services;
     const began = performance.now();
     const stalledBefore = lanes.stalledMilliseconds;
     const lane = await lanes.take();
@@ -181,7 +181,7 @@ export class CommitQueue<C extends Change> {
 
   /** Settles the changes of a group, or leaves them in the queue for another attempt. Never rejects. */
   private async attempt(lane: Session, group: readonly Entry<C>[]): Promise<void> {
-    const { holder, home } = this;
+    const { holder, services } = this;
     const [first] = group as [Entry<C>];
     const changes = group.map(({ change }) => change);
     const isAlone = group.length === 1 && (first.isIsolated || first.change.works.length <= 1);
@@ -189,29 +189,29 @@ export class CommitQueue<C extends Change> {
     const transaction = new SharedTransaction(lane, {
       locking: holder.session,
       limitMilliseconds,
-      habits: this.habits,
+      profiles: this.profiles,
       triggers: this.triggers,
       gate: this.gate.lock,
-      badge: home.badge,
+      laneTag: services.laneTag,
     });
     const stopListening = holder.lost.onFailure((error) => lane.lose(error));
     try {
       for (const { change, mayGuess } of group) await transaction.add(change.works, mayGuess && !isAlone);
-      await transaction.commit(() => home.endingOf(changes));
+      await transaction.commit(() => services.endingOf(changes));
     } catch (error) {
       const doubtful = lane.lost.failure && transaction.committing;
-      const trouble = await transaction.rollBack(error);
+      const failure = await transaction.rollBack(error);
       if (doubtful !== undefined && !(await isAborted(holder.session, doubtful))) {
-        holder.lose(trouble.cause);
+        holder.lose(failure.cause);
         return;
       }
       // This shows whether the holder's session has ended too.
       if (lane.isLost) await holder.session.ping().catch(ignore);
-      this.respondTo(trouble, group, isAlone, limitMilliseconds);
+      this.respondTo(failure, group, isAlone, limitMilliseconds);
       this.noteStall(
         performance.now() - transaction.advancedAt,
-        trouble,
-        group.slice(0, trouble.position ?? 0),
+        failure,
+        group.slice(0, failure.position ?? 0),
       );
       return;
     } finally {
@@ -236,15 +236,20 @@ export class CommitQueue<C extends Change> {
   }
 
   /** @param limit The time in milliseconds that each function had. */
-  private respondTo(trouble: Trouble, group: readonly Entry<C>[], wasAlone: boolean, limit: number): void {
+  private respondTo(
+    failure: TransactionFailure,
+    group: readonly Entry<C>[],
+    wasAlone: boolean,
+    limit: number,
+  ): void {
     const { holder } = this;
-    const { kind } = trouble;
+    const { kind } = failure;
     if (holder.lost.failure !== undefined) {
       // An outage is the likelier cause, but a statement that crashes the server must not do so for ever.
       if (kind !== 'cut') return;
       for (const { change } of group)
         if (change.works.length > 0)
-          holder.database.cuts.note(change.key, 'with all sessions', trouble.message);
+          holder.database.cuts.note(change.key, 'with all sessions', failure.message);
       return;
     }
     // These four concern the whole group.
@@ -258,12 +263,12 @@ export class CommitQueue<C extends Change> {
           holder.lose(new Error('its rows in the table holders have changed'), 'has refused a write');
         return;
       case 'server':
-        if (group.length > 1 && sqlStateOf(trouble.cause) === outOfMemoryState) return this.halve(group);
-        return this.retryLater(group, trouble);
+        if (group.length > 1 && sqlStateOf(failure.cause) === outOfMemoryState) return this.halve(group);
+        return this.retryLater(group, failure);
       default:
     }
     if (kind === 'overlap') this.gate.noteOverlap();
-    const position = group.length === 1 ? 0 : trouble.position;
+    const position = group.length === 1 ? 0 : failure.position;
     if (position === undefined) return this.halve(group);
     // The changes before the culprit have worked, so they commit first.
     for (const entry of group.slice(0, position)) entry.mostChanges = position;
@@ -274,34 +279,34 @@ export class CommitQueue<C extends Change> {
         return;
       case 'overlap':
       case 'locked':
-        return this.retryLater([culprit], trouble);
+        return this.retryLater([culprit], failure);
       case 'fault':
-        return wasAlone ? this.park(culprit, trouble) : this.isolate(culprit);
+        return wasAlone ? this.park(culprit, failure) : this.isolate(culprit);
       case 'cut':
-        return this.respondToCut(culprit, trouble, wasAlone);
+        return this.respondToCut(culprit, failure, wasAlone);
       case 'slow':
       case 'blocked':
-        return this.respondToTimeout(culprit, trouble, limit);
+        return this.respondToTimeout(culprit, failure, limit);
     }
   }
 
-  private respondToCut(culprit: Entry<C>, trouble: Trouble, wasAlone: boolean): void {
-    if (culprit.change.works.length === 0) return this.retryLater([culprit], trouble);
+  private respondToCut(culprit: Entry<C>, failure: TransactionFailure, wasAlone: boolean): void {
+    if (culprit.change.works.length === 0) return this.retryLater([culprit], failure);
     if (wasAlone) {
-      this.holder.database.cuts.note(culprit.change.key, 'alone', trouble.message);
+      this.holder.database.cuts.note(culprit.change.key, 'alone', failure.message);
       this.sendBack([culprit]);
     }
     this.isolate(culprit);
   }
 
-  private respondToTimeout(culprit: Entry<C>, trouble: Trouble, limit: number): void {
+  private respondToTimeout(culprit: Entry<C>, failure: TransactionFailure, limit: number): void {
     const hadWholeLimit = limit === this.holder.database.timeoutMilliseconds;
-    if (trouble.kind === 'slow' && hadWholeLimit) return this.park(culprit, trouble);
+    if (failure.kind === 'slow' && hadWholeLimit) return this.park(culprit, failure);
     // The limit was that of the group's first change. A culprit that has more time left is tried again.
-    if (limit >= this.stalls.limitFor(culprit.arrival)) this.giveUp([culprit], trouble);
+    if (limit >= this.stalls.limitFor(culprit.arrival)) this.giveUp([culprit], failure);
   }
 
-  private park(entry: Entry<C>, { message, cause }: Trouble): void {
+  private park(entry: Entry<C>, { message, cause }: TransactionFailure): void {
     this.reject([entry], new InstanceFault(`its transaction failed: ${message}`, { cause }));
   }
 
@@ -313,7 +318,7 @@ export class CommitQueue<C extends Change> {
       this.reject([entry], new InstanceFault(`its transaction was cut off again and again: ${reason}`));
   }
 
-  private retryLater(entries: readonly Entry<C>[], trouble: Trouble): void {
+  private retryLater(entries: readonly Entry<C>[], failure: TransactionFailure): void {
     const { cuts, timeoutMilliseconds } = this.holder.database;
     const now = performance.now();
     const longestPause = Math.min(longestPauseMilliseconds, timeoutMilliseconds / 10);
@@ -328,7 +333,7 @@ export class CommitQueue<C extends Change> {
       if (now >= since + timeoutMilliseconds) overdue.push(entry);
     }
     this.sendBack(entries);
-    this.giveUp(overdue, trouble);
+    this.giveUp(overdue, failure);
   }
 
   /** This finds a culprit whose position is unknown, and shrinks a transaction that takes more locks than the server has. */
@@ -344,27 +349,27 @@ export class CommitQueue<C extends Change> {
   }
 
   /** @param proven These entries have just worked, and commit next. */
-  private noteStall(milliseconds: number, trouble: Trouble, proven: readonly Entry<C>[]): void {
+  private noteStall(milliseconds: number, failure: TransactionFailure, proven: readonly Entry<C>[]): void {
     // A quick fault takes its change out of the way, so the queue is moving, however many of them there are.
     const isQuick = milliseconds < this.holder.database.timeoutMilliseconds / 20;
-    if (isQuick && (trouble.kind === 'fault' || trouble.kind === 'guess')) return;
+    if (isQuick && (failure.kind === 'fault' || failure.kind === 'guess')) return;
     this.stalls.advance(milliseconds);
     const overdue = [...this.entries].filter(
       (entry) => this.stalls.isOverdue(entry.arrival) && !proven.includes(entry),
     );
-    this.giveUp(overdue, trouble);
+    this.giveUp(overdue, failure);
   }
 
-  private giveUp(entries: readonly Entry<C>[], trouble: Trouble): void {
+  private giveUp(entries: readonly Entry<C>[], failure: TransactionFailure): void {
     if (entries.length === 0) return;
     const { session, database } = this.holder;
     // Another server may be the primary by now.
-    if (sqlStateOf(trouble.cause) === readOnlyState) return void session.lose(trouble, 'has refused a write');
+    if (sqlStateOf(failure.cause) === readOnlyState) return void session.lose(failure, 'has refused a write');
     const problem = `has not taken a write in ${database.timeoutMilliseconds} ms`;
-    const error = database.error('STORAGE_UNUSABLE', problem, trouble);
+    const error = database.error('STORAGE_UNUSABLE', problem, failure);
     if (performance.now() > this.warnedAt + database.timeoutMilliseconds) {
       this.warnedAt = performance.now();
-      this.home.warn?.(error);
+      this.services.warn?.(error);
     }
     this.reject(entries, error);
   }

@@ -1,7 +1,7 @@
 import type { Statement } from '../connection/flight.ts';
 import type { LockHolder } from '../connection/lock-holder.ts';
 import type { Tenure } from '../shards.ts';
-import { assertion } from './trouble.ts';
+import { assertion } from './failure.ts';
 
 /**
  * Lets a session commit for shards whose locks another one holds. Each owner writes a shard's row in `holders` before it

@@ -1,7 +1,14 @@
 /**
- * One call of a host's function. The statements of two calls must never interleave, or one could overwrite what the other
- * has read. To send many calls in one round trip all the same, we guess from a statement's habit what the function will
- * do next. A wrong guess is always noticed before the commit, and costs a rollback.
+ * One call of a host's function. The statements of two calls must never interleave, or one could overwrite what the
+ * other has read. But running the calls one after the other would take a round trip for each statement.
+ *
+ * So we keep a *profile* of each SQL text, and guess from it what the function will do next, as a branch predictor
+ * does:
+ *
+ * - If no statement has ever followed this one, the next call may begin before it is answered.
+ * - If others have followed it and no function has read its result, it gets an *early answer* before it has run.
+ *
+ * A wrong guess is always noticed before the commit. It costs a rollback, and that change then runs without guesses.
  */
 import type { Transaction } from '../api.ts';
 import type { Answer, Statement } from '../connection/flight.ts';
@@ -9,38 +16,38 @@ import { ignore } from '../connection/session.ts';
 import type { HostResult, Session } from '../connection/session.ts';
 import type { HostWork } from './statements.ts';
 
-/** Records how the host's functions have used a statement's result. */
-interface Habit {
-  /** A call with this statement has ended. */
+/** Records what the host's functions have done after one SQL text. */
+interface StatementProfile {
+  /** True once a call with this statement has ended. Until then, nothing is guessed. */
   isKnown: boolean;
-  /** A further statement came after it. */
+  /** True if a further statement has ever come after it. */
   isFollowed: boolean;
-  /** The function has read it, or has then waited for something else. */
+  /** True if a function has ever read its result, or has then waited for something other than SQL. */
   isNeeded: boolean;
 }
 
-const mostHabits = 2000;
+const mostProfiles = 2000;
 const longestKey = 1000;
 /** A function that asks in an endless loop must come to wait for the server. */
 const mostEarlyAnswers = 100;
 
-export class Habits {
-  private readonly byText = new Map<string, Habit>();
+export class StatementProfiles {
+  private readonly byText = new Map<string, StatementProfile>();
 
-  of(text: string): Habit {
-    // Statements that differ only in their literals share a habit.
+  of(text: string): StatementProfile {
+    // Statements that differ only in their literals share a profile.
     const key = text.slice(0, longestKey).replace(/'[^']*'|\d+/gu, '');
-    let habit = this.byText.get(key);
-    if (habit !== undefined) return habit;
-    if (this.byText.size === mostHabits) this.byText.clear();
-    this.byText.set(key, (habit = { isKnown: false, isFollowed: false, isNeeded: false }));
-    return habit;
+    let profile = this.byText.get(key);
+    if (profile !== undefined) return profile;
+    if (this.byText.size === mostProfiles) this.byText.clear();
+    this.byText.set(key, (profile = { isKnown: false, isFollowed: false, isNeeded: false }));
+    return profile;
   }
 }
 
-export interface CallHome {
+export interface CallServices {
   readonly session: Session;
-  readonly habits: Habits;
+  readonly profiles: StatementProfiles;
   /** Adds a statement to the next flight. False if a later call has begun. */
   ask(call: HostCall, statement: Statement, take: (answer: Answer) => void): boolean;
   /** The call has asked, returned or failed. */
@@ -48,7 +55,7 @@ export interface CallHome {
 }
 
 interface Query {
-  readonly habit: Habit;
+  readonly profile: StatementProfile;
   readonly reject: (error: unknown) => void;
 }
 
@@ -56,19 +63,19 @@ export class HostCall {
   /** The position of its change in the transaction. */
   readonly position: number;
   failure: { readonly error: unknown; readonly isWrongGuess: boolean } | undefined = undefined;
-  private readonly home: CallHome;
+  private readonly services: CallServices;
   private readonly mayGuess: boolean;
-  private readonly habits: Habit[] = [];
+  private readonly profiles: StatementProfile[] = [];
   private readonly awaited = new Set<Query>();
-  /** The habits of the statements that were answered since the last one was made. */
-  private answered: Habit[] = [];
+  /** The profiles of the statements that were answered since the last one was made. */
+  private answered: StatementProfile[] = [];
   /** The number of statements that the function takes for done, although they have not run yet. */
   private earlyAnswers = 0;
   private hasReturned = false;
   private isOpen = true;
 
-  constructor(home: CallHome, position: number, mayGuess: boolean) {
-    this.home = home;
+  constructor(services: CallServices, position: number, mayGuess: boolean) {
+    this.services = services;
     this.position = position;
     this.mayGuess = mayGuess;
   }
@@ -93,7 +100,7 @@ export class HostCall {
       this.fail(error);
     }
     this.hasReturned = true;
-    this.home.wake(this);
+    this.services.wake(this);
   }
 
   /**
@@ -102,16 +109,16 @@ export class HostCall {
    */
   review(): 'nothing' | 'last' | 'answers' | 'other' {
     if (this.awaited.size > 0) {
-      const isLast = [...this.awaited].every(({ habit }) => habit.isKnown && !habit.isFollowed);
+      const isLast = [...this.awaited].every(({ profile }) => profile.isKnown && !profile.isFollowed);
       return this.mayGuess && isLast ? 'last' : 'answers';
     }
     if (this.hasReturned) {
       this.isOpen = false;
-      for (const habit of this.habits) habit.isKnown = true;
+      for (const profile of this.profiles) profile.isKnown = true;
       return 'nothing';
     }
     // It may rely on a lock that its statements have taken.
-    for (const habit of this.habits) habit.isNeeded = true;
+    for (const profile of this.profiles) profile.isNeeded = true;
     if (this.earlyAnswers > 0) this.guessedWrong();
     return 'other';
   }
@@ -127,7 +134,7 @@ export class HostCall {
       throw new TypeError('a query takes its text, and then an array of values');
     if (endsTransaction(text)) throw new Error('statements must not end the transaction of their section');
     // The function may go on, and reuse a buffer, before the statement is sent.
-    const parameters = this.home.session.database.parametersOf(values);
+    const parameters = this.services.session.database.parametersOf(values);
     return {
       text,
       values: parameters.map((each) => (Buffer.isBuffer(each) ? Buffer.from(each) : each)),
@@ -137,41 +144,41 @@ export class HostCall {
   }
 
   private ask(statement: Statement, resolve: (result: HostResult) => void, reject: Query['reject']): void {
-    const { home } = this;
-    const habit = home.habits.of(statement.text);
-    const query = { habit, reject };
+    const { services } = this;
+    const profile = services.profiles.of(statement.text);
+    const query = { profile, reject };
     const isEarly =
       this.mayGuess &&
-      habit.isKnown &&
-      habit.isFollowed &&
-      !habit.isNeeded &&
+      profile.isKnown &&
+      profile.isFollowed &&
+      !profile.isNeeded &&
       this.awaited.size === 0 &&
       this.earlyAnswers < mostEarlyAnswers;
     let result: HostResult | undefined;
     const read = (): HostResult => {
-      habit.isNeeded = true;
+      profile.isNeeded = true;
       if (result === undefined) throw this.guessedWrong();
       return result;
     };
     const answer = (): void => {
-      this.answered.push(habit);
-      resolve(habit.isNeeded ? read() : watched(read));
+      this.answered.push(profile);
+      resolve(profile.isNeeded ? read() : watched(read));
     };
     const take = (given: Answer): void => {
-      result = home.session.resultOf(given);
+      result = services.session.resultOf(given);
       if (this.awaited.delete(query)) answer();
       else this.earlyAnswers -= 1;
     };
-    const isInOrder = home.ask(this, statement, take);
-    for (const earlier of isInOrder ? this.answered : this.habits) earlier.isFollowed = true;
+    const isInOrder = services.ask(this, statement, take);
+    for (const earlier of isInOrder ? this.answered : this.profiles) earlier.isFollowed = true;
     if (!isInOrder) throw this.guessedWrong();
     this.answered = [];
-    this.habits.push(habit);
+    this.profiles.push(profile);
     if (isEarly) {
       this.earlyAnswers += 1;
       answer();
     } else this.awaited.add(query);
-    home.wake(this);
+    services.wake(this);
   }
 
   private guessedWrong(): Error {
@@ -182,7 +189,7 @@ export class HostCall {
 
   private fail(error: unknown, isWrongGuess = false): void {
     this.failure ??= { error, isWrongGuess };
-    this.home.wake(this);
+    this.services.wake(this);
   }
 }
 

@@ -15,21 +15,21 @@ import type { DeferredTriggers } from './deferred-triggers.ts';
 import { longestGateWaitMilliseconds } from './gate.ts';
 import type { AdvisoryLock } from './gate.ts';
 import { fromFirstWord, HostCall, rolledBack } from './host-call.ts';
-import type { CallHome, Habits } from './host-call.ts';
+import type { CallServices, StatementProfiles } from './host-call.ts';
 import type { HostWork } from './statements.ts';
-import { assertion, isAssertion, kindOf, readOnlyState, Trouble } from './trouble.ts';
-import type { TroubleKind } from './trouble.ts';
+import { assertion, isAssertion, kindOf, readOnlyState, TransactionFailure } from './failure.ts';
+import type { FailureKind } from './failure.ts';
 
 export interface Terms {
   /** The session that holds our locks. It can cancel a statement, unless the transaction runs on it. */
   readonly locking: Session;
   /** The time that each function may take. We enforce it from outside, so no SQL handler can swallow it. */
   readonly limitMilliseconds: number;
-  readonly habits: Habits;
+  readonly profiles: StatementProfiles;
   readonly triggers: DeferredTriggers;
   readonly gate: AdvisoryLock | undefined;
   /** Shows other processes whose transaction this is, so that they can end it once its process has fallen silent. */
-  readonly badge: AdvisoryLock | undefined;
+  readonly laneTag: AdvisoryLock | undefined;
 }
 
 /** Our part of a transaction. */
@@ -45,7 +45,7 @@ interface Step {
   readonly call?: HostCall | undefined;
   readonly take?: (answer: Answer) => void;
   /** Overrides `kindOf`. */
-  readonly judge?: (error: unknown) => TroubleKind | undefined;
+  readonly judge?: (error: unknown) => FailureKind | undefined;
 }
 
 /** A lane is given up if a cancelled statement goes on for this long. */
@@ -65,9 +65,9 @@ async function afterMicrotasks(): Promise<void> {
 }
 
 /** One attempt to commit. It needs a turn of its session. If `add` or `commit` rejects, call `rollBack`. */
-export class SharedTransaction implements CallHome {
+export class SharedTransaction implements CallServices {
   readonly session: Session;
-  readonly habits: Habits;
+  readonly profiles: StatementProfiles;
   /** The server's number for the transaction, once its commit has been sent. */
   committing: string | undefined = undefined;
   /** The time at which the transaction last went on to another function, or to its commit. */
@@ -96,11 +96,11 @@ export class SharedTransaction implements CallHome {
   private timed: HostCall | undefined = undefined;
   private readonly timer: NodeJS.Timeout;
   private onWake = ignore;
-  private onTimeout: (trouble: Trouble) => void = ignore;
+  private onTimeout: (failure: TransactionFailure) => void = ignore;
 
   constructor(session: Session, terms: Terms) {
     this.session = session;
-    this.habits = terms.habits;
+    this.profiles = terms.profiles;
     this.terms = terms;
     this.timer = setTimeout(() => this.timeOut(), terms.limitMilliseconds);
     this.planStart();
@@ -136,15 +136,16 @@ export class SharedTransaction implements CallHome {
   }
 
   /** Returns the reason for the failure. Never rejects. */
-  async rollBack(error: unknown): Promise<Trouble> {
+  async rollBack(error: unknown): Promise<TransactionFailure> {
     const { session, calls } = this;
     const { gate, locking } = this.terms;
-    const trouble = error instanceof Trouble ? error : new Trouble('server', undefined, error);
-    const { kind, position } = trouble;
+    const failure =
+      error instanceof TransactionFailure ? error : new TransactionFailure('server', undefined, error);
+    const { kind, position } = failure;
     clearTimeout(this.timer);
     const again = rolledBack();
-    for (const call of calls) call.abandon(call.position === position ? trouble.cause : again);
-    const timer = this.isFlying ? setTimeout(() => session.lose(trouble), rollbackMilliseconds) : undefined;
+    for (const call of calls) call.abandon(call.position === position ? failure.cause : again);
+    const timer = this.isFlying ? setTimeout(() => session.lose(failure), rollbackMilliseconds) : undefined;
     const wasBlocked = this.isFlying && session !== locking && (await cancelStatement(locking, session));
     const cleanUp = [session.settings.forUs];
     // A function that was cut short cannot release the session locks that it has taken.
@@ -152,13 +153,13 @@ export class SharedTransaction implements CallHome {
     else if (gate !== undefined && kind !== 'gate') cleanUp.push(calling('unlock', gate));
     await session.rows(`rollback; select ${cleanUp.join()}`).catch((why: unknown) => session.lose(why));
     clearTimeout(timer);
-    if (kind !== 'fault' && kind !== 'slow') return trouble;
+    if (kind !== 'fault' && kind !== 'slow') return failure;
     if (wasBlocked) return this.lateness('blocked', position);
     // A connection that has stopped answering says nothing about the function.
-    if (session.isLost) return new Trouble('cut', position, trouble.cause);
+    if (session.isLost) return new TransactionFailure('cut', position, failure.cause);
     // The function may have turned the error into one of its own.
     const own = calls.find((call) => call.position === position && call.failure)?.failure;
-    return own === undefined ? trouble : new Trouble(kind, position, own.error);
+    return own === undefined ? failure : new TransactionFailure(kind, position, own.error);
   }
 
   ask(call: HostCall, statement: Statement, take: (answer: Answer) => void): boolean {
@@ -178,14 +179,14 @@ export class SharedTransaction implements CallHome {
    * host's `set transaction` must precede any query.
    */
   private planStart(): void {
-    const { gate, badge } = this.terms;
+    const { gate, laneTag } = this.terms;
     const { database, settings } = this.session;
     this.plan('begin', 'close all', 'reset all');
     this.plan(
       `select ${settings.forHost}, ${settings.limits}, ${setCommitLevel('session', settings.floors)}`,
     );
     this.plan('discard temp');
-    if (badge !== undefined) this.plan(`select ${calling('lock', badge)}`);
+    if (laneTag !== undefined) this.plan(`select ${calling('lock', laneTag)}`);
     if (gate !== undefined) {
       const waitMilliseconds = Math.min(longestGateWaitMilliseconds, database.timeoutMilliseconds / 5);
       this.steps.push(
@@ -214,7 +215,7 @@ export class SharedTransaction implements CallHome {
   private planEnd({ changes, fence }: Ending): void {
     const { session, calls } = this;
     const { forUs, floors, restoring } = session.settings;
-    const locks = [this.terms.gate, this.terms.badge].filter((lock) => lock !== undefined);
+    const locks = [this.terms.gate, this.terms.laneTag].filter((lock) => lock !== undefined);
     const level = setCommitLevel('transaction', [...floors, ...[...this.levels].sort(), currentLevel]);
     this.planTestForTriggers();
     this.plan(`select ${forUs}`);
@@ -287,7 +288,11 @@ export class SharedTransaction implements CallHome {
   private requireNoFailure(): void {
     const { position, failure } = this.failed ?? {};
     if (failure !== undefined)
-      throw new Trouble(failure.isWrongGuess ? 'guess' : kindOf(failure.error), position, failure.error);
+      throw new TransactionFailure(
+        failure.isWrongGuess ? 'guess' : kindOf(failure.error),
+        position,
+        failure.error,
+      );
   }
 
   /** Starts the time of a call, unless that is running. One flight can carry many calls, and each has the whole limit. */
@@ -302,12 +307,12 @@ export class SharedTransaction implements CallHome {
     if (this.timed !== undefined) this.onTimeout(this.lateness('slow', this.timed.position));
   }
 
-  private lateness(kind: 'slow' | 'blocked', position: number | undefined): Trouble {
+  private lateness(kind: 'slow' | 'blocked', position: number | undefined): TransactionFailure {
     const reason =
       kind === 'slow'
         ? `no result in ${Math.round(this.terms.limitMilliseconds)} ms`
         : 'another transaction holds a lock';
-    return new Trouble(kind, position, new Error(reason));
+    return new TransactionFailure(kind, position, new Error(reason));
   }
 
   /** Rejects if the time of a call runs out first. Timers can fire only during these waits. */
@@ -394,7 +399,7 @@ export class SharedTransaction implements CallHome {
         if (error === undefined || steps[index]?.statement.isHosts !== true) steps[index]?.take?.(answer);
       } catch (thrown) {
         // A type parser of the host has thrown.
-        throw new Trouble('fault', steps[index]?.call?.position, thrown);
+        throw new TransactionFailure('fault', steps[index]?.call?.position, thrown);
       }
     if (error === undefined) return;
     // A server that logs the duration of a commit notices a cancellation there, when it is too late.
@@ -402,9 +407,13 @@ export class SharedTransaction implements CallHome {
     const { call, judge } = steps[answers.length] ?? {};
     if (session.lost.failure !== undefined) {
       const kind = kindOf(session.lost.failure.cause) === 'server' ? 'server' : 'cut';
-      throw new Trouble(kind, call?.position, error);
+      throw new TransactionFailure(kind, call?.position, error);
     }
     const isMadeReadOnly = sqlStateOf(error) === readOnlyState && !this.beganReadOnly;
-    throw new Trouble(isMadeReadOnly ? 'fault' : (judge?.(error) ?? kindOf(error)), call?.position, error);
+    throw new TransactionFailure(
+      isMadeReadOnly ? 'fault' : (judge?.(error) ?? kindOf(error)),
+      call?.position,
+      error,
+    );
   }
 }

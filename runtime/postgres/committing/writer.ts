@@ -28,10 +28,10 @@ export interface Write extends RowChange {
   readonly reject: (error: unknown) => void;
 }
 
-export interface WriterHome {
+export interface WriterServices {
   readonly sessions: SharedSessions;
   readonly holder: LockHolder;
-  readonly badge: AdvisoryLock;
+  readonly laneTag: AdvisoryLock;
   readonly name: string;
   /** The number of the name. */
   readonly number: number;
@@ -61,7 +61,7 @@ export class Writer {
   private counting: Tenure | undefined = undefined;
   private isDue = false;
 
-  constructor({ sessions, holder, badge, name, number, warn }: WriterHome) {
+  constructor({ sessions, holder, laneTag, name, number, warn }: WriterServices) {
     const { schema } = holder.database;
     const table = instanceTableOf(schema, number);
     this.sessions = sessions;
@@ -71,7 +71,7 @@ export class Writer {
     this.commits = new CommitQueue<Pending>({
       holder,
       lanes: sessions.lanes,
-      badge,
+      laneTag,
       warn,
       endingOf: async (writes) => ({
         changes: this.statementOf(writes, 'lane'),

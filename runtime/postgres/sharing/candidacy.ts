@@ -5,13 +5,13 @@
 import { errorOf } from '../../kernel/errors.ts';
 import type { InstanceHost } from '../../node/instances/table.ts';
 import { ResourceError } from '../../resources/errors.ts';
-import type { Lineage } from './lineage.ts';
+import type { VersionHistory } from './version-history.ts';
 import { specKeyOf } from './roster.ts';
 import type { Peer, Standing } from './roster.ts';
 import { admissionOf, haveSameProgram, ownersAmong } from './succession.ts';
 import type { TrialTerms, Verdict } from './trial.ts';
 
-export interface CandidacyHome {
+export interface CandidacyServices {
   readonly name: string;
   readonly host: InstanceHost;
   holdTrial(terms: TrialTerms, failure: Verdict | undefined): Promise<Verdict>;
@@ -23,14 +23,15 @@ export interface CandidacyHome {
 export interface Situation {
   readonly self: Peer;
   readonly peers: readonly Peer[];
-  readonly lineage: Lineage;
+  readonly versions: VersionHistory;
   /** The time for which it awaits owners that have vanished. */
   readonly silenceMilliseconds: number;
   /** The same after a failed trial, when taking over would park instances. */
   readonly timeoutMilliseconds: number;
 }
 
-interface Outcome extends Verdict {
+/** A verdict, and the situation for which it holds. */
+interface TrialResult extends Verdict {
   /** The member, the owners and the terms to which it applies. */
   readonly occasion: string;
   /** A failed trial is repeated from then on, since the owners set instances aside one by one. */
@@ -41,9 +42,9 @@ interface Outcome extends Verdict {
 const pauseMilliseconds = 1000;
 
 export class Candidacy {
-  private readonly home: CandidacyHome;
+  private readonly services: CandidacyServices;
   private isOnTrial = false;
-  private outcome: Outcome | undefined = undefined;
+  private lastTrial: TrialResult | undefined = undefined;
   /** The instance that keeps this process from taking over. */
   private failure: Verdict | undefined = undefined;
   /** The last instance that a member of this process has owned, and could not run. */
@@ -54,18 +55,18 @@ export class Candidacy {
   private absence: { readonly member: number; readonly since: number } | undefined = undefined;
   private readonly reported = new Set<'other spec' | 'obstacle'>();
 
-  constructor(home: CandidacyHome) {
-    this.home = home;
+  constructor(services: CandidacyServices) {
+    this.services = services;
   }
 
   /** True from the start of a trial until the process is active, unless a trial has failed. */
   get isUndecided(): boolean {
-    return this.outcome?.hasPassed ?? this.isOnTrial;
+    return this.lastTrial?.hasPassed ?? this.isOnTrial;
   }
 
   /** The reason why the last trial has failed, if this process stands by for it. */
   get obstacle(): Error | undefined {
-    return this.outcome?.obstacle;
+    return this.lastTrial?.obstacle;
   }
 
   noteUnfit(member: number, id: string, obstacle: Error): void {
@@ -78,7 +79,7 @@ export class Candidacy {
 
   /** A process without a share warns too, since another spec would serve its requests. */
   warnOfOtherSpec(peers: readonly Peer[]): void {
-    const { name, host } = this.home;
+    const { name, host } = this.services;
     const hasOtherSpec = ({ version, spec }: Peer): boolean =>
       version === host.version && spec !== undefined && spec !== specKeyOf(host.spec);
     if (!peers.some(hasOtherSpec)) return;
@@ -90,13 +91,13 @@ export class Candidacy {
 
   /** Returns the standing that `self` should announce. It may begin a trial. */
   review(situation: Situation): Standing {
-    const { self, peers, lineage } = situation;
-    const owners = ownersAmong(peers, lineage);
+    const { self, peers, versions } = situation;
+    const owners = ownersAmong(peers, versions);
     if (self.isActive) return this.reviewActive(self, owners);
     if (owners.length > 0) this.standByFor(owners, self);
-    const admission = admissionOf(self, peers, lineage);
+    const admission = admissionOf(self, peers, versions);
     if (admission === 'granted' || admission === 'refused') {
-      this.outcome = undefined;
+      this.lastTrial = undefined;
       const isActive = admission === 'granted' && !this.mayOwnersReturn(situation);
       return { isActive, isTroubled: self.isTroubled };
     }
@@ -117,7 +118,7 @@ export class Candidacy {
     const isRescued = !isActive && !owners.some(({ version }) => Number(version) > Number(self.version));
     // Otherwise a fault that no trial finds would pass the shards back and forth for ever.
     this.failure = isRescued ? unfit : undefined;
-    this.outcome = undefined;
+    this.lastTrial = undefined;
     this.awaited.clear();
     return { isActive, isTroubled: self.isTroubled || unfit !== undefined };
   }
@@ -141,30 +142,31 @@ export class Candidacy {
 
   /** Undefined until a trial has ended. */
   private verdictOn(occasion: string, terms: TrialTerms, failure: Verdict | undefined): Verdict | undefined {
-    const outcome = this.outcome?.occasion === occasion ? this.outcome : undefined;
-    this.outcome = outcome;
-    const isDue = outcome === undefined || (!outcome.hasPassed && performance.now() >= outcome.repeatAt);
+    const lastTrial = this.lastTrial?.occasion === occasion ? this.lastTrial : undefined;
+    this.lastTrial = lastTrial;
+    const isDue =
+      lastTrial === undefined || (!lastTrial.hasPassed && performance.now() >= lastTrial.repeatAt);
     if (isDue && !this.isOnTrial) void this.hold(occasion, terms, failure);
-    return outcome;
+    return lastTrial;
   }
 
   private async hold(occasion: string, terms: TrialTerms, failure: Verdict | undefined): Promise<void> {
     const startedAt = performance.now();
     this.isOnTrial = true;
-    const verdict = await this.home
+    const verdict = await this.services
       .holdTrial(terms, failure)
       .catch((error: unknown) => ({ hasPassed: false, obstacle: errorOf(error) }));
     const now = performance.now();
     const repeatAt = now + Math.max(pauseMilliseconds, 10 * (now - startedAt));
-    this.outcome = { ...verdict, occasion, repeatAt };
+    this.lastTrial = { ...verdict, occasion, repeatAt };
     this.isOnTrial = false;
-    this.home.lookAgain();
+    this.services.lookAgain();
   }
 
   private warnOfObstacle(cause: Error): void {
     this.warnOnce(
       'obstacle',
-      `this process leaves the instances of ${this.home.name} to the other processes, for as long as those run. Mend its program or its migrate, or stop the instance if no process can run it: ${cause.message}`,
+      `this process leaves the instances of ${this.services.name} to the other processes, for as long as those run. Mend its program or its migrate, or stop the instance if no process can run it: ${cause.message}`,
       { cause },
     );
   }
@@ -172,6 +174,6 @@ export class Candidacy {
   private warnOnce(problem: 'other spec' | 'obstacle', message: string, options?: ErrorOptions): void {
     if (this.reported.has(problem)) return;
     this.reported.add(problem);
-    this.home.host.scheduler.environment.warn?.(new ResourceError('INSTANCE_VERSION', message, options));
+    this.services.host.scheduler.environment.warn?.(new ResourceError('INSTANCE_VERSION', message, options));
   }
 }

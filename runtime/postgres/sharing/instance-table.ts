@@ -13,13 +13,13 @@ import type {
 import type { InstanceTable, TimedId } from '../../node/instances/table.ts';
 import { onAbort } from '../../abort.ts';
 import { closedError, ResourceError } from '../../resources/errors.ts';
-import { blackBoxOf } from './black-box.ts';
+import { crashLogOf } from './crash-log.ts';
 import { Candidacy } from './candidacy.ts';
-import type { CandidacyHome } from './candidacy.ts';
+import type { CandidacyServices } from './candidacy.ts';
 import type { Database } from '../connection/database.ts';
-import { Misjudged } from './first-impressions.ts';
+import { Misjudged } from './stale-views.ts';
 import { Member } from './member.ts';
-import type { MemberHome } from './member.ts';
+import type { MemberServices } from './member.ts';
 import { specKeyOf, standingBy } from './roster.ts';
 import { SpecHistory } from './spec-history.ts';
 import { holdTrial } from './trial.ts';
@@ -90,7 +90,7 @@ export class StayStorage implements Storage {
 }
 
 /** The instances of one name. It outlives its sessions: after losing one, it joins again as a new member. */
-export class PostgresTable implements InstanceTable, MemberHome, CandidacyHome {
+export class PostgresTable implements InstanceTable, MemberServices, CandidacyServices {
   readonly source: SessionSource;
   readonly database: Database;
   readonly name: string;
@@ -144,8 +144,8 @@ export class PostgresTable implements InstanceTable, MemberHome, CandidacyHome {
     return this.rows.outdatedIn(this.member?.ownShards ?? [], program, after, limit);
   }
 
-  blackBox(): ReturnType<typeof blackBoxOf> {
-    return blackBoxOf(this.database, this.name);
+  crashLog(): ReturnType<typeof crashLogOf> {
+    return crashLogOf(this.database, this.name);
   }
 
   storeFor(id: string): DurableStore {

@@ -7,19 +7,19 @@ import type { Database, Warn } from '../connection/database.ts';
 import { LockHolder } from '../connection/lock-holder.ts';
 import type { SessionSource, SessionUse, SharedSessions } from '../connection/shared-sessions.ts';
 import type { Candidacy } from './candidacy.ts';
-import { abstention, Elders } from './elders.ts';
+import { abstention, LegacyMembers } from './legacy-members.ts';
 import { Evictor } from './evictor.ts';
-import { FirstImpressions, Misjudged } from './first-impressions.ts';
-import { Lineage } from './lineage.ts';
+import { StaleViews, Misjudged } from './stale-views.ts';
+import { VersionHistory } from './version-history.ts';
 import { Locks } from './locks.ts';
-import { everyone, Post } from './post.ts';
+import { everyone, Notifier } from './notifier.ts';
 import { Requests } from './requests.ts';
 import {
   announce,
-  badgeOf,
+  laneTagOf,
   changeStanding,
   companionKeyOf,
-  isElder,
+  isLegacy,
   readRoster,
   withdraw,
 } from './roster.ts';
@@ -34,7 +34,7 @@ import type { Tenure } from '../shards.ts';
 import { instanceTableOf, lockClassOf, numberOf } from '../tables/tables.ts';
 import { Writer } from '../committing/writer.ts';
 
-export interface MemberHome {
+export interface MemberServices {
   readonly source: SessionSource;
   readonly database: Database;
   readonly name: string;
@@ -70,16 +70,16 @@ export class Member {
   readonly number: number;
   readonly writer: Writer;
   readonly tenures = new Map<number, Tenure>();
-  private readonly home: MemberHome;
+  private readonly services: MemberServices;
   private readonly self: number;
   private readonly lockClass: number;
   private readonly locks: Locks;
-  private readonly post: Post;
+  private readonly notifier: Notifier;
   private readonly requests: Requests;
   private readonly use: SessionUse;
-  private readonly lineage: Lineage;
-  private readonly impressions = new FirstImpressions();
-  private readonly elders: Elders;
+  private readonly versions: VersionHistory;
+  private readonly staleViews = new StaleViews();
+  private readonly legacyMembers: LegacyMembers;
   private readonly evictor: Evictor;
   /** As of the last look. */
   private roster: readonly Peer[] = [];
@@ -99,13 +99,13 @@ export class Member {
   /** Resolves once a lost holder's locks are released. */
   private withdrawal: Promise<void> = Promise.resolve();
 
-  private constructor(home: MemberHome, use: SessionUse, membership: Membership) {
+  private constructor(services: MemberServices, use: SessionUse, membership: Membership) {
     const { number, lockClass, self, secret } = membership;
-    const { host, name } = home;
+    const { host, name } = services;
     const { sessions } = use;
     const holder = new LockHolder(sessions.locking);
     const warn = warningsOf(host);
-    this.home = home;
+    this.services = services;
     this.use = use;
     this.sessions = sessions;
     this.holder = holder;
@@ -113,8 +113,8 @@ export class Member {
     this.self = self;
     this.lockClass = lockClass;
     this.locks = new Locks(holder, number, lockClass);
-    this.writer = new Writer({ sessions, holder, badge: badgeOf(lockClass, self), name, number, warn });
-    this.post = new Post(sessions.messages, self, lockClass, secret, {
+    this.writer = new Writer({ sessions, holder, laneTag: laneTagOf(lockClass, self), name, number, warn });
+    this.notifier = new Notifier(sessions.messages, self, lockClass, secret, {
       receive: (from, words) => this.receive(from, words),
       undelivered: (_, lines) => {
         this.requests.undelivered(lines);
@@ -122,24 +122,28 @@ export class Member {
       },
       refused: (error) => holder.lose(error, 'has refused a notification'),
     });
-    this.lineage = new Lineage(sessions.reader, number, host.version);
-    this.requests = new Requests(this.post, host.version, (id, request, signal, version) =>
-      host.serve(id, request, signal, version ?? this.lineage.presumedVersion),
+    this.versions = new VersionHistory(sessions.reader, number, host.version);
+    this.requests = new Requests(this.notifier, host.version, (id, request, signal, version) =>
+      host.serve(id, request, signal, version ?? this.versions.presumedVersion),
     );
-    this.elders = new Elders(this.post, this.requests, this.doubt('this process has given up its share'));
+    this.legacyMembers = new LegacyMembers(
+      this.notifier,
+      this.requests,
+      this.doubt('this process has given up its share'),
+    );
     this.evictor = new Evictor(sessions.messages, `instances of ${name}`, warn);
     holder.lost.onFailure((error) => this.onLost(error));
   }
 
   /** Becomes a member. It takes its first shards with `begin`. */
-  static async join(home: MemberHome): Promise<Member> {
-    const { database, name, host } = home;
-    const use = await home.source.use(name, warningsOf(host));
+  static async join(services: MemberServices): Promise<Member> {
+    const { database, name, host } = services;
+    const use = await services.source.use(name, warningsOf(host));
     const { reader } = use.sessions;
     let member: Member | undefined;
     try {
       // Creating a table may wait for another process, which the session with the locks must not.
-      member = new Member(home, use, await reader.turn(() => newMembership(reader, name)));
+      member = new Member(services, use, await reader.turn(() => newMembership(reader, name)));
       await member.enter();
       return member;
     } catch (error) {
@@ -157,12 +161,12 @@ export class Member {
       void this.look();
     }, heartbeatMilliseconds);
     await this.look();
-    if (this.isOwner) this.post.send(everyone, 'look');
+    if (this.isOwner) this.notifier.send(everyone, 'look');
   }
 
   /** See `InstanceTable.noteUnfit`. */
   noteUnfit(id: string, obstacle: Error): void {
-    this.home.candidacy.noteUnfit(this.self, id, obstacle);
+    this.services.candidacy.noteUnfit(this.self, id, obstacle);
     if (!this.roster.some(({ number, isTroubled }) => number === this.self && isTroubled)) void this.look();
   }
 
@@ -194,9 +198,9 @@ export class Member {
   otherVersionAt(id: string): string | undefined {
     const holder = this.holders.get(shardOf(id));
     if (holder === undefined || this.understands(holder)) return undefined;
-    if (!isElder(holder)) return `version ${holder.version}`;
-    const { eldersVersion } = this.lineage;
-    return `mpcal-ts 0.2.0, whose stored instances show ${eldersVersion === undefined ? 'no version' : `version ${eldersVersion}`}`;
+    if (!isLegacy(holder)) return `version ${holder.version}`;
+    const { legacyVersion } = this.versions;
+    return `mpcal-ts 0.2.0, whose stored instances show ${legacyVersion === undefined ? 'no version' : `version ${legacyVersion}`}`;
   }
 
   /** Reads the locks soon, and balances the shards. Never rejects. */
@@ -207,29 +211,29 @@ export class Member {
 
   /** All stays have ended. The others take over at once, and send again what this member has not served. */
   async close(): Promise<void> {
-    const { post } = this;
-    const { database } = this.home;
+    const { notifier } = this;
+    const { database } = this.services;
     this.isClosing = true;
     clearInterval(this.heartbeat);
     const hasAnswered = await this.requests.finish(database.timeoutMilliseconds);
     await this.look();
-    await Promise.all([...this.moves, post.sent()]);
+    await Promise.all([...this.moves, notifier.sent()]);
     const held = [...this.tenures.values()].filter(({ phase }) => phase !== 'waiting');
-    // The marks that stay behind make an outdated elder wait, until another member has evicted it.
-    if (held.length > 0 && this.outdatedElders.length === 0) await this.giveUp(held).catch(ignore);
-    if (hasAnswered) post.send(everyone, 'goodbye');
-    await post.sent();
+    // The marks that stay behind make an outdated legacy member wait, until another member has evicted it.
+    if (held.length > 0 && this.outdatedLegacyMembers.length === 0) await this.giveUp(held).catch(ignore);
+    if (hasAnswered) notifier.send(everyone, 'goodbye');
+    await notifier.sent();
     await this.leave(database.error('RESOURCE_CLOSED', 'was closed by this process'));
   }
 
   /** Nobody sends to a member before it listens, since the lock with its number comes last. */
   private async enter(): Promise<void> {
-    const { holder, post, lockClass, self } = this;
-    const { host, firstStanding } = this.home;
-    await post.listen();
+    const { holder, notifier, lockClass, self } = this;
+    const { host, firstStanding } = this.services;
+    await notifier.listen();
     await announce(host, firstStanding, this.sessions, lockClass, self);
     const text = 'select pg_advisory_lock($1, $2), case when not $3 then pg_notify($4, $5) end';
-    const values = [lockClass, self, firstStanding.isActive, ...post.broadcastOf(abstention)];
+    const values = [lockClass, self, firstStanding.isActive, ...notifier.broadcastOf(abstention)];
     await holder.turn(() => holder.session.rows(text, values));
     this.hasJoined = true;
   }
@@ -248,35 +252,35 @@ export class Member {
   }
 
   /** They take any shard that is free, although they must have none. */
-  private get outdatedElders(): Peer[] {
+  private get outdatedLegacyMembers(): Peer[] {
     const { peers } = this;
-    return ownersAmong(peers, this.lineage).some(isElder) ? [] : peers.filter(isElder);
+    return ownersAmong(peers, this.versions).some(isLegacy) ? [] : peers.filter(isLegacy);
   }
 
   /** A passed trial ends this membership if an earlier release has seen it, and open requests would then be in doubt. */
   private get mayRejoin(): boolean {
-    return this.home.candidacy.isUndecided && this.peers.some(isOfEarlierRelease);
+    return this.services.candidacy.isUndecided && this.peers.some(isOfEarlierRelease);
   }
 
   private canReach(peer: Peer): boolean {
     const { number, isListening } = peer;
     if (number === this.self || this.holder.isLost) return false;
-    // An outdated elder would report a newer instance as failed, and our goodbye would drop the request.
-    if (isElder(peer) && !(this.owners.some(isElder) && (this.isOwner || this.elders.wasTold(peer))))
+    // An outdated legacy member would report a newer instance as failed, and our goodbye would drop the request.
+    if (isLegacy(peer) && !(this.owners.some(isLegacy) && (this.isOwner || this.legacyMembers.wasTold(peer))))
       return false;
     return isListening && !this.departed.has(number) && !this.requests.isMute(number);
   }
 
-  /** A newer member converts or refuses our request. An elder would read it whatever its version is. */
+  /** A newer member converts or refuses our request. A legacy member would read it whatever its version is. */
   private understands({ version }: Peer): boolean {
-    const own = this.home.host.version;
-    return version === undefined ? this.lineage.eldersVersion === own : version >= own;
+    const own = this.services.host.version;
+    return version === undefined ? this.versions.legacyVersion === own : version >= own;
   }
 
   /** True if `holder` may be unable to serve a request, and this member's program may soon get its shards. */
   private mayRelieve(holder: Peer): boolean {
     if (this.succeeds(holder)) return true;
-    return this.home.candidacy.isUndecided && this.owners.some(({ isTroubled }) => isTroubled);
+    return this.services.candidacy.isUndecided && this.owners.some(({ isTroubled }) => isTroubled);
   }
 
   private succeeds(holder: Peer): boolean {
@@ -290,18 +294,18 @@ export class Member {
   private async guarded(work: () => Promise<void>): Promise<void> {
     if (!this.isAtWork) return;
     await work().catch((error: unknown) => this.holder.lose(error, 'has refused a lock'));
-    this.home.changed();
+    this.services.changed();
   }
 
   /** The listener asks, so that a member's last lines arrive before the news that it has gone. */
   private async readLocks(): Promise<void> {
     const { requests, departed } = this;
-    const { timeoutMilliseconds } = this.home.database;
+    const { timeoutMilliseconds } = this.services.database;
     // A later partner may have joined after the query.
     const { partners } = requests;
     const roster = await readRoster(this.sessions.messages, this.lockClass, this.roster);
     this.roster = roster;
-    this.home.specs.meet(roster);
+    this.services.specs.meet(roster);
     const members = new Set(roster.flatMap(({ number, isListening }) => (isListening ? [number] : [])));
     const held = roster.filter(({ number }) => !departed.has(number));
     this.holders = new Map(held.flatMap((peer) => peer.shards.map((shard) => [shard, peer])));
@@ -310,7 +314,7 @@ export class Member {
       if (!members.has(gone)) requests.forget(gone, this.doubt('its process has lost its session'));
     for (const member of departed) if (!members.has(member)) departed.delete(member);
     requests.watch(timeoutMilliseconds, this.doubt(`its process was silent for ${timeoutMilliseconds} ms`));
-    if (this.home.host.takesShare)
+    if (this.services.host.takesShare)
       await this.evictor.evictBlocked(this.lockClass, (pid, key) => this.patienceWith(pid, key));
   }
 
@@ -319,44 +323,46 @@ export class Member {
     const member = this.roster.find((peer) => peer.pid === pid || companionKeyOf(peer.number) === key);
     if (member === undefined) return 0;
     const isAlive = member.pid !== pid || member.number === this.self;
-    return this.sessions.locking.silenceMilliseconds + (isAlive ? this.home.database.timeoutMilliseconds : 0);
+    return (
+      this.sessions.locking.silenceMilliseconds + (isAlive ? this.services.database.timeoutMilliseconds : 0)
+    );
   }
 
   /** Announces this member's standing, and reads everyone's again, until it is the right one. */
   private async settleStanding(): Promise<void> {
-    const { impressions, lineage } = this;
+    const { staleViews, versions } = this;
     const { silenceMilliseconds } = this.sessions.locking;
-    const { candidacy, database } = this.home;
+    const { candidacy, database } = this.services;
     const { timeoutMilliseconds } = database;
     while (this.isAtWork) {
-      if (this.peers.some(isElder)) await lineage.refresh();
+      if (this.peers.some(isLegacy)) await versions.refresh();
       const { peers } = this;
       candidacy.warnOfOtherSpec(peers);
       const self = peers.find(({ number }) => number === this.self);
       if (self?.takesShare !== true) return;
-      const standing = candidacy.review({ self, peers, lineage, silenceMilliseconds, timeoutMilliseconds });
+      const standing = candidacy.review({ self, peers, versions, silenceMilliseconds, timeoutMilliseconds });
       if (standing.isActive === self.isActive && standing.isTroubled === self.isTroubled) {
-        if (impressions.areWrong(self, peers)) this.holder.lost.fail(new Misjudged(standing));
+        if (staleViews.areWrong(self, peers)) this.holder.lost.fail(new Misjudged(standing));
         return;
       }
       await changeStanding(this.holder, this.lockClass, self, standing);
-      this.post.send(everyone, 'look');
+      this.notifier.send(everyone, 'look');
       await this.looks.next();
-      if (standing.isActive !== self.isActive) impressions.noteChange(this.peers);
+      if (standing.isActive !== self.isActive) staleViews.noteChange(this.peers);
     }
   }
 
   /** Returns this member's quota of shards, and asks or forces members of release 0.2.0 to free them. */
   private async settleQuota(): Promise<number> {
-    const { peers, elders, outdatedElders } = this;
-    this.owners = ownersAmong(peers, this.lineage);
+    const { peers, legacyMembers, outdatedLegacyMembers } = this;
+    this.owners = ownersAmong(peers, this.versions);
     if (!this.isOwner) {
-      if (this.tenures.size === 0) elders.abstain(peers);
+      if (this.tenures.size === 0) legacyMembers.abstain(peers);
       return 0;
     }
-    for (const elder of outdatedElders)
-      if (elder.shards.length > 0 && (await this.evictor.evict(elder))) this.lookSoon();
-    if (outdatedElders.length > 0) return shardCount;
+    for (const legacy of outdatedLegacyMembers)
+      if (legacy.shards.length > 0 && (await this.evictor.evict(legacy))) this.lookSoon();
+    if (outdatedLegacyMembers.length > 0) return shardCount;
     return quotaOf(
       this.self,
       this.owners.map(({ number }) => number),
@@ -375,14 +381,14 @@ export class Member {
     const excess = staying.length - quota;
     const leaving = excess > 0 ? staying.filter(({ phase }) => phase === 'owned').slice(-excess) : [];
     if (leaving.length > 0) this.move(this.handOver(leaving));
-    if (excess >= 0 || !this.home.mayTake()) return;
+    if (excess >= 0 || !this.services.mayTake()) return;
     // An outranked member that is still active may be about to take the same shards.
     if (this.peers.some((peer) => peer.isActive && !isOfEarlierRelease(peer) && this.succeeds(peer))) return;
     const isFree = (shard: number): boolean => !this.holders.has(shard) && !this.tenures.has(shard);
     const free = Array.from({ length: shardCount }, (_, shard) => shard).filter(isFree);
     if (free.length === 0) return;
-    await this.lineage.record(this.sessions.locking);
-    await this.home.specs.record(this.sessions.locking, this.number);
+    await this.versions.record(this.sessions.locking);
+    await this.services.specs.record(this.sessions.locking, this.number);
     const { taken, readyAt } = await this.locks.take(free.slice(0, -excess));
     // Another member was after the same ones.
     if (taken.length < Math.min(free.length, -excess)) this.lookSoon();
@@ -396,16 +402,16 @@ export class Member {
     if (this.holder.isLost) return;
     for (const tenure of tenures) tenure.phase = this.isClosing ? 'leaving' : 'owned';
     if (this.isClosing) return;
-    this.home.host.gained();
-    this.home.changed();
-    this.post.send(everyone, 'look');
+    this.services.host.gained();
+    this.services.changed();
+    this.notifier.send(everyone, 'look');
   }
 
   private async handOver(tenures: readonly Tenure[]): Promise<void> {
     for (const tenure of tenures) tenure.phase = 'leaving';
-    await this.home.host.release(false);
+    await this.services.host.release(false);
     await this.giveUp(tenures);
-    this.post.send(everyone, 'look');
+    this.notifier.send(everyone, 'look');
   }
 
   private async giveUp(tenures: readonly Tenure[]): Promise<void> {
@@ -426,7 +432,7 @@ export class Member {
     if (words[0] === 'goodbye') {
       if (words.join(' ') === abstention) return;
       this.departed.add(from);
-      this.home.candidacy.noteGoodbye(from);
+      this.services.candidacy.noteGoodbye(from);
       this.requests.forget(from);
     }
     if (words[0] === 'goodbye' || words[0] === 'look') void this.look();
@@ -439,12 +445,12 @@ export class Member {
     this.tenures.clear();
     for (const member of this.requests.partners) this.requests.forget(member, this.doubt(error.message));
     this.withdrawal = this.use.end(() =>
-      Promise.all([this.post.close(), withdraw(this.sessions, this.lockClass)]),
+      Promise.all([this.notifier.close(), withdraw(this.sessions, this.lockClass)]),
     );
   }
 
   private doubt(reason: string): (id: string) => Error {
-    return (id) => inDoubt(this.home.name, id, reason);
+    return (id) => inDoubt(this.services.name, id, reason);
   }
 }
 

@@ -1,7 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
 import { onAbort } from '../../abort.ts';
 import type { InstanceHost } from '../../node/instances/table.ts';
-import type { Post } from './post.ts';
+import type { Notifier } from './notifier.ts';
 
 interface Asked {
   readonly member: number;
@@ -25,7 +25,7 @@ const base64 = (bytes: Uint8Array | string): string => Buffer.from(bytes).toStri
 
 /** The requests that one member has forwarded, and those that it serves for others. None is ever sent twice. */
 export class Requests {
-  private readonly post: Post;
+  private readonly notifier: Notifier;
   private readonly serve: InstanceHost['serve'];
   private readonly version: number;
   private readonly silences = new Map<number, Silence>();
@@ -36,9 +36,9 @@ export class Requests {
   private lastNumber = 0;
   private isClosing = false;
 
-  constructor(post: Post, version: number, serve: InstanceHost['serve']) {
+  constructor(notifier: Notifier, version: number, serve: InstanceHost['serve']) {
     this.version = version;
-    this.post = post;
+    this.notifier = notifier;
     this.serve = serve;
   }
 
@@ -64,13 +64,13 @@ export class Requests {
     for (const [number, { member, id, reject }] of this.asked) {
       const silence = this.silenceOf(member);
       if (now < silence.since + limitMilliseconds / 4) continue;
-      if (silence.probedAt === undefined) this.post.send(member, probe);
+      if (silence.probedAt === undefined) this.notifier.send(member, probe);
       silence.probedAt ??= now;
       if (now < Math.max(silence.since + limitMilliseconds, silence.probedAt + limitMilliseconds / 2))
         continue;
       silence.isTooLong = true;
       reject(doubt(id));
-      this.post.send(member, `cancel ${number}`);
+      this.notifier.send(member, `cancel ${number}`);
     }
   }
 
@@ -86,13 +86,13 @@ export class Requests {
       signal &&
       onAbort(signal, () => {
         this.asked.get(number)?.reject(signal?.reason);
-        this.post.send(member, `cancel ${number}`);
+        this.notifier.send(member, `cancel ${number}`);
       });
     try {
       return await new Promise((resolve, reject) => {
         this.asked.set(number, { member, id, resolve, reject });
         this.silenceOf(member);
-        this.post.send(member, `ask ${number} ${base64(id)} ${base64(request)} ${this.version}`);
+        this.notifier.send(member, `ask ${number} ${base64(id)} ${base64(request)} ${this.version}`);
       });
     } finally {
       this.asked.delete(number);
@@ -152,7 +152,7 @@ export class Requests {
     request: Uint8Array,
     version: string | undefined,
   ): void {
-    if (this.isClosing) return this.post.send(from, `refuse ${number}`);
+    if (this.isClosing) return this.notifier.send(from, `refuse ${number}`);
     const controller = new AbortController();
     const served = this.serving.get(from) ?? new Map<string, AbortController>();
     this.serving.set(from, served.set(number, controller));
@@ -161,7 +161,10 @@ export class Requests {
       served.delete(number);
       this.underWay.delete(answered);
       if (!controller.signal.aborted)
-        this.post.send(from, reply === undefined ? `refuse ${number}` : `reply ${number} ${base64(reply)}`);
+        this.notifier.send(
+          from,
+          reply === undefined ? `refuse ${number}` : `reply ${number} ${base64(reply)}`,
+        );
     });
     this.underWay.add(answered);
   }

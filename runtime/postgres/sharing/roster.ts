@@ -14,7 +14,7 @@ import { shardCount } from '../shards.ts';
 export interface Standing {
   /** False for a member that stands by, and for one that takes no share. */
   readonly isActive: boolean;
-  /** It has met an instance that it cannot run, as an owner or in a trial. */
+  /** It has met an instance that it cannot run, as an owner or in a trial. This is `troubled` in specs/handover. */
   readonly isTroubled: boolean;
 }
 
@@ -24,7 +24,7 @@ export interface Peer extends Standing {
   readonly number: number;
   /** The backend of the session that has its shards. */
   readonly pid: number;
-  /** Undefined for an *elder*: a member of release 0.2.0, which announces none. */
+  /** Undefined for a *legacy member*: a member of release 0.2.0, which announces none. */
   readonly version: number | undefined;
   /** See `specKeyOf`. Undefined if it takes no share, or is of a release before 0.4.0. */
   readonly spec: number | undefined;
@@ -84,8 +84,8 @@ export function companionKeyOf(member: number): number {
   return tags.companion + (member % span);
 }
 
-/** A lane shows this during each transaction of the member. */
-export function badgeOf(lockClass: number, member: number): AdvisoryLock {
+/** The lock that a lane holds during each transaction of the member. It shows other processes whose lane that is. */
+export function laneTagOf(lockClass: number, member: number): AdvisoryLock {
   return { key: `(${lockClass})::bigint << 32 | ${companionKeyOf(member)}`, isShared: true };
 }
 
@@ -164,6 +164,6 @@ function programIn(keys: readonly number[]): Pick<Peer, 'version' | 'spec' | 'ta
   return { version, spec, takesShare: spec !== undefined || !keys.includes(tags.guest) };
 }
 
-export function isElder({ version }: Pick<Peer, 'version'>): boolean {
+export function isLegacy({ version }: Pick<Peer, 'version'>): boolean {
   return version === undefined;
 }

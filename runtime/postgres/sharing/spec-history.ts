@@ -7,7 +7,7 @@
 import type { Row, Session } from '../connection/session.ts';
 import type { Peer } from './roster.ts';
 
-/** Higher ones are shards, or belong to lineage.ts. */
+/** Higher ones are shards, or belong to version-history.ts. */
 const firstRow = -3;
 
 /** The specs that have run the instances of one name. Each is a number from `specKeyOf`. */

@@ -5,7 +5,7 @@
  * others *stand by*. One of those takes over only if a trial shows that it can run every instance that the owners can,
  * and if it has a higher version or can run an instance that they cannot. specs/handover models this.
  */
-import type { Lineage } from './lineage.ts';
+import type { VersionHistory } from './version-history.ts';
 import type { Peer } from './roster.ts';
 import type { TrialTerms } from './trial.ts';
 
@@ -15,24 +15,24 @@ export function isOfEarlierRelease({ takesShare, spec }: Peer): boolean {
 }
 
 /** The members that should divide the shards. */
-export function ownersAmong(peers: readonly Peer[], lineage: Lineage): Peer[] {
+export function ownersAmong(peers: readonly Peer[], versions: VersionHistory): Peer[] {
   const active = peers.filter(({ isActive }) => isActive);
-  return bestAmong(active, lineage);
+  return bestAmong(active, versions);
 }
 
 /** Decides whether a member that stands by may become active: not yet, at once, or after a trial. */
 export function admissionOf(
   self: Peer,
   peers: readonly Peer[],
-  lineage: Lineage,
+  versions: VersionHistory,
 ): 'refused' | 'granted' | TrialTerms {
   const active = peers.filter(({ isActive }) => isActive);
-  if (active.length === 0) return admissionWithoutOwners(self, peers, lineage);
+  if (active.length === 0) return admissionWithoutOwners(self, peers, versions);
   const afterTrial = { ...self, isTroubled: false };
-  if (!bestAmong([...active, afterTrial], lineage).includes(afterTrial)) return 'refused';
+  if (!bestAmong([...active, afterTrial], versions).includes(afterTrial)) return 'refused';
   if (!self.isTroubled && isOnlyProgram(self, peers))
     return { isBrief: true, excusesUnfit: true, mustRescue: false };
-  const owners = bestAmong(active, lineage);
+  const owners = bestAmong(active, versions);
   // An earlier release does not say so when it parks an instance.
   const excusesUnfit = owners.some((owner) => owner.isTroubled || isOfEarlierRelease(owner));
   const mustRescue = owners.some((owner) => isRivalOf(self, owner));
@@ -43,21 +43,21 @@ export function admissionOf(
 function admissionWithoutOwners(
   self: Peer,
   peers: readonly Peer[],
-  lineage: Lineage,
+  versions: VersionHistory,
 ): ReturnType<typeof admissionOf> {
   const willing = peers.filter(({ takesShare }) => takesShare);
-  if (!bestAmong(willing, lineage).includes(self)) return 'refused';
+  if (!bestAmong(willing, versions).includes(self)) return 'refused';
   if (self.isTroubled || isOnlyProgram(self, peers)) return 'granted';
   return { isBrief: false, excusesUnfit: true, mustRescue: false };
 }
 
 /** A program without trouble comes first, then the higher version, and then the spec that has more shards. */
-function bestAmong(members: readonly Peer[], lineage: Lineage): Peer[] {
+function bestAmong(members: readonly Peer[], versions: VersionHistory): Peer[] {
   const fellowsOf = (member: Peer): Peer[] => members.filter((other) => haveSameProgram(other, member));
   const shardsOf = (member: Peer): number => fellowsOf(member).flatMap(({ shards }) => shards).length;
   const untroubled = members.filter((member) => !fellowsOf(member).some(({ isTroubled }) => isTroubled));
   const doesTroubleCount = untroubled.length > 0 && !members.some(isOfEarlierRelease);
-  const newest = lineage.newestAmong(doesTroubleCount ? untroubled : members);
+  const newest = versions.newestAmong(doesTroubleCount ? untroubled : members);
   const [first] = newest
     .filter((member) => !isOfEarlierRelease(member))
     .sort((a, b) => shardsOf(b) - shardsOf(a) || Number(b.spec) - Number(a.spec));

@@ -53,7 +53,7 @@ export const instancesMutants: readonly CodeMutant[] = [
   {
     name: 'crash-never-parks',
     promise: 'An instance that keeps ending its process is parked.',
-    file: 'runtime/node/instances/crashes/suspects.ts',
+    file: 'runtime/node/instances/crashes/detector.ts',
     edit: ['note.points >= parkingPoints', 'false'],
     caughtBy: [
       [
@@ -65,7 +65,7 @@ export const instancesMutants: readonly CodeMutant[] = [
   {
     name: 'crash-blames-neighbour',
     promise: 'A crash counts only against the instance that caused it.',
-    file: 'runtime/node/instances/crashes/suspects.ts',
+    file: 'runtime/node/instances/crashes/detector.ts',
     edit: ['?.get(id)', '?.values().next().value'],
     caughtBy: [
       [
@@ -92,7 +92,7 @@ export const instancesMutants: readonly CodeMutant[] = [
     name: 'instance-start-unsynced',
     promise: 'A method resolves once its change is on disk.',
     file: `${folder}/share.ts`,
-    edit: ['record.synced().then(() => standing === undefined)', 'standing === undefined'],
+    edit: ['record.synced().then(() => lifecycle === undefined)', 'lifecycle === undefined'],
     caughtBy: [[requests, 'resolves once the instance is on disk']],
   },
   {
@@ -106,14 +106,14 @@ export const instancesMutants: readonly CodeMutant[] = [
     name: 'instance-forgets-own-resource',
     promise: 'An instance stays running if a resource of its own would forget something.',
     file: `${folder}/stay.ts`,
-    edit: ['if (this.isRenewable())', 'if (true)'],
+    edit: ['if (this.canRecreateResources())', 'if (true)'],
     caughtBy: [[resuming, 'stays in memory if a resource of its own would forget something']],
   },
   {
     name: 'instance-deadline-unnoted',
     promise: 'A waiting instance is woken by its deadline.',
     file: `${folder}/share.ts`,
-    edit: ['this.sweeps[standing.status]?.note(standing.time);', 'return;'],
+    edit: ['this.sweeps[lifecycle.status]?.note(lifecycle.time);', 'return;'],
     caughtBy: [[resuming, 'leaves memory, and comes back at its deadline']],
   },
   {
@@ -126,7 +126,7 @@ export const instancesMutants: readonly CodeMutant[] = [
   {
     name: 'instance-unfit-for-good',
     promise: 'Every start of the program tries again an instance whose state did not fit.',
-    file: `${folder}/residents.ts`,
+    file: `${folder}/stay-manager.ts`,
     edit: ['errorOf(thrown), unfit)', 'errorOf(thrown), undefined)'],
     caughtBy: [[resuming, 'is rolled back by starting the old program']],
   },
@@ -148,7 +148,7 @@ export const instancesMutants: readonly CodeMutant[] = [
     name: 'instance-starts-task-in-grace',
     promise: 'No task starts during the grace period.',
     file: `${folder}/share.ts`,
-    edit: ['this.residents.isHeld = true;', ''],
+    edit: ['this.stayManager.isDraining = true;', ''],
     caughtBy: [[resuming, 'takes its result in a grace period, and starts no other task']],
   },
   {
@@ -178,7 +178,7 @@ export const instancesMutants: readonly CodeMutant[] = [
     name: 'instance-woken-after-stop',
     promise: 'A stopped instance stays at its last commit, even past its deadline.',
     file: `${folder}/share.ts`,
-    edit: [' && !hasEnded(standing) && isDue', ''],
+    edit: [' && !hasEnded(lifecycle) && isDue', ''],
     caughtBy: [[`${folder}/sweeps.test.ts`, 'is not resumed for %s once it is stopped']],
   },
   {
@@ -222,7 +222,7 @@ export const instancesMutants: readonly CodeMutant[] = [
     name: 'instance-call-repeated',
     promise: 'A call in doubt rejects, and only a wait goes on.',
     file: `${folder}/instances.ts`,
-    edit: [" && request.op === 'wait'", ''],
+    edit: ["request.op === 'wait' && ", ''],
     caughtBy: [[`${folder}/moving.test.ts`, 'repeats a wait whose reply is lost, but no call']],
   },
   {
@@ -330,7 +330,7 @@ export const instancesMutants: readonly CodeMutant[] = [
   {
     name: 'other-spec-of-old-release',
     promise: 'A node notices the waiting instances of another spec that an earlier release has stored.',
-    file: 'runtime/node/instances/residents.ts',
+    file: 'runtime/node/instances/stay-manager.ts',
     edit: ['this.compareDigestOfRow(record);', ''],
     caughtBy: [
       [
@@ -342,7 +342,7 @@ export const instancesMutants: readonly CodeMutant[] = [
   {
     name: 'left-behind-without-error',
     promise: 'The error of an instance with a higher version says what it waits for.',
-    file: 'runtime/node/instances/residents.ts',
+    file: 'runtime/node/instances/stay-manager.ts',
     edit: ['error: storableError(refusal.message)', 'error: undefined'],
     caughtBy: [
       [
@@ -368,7 +368,7 @@ export const instancesMutants: readonly CodeMutant[] = [
   {
     name: 'version-newer-parked',
     promise: 'An instance with a higher version waits for its program.',
-    file: 'runtime/node/instances/residents.ts',
+    file: 'runtime/node/instances/stay-manager.ts',
     edit: ['stored <= own', 'true'],
     caughtBy: [
       [

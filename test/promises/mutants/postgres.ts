@@ -136,7 +136,7 @@ export const postgresMutants: readonly CodeMutant[] = [
   {
     name: 'postgres-lock-parks',
     promise: 'Passing trouble is retried.',
-    file: `${folder}/committing/trouble.ts`,
+    file: `${folder}/committing/failure.ts`,
     edit: ['state === lockNotAvailable || ', ''],
     caughtBy: [[statements, 'passing trouble is retried, for instances and under a name']],
   },
@@ -204,7 +204,7 @@ export const postgresMutants: readonly CodeMutant[] = [
     name: 'version-elder-trusted',
     promise: 'A process of 0.2.0 gets no input of another version.',
     file: 'runtime/postgres/sharing/member.ts',
-    edit: ['this.lineage.eldersVersion === own', 'true'],
+    edit: ['this.versions.legacyVersion === own', 'true'],
     caughtBy: [
       [
         'runtime/postgres/versions/deployments.postgres.ts',
@@ -216,7 +216,7 @@ export const postgresMutants: readonly CodeMutant[] = [
     name: 'blocked-lane-stays',
     promise: 'A process that falls silent in the middle of a request loses its locks.',
     file: 'runtime/postgres/sharing/member.ts',
-    edit: ['badgeOf(lockClass, self)', 'badgeOf(0, self)'],
+    edit: ['laneTagOf(lockClass, self)', 'laneTagOf(0, self)'],
     caughtBy: [
       [
         'runtime/postgres/statements.postgres.ts',

@@ -373,7 +373,7 @@ export const resourcesMutants: readonly CodeMutant[] = [
     name: 'grace-starts-calls',
     promise: 'In a grace period, a section that would start a call blocks.',
     file: 'runtime/node/grace.ts',
-    edit: ['return this.isExcused;', 'return true;'],
+    edit: ['return this.mayStartTasks;', 'return true;'],
     caughtBy: [
       ['runtime/node/grace.test.ts', 'lets a call end and starts no other, so that none is interrupted'],
     ],
@@ -585,7 +585,7 @@ export const resourcesMutants: readonly CodeMutant[] = [
     name: 'grace-excuses-for-good',
     promise: 'During a grace period, a section that would start a call blocks.',
     file: 'runtime/node/grace.ts',
-    edit: ['this.isExcused = false;\n    this.begin();', 'this.begin();'],
+    edit: ['this.mayStartTasks = false;\n    this.begin();', 'this.begin();'],
     caughtBy: [
       [
         'runtime/node/elements.test.ts',

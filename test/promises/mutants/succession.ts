@@ -105,7 +105,7 @@ export const successionMutants: readonly CodeMutant[] = [
   {
     name: 'earlier-release-misled',
     promise: 'Processes of 0.3.0 share the instances with ours.',
-    file: 'runtime/postgres/sharing/first-impressions.ts',
+    file: 'runtime/postgres/sharing/stale-views.ts',
     edit: ['return misled.length > 0', 'return false'],
     caughtBy: [
       [
@@ -117,8 +117,8 @@ export const successionMutants: readonly CodeMutant[] = [
   {
     name: 'earlier-release-leaves-quota',
     promise: 'Every shard has an owner beside processes of 0.3.0.',
-    file: 'runtime/postgres/sharing/first-impressions.ts',
-    edit: ['!misled.every(isElder)', 'false'],
+    file: 'runtime/postgres/sharing/stale-views.ts',
+    edit: ['!misled.every(isLegacy)', 'false'],
     caughtBy: [[succession, 'every shard has an owner after a rollback, although a process now stands by']],
   },
 ];

@@ -3,7 +3,7 @@ import pg from 'pg';
 import { afterAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { Database } from '../../../runtime/postgres/connection/database.ts';
 import { DeferredTriggers } from '../../../runtime/postgres/committing/deferred-triggers.ts';
-import { Habits } from '../../../runtime/postgres/committing/host-call.ts';
+import { StatementProfiles } from '../../../runtime/postgres/committing/host-call.ts';
 import type { Transaction } from '../../../runtime/postgres/index.ts';
 import { Session } from '../../../runtime/postgres/connection/session.ts';
 import type { Row } from '../../../runtime/postgres/connection/session.ts';
@@ -74,10 +74,10 @@ async function commit(session: Session, statement: string, ours = 'nothing as (s
   const transaction = new SharedTransaction(session, {
     locking: session,
     limitMilliseconds: 10_000,
-    habits: new Habits(),
+    profiles: new StatementProfiles(),
     triggers: new DeferredTriggers(),
     gate: undefined,
-    badge: undefined,
+    laneTag: undefined,
   });
   await transaction.add(running(statement), false);
   await transaction.commit(() => Promise.resolve({ changes: [ours, []] }));

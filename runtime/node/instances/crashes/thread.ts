@@ -1,32 +1,51 @@
 /**
- * A process that is ending can wait for no I/O, and one that exhausts its heap gets no notice. So a thread stores the
- * charges against instances. Its code is text, which survives the host's bundler.
+ * Evidence of a crash must be stored during the crash. But a process that is exiting can wait for no I/O, and one that
+ * exhausts its heap gets no notice at all. So a second thread writes the charges to the table's `CrashLog`. It learns
+ * of them in two ways:
+ *
+ * - The main thread sends them with `storeCharges`, and blocks until they are stored.
+ * - The main thread notes in shared memory which suspect is running. The thread samples the size of the process, and
+ *   charges that suspect while a single callback has grown it too much. It withdraws the charge if the callback
+ *   returns.
+ *
+ * The thread's code is a string, so that it survives the host's bundler. Neither tsc nor lint checks it.
  */
 import { createHash } from 'node:crypto';
 import { resolve } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import type { BlackBox } from '../table.ts';
+import type { CrashLog } from '../table.ts';
 
-/** `crowd`: the heap was filling, and several instances had allocated enough to be the cause. */
-export type Cause = 'exit' | 'uncaught' | 'heap' | 'leak' | 'crowd';
+/**
+ * The ways in which an instance can be charged. These words are stored.
+ * - `exit`: it called `process.exit`.
+ * - `uncaught`: it left an error uncaught, and the process or the node then ended.
+ * - `heap`: one of its callbacks took much of the remaining memory.
+ * - `leak`: the heap was filling, and it alone had allocated enough to be the cause.
+ * - `crowd`: the same, but several instances had.
+ */
+export type CrashCause = 'exit' | 'uncaught' | 'heap' | 'leak' | 'crowd';
 
-/** Positions in the shared words. `serial` is odd during a callback of an instance, whose id follows the words. */
+/**
+ * Positions in the shared words. `serial` is odd during a callback of a suspect. That suspect's id follows the words,
+ * and has `idBytes` bytes. `storedCount` counts the calls of `storeCharges` that the thread has finished.
+ */
 const serial = 0;
 const allowedKilobytes = 1;
 const idBytes = 2;
-const storedAccusations = 3;
+const storedCount = 3;
 const wordCount = 4;
 const sampleMilliseconds = 5;
 const longestWaitMilliseconds = 2000;
 
+/** The thread's program. `hog` is the suspect that is charged with `heap` at the moment, if any. */
 const sourceWith = (open: string): string => `
   const { parentPort, workerData: { memory, settings } } = require('node:worker_threads');
   const [words, text] = [new Int32Array(memory), Buffer.from(memory, ${4 * wordCount})];
-  let box, hog, accused = [], stored = new Map();
+  let box, hog, charged = [], stored = new Map();
   let last = (${open})(settings).then((opened) => (box = opened));
   const inTurn = (work) => (last = last.then(work));
   async function store() {
-    const wanted = new Map(hog === undefined ? accused : [...accused, [hog, 'heap']]);
+    const wanted = new Map(hog === undefined ? charged : [...charged, [hog, 'heap']]);
     for (const [id, cause] of wanted) if (stored.get(id) !== cause) await box.put(id, cause + ' ' + Date.now());
     for (const id of stored.keys()) if (!wanted.has(id)) await box.remove(id);
     stored = wanted;
@@ -34,11 +53,11 @@ const sourceWith = (open: string): string => `
   const operations = {
     list: async () => parentPort.postMessage(await box.list()),
     remove: (id) => box.remove(id),
-    async accuse(charges) {
-      accused = charges;
+    async storeCharges(charges) {
+      charged = charges;
       await store();
-      Atomics.add(words, ${storedAccusations}, 1);
-      Atomics.notify(words, ${storedAccusations});
+      Atomics.add(words, ${storedCount}, 1);
+      Atomics.notify(words, ${storedCount});
     },
     async close() {
       hog = undefined;
@@ -61,7 +80,10 @@ const sourceWith = (open: string): string => `
     inTurn(store);
   }, ${sampleMilliseconds});`;
 
-/** The file needs no sync, since only the process ends. After a power cut, it may be unreadable and then charges nobody. */
+/**
+ * The crash log of a directory. The file needs no sync, since only the process dies. After a power cut it may be
+ * unreadable, and then charges nobody.
+ */
 const openFile = `async (path) => {
   const fs = require('node:fs');
   const text = fs.existsSync(path) ? fs.readFileSync(path, 'utf8') : '[]';
@@ -79,22 +101,24 @@ const openFile = `async (path) => {
   };
 }`;
 
-export function blackBoxIn(directory: string, name: string): BlackBox {
+export function crashLogIn(directory: string, name: string): CrashLog {
   const digest = createHash('sha256').update(name).digest('hex').slice(0, 16);
   return { open: openFile, settings: resolve(directory, `CRASHES-${digest}`) };
 }
 
-export class ChargeThread {
+/** The main thread's handle on the thread. */
+export class CrashLogThread {
   /** Rejects if the thread fails. */
   readonly ended: Promise<void>;
   private readonly worker: Worker;
   private readonly words: Int32Array;
   private readonly id: Buffer;
   private listing: Promise<ReadonlyMap<string, string>> | undefined = undefined;
-  private accusations = 0;
+  /** The calls of `storeCharges` so far. The shared `storedCount` is never greater. */
+  private sentCount = 0;
   private hasEnded = false;
 
-  constructor({ open, settings }: BlackBox) {
+  constructor({ open, settings }: CrashLog) {
     const memory = new SharedArrayBuffer(4 * wordCount + 512);
     this.words = new Int32Array(memory);
     this.id = Buffer.from(memory, 4 * wordCount);
@@ -108,16 +132,17 @@ export class ChargeThread {
     ).finally(() => (this.hasEnded = true));
   }
 
-  /** By id: a cause, and a time that tells charges apart. */
+  /** Reads the log. For each id, it has a cause and a time, which tells two charges apart. */
   charges(): Promise<ReadonlyMap<string, string>> {
-    return (this.listing ??= new Promise<ReadonlyMap<string, string>>((listed, fail) => {
+    this.listing ??= new Promise<ReadonlyMap<string, string>>((listed, fail) => {
       this.worker.once('message', listed).ref();
       this.worker.postMessage(['list']);
       this.ended.then(() => listed(new Map()), fail);
     }).finally(() => {
       this.listing = undefined;
       this.worker.unref();
-    }));
+    });
+    return this.listing;
   }
 
   remove(id: string): void {
@@ -125,13 +150,15 @@ export class ChargeThread {
   }
 
   /** Replaces the charges of the last call, and blocks until they are stored. */
-  accuse(charges: readonly (readonly [id: string, Cause])[]): void {
+  storeCharges(charges: readonly (readonly [id: string, CrashCause])[]): void {
     if (this.hasEnded) return;
-    this.worker.postMessage(['accuse', charges]);
-    this.accusations += 1;
-    for (let stored; (stored = Atomics.load(this.words, storedAccusations)) < this.accusations;)
-      if (Atomics.wait(this.words, storedAccusations, stored, longestWaitMilliseconds) === 'timed-out')
-        return;
+    this.worker.postMessage(['storeCharges', charges]);
+    this.sentCount += 1;
+    for (;;) {
+      const stored = Atomics.load(this.words, storedCount);
+      if (stored >= this.sentCount) return;
+      if (Atomics.wait(this.words, storedCount, stored, longestWaitMilliseconds) === 'timed-out') return;
+    }
   }
 
   /** Until `leave`, the instance is charged while the process has grown by more than `allowedBytes`. */

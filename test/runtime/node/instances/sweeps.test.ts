@@ -180,7 +180,7 @@ it.each([
   await Promise.all([...'abcdef'].map((id) => start(id)));
   await pass(1000);
   // So many real instances would take seconds to start.
-  const { stays } = orders['share']['residents'];
+  const { stays } = orders['share']['stayManager'];
   Object.defineProperty(stays, 'size', { value: size, configurable: true });
   await pass(day - 1000);
   const finished = [];

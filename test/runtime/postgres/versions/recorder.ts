@@ -3,7 +3,7 @@ import { appendFileSync } from 'node:fs';
 import { instanceOf } from '../../../../runtime/node/instances/rows.ts';
 import { Locks } from '../../../../runtime/postgres/sharing/locks.ts';
 import { Member } from '../../../../runtime/postgres/sharing/member.ts';
-import type { MemberHome } from '../../../../runtime/postgres/sharing/member.ts';
+import type { MemberServices } from '../../../../runtime/postgres/sharing/member.ts';
 import { shardOf } from '../../../../runtime/postgres/shards.ts';
 import { Writer } from '../../../../runtime/postgres/committing/writer.ts';
 
@@ -41,7 +41,7 @@ export function recordMembers(log: string, first: number): void {
       return result;
     };
   };
-  after<'join', MemberHome, Member>(Member, 'join', () => (self += 1) > 0 && 'join');
+  after<'join', MemberServices, Member>(Member, 'join', () => (self += 1) > 0 && 'join');
   after(Member.prototype, 'close', () => 'end');
   after<'take', number[], { taken: number[] }>(
     Locks.prototype,

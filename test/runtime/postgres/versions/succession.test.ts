@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { unfit } from '../../../../runtime/node/instances/record.ts';
 import type { InstanceHost } from '../../../../runtime/node/instances/table.ts';
 import type { Session } from '../../../../runtime/postgres/connection/session.ts';
-import { Lineage } from '../../../../runtime/postgres/sharing/lineage.ts';
+import { VersionHistory } from '../../../../runtime/postgres/sharing/version-history.ts';
 import { standingBy } from '../../../../runtime/postgres/sharing/roster.ts';
 import type { Peer } from '../../../../runtime/postgres/sharing/roster.ts';
 import { admissionOf } from '../../../../runtime/postgres/sharing/succession.ts';
@@ -23,7 +23,7 @@ function admissionsOf(...members: Partial<Peer>[]): unknown[] {
     shards: [],
   };
   const peers = members.map((member, number): Peer => ({ ...usual, number, ...member }));
-  return peers.map((peer) => admissionOf(peer, peers, new Lineage({} as Session, 1, 1)));
+  return peers.map((peer) => admissionOf(peer, peers, new VersionHistory({} as Session, 1, 1)));
 }
 
 it('programs that start together are tried from the highest version down, and that one is the last resort', () => {

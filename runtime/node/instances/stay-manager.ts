@@ -1,4 +1,19 @@
-/** The instances that are in memory: how they come, and how they leave. */
+/**
+ * Brings instances into memory, and takes them out again. Either step can go wrong, and one instance's problem must
+ * neither stop the others nor damage its row.
+ *
+ * | event | result |
+ * | --- | --- |
+ * | `start` or `resume` succeeds | a `Stay` runs |
+ * | the row belongs to a newer version, or to another spec that may return | *set aside*: it keeps its status and state |
+ * | the state does not fit, `params` throws, or it keeps crashing the process | *parked*: its status is `failed` |
+ * | a section fails, or the storage refuses its commit | parked at its last stored commit |
+ * | it has been idle for a second, or too many are idle | it leaves memory as `waiting` |
+ * | it needs a task whose queue is full | *postponed*: it leaves memory as `running` |
+ *
+ * Every stay ends in `end`, which waits for the disk before it rejects the open calls. This class takes no locks and
+ * sets no alarms for deadlines. share.ts does both.
+ */
 import { unrecorded } from '../../kernel/config.ts';
 import { isOfOtherSpec, otherSpecWarning } from '../../kernel/durable-state/other-spec.ts';
 import { specOf } from '../../kernel/durable-state/stored-state.ts';
@@ -11,95 +26,101 @@ import type { ClockResource } from '../../resources/index.ts';
 import { fieldOf } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { drain } from '../grace.ts';
-import { Suspects } from './crashes/suspects.ts';
-import type { Probation } from './crashes/suspects.ts';
+import { CrashLoopDetector } from './crashes/detector.ts';
+import type { SuspectTracker } from './crashes/tracker.ts';
 import type { Program } from './program.ts';
 import { hasEnded, InstanceRecord, running, unfit } from './record.ts';
-import type { RecordHome, Standing } from './record.ts';
+import type { RecordServices, Lifecycle } from './record.ts';
 import { inDoubt, Moved, titleOf } from './requests.ts';
 import { storableError } from './rows.ts';
 import type { InstanceId } from './rows.ts';
 import { Stay } from './stay.ts';
-import type { StayHome, WhenRoom } from './stay.ts';
+import type { StayServices, WhenRoom } from './stay.ts';
 import { InstanceFault } from './table.ts';
 import type { InstanceRow, InstanceTable } from './table.ts';
 import { versionOf } from './versions.ts';
 
-export interface ResidentsOptions {
+export interface StayManagerOptions {
   readonly name: string;
-  /** The id of the node whose own storage has the instances. Undefined if nodes share that. */
+  /** The id of the node, if the instances are in its own storage. Undefined if several nodes share them. */
   readonly owner?: string | undefined;
   readonly program: Program;
   readonly table: InstanceTable;
   readonly scheduler: Scheduler;
   readonly clock: ClockResource;
   readonly keep: (resource: Resource) => void;
-  /** See `RecordHome.ended`. */
-  readonly ended: (row: InstanceRow) => void;
+  /** See `RecordServices.onEnded`. */
+  readonly onEnded: (row: InstanceRow) => void;
   /** An instance was parked. */
-  readonly failed: (self: InstanceId, error: Error) => void;
+  readonly onFailed: (self: InstanceId, error: Error) => void;
   /** Throws `Moved` if no stay of the instance may begin. */
   readonly requireOwn: (id: string) => void;
   /** Resumes a postponed instance. See `TaskQueue.whenRoom`. */
-  readonly bringBack: (id: string) => Promise<void>;
-  /** An instance has left memory. Its standing is undefined if the stay's store has failed. */
-  readonly left: (id: string, standing: Standing | undefined, error: Error | undefined) => void;
+  readonly resumePostponed: (id: string) => Promise<void>;
+  /** An instance has left memory. Its lifecycle is undefined if the stay's store has failed. */
+  readonly onLeft: (id: string, lifecycle: Lifecycle | undefined, error: Error | undefined) => void;
 }
 
 /** An idle instance stays this long, and only this many stay, in case another call follows. */
 const idleMilliseconds = 1000;
 const mostIdle = 256;
 
-export const stopped: Standing = { ...running, status: 'stopped', time: undefined };
+export const stopped: Lifecycle = { ...running, status: 'stopped', time: undefined };
 
 type Problem = 'newer' | 'other program' | 'unfit spec';
 
-export class Residents implements RecordHome, StayHome {
+export class StayManager implements RecordServices, StayServices {
+  /** By id. A stay is listed until its changes are settled and its resources closed, so also while it is `leaving`. */
   readonly stays = new Map<string, Stay>();
   readonly name: string;
   readonly owner?: string | undefined;
   readonly program: Program;
   readonly table: InstanceTable;
   readonly scheduler: Scheduler;
-  readonly keep: ResidentsOptions['keep'];
+  readonly keep: StayManagerOptions['keep'];
   /** Set during the grace period of the node, in which no stay may start a task. */
-  isHeld = false;
-  /** The time at which the share last grew. Another process may have ended over an earlier deadline. */
+  isDraining = false;
+  /** The time at which the share last grew. An earlier deadline may be the one at which the previous owner crashed. */
   gainedAt = 0;
   /** The running instances that wait on disk for room in a queue of calls. */
   readonly postponed = new Set<string>();
-  readonly suspects: Suspects | undefined;
-  private readonly options: ResidentsOptions;
-  /** The time since which each has rested, the longest first. */
-  private readonly resting = new Map<Stay, number>();
+  /** Undefined if the table has no crash log. */
+  readonly crashDetector: CrashLoopDetector | undefined;
+  private readonly options: StayManagerOptions;
+  /** The idle stays, with the time at which each became idle, oldest first. One may have become busy again since. */
+  private readonly idleSince = new Map<Stay, number>();
   private readonly alarm: Alarm;
   /** The problems that were reported. Thousands of instances may share one. */
   private readonly reported = new Set<Problem>();
 
-  constructor(options: ResidentsOptions) {
+  constructor(options: StayManagerOptions) {
     this.options = options;
     this.name = options.name;
     this.owner = options.owner;
-    ({ program: this.program, table: this.table, scheduler: this.scheduler, keep: this.keep } = options);
+    this.program = options.program;
+    this.table = options.table;
+    this.scheduler = options.scheduler;
+    this.keep = options.keep;
     this.alarm = new Alarm(this.scheduler.environment.clock, () => this.evict());
-    this.suspects = this.table.blackBox && new Suspects(this, this.table.blackBox.bind(this.table));
+    this.crashDetector =
+      this.table.crashLog && new CrashLoopDetector(this, this.table.crashLog.bind(this.table));
   }
 
   now(): number {
     return this.options.clock.now();
   }
 
-  ended(row: InstanceRow): void {
-    // The last task of a finished instance may keep it in memory.
+  onEnded(row: InstanceRow): void {
+    // A finished instance stays in memory until its last task ends, but its callers need not wait for that.
     const stay = this.stays.get(row.id);
     if (stay?.hasCalls === true) stay.rejectCalls(this.endError(row.id, row));
-    this.options.ended(row);
+    this.options.onEnded(row);
   }
 
-  rested(stay: Stay): void {
+  noteIdle(stay: Stay): void {
     if (!stay.isIdle) return;
-    this.resting.delete(stay);
-    this.resting.set(stay, this.scheduler.environment.clock.nowMilliseconds());
+    this.idleSince.delete(stay);
+    this.idleSince.set(stay, this.scheduler.environment.clock.nowMilliseconds());
     this.evict();
   }
 
@@ -107,18 +128,19 @@ export class Residents implements RecordHome, StayHome {
     const { id } = stay.record;
     stay.record.update(running);
     this.postponed.add(id);
-    // A closure would keep the stay in memory.
-    whenRoom(this.options.bringBack.bind(undefined, id));
+    // `bind` captures only the id. A closure would keep the whole stay in memory.
+    whenRoom(this.options.resumePostponed.bind(undefined, id));
     void this.leave(stay);
   }
 
-  endError(id: string, { status, error }: Standing): ResourceError {
+  /** The error for a call to an instance that has finished, has failed or was stopped. */
+  endError(id: string, { status, error }: Lifecycle): ResourceError {
     const what = status === 'stopped' ? 'was stopped' : `has ${status}`;
     const message = `${this.titleOf(id)} ${what}${error === undefined ? '' : `: ${error}`}`;
     return new ResourceError('INSTANCE_ENDED', message);
   }
 
-  doubt(id: string, why: string, cause?: unknown): ResourceError {
+  inDoubtError(id: string, why: string, cause?: unknown): ResourceError {
     return inDoubt(this.options.name, id, why, { cause });
   }
 
@@ -137,12 +159,15 @@ export class Residents implements RecordHome, StayHome {
     const stay = new Stay(self, input, record, this);
     const run = this.run(stay);
     // A resource may take its time to vote on the reads of the initial values.
-    if (record.standing === undefined && stay.context.currentLabel !== undefined)
+    if (record.lifecycle === undefined && stay.context.currentLabel !== undefined)
       await new Promise<void>((resolve) => stay.context.afterSection(resolve));
-    if (record.standing === undefined) await run.finally(() => stay.leaving);
+    if (record.lifecycle === undefined) await run.finally(() => stay.leaving);
   }
 
-  /** Set for an instance that a newer program has stored. This one leaves it as it is. */
+  /**
+   * Returns an error, and warns once, if a newer version has stored the instance. This program must leave its state
+   * alone.
+   */
   refusalOf(record: InstanceRecord): ResourceError | undefined {
     const stored = versionOf(record.value);
     const own = this.program.version;
@@ -153,34 +178,35 @@ export class Residents implements RecordHome, StayHome {
     return refusal;
   }
 
-  /** Resumes a stored instance, or returns the reason why it cannot. It is then parked, or waits for its own program. */
+  /** Resumes a stored instance, or returns the reason why it cannot. The instance is then parked or set aside. */
   async resume(record: InstanceRecord): Promise<Error | undefined> {
     const refusal = this.refusalOf(record);
     if (refusal !== undefined) return this.setAside(record, refusal);
     const self = fieldOf(record.value, 'self') as InstanceId;
-    const wasCut = this.mayHaveBeenCut(record);
-    let probation: Probation | undefined;
-    if (this.suspects !== undefined && (wasCut || record.suspicion !== undefined)) {
-      const terms = await this.suspects.examine(record, wasCut);
-      if (terms instanceof InstanceFault) return this.park(record, self, terms, undefined).then(() => terms);
+    const wasInterrupted = this.mayHaveBeenInterrupted(record);
+    let tracker: SuspectTracker | undefined;
+    if (this.crashDetector !== undefined && (wasInterrupted || record.suspicion !== undefined)) {
+      const verdict = await this.crashDetector.examine(record, wasInterrupted);
+      if (verdict instanceof InstanceFault)
+        return this.park(record, self, verdict, undefined).then(() => verdict);
       try {
         this.options.requireOwn(record.id);
       } catch (moved) {
-        terms.end();
+        verdict.end();
         throw moved;
       }
-      probation = terms;
+      tracker = verdict;
     }
     try {
       const enter = (): Stay => new Stay(self, {}, record, this);
-      const stay = probation?.run(enter) ?? enter();
-      if (probation !== undefined) stay.putOn(probation);
+      const stay = tracker?.run(enter) ?? enter();
+      if (tracker !== undefined) stay.trackWith(tracker);
       this.compareDigestOfRow(record);
-      if (record.standing?.status !== 'waiting') record.update(running);
+      if (record.lifecycle?.status !== 'waiting') record.update(running);
       void this.run(stay);
       return undefined;
     } catch (thrown) {
-      probation?.end();
+      tracker?.end();
       record.suspicion = undefined;
       if (thrown instanceof StoredStateError && (await this.mayItsSpecReturn(record)))
         return this.setAside(record, this.refusalOfSpec(record, thrown));
@@ -190,14 +216,18 @@ export class Residents implements RecordHome, StayHome {
     }
   }
 
-  /** Prepares the very stay that `resume` would, and closes it before it has run. */
+  /**
+   * A dry run of `resume`: it prepares the same stay, and closes it before any section runs. See
+   * `InstanceHost.obstacleTo`.
+   */
   async obstacleTo(row: InstanceRow): Promise<Error | undefined> {
-    // A trial may outlast the old owners. `params` must not run for an instance that lives here by now.
+    // The old owners may leave during a dry run. `params` must not run a second time for an instance that lives here by
+    // now.
     if (this.table.owns(row.id)) return undefined;
     const record = new InstanceRecord(row.id, this, this.table.storeFor(row.id), row);
     try {
       const stay = new Stay(fieldOf(record.value, 'self') as InstanceId, {}, record, this, unrecorded);
-      // A real stay warns of a resource that fails to close, and its instance goes on.
+      // A resource that fails to close is no obstacle. In a real stay, that only causes a warning.
       await stay.close().catch(() => undefined);
       return undefined;
     } catch (cause) {
@@ -207,14 +237,17 @@ export class Residents implements RecordHome, StayHome {
   }
 
   /**
-   * Ends a stay between two sections, and resolves once its changes are on disk or lost.
-   * @param why The standing that it gets, the error that has ended it, or undefined if it only leaves memory.
+   * Ends a stay between two sections, and resolves once its changes are on disk or lost. Only the first call's
+   * arguments count.
+   * @param why The lifecycle that the row gets, the error that has ended the stay, or undefined if it only leaves
+   *   memory.
    * @param closed The error for its calls if the node is closing.
    */
-  leave(stay: Stay, why?: Standing | Error, closed?: Error): Promise<void> {
-    this.resting.delete(stay);
-    if (this.resting.size === 0) this.alarm.disarm();
-    return (stay.leaving ??= this.end(stay, why, closed));
+  leave(stay: Stay, why?: Lifecycle | Error, closed?: Error): Promise<void> {
+    this.idleSince.delete(stay);
+    if (this.idleSince.size === 0) this.alarm.disarm();
+    stay.leaving ??= this.end(stay, why, closed);
+    return stay.leaving;
   }
 
   private obstacleOf(id: string, cause: unknown): ResourceError {
@@ -227,23 +260,30 @@ export class Residents implements RecordHome, StayHome {
     this.reported.add(problem);
   }
 
-  /** A state of an earlier release does not name its spec. If it waits, its row has a digest that includes constants. */
-  private compareDigestOfRow({ value, standing }: InstanceRecord): void {
+  /**
+   * Warns if the spec may have changed without a new `version`. The kernel does that for states that name their spec,
+   * but those of earlier releases do not. A waiting row still has its program's digest, although that also covers the
+   * constants.
+   */
+  private compareDigestOfRow({ value, lifecycle }: InstanceRecord): void {
     const { program } = this;
     if (specOf(value) !== undefined || versionOf(value) !== program.version) return;
-    if (!program.differsFrom(standing?.program)) return;
+    if (!program.differsFrom(lifecycle?.program)) return;
     const author = 'another spec, or harmlessly by this one with other constants';
     this.warnOnce('other program', otherSpecWarning(`instances of ${this.name}`, program.version, author));
   }
 
-  /** An instance that waits for another program keeps its state, its status and its deadline. Its error says why. */
+  /**
+   * Leaves an instance for another program. It keeps its state, its status and its deadline, and its error says why it
+   * waits.
+   */
   private async setAside(record: InstanceRecord, refusal: Error): Promise<Error> {
-    const standing = record.standing as Standing;
-    const { status, time } = standing;
-    if (!hasEnded(standing))
+    const lifecycle = record.lifecycle as Lifecycle;
+    const { status, time } = lifecycle;
+    if (!hasEnded(lifecycle))
       record.update({ status, time, error: storableError(refusal.message), program: unfit });
     await record.synced();
-    if (record.standing?.program === unfit) this.table.noteUnfit?.(record.id, refusal);
+    if (record.lifecycle?.program === unfit) this.table.noteUnfit?.(record.id, refusal);
     return refusal;
   }
 
@@ -261,9 +301,12 @@ export class Residents implements RecordHome, StayHome {
     return refusal;
   }
 
-  /** True if an earlier process had to do what comes next: go on, meet a deadline, or migrate. */
-  private mayHaveBeenCut(record: InstanceRecord): boolean {
-    const { status, time = Infinity } = record.standing as Standing;
+  /**
+   * True if an earlier process should have done the instance's next work: running on, meeting a deadline, or migrating.
+   * That work may be what crashed it.
+   */
+  private mayHaveBeenInterrupted(record: InstanceRecord): boolean {
+    const { status, time = Infinity } = record.lifecycle as Lifecycle;
     const { version = 1, migrate } = this.program.options;
     if (status === 'running') return !this.postponed.has(record.id);
     return time < this.gainedAt || (migrate !== undefined && versionOf(record.value) < version);
@@ -272,7 +315,7 @@ export class Residents implements RecordHome, StayHome {
   private run(stay: Stay): Promise<void> {
     this.postponed.delete(stay.record.id);
     this.stays.set(stay.record.id, stay);
-    if (this.isHeld) void drain([stay.context], this.scheduler.environment.clock, 0);
+    if (this.isDraining) void drain([stay.context], this.scheduler.environment.clock, 0);
     const run = stay.context.run();
     void run.then(
       () => this.leave(stay),
@@ -281,80 +324,95 @@ export class Residents implements RecordHome, StayHome {
     return run;
   }
 
+  /** Ends the stays that have been idle for too long or are too many, and sets the alarm for the next. */
   private evict(): void {
     const now = this.scheduler.environment.clock.nowMilliseconds();
-    for (const [stay, since] of this.resting) {
-      if (this.resting.size <= mostIdle && now < since + idleMilliseconds) {
+    for (const [stay, since] of this.idleSince) {
+      if (this.idleSince.size <= mostIdle && now < since + idleMilliseconds) {
         this.alarm.arm(since + idleMilliseconds);
         return;
       }
       if (stay.isIdle) void this.leave(stay);
-      else this.resting.delete(stay);
+      else this.idleSince.delete(stay);
     }
   }
 
-  private async end(stay: Stay, why: Standing | Error | undefined, closed: Error | undefined): Promise<void> {
+  /** Stops the context, stores the final lifecycle, rejects the open calls, and closes the resources. Never rejects. */
+  private async end(
+    stay: Stay,
+    why: Lifecycle | Error | undefined,
+    closed: Error | undefined,
+  ): Promise<void> {
     const { record, context, self } = stay;
     const { id, store } = record;
     let error = why instanceof Error ? why : undefined;
-    let standing: Standing | undefined;
+    let lifecycle: Lifecycle | undefined;
     await context.stop();
     try {
-      // The process has nothing left to do, which is no fault of this instance.
+      // A DeadlockError means that the whole process has nothing left to do, which is no fault of this instance.
       const hasFailed = error !== undefined && !(error instanceof DeadlockError) && !store.failure;
       if (hasFailed) await this.park(record, self, error as Error, undefined);
-      else if (why !== undefined && !(why instanceof Error) && record.standing?.status !== 'finished')
+      else if (why !== undefined && !(why instanceof Error) && record.lifecycle?.status !== 'finished')
         record.update(why);
       await record.synced();
-      standing = record.standing;
+      lifecycle = record.lifecycle;
     } catch (lost) {
       error = errorOf(lost);
-      if (error.cause instanceof InstanceFault) standing = await this.parkStored(id, self, error.cause);
+      if (error.cause instanceof InstanceFault) lifecycle = await this.parkStored(id, self, error.cause);
     }
-    if (stay.hasCalls) stay.rejectCalls(...this.errorsOfCalls(id, standing, error, closed));
+    if (stay.hasCalls) stay.rejectCalls(...this.errorsOfCalls(id, lifecycle, error, closed));
     await stay.close().catch((problem: unknown) => this.scheduler.environment.warn?.(errorOf(problem)));
     this.stays.delete(id);
-    if (standing?.status !== 'running') this.postponed.delete(id);
-    this.options.left(id, standing, error);
+    if (lifecycle?.status !== 'running') this.postponed.delete(id);
+    this.options.onLeft(id, lifecycle, error);
   }
 
-  /** The error for a call that the spec has read, and for one that it has not. */
+  /**
+   * The errors for the open calls of a stay that ends. A call that the spec has read may have had an effect. One that
+   * it has not read gets `Moved`, so it is routed again.
+   */
   private errorsOfCalls(
     id: string,
-    standing: Standing | undefined,
+    lifecycle: Lifecycle | undefined,
     error: Error | undefined,
     closed: Error | undefined,
   ): [read: Error, unread?: Error] {
-    if (standing !== undefined && hasEnded(standing)) return [this.endError(id, standing)];
+    if (lifecycle !== undefined && hasEnded(lifecycle)) return [this.endError(id, lifecycle)];
     if (error instanceof DeadlockError) return [error];
     const reason = error === undefined ? 'it has moved to another process' : reasonOf(error.cause ?? error);
-    return [this.doubt(id, closed === undefined ? reason : reasonOf(closed), error), new Moved()];
+    return [this.inDoubtError(id, closed === undefined ? reason : reasonOf(closed), error), new Moved()];
   }
 
-  /** A finished instance stays finished, and one that was never stored stays so too. */
+  /**
+   * Stores the status `failed`, and tells the host unless the row had this error already. A finished instance stays
+   * finished, and one that was never stored gets no row.
+   */
   private async park(
     record: InstanceRecord,
     self: InstanceId,
     cause: Error,
     program: string | undefined,
   ): Promise<void> {
-    const before = record.standing;
+    const before = record.lifecycle;
     const error = storableError(cause.message);
     if (before === undefined) return;
     if (before.status !== 'finished') record.update({ status: 'failed', time: undefined, error, program });
     await record.synced();
-    if (before.error !== error) this.options.failed(self, cause);
+    if (before.error !== error) this.options.onFailed(self, cause);
   }
 
-  /** The stay's own store is gone, and its last commits with it. */
-  private async parkStored(id: string, self: InstanceId, fault: Error): Promise<Standing | undefined> {
+  /**
+   * Parks an instance at its stored row, through a new store. The stay's own store has failed, and its last commits are
+   * lost.
+   */
+  private async parkStored(id: string, self: InstanceId, fault: Error): Promise<Lifecycle | undefined> {
     try {
       const record = await this.read(id);
       if (!this.table.owns(id)) return undefined;
       await this.park(record, self, fault, undefined);
-      return record.standing;
+      return record.lifecycle;
     } catch {
-      // Its next stay meets the same fault.
+      // It stays as it is stored. Its next stay will meet the same fault, and try to park it again.
       return undefined;
     }
   }

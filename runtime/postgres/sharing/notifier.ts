@@ -19,7 +19,7 @@ export interface Recipient {
  * Carries lines of ASCII words between the members, as notifications. A line of any length arrives whole and in order
  * while both sessions last. Each member listens on a channel of its own.
  */
-export class Post {
+export class Notifier {
   private readonly messages: FlightMerger;
   private readonly self: number;
   private readonly lockClass: number;

@@ -1,27 +1,11 @@
-/** Ways to wait, by the id of an instance. An id that nobody waits for takes no memory. */
+/**
+ * `instances.wait(id)` may wait for months, and must not keep the instance in memory meanwhile. So the waiting callers
+ * are kept apart from the stays, by id. An id that nobody waits for takes no memory. Waiters are not stored, and end
+ * with the process.
+ */
 import { onAbort } from '../../abort.ts';
 
-/** Runs the actions for one id one after the other, in the order of their arrival. */
-export class Turns {
-  private readonly last = new Map<string, Promise<void>>();
-
-  take<Result>(id: string, action: () => Promise<Result>): Promise<Result> {
-    const result = this.last.get(id)?.then(action) ?? action();
-    const end = (): void => {
-      if (this.last.get(id) === turn) this.last.delete(id);
-    };
-    const turn = result.then(end, end);
-    this.last.set(id, turn);
-    return result;
-  }
-
-  /** Resolves when the actions that have arrived for these ids have ended. */
-  async taken(isMeant: (id: string) => boolean): Promise<void> {
-    await Promise.all([...this.last].flatMap(([id, turn]) => (isMeant(id) ? [turn] : [])));
-  }
-}
-
-/** A turn may wait long for the storage, but its caller need not. */
+/** Settles as `work` does, or rejects when `signal` aborts. The work goes on: it may be waiting for the storage. */
 export function unlessAborted<Result>(work: Promise<Result>, signal: AbortSignal): Promise<Result> {
   return new Promise((resolve, reject) => {
     void work.then(resolve, reject).finally(onAbort(signal, () => reject(signal.reason as Error)));
@@ -40,11 +24,15 @@ export class Waiters<Result> {
     return [...this.waiting.keys()];
   }
 
+  /** Waits until `resolve` or `reject` is called for `id`, or `signal` aborts. */
   add(id: string, signal: AbortSignal | undefined): Promise<Result> {
     signal?.throwIfAborted();
     const others = this.waiting.get(id) ?? new Set();
     let waiter: Waiter<Result>;
-    const result = new Promise<Result>((resolve, reject) => others.add((waiter = { resolve, reject })));
+    const result = new Promise<Result>((resolve, reject) => {
+      waiter = { resolve, reject };
+      others.add(waiter);
+    });
     this.waiting.set(id, others);
     if (signal === undefined) return result;
     const stopListening = onAbort(signal, () => {

@@ -1,4 +1,10 @@
-/** An owner's error on its way to the process that has asked. It keeps its class, its fields and its causes. */
+/**
+ * A request should fail in the same way whether this process owns the instance or another does. A host tests errors by
+ * `instanceof`, `code` and `cause`, and JSON keeps none of these by itself. So the owner encodes an error with its
+ * class, its fields and its causes, and the caller rebuilds it.
+ *
+ * The stack does not travel, and neither does a field that JSON cannot hold.
+ */
 import { DurabilityError } from '../../kernel/durable-store.ts';
 import {
   ArchetypeError,
@@ -21,17 +27,21 @@ import { TlaObject } from '../../tla/value.ts';
 import type { Value } from '../../tla/index.ts';
 import { InstanceFault } from './table.ts';
 
-/** Earlier releases send and read only `code` and `message`. */
-export interface Failure {
+/** An error in a message between processes. Earlier releases send and read only `code` and `message`. */
+export interface EncodedError {
   readonly code: unknown;
   readonly message: string;
+  /** A key of `classes`. */
   readonly kind?: string | undefined;
-  /** Each as JSON. */
+  /** The error's own fields, each as JSON. A TLA+ value becomes `{ "~value": BASE64 }`. */
   readonly fields?: Readonly<Record<string, string>>;
-  readonly cause?: Failure | undefined;
+  readonly cause?: EncodedError | undefined;
 }
 
-/** A subclass precedes its base. A class of the host arrives as the nearest of these. */
+/**
+ * The classes that can be rebuilt. The first match counts, so a subclass precedes its base. An error of the host's own
+ * class arrives as the nearest of these.
+ */
 // prettier-ignore
 const classes: Readonly<Record<string, new (...args: never[]) => Error>> = {
   ResourceError, InstanceFault, ArchetypeError, AssumptionError, ContextConfigError, DeadlockError, DurabilityError,
@@ -41,7 +51,7 @@ const classes: Readonly<Record<string, new (...args: never[]) => Error>> = {
 
 const mostCauses = 5;
 
-export function failureOf(thrown: unknown, depth = 0): Failure {
+export function encodeError(thrown: unknown, depth = 0): EncodedError {
   const error: Error & { code?: unknown } = errorOf(thrown);
   const { code, message, name, cause } = error;
   const fields: Record<string, string> = {};
@@ -60,17 +70,17 @@ export function failureOf(thrown: unknown, depth = 0): Failure {
     message,
     kind: Object.entries(classes).find(([, kind]) => error instanceof kind)?.[0],
     fields,
-    cause: cause === undefined || depth === mostCauses ? undefined : failureOf(cause, depth + 1),
+    cause: cause === undefined || depth === mostCauses ? undefined : encodeError(cause, depth + 1),
   };
 }
 
-export function errorFrom({ code, message, kind = '', fields, cause }: Failure): Error {
+export function decodeError({ code, message, kind = '', fields, cause }: EncodedError): Error {
   const known = classes[kind];
   if (known === undefined) return new ResourceError(code as ResourceError['code'], message);
   const revive = (_: string, part: { '~value'?: string } | null): unknown =>
     typeof part?.['~value'] === 'string' ? decodeValue(Buffer.from(part['~value'], 'base64')) : part;
   const entries = Object.entries(fields ?? {}).map(([field, text]) => [field, JSON.parse(text, revive)]);
-  // The constructors compose their messages, and this one is complete.
-  const error = Reflect.construct(Error, [message, cause && { cause: errorFrom(cause) }], known) as Error;
+  // Skip the class's own constructor, which would compose a new message around this complete one.
+  const error = Reflect.construct(Error, [message, cause && { cause: decodeError(cause) }], known) as Error;
   return Object.assign(error, Object.fromEntries(entries) as object);
 }

@@ -1,10 +1,14 @@
+/**
+ * The `CrashLog` of instances in PostgreSQL. Its thread cannot use our sessions, so it opens a connection of its own.
+ * See runtime/node/instances/crashes/thread.ts.
+ */
 import { createRequire } from 'node:module';
-import type { BlackBox } from '../../node/instances/table.ts';
+import type { CrashLog } from '../../node/instances/table.ts';
 import type { Database } from '../connection/database.ts';
 import { Session } from '../connection/session.ts';
 import { findName } from '../tables/tables.ts';
 
-/** A charge need not outlast the server, and must not wait for a standby. */
+/** Commits are asynchronous: a charge need not survive a crash of the server, and must not wait for a standby. */
 const open = `async ({ driver, config, table, number }) => {
   const client = new (require(driver).Client)(config);
   await client.connect();
@@ -23,7 +27,7 @@ const open = `async ({ driver, config, table, number }) => {
 }`;
 
 /** Keeps the charges in `entries`, where a name of instances has nothing else. */
-export async function blackBoxOf(database: Database, name: string): Promise<BlackBox> {
+export async function crashLogOf(database: Database, name: string): Promise<CrashLog> {
   // This finds the primary, and asks the host for a current password.
   const session = await Session.openToWrite(database);
   try {

@@ -11,12 +11,12 @@ import { lockNotAvailable } from '../connection/settings.ts';
  * - `slow`: its function has run out of time.
  * - `blocked`: its function has run out of time while it waited for a lock.
  * - `cut`: someone else has cancelled a statement, or the session has ended.
- * - `guess`: a function has departed from its habits.
+ * - `guess`: a function has not done what the profile of its statement predicted. See host-call.ts.
  * - `unshareable`: the changes need transactions of their own, for the sake of their deferred triggers.
  * - `gate`: another transaction has kept the gate for too long.
  * - `fenced`: a change no longer belongs to this process.
  */
-export type TroubleKind =
+export type FailureKind =
   | 'overlap'
   | 'locked'
   | 'server'
@@ -29,12 +29,15 @@ export type TroubleKind =
   | 'gate'
   | 'fenced';
 
-export class Trouble extends Error {
-  readonly kind: TroubleKind;
-  /** The position of the change that met it. Undefined if it came later, as that of a deferred constraint does. */
+export class TransactionFailure extends Error {
+  readonly kind: FailureKind;
+  /**
+   * The position in the group of the change that has failed. Undefined if the failure came later, as that of a deferred
+   * constraint does.
+   */
   readonly position: number | undefined;
 
-  constructor(kind: TroubleKind, position: number | undefined, cause: unknown) {
+  constructor(kind: FailureKind, position: number | undefined, cause: unknown) {
     super(reasonOf(cause), { cause });
     this.kind = kind;
     this.position = position;
@@ -45,7 +48,7 @@ export const readOnlyState = '25006';
 export const outOfMemoryState = '53200';
 
 /** The kind of an error by its code, as in the appendix "PostgreSQL Error Codes". */
-export function kindOf(error: unknown): TroubleKind {
+export function kindOf(error: unknown): FailureKind {
   const state = sqlStateOf(error) ?? '';
   // A serialization failure and a deadlock.
   if (state === '40001' || state === '40P01') return 'overlap';

@@ -1,8 +1,9 @@
 /**
- * A release before 0.4.0 decides only once whether a member takes a share. So beside one, a process that becomes active or
- * stands by may have to join again as a new member.
+ * A release before 0.4.0 decides only once, at first sight, whether a member takes a share. If that member later
+ * becomes active or stands by, the earlier release's view of it is stale, and they disagree about the quotas. No
+ * message corrects that view, so the process leaves and joins again as a new member.
  */
-import { isElder } from './roster.ts';
+import { isLegacy } from './roster.ts';
 import type { Peer, Standing } from './roster.ts';
 import { isOfEarlierRelease } from './succession.ts';
 
@@ -16,9 +17,9 @@ export class Misjudged extends Error {
   }
 }
 
-/** One member, as the members of earlier releases see it. */
-export class FirstImpressions {
-  /** Those that may have seen it before it last became active or stood by. */
+/** Tracks the members of earlier releases that may have a stale view of this member. */
+export class StaleViews {
+  /** The members that may have seen this one before it last became active or stood by. */
   private readonly misled = new Set<number>();
 
   /** The member has just become active or stood by, and has since found these peers. */
@@ -30,10 +31,11 @@ export class FirstImpressions {
   areWrong(self: Peer, peers: readonly Peer[]): boolean {
     const misled = peers.filter(({ number }) => this.misled.has(number));
     if (self.isActive) return misled.length > 0;
-    // An elder takes a goodbye at any time, and release 0.3.0 leaves nothing to a lower version.
+    // A stale view does no harm in two cases: a legacy member accepts a goodbye at any time, and release 0.3.0 leaves
+    // no quota to a lower version.
     const isOutranked = peers.some(
       ({ isActive, version }) => isActive && Number(version) > Number(self.version),
     );
-    return !misled.every(isElder) && !isOutranked && self.shards.length === 0;
+    return !misled.every(isLegacy) && !isOutranked && self.shards.length === 0;
   }
 }
