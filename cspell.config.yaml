@@ -22,6 +22,6 @@ overrides:
       - checker/config/parse.ts
       - checker/model/plan/front-end.ts
       - compiler/diagnostics/explanations/*.ts
-      - compiler/syntax/unread-algorithm.ts
+      - compiler/syntax/unrecognised-algorithm.ts
       - docs/language/modules.md
     ignoreWords: [algoritm, algorythm, coutn, Invarient, Lenght, Natruals, Wrok]

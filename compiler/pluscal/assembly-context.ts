@@ -6,7 +6,7 @@ import { errorAt, warningAt } from '../diagnostics/index.ts';
 import type { Diagnostic } from '../diagnostics/index.ts';
 import type { ResolvedSpec, Symbol } from '../resolve/index.ts';
 import { labelsIn, translatedNames } from '../resolve/index.ts';
-import { shownName } from '../resolve/modular-names.ts';
+import { shownName } from '../resolve/mpcal-names.ts';
 import type { Span } from '../source/index.ts';
 import { nodesIn } from '../syntax/index.ts';
 import type { Algorithm, Expression, Name, Statement } from '../syntax/index.ts';

@@ -3,7 +3,7 @@ import { byName, leavesStep, mapInnerStatements, optionValue } from '../syntax/i
 import type { Algorithm, Label, Name, ProcedureDefinition, Statement } from '../syntax/index.ts';
 import { assignedByJump } from './assigned-by-jumps.ts';
 import { labelsIn } from './labels.ts';
-import type { Findings } from './naming.ts';
+import type { Findings } from './names.ts';
 
 /**
  * Adds labels as pcal.trans does: in a single-process algorithm that has none, or when the options ask for it (PlusCal

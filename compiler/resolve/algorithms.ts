@@ -15,16 +15,16 @@ import type {
 import { innerStatements } from '../syntax/index.ts';
 import type { ExpressionResolver } from './expressions.ts';
 import { checkMacroDefinitions } from './macros.ts';
-import { givenFor, isPlusCalProcedure, modularNames, shownName } from './modular-names.ts';
+import { givenFor, isPlusCalProcedure, modularNames, shownName } from './mpcal-names.ts';
 import type { OfferedMacros, OfferedProcedures, ResolveDefine } from './modules.ts';
-import { declare } from './naming.ts';
-import type { Findings } from './naming.ts';
+import { declare } from './names.ts';
+import type { Findings } from './names.ts';
 import { Scope } from './scope.ts';
-import { defineForBodies, defineForModule, defineControlVariables, isFree } from './translated-names.ts';
+import { defineForBodies, defineForModule, defineControlVariables, isFree } from './translation-scope.ts';
 import { reservedNames } from './translation-table.ts';
 import { withAddedLabels } from './added-labels.ts';
-import { renameLabels, visibleNames } from './visible-names.ts';
-import type { VisibleNames } from './visible-names.ts';
+import { renameLabels, visibleNames } from './pluscal-names.ts';
+import type { VisibleNames } from './pluscal-names.ts';
 import { StatementResolver } from './statements.ts';
 import type { ArchetypeParameterSymbol, SelfSymbol, VariableSymbol } from './symbols.ts';
 

@@ -6,7 +6,7 @@ import { closest, errorAt, hasErrors, nameHint, warningAt } from '../diagnostics
 import type { DiagnosticDetails } from '../diagnostics/index.ts';
 import type { Span } from '../source/index.ts';
 import type { Algorithm, AnnotationComment, Expression, Name } from '../syntax/index.ts';
-import type { Findings } from './naming.ts';
+import type { Findings } from './names.ts';
 import type { Annotation, AnnotationRole, AnnotationTarget, ConstantSymbol } from './symbols.ts';
 
 const rolesOfTags: ReadonlyMap<string, readonly AnnotationRole[]> = new Map([

@@ -11,8 +11,8 @@ import type {
 import { ExpressionResolver, parameterSymbol } from './expressions.ts';
 import type { ResolveLet } from './expressions.ts';
 import { announcementOf, countOf } from './macros.ts';
-import { arityOf, declare } from './naming.ts';
-import type { Findings } from './naming.ts';
+import { arityOf, declare } from './names.ts';
+import type { Findings } from './names.ts';
 import { Scope } from './scope.ts';
 import { SubexpressionNames } from './subexpressions.ts';
 import type { DefinitionPlace } from './subexpressions.ts';

@@ -15,8 +15,8 @@ import type {
 import { boundNames, patternNames } from './binders.ts';
 import { variantFor } from './former-signatures.ts';
 import { countOf } from './macros.ts';
-import { arityOf, declare, describe, findForUse, isSymbol, parameterAritiesOf } from './naming.ts';
-import type { Findings } from './naming.ts';
+import { arityOf, declare, describe, findForUse, isSymbol, parameterAritiesOf } from './names.ts';
+import type { Findings } from './names.ts';
 import { Scope } from './scope.ts';
 import type { Slot } from './scope.ts';
 import { languageOperators, unaryLanguageOperators } from './standard-modules.ts';

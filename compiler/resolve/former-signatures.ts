@@ -1,7 +1,7 @@
 import { warningAt } from '../diagnostics/index.ts';
 import type { Application, Argument } from '../syntax/index.ts';
-import { parameterAritiesOf } from './naming.ts';
-import type { Findings } from './naming.ts';
+import { parameterAritiesOf } from './names.ts';
+import type { Findings } from './names.ts';
 import type { StandardOperatorSymbol } from './symbols.ts';
 
 /** Returns the former version of a standard operator, with a warning, if the arguments fit only that one. */

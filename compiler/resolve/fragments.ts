@@ -2,7 +2,7 @@
 import type { Expression, MacroDefinition } from '../syntax/index.ts';
 import { DefinitionResolver } from './definitions.ts';
 import { parameterSymbol } from './expressions.ts';
-import { declare, Findings } from './naming.ts';
+import { declare, Findings } from './names.ts';
 import type { NameObserver } from './observer.ts';
 import { Scope } from './scope.ts';
 import { StatementResolver } from './statements.ts';

@@ -9,7 +9,7 @@ import type {
   ParsedModule,
   Unit,
 } from '../syntax/index.ts';
-import type { Findings } from './naming.ts';
+import type { Findings } from './names.ts';
 import type { Scope } from './scope.ts';
 import { libraryModules } from './library.ts';
 import { isOverridden, standardModule, standardModuleNames, yieldsToFile } from './standard-modules.ts';

@@ -37,13 +37,13 @@ import type {
 import { isDefinitionOf } from './definitions.ts';
 import type { DefinitionResolver } from './definitions.ts';
 import type { DefinitionContext } from './definitions.ts';
-import { copyUnit, instanceParameters } from './instances.ts';
+import { copyUnit, instanceParameters } from './instance-copies.ts';
 import { isOfLibrary, ModuleLoader } from './module-loader.ts';
 import type { FindModule } from './module-loader.ts';
-import { definitionOf, Theorems } from './named-statements.ts';
-import type { Statement } from './named-statements.ts';
-import { arityOf, declare, definedTwice, isSymbol, parameterAritiesOf } from './naming.ts';
-import type { Findings } from './naming.ts';
+import { definitionOf, Theorems } from './theorems.ts';
+import type { Statement } from './theorems.ts';
+import { arityOf, declare, definedTwice, isSymbol, parameterAritiesOf } from './names.ts';
+import type { Findings } from './names.ts';
 import { OutlineBuilder } from './outline.ts';
 import { isCoreModule } from './standard-modules.ts';
 import { StandardSymbols } from './standard-symbols.ts';

@@ -1,6 +1,6 @@
 import { builtInModules } from '../../catalogue/index.ts';
 import type { StandardOperator } from '../../catalogue/index.ts';
-import { furtherModules, furtherOperators } from './further-modules.ts';
+import { furtherModules, furtherOperators } from './unimplemented-modules.ts';
 import { libraryModules } from './library.ts';
 
 /** A module that needs no file. Each operator maps to the arities of its parameters: `[0, 1]` for `SelectSeq(s, Test(_))`. */

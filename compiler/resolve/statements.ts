@@ -15,8 +15,8 @@ import type {
 import { isPartOfCall } from './added-labels.ts';
 import type { ExpressionResolver } from './expressions.ts';
 import { ExpansionBudget, checkMacroCall, endlessMacros, expandMacro } from './macros.ts';
-import { declare, findForUse, isSymbol } from './naming.ts';
-import type { Findings } from './naming.ts';
+import { declare, findForUse, isSymbol } from './names.ts';
+import type { Findings } from './names.ts';
 import { oldValueIn, readOf, withOldValue } from './old-values.ts';
 import { Scope } from './scope.ts';
 

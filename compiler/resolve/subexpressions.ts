@@ -18,12 +18,12 @@ import type { Definition, Expression, LetExpression, Name, OperatorParameter } f
 import { copyTree } from './copy.ts';
 import { parameterSymbol } from './expressions.ts';
 import type { ExpressionResolver, ResolveLet, Subexpression } from './expressions.ts';
-import { bareName } from './instances.ts';
-import { findLabel } from './labelled-parts.ts';
-import { arityOf, declare, isSymbol } from './naming.ts';
-import type { Findings } from './naming.ts';
-import { boundPart, operatorPart, partCount, partsText, positionedPart, whole } from './parts.ts';
-import type { Part } from './parts.ts';
+import { bareName } from './instance-copies.ts';
+import { findLabel } from './subexpression-labels.ts';
+import { arityOf, declare, isSymbol } from './names.ts';
+import type { Findings } from './names.ts';
+import { boundPart, operatorPart, partCount, partsText, positionedPart, whole } from './subexpression-parts.ts';
+import type { Part } from './subexpression-parts.ts';
 import { Scope } from './scope.ts';
 import type { InstanceEntry } from './scope.ts';
 import type { DefinitionSymbol, OperatorDefinitionSymbol, OperatorParameterSymbol } from './symbols.ts';

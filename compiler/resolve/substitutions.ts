@@ -8,9 +8,9 @@ import type {
   Substitution,
 } from '../syntax/index.ts';
 import type { DefinitionContext, DefinitionResolver } from './definitions.ts';
-import { applyArgument, bareName } from './instances.ts';
-import { arityOf, isSymbol } from './naming.ts';
-import type { Findings } from './naming.ts';
+import { applyArgument, bareName } from './instance-copies.ts';
+import { arityOf, isSymbol } from './names.ts';
+import type { Findings } from './names.ts';
 import { Scope } from './scope.ts';
 import type { Slot } from './scope.ts';
 import { languageOperators } from './standard-modules.ts';

@@ -2,7 +2,7 @@
 import type { Algorithm } from '../syntax/index.ts';
 import { levelOf } from './levels.ts';
 import type { FormulaLevel } from './levels.ts';
-import { endsInLoop, hasActions, neverEnds } from './never-ends.ts';
+import { endsInLoop, hasActions, neverEnds } from './translation-shape.ts';
 
 export interface TranslatedName {
   readonly name: string;

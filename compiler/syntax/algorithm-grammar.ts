@@ -19,7 +19,7 @@ import type { Span } from '../source/index.ts';
 import type { Expression, Name } from './expressions.ts';
 import type { Token, TokenText } from './lexer.ts';
 import type { Definition } from './modules.ts';
-import type { AlgorithmStart } from './regions.ts';
+import type { AlgorithmStart } from './locate.ts';
 import { SectionOrder } from './section-order.ts';
 import { StatementGrammar } from './statement-grammar.ts';
 import * as t from './tokens.ts';

@@ -1,7 +1,7 @@
 import { tokenMatcher } from './chevrotain.ts';
 import type { TokenType } from './chevrotain.ts';
 import type { TokenText } from './lexer.ts';
-import { operatorAt } from './symbols.ts';
+import { operatorAt } from './token-classes.ts';
 import * as t from './tokens.ts';
 
 /** Caches the index of each closing bracket by the index of its opener. */

@@ -13,7 +13,7 @@ import type {
   Substitution,
 } from './modules.ts';
 import { infixOperators, postfixOperators } from './operators.ts';
-import { operatorAt } from './symbols.ts';
+import { operatorAt } from './token-classes.ts';
 import * as t from './tokens.ts';
 
 /** The left side of `==`. */

@@ -11,7 +11,7 @@ import type { Token } from './lexer.ts';
 import { numberLiteral, stringValue } from './literals.ts';
 import { canonicalSpelling, infixOperators, postfixOperators, prefixOperators } from './operators.ts';
 import type { PrecedenceRange } from './operators.ts';
-import { closers, openers } from './symbols.ts';
+import { closers, openers } from './token-classes.ts';
 import * as t from './tokens.ts';
 
 /** An operator that waits for its right operand. */

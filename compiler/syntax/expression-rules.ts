@@ -6,7 +6,7 @@ import type { Argument, Bound, Expression, InstanceStep, Name, Pattern } from '.
 import type { Definition, OperatorParameter } from './modules.ts';
 import { tokenSpan } from './lexer.ts';
 import { canonicalSpelling, prefixOperators } from './operators.ts';
-import { closers, openers, operatorAt } from './symbols.ts';
+import { closers, openers, operatorAt } from './token-classes.ts';
 import * as t from './tokens.ts';
 
 /** The positional selectors that may follow `!`. Names and parentheses may follow it too. */

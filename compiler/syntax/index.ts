@@ -28,7 +28,7 @@ export {
   mapInnerStatements,
 } from './inner-statements.ts';
 export { numberLiteral } from './literals.ts';
-export { byName, mappingAt, plainDefinition } from './named.ts';
+export { byName, mappingAt, plainDefinition } from './declarations.ts';
 export { canonicalSpelling, infixOperators, postfixOperators, prefixOperators } from './operators.ts';
 export { symbolSpellings } from './operators.ts';
 export { fragmentsIn } from './fragments.ts';

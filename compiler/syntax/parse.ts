@@ -4,7 +4,7 @@ import type { Source, Span } from '../source/index.ts';
 import { AlgorithmGrammar } from './algorithm-grammar.ts';
 import type { Algorithm } from './algorithms.ts';
 import { annotationsIn } from './annotations.ts';
-import { strayMarks } from './stray-marks.ts';
+import { strayMarks } from './misplaced-annotations.ts';
 import type { AnnotationComment } from './annotations.ts';
 import { allowancesIn } from './comments.ts';
 import type { Allowance } from './comments.ts';
@@ -13,8 +13,8 @@ import { ExpressionParser } from './expression-parser.ts';
 import type { Expression } from './expressions.ts';
 import { readTokens } from './lexer.ts';
 import type { Comment, Token, TokenText, Window } from './lexer.ts';
-import { ModuleReader } from './module-units.ts';
-import type { PlacedAlgorithm } from './module-units.ts';
+import { ModuleReader } from './module-parser.ts';
+import type { PlacedAlgorithm } from './module-parser.ts';
 import type { Module, Unit } from './modules.ts';
 import {
   findAlgorithm,
@@ -22,11 +22,11 @@ import {
   furtherModuleStart,
   moduleStart,
   translationRegions,
-} from './regions.ts';
-import type { AlgorithmStart } from './regions.ts';
+} from './locate.ts';
+import type { AlgorithmStart } from './locate.ts';
 import { Dashes, ModuleEnd, ModuleWord } from './tokens.ts';
 import { translationOptions } from './translation-options.ts';
-import { unreadAlgorithm } from './unread-algorithm.ts';
+import { unreadAlgorithm } from './unrecognised-algorithm.ts';
 
 /** One parser, created on first use, serves all texts. */
 let algorithmParser: AlgorithmGrammar | undefined;

@@ -9,7 +9,7 @@ import { keywordHint, partedHint, reservedHint } from './cursor.ts';
 import { startsDefinition } from './definition-heads.ts';
 import { GrammarBase } from './grammar-base.ts';
 import type { Token } from './lexer.ts';
-import { closers, openers } from './symbols.ts';
+import { closers, openers } from './token-classes.ts';
 import * as t from './tokens.ts';
 
 /** The keywords that start a section, except the Modular PlusCal ones that may also be names. */

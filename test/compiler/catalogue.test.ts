@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { builtInModules } from '../../catalogue/index.ts';
-import { furtherModules, furtherOperators } from '../../compiler/resolve/further-modules.ts';
+import { furtherModules, furtherOperators } from '../../compiler/resolve/unimplemented-modules.ts';
 import { libraryModules } from '../../compiler/resolve/library.ts';
 import * as runtime from '../../runtime/tla/index.ts';
 

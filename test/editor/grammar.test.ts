@@ -7,7 +7,7 @@ import { configKeywords } from '../../checker/config/index.ts';
 import { configTokens } from '../../checker/config/tokens.ts';
 import { Source, keywordType, parseModule } from '../../compiler/internals.ts';
 import { readTokens } from '../../compiler/syntax/lexer.ts';
-import { findAlgorithm, moduleStart } from '../../compiler/syntax/regions.ts';
+import { findAlgorithm, moduleStart } from '../../compiler/syntax/locate.ts';
 import { FairnessPrefix, StringText } from '../../compiler/syntax/tokens.ts';
 import type { Vocabulary } from '../../compiler/syntax/tokens.ts';
 import { configGrammar, injectionGrammar, specGrammar } from '../../tools/editor/grammar/index.ts';

@@ -4,7 +4,7 @@
  */
 import { warningAt } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
-import { shownName } from '../../resolve/modular-names.ts';
+import { shownName } from '../../resolve/mpcal-names.ts';
 import { nodesIn } from '../../syntax/index.ts';
 import type { Analysis, Rule } from '../analysis.ts';
 

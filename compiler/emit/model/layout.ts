@@ -17,7 +17,7 @@
  * A variable is *beside* the algorithm if the module declares it with VARIABLES.
  */
 import type { ArchetypeParameterSymbol, VariableSymbol } from '../../resolve/index.ts';
-import { shownName } from '../../resolve/modular-names.ts';
+import { shownName } from '../../resolve/mpcal-names.ts';
 import type { Span } from '../../source/index.ts';
 import type { FairnessKind } from '../../syntax/algorithms.ts';
 import type {

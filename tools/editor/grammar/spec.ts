@@ -16,7 +16,7 @@ const configHead = raw`^\s*-{4,}+\s*CONFIG\b`;
 const commentEnd = raw`(?=\*\))`;
 const sectionWord = raw`(?:variables?|define|macro|procedure|process|fair|begin)\b`;
 
-/** A comment may merely mention `--algorithm`. As in compiler/syntax/regions.ts, a name and a body must follow. */
+/** A comment may merely mention `--algorithm`. As in compiler/syntax/locate.ts, a name and a body must follow. */
 const bodyFollows = raw`(?=\s*$|\s+${name}\s*(?:$|\{|\(\*|\\\*|${sectionWord}))`;
 const heads: Readonly<Record<Dialect, string>> = {
   pluscal: raw`--(?:fair\s+)?algorithm${bodyFollows}|--fair(?=\s*$)`,

@@ -1,6 +1,6 @@
 import { closest, errorAt, warningAt } from '../diagnostics/index.ts';
 import type { Name } from '../syntax/index.ts';
-import type { Findings } from './naming.ts';
+import type { Findings } from './names.ts';
 import type { Entry } from './scope.ts';
 import type { MacroOperators, OperatorDefinitionSymbol, Symbol } from './symbols.ts';
 

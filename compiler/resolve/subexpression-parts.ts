@@ -2,7 +2,7 @@ import type { Span } from '../source/index.ts';
 import type { Application, Argument, CaseArm, Except, Expression, Name } from '../syntax/index.ts';
 import { boundNames, patternNames } from './binders.ts';
 import { copyTree } from './copy.ts';
-import { applyArgument, bareName } from './instances.ts';
+import { applyArgument, bareName } from './instance-copies.ts';
 import { withOldValue } from './old-values.ts';
 
 /** `OTHER -> e`: an arm without a condition. */

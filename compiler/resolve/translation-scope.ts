@@ -1,8 +1,8 @@
 import { relatedAt, warningAt } from '../diagnostics/index.ts';
 import type { Algorithm, Name } from '../syntax/index.ts';
 import { labelsIn } from './labels.ts';
-import type { Findings } from './naming.ts';
-import { hasActions } from './never-ends.ts';
+import type { Findings } from './names.ts';
+import { hasActions } from './translation-shape.ts';
 import type { Scope, Slot } from './scope.ts';
 import { reservedNames, translatedNames } from './translation-table.ts';
 

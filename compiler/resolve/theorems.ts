@@ -2,7 +2,7 @@ import type { Diagnostic } from '../diagnostics/index.ts';
 import { plainDefinition } from '../syntax/index.ts';
 import type { OperatorDefinition, Unit } from '../syntax/index.ts';
 import type { DefinitionContext, DefinitionResolver } from './definitions.ts';
-import type { Findings } from './naming.ts';
+import type { Findings } from './names.ts';
 import type { Scope } from './scope.ts';
 import type { OperatorDefinitionSymbol } from './symbols.ts';
 

@@ -3,7 +3,7 @@ import type { Diagnostic, Fix, RelatedSpan } from '../diagnostics/index.ts';
 import { spanText, startsIn } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
 import type { Allowance, AnnotationComment, InstanceDefinition, Module, Name } from '../syntax/index.ts';
-import { usedTooEarly } from './later-names.ts';
+import { usedTooEarly } from './forward-references.ts';
 import type { NameObserver } from './observer.ts';
 import type { Entry, Scope, Slot } from './scope.ts';
 import { catalogueRow, libraryModuleWith, modulesThatDefine, standardModule } from './standard-modules.ts';
