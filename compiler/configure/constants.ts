@@ -21,7 +21,7 @@ import type { Core, CoreArgument, LoweredOperator, LoweredSpec, OperatorSymbol }
 import { OverrideRules, ownName } from './override-rules.ts';
 import { applyOverrides, operatorOf, unusedOverride } from './overrides.ts';
 import type { Override } from './overrides.ts';
-import { arityOf, countOf, standardModules } from '../resolve/index.ts';
+import { arityOf, describeArity, standardModules } from '../resolve/index.ts';
 import type { ConstantSymbol, Symbol as SpecSymbol } from '../resolve/index.ts';
 import type { Span } from '../source/index.ts';
 import { canonicalSpelling } from '../syntax/index.ts';
@@ -160,7 +160,7 @@ class ConstantBinder<V> {
     } else if (target.kind === 'constant' && target.arity > 0)
       this.error(
         span,
-        `${name.text} takes ${countOf(target.arity)}, so it cannot have a value.`,
+        `${name.text} takes ${describeArity(target.arity)}, so it cannot have a value.`,
         `Define an operator Op with the same number of parameters, and write ${name.text} <- Op.`,
       );
     else if (
@@ -203,7 +203,7 @@ class ConstantBinder<V> {
     if (misfit !== undefined)
       return this.error(
         misfit.span,
-        `${name.text} takes ${countOf(arityOf(target))}.`,
+        `${name.text} takes ${describeArity(arityOf(target))}.`,
         'Give one value, or _, for each.',
       );
     const cases = rows.map(({ args = [], value }) => ({
@@ -243,7 +243,7 @@ class ConstantBinder<V> {
         errorAt(
           'MP202',
           span,
-          `${name.text} takes ${countOf(wanted)}, but ${by.text} takes ${countOf(found)}.`,
+          `${name.text} takes ${describeArity(wanted)}, but ${by.text} takes ${describeArity(found)}.`,
           {
             hint: 'Use an operator that takes the same number of arguments.',
           },

@@ -6,7 +6,7 @@
  * again as if it extended that library. The errors that disappear were follow-on errors.
  */
 import type { Diagnostic } from '../diagnostics/index.ts';
-import { extending, libraryModuleWith } from '../resolve/index.ts';
+import { extendsFix, libraryModuleWith } from '../resolve/index.ts';
 import { spanText } from '../source/index.ts';
 import type { Module } from '../syntax/index.ts';
 
@@ -32,6 +32,6 @@ export function withOneErrorForLibrary(
     );
   // The library did not help, because a file of the user's with the same name hides it.
   if (remains(first)) return diagnostics;
-  const fix = extending(library, module, first.span);
+  const fix = extendsFix(library, module, first.span);
   return [{ ...first, ...(fix && { fix }) }, ...diagnostics.filter(remains)];
 }

@@ -3,7 +3,7 @@ import { byName, leavesStep, mapInnerStatements, optionValue } from '../syntax/i
 import type { Algorithm, Label, Name, ProcedureDefinition, Statement } from '../syntax/index.ts';
 import { assignedByJump } from './assigned-by-jumps.ts';
 import { labelsIn } from './labels.ts';
-import type { Findings } from './names.ts';
+import type { Resolution } from './resolution.ts';
 
 /**
  * Adds labels as pcal.trans does: in a single-process algorithm that has none, or when the options ask for it (PlusCal
@@ -12,7 +12,7 @@ import type { Findings } from './names.ts';
  * - after a jump, or after a branch that contains a label or jump;
  * - before a second assignment to a variable in one step, counting returns and recursive calls.
  */
-export function withAddedLabels(algorithm: Algorithm, findings: Findings): Algorithm {
+export function withAddedLabels(algorithm: Algorithm, resolution: Resolution): Algorithm {
   const isWanted =
     algorithm.dialect === 'pluscal' &&
     (algorithm.options.includes('label') ||
@@ -22,7 +22,7 @@ export function withAddedLabels(algorithm: Algorithm, findings: Findings): Algor
   const adder = new LabelAdder(algorithm);
   const labelled = adder.labelled();
   for (const { span } of adder.overlooked)
-    findings.report(
+    resolution.report(
       warningAt('MP908', span, 'pcal.trans fails to add the label that this second assignment needs.', {
         hint: 'Write a label before this statement, and set `PlusCal options (-label)` to have the others added.',
       }),
@@ -44,7 +44,7 @@ function writtenLabels({ procedures, processes, body = [] }: Algorithm): readonl
 }
 
 /** The state of the current step within a sequence of statements. Blocks and macros continue the sequence around them. */
-interface Step {
+interface StepState {
   readonly isInWith: boolean;
   /** The variables that were assigned since the last label. */
   assigned: ReadonlySet<string>;
@@ -111,7 +111,7 @@ class LabelAdder {
     return this.sequence(statements, { ...stepWith(nothing, nothing, false), needsLabel: true });
   }
 
-  private sequence(statements: readonly Statement[], step: Step): readonly Statement[] {
+  private sequence(statements: readonly Statement[], step: StepState): readonly Statement[] {
     return statements.map((statement, index) =>
       isPartOfCall(statement, statements[index - 1])
         ? statement
@@ -119,7 +119,7 @@ class LabelAdder {
     );
   }
 
-  private statement(statement: Statement, step: Step, next: Statement | undefined): Statement {
+  private statement(statement: Statement, step: StepState, next: Statement | undefined): Statement {
     let { label } = statement;
     const isFirstOfBlock = step.hasLabel;
     step.hasLabel = statement.kind === 'block' && (isFirstOfBlock || label !== undefined);
@@ -132,11 +132,11 @@ class LabelAdder {
     if (label !== undefined) startStep();
     if (statement.kind === 'block') return { ...statement, body: this.sequence(statement.body, step) };
     const counted = this.countedFor(statement, next);
-    if (step.needsLabel || statement.kind === 'while' || this.meet(counted, step.counted)) startStep();
+    if (step.needsLabel || statement.kind === 'while' || this.overlaps(counted, step.counted)) startStep();
 
     const isWith = statement.kind === 'with';
     const before = !isWith ? step.counted : step.isInWith ? step.countedBefore : nothing;
-    const ends: Step[] = [];
+    const ends: StepState[] = [];
     const result = mapInnerStatements(statement, (list) => {
       const inner = stepWith(before, isWith ? nothing : step.assigned, isWith || step.isInWith);
       ends.push(inner);
@@ -147,9 +147,9 @@ class LabelAdder {
     const inside = ends.flatMap((end) => [...end.counted]);
     const assigned = [...this.assignedBy(statement, next), ...ends.flatMap((end) => [...end.assigned])];
     // pcal.trans compares a `with` with the start of its sequence, and then forgets the statements before it.
-    const isRestarted = isWith && !step.isInWith && this.meet(inside, step.countedBefore);
+    const isRestarted = isWith && !step.isInWith && this.overlaps(inside, step.countedBefore);
     if (isRestarted) startStep();
-    else if ((isWith || ends.length === 0) && !step.isInWith && this.meet(assigned, step.assigned)) {
+    else if ((isWith || ends.length === 0) && !step.isInWith && this.overlaps(assigned, step.assigned)) {
       this.overlooked.push(statement);
       startStep();
     }
@@ -195,7 +195,7 @@ class LabelAdder {
     return countsAll && this.ofProcedures.size > 0 ? [allOfProcedures] : [];
   }
 
-  private meet(names: readonly string[], others: ReadonlySet<string>): boolean {
+  private overlaps(names: readonly string[], others: ReadonlySet<string>): boolean {
     const isOfProcedure = (name: string): boolean => this.ofProcedures.has(name);
     return names.some(
       (name) =>
@@ -207,7 +207,7 @@ class LabelAdder {
   }
 }
 
-function stepWith(counted: ReadonlySet<string>, assigned: ReadonlySet<string>, isInWith: boolean): Step {
+function stepWith(counted: ReadonlySet<string>, assigned: ReadonlySet<string>, isInWith: boolean): StepState {
   return { isInWith, assigned, counted, countedBefore: counted, needsLabel: false, hasLabel: false };
 }
 

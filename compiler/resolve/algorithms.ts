@@ -1,32 +1,21 @@
 import { errorAt, relatedAt, warningAt } from '../diagnostics/index.ts';
 import { spanText } from '../source/index.ts';
-import type {
-  Algorithm,
-  ArchetypeDefinition,
-  InstanceDeclaration,
-  MappingMacroDefinition,
-  Name,
-  Parameter,
-  ProcedureDefinition,
-  ProcessDefinition,
-  StateVariable,
-  Statement,
-} from '../syntax/index.ts';
 import { innerStatements } from '../syntax/index.ts';
-import type { ExpressionResolver } from './expressions.ts';
-import { checkMacroDefinitions } from './macros.ts';
-import { givenFor, isPlusCalProcedure, modularNames, shownName } from './mpcal-names.ts';
-import type { OfferedMacros, OfferedProcedures, ResolveDefine } from './modules.ts';
-import { declare } from './names.ts';
-import type { Findings } from './names.ts';
-import { Scope } from './scope.ts';
-import { defineForBodies, defineForModule, defineControlVariables, isFree } from './translation-scope.ts';
-import { reservedNames } from './translation-table.ts';
+import type { Algorithm, ArchetypeDefinition, InstanceDeclaration, MappingMacroDefinition, Name, Parameter, ProcedureDefinition, ProcessDefinition, Statement, StateVariable } from '../syntax/index.ts';
 import { withAddedLabels } from './added-labels.ts';
-import { renameLabels, visibleNames } from './pluscal-names.ts';
-import type { VisibleNames } from './pluscal-names.ts';
+import type { ExpressionResolver } from './expressions.ts';
+import { checkMacroDefinitions } from './macro-checks.ts';
+import type { OfferedMacros, OfferedProcedures, ResolveDefine } from './modules.ts';
+import { isPlusCalProcedure, mpcalNames, shownName, variablesPassedTo } from './mpcal-names.ts';
+import { declare } from './names.ts';
+import { pluscalNames, renameLabels } from './pluscal-names.ts';
+import type { PlusCalNames } from './pluscal-names.ts';
+import type { Resolution } from './resolution.ts';
+import { Scope } from './scope.ts';
 import { StatementResolver } from './statements.ts';
 import type { ArchetypeParameterSymbol, SelfSymbol, VariableSymbol } from './symbols.ts';
+import { defineControlVariables, defineForBodies, defineForModule, isFree } from './translation-scope.ts';
+import { reservedNames } from './translation-table.ts';
 
 /** Resolves an algorithm. Returns it with macros expanded, and the scope that its translation provides to later units. */
 export function resolveAlgorithm(
@@ -34,15 +23,15 @@ export function resolveAlgorithm(
   scope: Scope,
   define: ResolveDefine,
   expressions: ExpressionResolver,
-  findings: Findings,
-  offers: Offers,
+  resolution: Resolution,
+  offers: BuiltInOffers,
 ): { readonly algorithm: Algorithm; readonly after: Scope } {
   const whole = withCalledProcedures(algorithm, offers.offeredProcedures);
-  return new AlgorithmResolver(whole, scope, expressions, findings).resolve(define, offers);
+  return new AlgorithmResolver(whole, scope, expressions, resolution).resolve(define, offers);
 }
 
 /** What the extended built-in modules offer to an algorithm. */
-interface Offers {
+interface BuiltInOffers {
   readonly offeredMacros: OfferedMacros;
   readonly offeredProcedures: OfferedProcedures;
 }
@@ -67,9 +56,9 @@ class AlgorithmResolver {
   private readonly algorithm: Algorithm;
   private readonly outer: Scope;
   private readonly expressions: ExpressionResolver;
-  private readonly findings: Findings;
+  private readonly resolution: Resolution;
   private readonly statements: StatementResolver;
-  private readonly modular: boolean;
+  private readonly isMpcal: boolean;
   /** The global variables, the `define` operators, `pc` and `stack`. */
   private readonly globals: Scope;
   /** The scope of archetypes, MPCal procedures and mapping macros, in which global variables are hidden. */
@@ -77,49 +66,49 @@ class AlgorithmResolver {
   /** Variables and parameters of processes, procedures and archetypes, by declaration. */
   private readonly locals = new Map<object, VariableSymbol | ArchetypeParameterSymbol>();
   /** The module-level names of PlusCal locals and labels. Undefined in MPCal, where each body has its own namespace. */
-  private readonly visible: VisibleNames | undefined;
+  private readonly pluscalNames: PlusCalNames | undefined;
   /** The module-level names of MPCal locals. */
-  private shown: ReadonlyMap<object, string> = new Map();
+  private mpcalNames: ReadonlyMap<object, string> = new Map();
 
-  constructor(algorithm: Algorithm, outer: Scope, expressions: ExpressionResolver, findings: Findings) {
+  constructor(algorithm: Algorithm, outer: Scope, expressions: ExpressionResolver, resolution: Resolution) {
     this.algorithm = algorithm;
     this.outer = outer;
     this.expressions = expressions;
-    this.findings = findings;
-    this.modular = algorithm.dialect === 'mpcal';
-    this.visible = this.modular ? undefined : visibleNames(algorithm);
+    this.resolution = resolution;
+    this.isMpcal = algorithm.dialect === 'mpcal';
+    this.pluscalNames = this.isMpcal ? undefined : pluscalNames(algorithm);
     this.globals = new Scope(this.withoutLocals());
     this.withoutGlobals = new Scope(outer);
     const macros = new Map(algorithm.macros.map((macro) => [macro.name.text, macro]));
-    this.statements = new StatementResolver(expressions, findings, macros, this.modular);
+    this.statements = new StatementResolver(expressions, resolution, macros, this.isMpcal);
   }
 
   resolve(
     define: ResolveDefine,
-    { offeredMacros, offeredProcedures }: Offers,
+    { offeredMacros, offeredProcedures }: BuiltInOffers,
   ): { readonly algorithm: Algorithm; readonly after: Scope } {
     const { algorithm } = this;
     this.reportDuplicates();
-    this.findings.report(...checkMacroDefinitions(algorithm.macros, !this.modular));
+    this.resolution.report(...checkMacroDefinitions(algorithm.macros, !this.isMpcal));
     this.declareGlobals();
     define(algorithm.define, this.globals);
     this.initialiseGlobals();
     this.hideGlobals();
 
     this.makeLocals();
-    const processBase = this.processBase();
-    const foreignBase = this.withForeignLocals(processBase);
-    for (const macro of algorithm.macros) this.findings.observer?.deferred(macro, this.withSelf(foreignBase));
+    const sharedByProcesses = this.sharedByProcesses();
+    const withOtherLocals = this.withOtherBodiesLocals(sharedByProcesses);
+    for (const macro of algorithm.macros) this.resolution.observer?.deferred(macro, this.withSelf(withOtherLocals));
     const procedureBase = (procedure: ProcedureDefinition): Scope =>
       offeredProcedures.get(procedure) ??
-      (this.modular && !isPlusCalProcedure(procedure, algorithm) ? this.withoutGlobals : foreignBase);
+      (this.isMpcal && !isPlusCalProcedure(procedure, algorithm) ? this.withoutGlobals : withOtherLocals);
     const archetypes = algorithm.archetypes.map((archetype) =>
       this.body(archetype, this.withSelf(this.withoutGlobals)),
     );
     const procedures = algorithm.procedures.map((procedure) =>
       this.body(
         procedure,
-        this.modular || algorithm.processes.length > 0
+        this.isMpcal || algorithm.processes.length > 0
           ? this.withSelf(procedureBase(procedure))
           : procedureBase(procedure),
       ),
@@ -128,7 +117,7 @@ class AlgorithmResolver {
       ...algorithm.mappingMacros.map((macro) => this.mappingMacro(macro, this.withoutGlobals)),
       ...this.usedMacros(offeredMacros),
     ];
-    const others = this.modular ? processBase : foreignBase;
+    const others = this.isMpcal ? sharedByProcesses : withOtherLocals;
     const processes = algorithm.processes.map((process) => this.process(process, others));
     const instances = algorithm.instances.map((instance) => this.instance(instance));
     const body = algorithm.body === undefined ? undefined : this.statements.all(algorithm.body, others);
@@ -142,7 +131,7 @@ class AlgorithmResolver {
       instances,
       body,
     };
-    const labelled = withAddedLabels(resolved, this.findings);
+    const labelled = withAddedLabels(resolved, this.resolution);
     return { algorithm: labelled, after: this.after(labelled) };
   }
 
@@ -195,21 +184,21 @@ class AlgorithmResolver {
       reportRepeated(
         definitions.map((definition) => definition.name),
         what,
-        this.findings,
+        this.resolution,
       );
     }
     for (const macro of macros) {
       reportRepeated(
         macro.params.map((param) => param.name),
         'Parameter',
-        this.findings,
+        this.resolution,
       );
     }
   }
 
   private declareGlobals(): void {
     for (const variable of this.algorithm.variables) {
-      declare(variable.name, variableSymbol(variable, 'global'), this.globals, this.findings);
+      declare(variable.name, variableSymbol(variable, 'global'), this.globals, this.resolution);
     }
     defineControlVariables(this.algorithm, this.globals);
   }
@@ -238,7 +227,7 @@ class AlgorithmResolver {
       this.warnOfGlobal(variable.name);
       const symbol = this.locals.get(variable);
       if (symbol !== undefined) {
-        declare(variable.name, symbol, scope, this.findings, this.localOptions(variable.name));
+        declare(variable.name, symbol, scope, this.resolution, this.localOptions(variable.name));
       }
     });
   }
@@ -263,16 +252,16 @@ class AlgorithmResolver {
   /** MPCal locals have their own namespace. PlusCal locals become module variables, so they may shadow only variables. */
   private localOptions(name: Name): { readonly shadowable: boolean; readonly hides: boolean } {
     const isGlobal = this.globals.own(name.text)?.entry.kind === 'variable';
-    return { shadowable: this.modular, hides: this.modular || isGlobal };
+    return { shadowable: this.isMpcal, hides: this.isMpcal || isGlobal };
   }
 
   /** Warns if a plain PlusCal local shadows a global variable. */
   private warnOfGlobal(name: Name): void {
     const hidden = this.globals.own(name.text)?.entry;
-    if (this.modular || hidden?.kind !== 'variable') return;
+    if (this.isMpcal || hidden?.kind !== 'variable') return;
     const related = relatedAt(hidden.span, 'the variable');
     const message = `${name.text} is a variable of the algorithm, so pcal.trans rejects a local of this name.`;
-    this.findings.report(warningAt('MP908', name.span, message, { related, hint: 'Choose another name.' }));
+    this.resolution.report(warningAt('MP908', name.span, message, { related, hint: 'Choose another name.' }));
   }
 
   private hideGlobals(): void {
@@ -299,7 +288,7 @@ class AlgorithmResolver {
   }
 
   /** The scope that processes share, without their own locals. */
-  private processBase(): Scope {
+  private sharedByProcesses(): Scope {
     const scope = new Scope(this.globals);
     defineForBodies(this.algorithm, scope);
     return scope;
@@ -309,10 +298,10 @@ class AlgorithmResolver {
    * Adds the locals of other bodies, which PlusCal makes visible to processes and procedures. They may be shadowed.
    * Archetype locals stay private.
    */
-  private withForeignLocals(base: Scope): Scope {
+  private withOtherBodiesLocals(base: Scope): Scope {
     const scope = new Scope(base);
     for (const symbol of this.locals.values()) {
-      if (this.modular && (symbol.kind !== 'variable' || symbol.scope !== 'process')) continue;
+      if (this.isMpcal && (symbol.kind !== 'variable' || symbol.scope !== 'process')) continue;
       if (isFree(symbol.name, scope)) scope.define(symbol.name, symbol, { shadowable: true });
     }
     return scope;
@@ -320,7 +309,7 @@ class AlgorithmResolver {
 
   /** Creates the symbols of all locals up front, because PlusCal bodies can see each other's. */
   private makeLocals(): void {
-    if (this.modular) this.shown = modularNames(this.algorithm, (name) => !isFree(name, this.globals));
+    if (this.isMpcal) this.mpcalNames = mpcalNames(this.algorithm, (name) => !isFree(name, this.globals));
     const { processes, procedures, archetypes } = this.algorithm;
     for (const process of processes) this.makeVariables(process.variables, 'process');
     for (const [owner, definitions] of [
@@ -331,7 +320,7 @@ class AlgorithmResolver {
         for (const param of params)
           this.locals.set(
             param,
-            parameterSymbol(param, owner, this.visible?.of(param), this.shown.get(param)),
+            bodyParameterSymbol(param, owner, this.pluscalNames?.of(param), this.mpcalNames.get(param)),
           );
         this.makeVariables(variables, owner);
       }
@@ -342,7 +331,7 @@ class AlgorithmResolver {
     for (const variable of variables)
       this.locals.set(
         variable,
-        variableSymbol(variable, scopeKind, this.visible?.of(variable), this.shown.get(variable)),
+        variableSymbol(variable, scopeKind, this.pluscalNames?.of(variable), this.mpcalNames.get(variable)),
       );
   }
 
@@ -355,9 +344,9 @@ class AlgorithmResolver {
   private body<T extends ArchetypeDefinition | ProcedureDefinition>(definition: T, base: Scope): T {
     const scope = new Scope(base);
     reportRepeated(
-      [...definition.params, ...(this.modular ? definition.variables : [])].map(({ name }) => name),
+      [...definition.params, ...(this.isMpcal ? definition.variables : [])].map(({ name }) => name),
       'Name',
-      this.findings,
+      this.resolution,
     );
     for (const param of definition.params) this.parameter(param, scope);
     this.localVariables(definition.variables, scope);
@@ -369,8 +358,8 @@ class AlgorithmResolver {
     this.warnOfGlobal(param.name);
     const symbol = this.locals.get(param);
     if (symbol === undefined) return;
-    scope.define(param.name.text, symbol, { shadowable: this.modular });
-    this.findings.declarations.set(param.name, symbol);
+    scope.define(param.name.text, symbol, { shadowable: this.isMpcal });
+    this.resolution.declarations.set(param.name, symbol);
   }
 
   /** Resolves the offered macros that a clause names and that the algorithm does not define itself. */
@@ -398,7 +387,7 @@ class AlgorithmResolver {
   private process(process: ProcessDefinition, base: Scope): ProcessDefinition {
     this.expressions.expression(process.id, this.globals);
     const scope = new Scope(base);
-    if (process.relation === '\\in' || this.modular) scope.define('self', selfSymbol('self'));
+    if (process.relation === '\\in' || this.isMpcal) scope.define('self', selfSymbol('self'));
     else {
       scope.define('self', {
         kind: 'hidden',
@@ -409,11 +398,11 @@ class AlgorithmResolver {
       });
     }
     const inner = new Scope(scope);
-    if (this.modular) {
+    if (this.isMpcal) {
       reportRepeated(
         process.variables.map(({ name }) => name),
         'Variable',
-        this.findings,
+        this.resolution,
       );
     }
     this.localVariables(process.variables, inner);
@@ -430,7 +419,7 @@ class AlgorithmResolver {
   private statementsOf(body: readonly Statement[], scope: Scope): readonly Statement[] {
     return renameLabels(
       this.statements.all(body, scope),
-      this.visible?.labelsOf(body) ?? new Map<string, string>(),
+      this.pluscalNames?.labelsOf(body) ?? new Map<string, string>(),
     );
   }
 
@@ -452,11 +441,11 @@ class AlgorithmResolver {
     }
     const unnamed: (VariableSymbol | ArchetypeParameterSymbol)[] = [];
     for (const [declaration, symbol] of this.locals) {
-      if (this.modular && !this.shown.has(declaration)) unnamed.push(symbol);
+      if (this.isMpcal && !this.mpcalNames.has(declaration)) unnamed.push(symbol);
       else if (scope.claimed(shownName(symbol)) === undefined)
-        scope.define(shownName(symbol), symbol, { shadowable: this.modular });
+        scope.define(shownName(symbol), symbol, { shadowable: this.isMpcal });
     }
-    defineForModule(algorithm, scope, this.findings);
+    defineForModule(algorithm, scope, this.resolution);
     for (const symbol of unnamed) this.hideFromFormulas(symbol, scope);
     return scope;
   }
@@ -465,7 +454,7 @@ class AlgorithmResolver {
   private hideFromFormulas(symbol: VariableSymbol | ArchetypeParameterSymbol, scope: Scope): void {
     const { name, span } = symbol;
     if (scope.find(name) !== undefined) return;
-    const given = symbol.kind === 'variable' ? [] : givenFor(symbol.declaration, this.algorithm);
+    const given = symbol.kind === 'variable' ? [] : variablesPassedTo(symbol.declaration, this.algorithm);
     scope.define(name, {
       kind: 'hidden',
       name,
@@ -499,7 +488,7 @@ function variableSymbol(
   };
 }
 
-function parameterSymbol(
+function bodyParameterSymbol(
   declaration: Parameter,
   owner: 'archetype' | 'procedure',
   visible?: string,
@@ -527,13 +516,13 @@ function selfSymbol(name: string): SelfSymbol {
 }
 
 /** Reports MP203 for every repeated name in the list. */
-function reportRepeated(names: readonly Name[], what: string, findings: Findings): void {
+function reportRepeated(names: readonly Name[], what: string, resolution: Resolution): void {
   const seen = new Map<string, Name>();
   for (const name of names) {
     const earlier = seen.get(name.text);
     if (earlier === undefined) seen.set(name.text, name);
     else {
-      findings.report(
+      resolution.report(
         errorAt('MP203', name.span, `${what} ${name.text} is already declared.`, {
           related: [{ span: earlier.span, message: 'declared here' }],
           hint: 'Choose another name.',

@@ -6,8 +6,9 @@ import { closest, errorAt, hasErrors, nameHint, warningAt } from '../diagnostics
 import type { DiagnosticDetails } from '../diagnostics/index.ts';
 import type { Span } from '../source/index.ts';
 import type { Algorithm, AnnotationComment, Expression, Name } from '../syntax/index.ts';
-import type { Findings } from './names.ts';
-import type { Annotation, AnnotationRole, AnnotationTarget, ConstantSymbol } from './symbols.ts';
+import type { Resolution } from './resolution.ts';
+import type { Annotation, AnnotationRole, AnnotationTarget } from './resolved-spec.ts';
+import type { ConstantSymbol } from './symbols.ts';
 
 const rolesOfTags: ReadonlyMap<string, readonly AnnotationRole[]> = new Map([
   ['values', ['reads', 'writes']],
@@ -30,12 +31,12 @@ type Body = Algorithm['archetypes' | 'procedures'][number];
 
 export class AnnotationResolver {
   readonly annotations: Annotation[] = [];
-  private readonly findings: Findings;
+  private readonly resolution: Resolution;
   private readonly algorithm: Algorithm | undefined;
   private readonly constants: readonly ConstantSymbol[];
 
-  constructor(findings: Findings, algorithm: Algorithm | undefined, constants: readonly ConstantSymbol[]) {
-    this.findings = findings;
+  constructor(resolution: Resolution, algorithm: Algorithm | undefined, constants: readonly ConstantSymbol[]) {
+    this.resolution = resolution;
     this.algorithm = algorithm;
     this.constants = constants;
   }
@@ -53,7 +54,7 @@ export class AnnotationResolver {
     if (isForeign && !isProcess && algorithm?.span.source !== comment.module.source) return;
     const roles = rolesOfTags.get(tag.text);
     if (roles === undefined) return this.reportTag(comment);
-    if (!this.isMeant(comment) || set === undefined) return;
+    if (!this.isIntended(comment) || set === undefined) return;
     if (isForeign)
       return this.ignore(
         owner.span,
@@ -63,8 +64,8 @@ export class AnnotationResolver {
         },
       );
     const target = owner === undefined ? this.constant(comment) : this.member(owner, comment.name);
-    this.findings.report(...set.diagnostics);
-    if (target !== undefined) this.findings.observer?.annotated(comment, target);
+    this.resolution.report(...set.diagnostics);
+    if (target !== undefined) this.resolution.observer?.annotated(comment, target);
     if (target === undefined || hasErrors(set.diagnostics)) return;
     resolveSet(set.value);
     const span = { ...set.value.span, start: tag.span.start - 1 };
@@ -88,7 +89,7 @@ export class AnnotationResolver {
   }
 
   /** False for a comment that may be prose. */
-  private isMeant(comment: AnnotationComment): boolean {
+  private isIntended(comment: AnnotationComment): boolean {
     const { tag, owner, name, set, isProse } = comment;
     const isNamed = owner !== undefined || this.constantNamed(name) !== undefined;
     const form = `@${tag.text} ${owner === undefined ? '' : `${owner.text}.`}${name.text}: Set`;
@@ -141,7 +142,7 @@ export class AnnotationResolver {
     if (hasSelf && name.text === 'self') return { kind: 'self', name: qualified };
     const members = membersOf(body);
     const declared = members.find(({ text }) => text === name.text);
-    const symbol = declared && this.findings.declarations.get(declared);
+    const symbol = declared && this.resolution.declarations.get(declared);
     if (symbol?.kind === 'archetypeParameter') return { kind: 'parameter', name: qualified, symbol };
     if (symbol?.kind === 'variable') return { kind: 'local', name: qualified, symbol };
     const names = [...members.map(({ text }) => text), ...(hasSelf ? ['self'] : [])];
@@ -169,7 +170,7 @@ export class AnnotationResolver {
       (other) => other.target.name === target.name && other.roles.some((role) => roles.includes(role)),
     );
     if (earlier === undefined) return true;
-    this.findings.report(
+    this.resolution.report(
       errorAt('MP214', span, `${target.name} already has a type.`, {
         related: [{ span: earlier.span, message: 'annotated here' }],
         hint: 'Remove one annotation. @values includes both @reads and @writes.',
@@ -179,11 +180,11 @@ export class AnnotationResolver {
   }
 
   private ignore(span: Span, cause: string, remedy: DiagnosticDetails): void {
-    this.findings.report(warningAt('MP912', span, `This is not read as an annotation: ${cause}.`, remedy));
+    this.resolution.report(warningAt('MP912', span, `This is not read as an annotation: ${cause}.`, remedy));
   }
 
   private error(span: Span, message: string, remedy: DiagnosticDetails): void {
-    this.findings.report(errorAt('MP214', span, message, remedy));
+    this.resolution.report(errorAt('MP214', span, message, remedy));
   }
 }
 

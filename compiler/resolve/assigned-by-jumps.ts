@@ -1,4 +1,4 @@
-import type { Parameter, ProcedureDefinition, StateVariable, Statement } from '../syntax/index.ts';
+import type { Parameter, ProcedureDefinition, Statement, StateVariable } from '../syntax/index.ts';
 
 /**
  * The parameters and locals that a jump assigns, as pcal.trans counts them. A call assigns the callee's, a return

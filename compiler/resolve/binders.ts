@@ -1,17 +1,4 @@
-import type { Bound, Name, Pattern, TreeNode } from '../syntax/index.ts';
-import type {
-  Choose,
-  Definition,
-  FunctionConstructor,
-  FunctionDefinition,
-  LabelledExpression,
-  Lambda,
-  LetExpression,
-  OperatorDefinition,
-  Quantifier,
-  SetFilter,
-  SetMap,
-} from '../syntax/index.ts';
+import type { Bound, Choose, Definition, FunctionConstructor, FunctionDefinition, LabelledExpression, Lambda, LetExpression, Name, OperatorDefinition, Pattern, Quantifier, SetFilter, SetMap, TreeNode } from '../syntax/index.ts';
 
 /** The names that a node binds, and the fields that lie outside their scope. */
 export interface Binder {

@@ -1,21 +1,13 @@
 import { errorAt } from '../diagnostics/index.ts';
-import type {
-  Definition,
-  FunctionDefinition,
-  InstanceDefinition,
-  LetExpression,
-  Name,
-  OperatorDefinition,
-  RecursiveDeclaration,
-} from '../syntax/index.ts';
+import type { Definition, FunctionDefinition, InstanceDefinition, LetExpression, Name, OperatorDefinition, RecursiveDeclaration } from '../syntax/index.ts';
+import { arityOf, describeArity, operatorSignature } from './arity.ts';
 import { ExpressionResolver, parameterSymbol } from './expressions.ts';
 import type { ResolveLet } from './expressions.ts';
-import { announcementOf, countOf } from './macros.ts';
-import { arityOf, declare } from './names.ts';
-import type { Findings } from './names.ts';
+import { declare } from './names.ts';
+import type { Resolution } from './resolution.ts';
 import { Scope } from './scope.ts';
 import { SubexpressionNames } from './subexpressions.ts';
-import type { DefinitionPlace } from './subexpressions.ts';
+import type { DefinitionSite } from './subexpressions.ts';
 import type { DefinitionSymbol, FunctionDefinitionSymbol, OperatorDefinitionSymbol } from './symbols.ts';
 
 /** The context in which definitions are declared. */
@@ -26,11 +18,11 @@ export interface DefinitionContext {
   readonly prefix: string;
   readonly instanceParams: number;
   /** The symbols that RECURSIVE has declared and that are not yet defined. */
-  readonly announced: Map<string, DefinitionSymbol>;
+  readonly pendingRecursive: Map<string, DefinitionSymbol>;
   /** Called for every definition, when its body is resolved. */
   readonly defined: (symbol: DefinitionSymbol) => void;
   /** Called for every operator derived from a subexpression of a definition in this context. */
-  readonly derived: DefinitionPlace['derived'];
+  readonly derived: DefinitionSite['derived'];
   /** See OperatorDefinitionSymbol. */
   readonly isVariableOfInstance?: boolean;
 }
@@ -40,41 +32,41 @@ export class DefinitionResolver {
   readonly expressions: ExpressionResolver;
   /** Instantiates a module inside a LET. The module elaborator supplies this. */
   instantiate: (unit: InstanceDefinition, context: DefinitionContext) => void = () => undefined;
-  private readonly findings: Findings;
+  private readonly resolution: Resolution;
   private readonly subexpressions: SubexpressionNames;
 
-  constructor(findings: Findings) {
-    this.findings = findings;
+  constructor(resolution: Resolution) {
+    this.resolution = resolution;
     const resolveLet: ResolveLet = (expression, scope) => this.let(expression, scope);
-    this.expressions = new ExpressionResolver(findings, resolveLet, (base, at, path) =>
+    this.expressions = new ExpressionResolver(resolution, resolveLet, (base, at, path) =>
       this.subexpressions.select(base, at, path),
     );
-    this.subexpressions = new SubexpressionNames(findings, this.expressions, resolveLet);
+    this.subexpressions = new SubexpressionNames(resolution, this.expressions, resolveLet);
   }
 
   operator(definition: OperatorDefinition, context: DefinitionContext): OperatorDefinitionSymbol {
-    const announced = this.takeAnnounced(definition.name, context);
-    const symbol = announced?.kind === 'operator' ? announced : operatorSymbol(definition, context, false);
+    const declared = this.takeRecursive(definition.name, context);
+    const symbol = declared?.kind === 'operator' ? declared : operatorSymbol(definition, context, false);
     const inner = new Scope(context.scope);
     definition.params.forEach((param, index) => {
       declare(
         param.name,
         symbol.params[index] ?? parameterSymbol(param.name, param.arity),
         inner,
-        this.findings,
+        this.resolution,
       );
     });
     this.expressions.expression(definition.body, inner);
-    this.declareDefinition(definition.name, symbol, announced !== undefined, context);
+    this.declareDefinition(definition.name, symbol, declared !== undefined, context);
     return symbol;
   }
 
   /** The name of a function is visible in its own body. */
   function(definition: FunctionDefinition, context: DefinitionContext): FunctionDefinitionSymbol {
-    const announced = this.takeAnnounced(definition.name, context);
+    const declared = this.takeRecursive(definition.name, context);
     const symbol: FunctionDefinitionSymbol =
-      announced?.kind === 'function' ? announced : functionSymbol(definition, context);
-    this.declareDefinition(definition.name, symbol, announced !== undefined, context, () => {
+      declared?.kind === 'function' ? declared : functionSymbol(definition, context);
+    this.declareDefinition(definition.name, symbol, declared !== undefined, context, () => {
       const inner = this.expressions.bounds(definition.bounds, context.scope);
       this.expressions.expression(definition.body, inner);
     });
@@ -82,7 +74,7 @@ export class DefinitionResolver {
   }
 
   /** Declares the names of a RECURSIVE. Their definitions must be in `following`. */
-  announce(
+  declareRecursive(
     declaration: RecursiveDeclaration,
     following: readonly { readonly kind: string }[],
     context: DefinitionContext,
@@ -90,12 +82,12 @@ export class DefinitionResolver {
     for (const { name, arity } of declaration.operators) {
       const definition = following.find((unit) => isDefinitionOf(unit, name.text));
       if (definition === undefined) {
-        this.findings.report(
+        this.resolution.report(
           errorAt('MP206', name.span, `${name.text} is declared RECURSIVE but not defined.`, {
             hint: `Define ${name.text} after this declaration, in the same ${context.level === 'let' ? 'LET' : 'module'}.`,
           }),
         );
-        declare(name, parameterSymbol(name, arity), context.scope, this.findings);
+        declare(name, parameterSymbol(name, arity), context.scope, this.resolution);
         continue;
       }
       const symbol =
@@ -103,20 +95,20 @@ export class DefinitionResolver {
           ? operatorSymbol(definition, context, true)
           : functionSymbol(definition, context);
       if (arityOf(symbol) !== arity) {
-        this.findings.report(
+        this.resolution.report(
           errorAt(
             'MP202',
             definition.name.span,
-            `${name.text} is declared RECURSIVE with ${countOf(arity)}, but defined with ${arityOf(symbol)}.`,
+            `${name.text} is declared RECURSIVE with ${describeArity(arity)}, but defined with ${arityOf(symbol)}.`,
             {
               related: [{ span: name.span, message: 'declared here' }],
-              hint: `Write RECURSIVE ${announcementOf(name.text, arityOf(symbol))}.`,
+              hint: `Write RECURSIVE ${operatorSignature(name.text, arityOf(symbol))}.`,
             },
           ),
         );
       }
-      declare(name, symbol, context.scope, this.findings, { instanceParams: context.instanceParams });
-      context.announced.set(name.text, symbol);
+      declare(name, symbol, context.scope, this.resolution, { instanceParams: context.instanceParams });
+      context.pendingRecursive.set(name.text, symbol);
     }
   }
 
@@ -127,11 +119,11 @@ export class DefinitionResolver {
       level: 'let',
       prefix: '',
       instanceParams: 0,
-      announced: new Map(),
+      pendingRecursive: new Map(),
       defined: () => undefined,
       derived: ({ definition }, symbol) => {
-        const known = this.findings.derived.get(definition);
-        if (known === undefined) this.findings.derived.set(definition, [symbol]);
+        const known = this.resolution.derived.get(definition);
+        if (known === undefined) this.resolution.derived.set(definition, [symbol]);
         else known.push(symbol);
       },
     };
@@ -144,7 +136,7 @@ export class DefinitionResolver {
           this.function(definition, context);
           return;
         case 'recursive':
-          this.announce(definition, expression.definitions.slice(index + 1), context);
+          this.declareRecursive(definition, expression.definitions.slice(index + 1), context);
           return;
         case 'instanceDefinition': {
           const members: DefinitionSymbol[] = [];
@@ -153,7 +145,7 @@ export class DefinitionResolver {
             defined: (symbol) => members.push(symbol),
             derived: (_, symbol) => members.push(symbol),
           });
-          this.findings.letInstances.set(definition, members);
+          this.resolution.letInstances.set(definition, members);
           return;
         }
       }
@@ -161,21 +153,21 @@ export class DefinitionResolver {
     return inner;
   }
 
-  private takeAnnounced(name: Name, context: DefinitionContext): DefinitionSymbol | undefined {
-    const symbol = context.announced.get(name.text);
-    context.announced.delete(name.text);
+  private takeRecursive(name: Name, context: DefinitionContext): DefinitionSymbol | undefined {
+    const symbol = context.pendingRecursive.get(name.text);
+    context.pendingRecursive.delete(name.text);
     return symbol;
   }
 
   private declareDefinition(
     name: Name,
     symbol: DefinitionSymbol,
-    announced: boolean,
+    isDeclared: boolean,
     context: DefinitionContext,
     resolveBody: () => void = () => undefined,
   ): void {
-    if (announced) this.findings.declarations.set(name, symbol);
-    else declare(name, symbol, context.scope, this.findings, { instanceParams: context.instanceParams });
+    if (isDeclared) this.resolution.declarations.set(name, symbol);
+    else declare(name, symbol, context.scope, this.resolution, { instanceParams: context.instanceParams });
     resolveBody();
     this.subexpressions.completed(symbol, context);
     context.defined(symbol);

@@ -1,26 +1,16 @@
 import { countHint, errorAt, nameHint, relatedAt, warningAt } from '../diagnostics/index.ts';
 import { spanText } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
-import type {
-  Application,
-  Argument,
-  Bound,
-  Expression,
-  Infix,
-  Lambda,
-  LetExpression,
-  Name,
-  PathStep,
-} from '../syntax/index.ts';
+import type { Application, Argument, Bound, Expression, Infix, Lambda, LetExpression, Name, PathStep } from '../syntax/index.ts';
+import { arityOf, describeArity, parameterAritiesOf } from './arity.ts';
 import { boundNames, patternNames } from './binders.ts';
 import { variantFor } from './former-signatures.ts';
-import { countOf } from './macros.ts';
-import { arityOf, declare, describe, findForUse, isSymbol, parameterAritiesOf } from './names.ts';
-import type { Findings } from './names.ts';
-import { Scope } from './scope.ts';
+import { declare, findForUse } from './names.ts';
+import type { Resolution } from './resolution.ts';
+import { isSymbol, Scope } from './scope.ts';
 import type { Slot } from './scope.ts';
 import { languageOperators, unaryLanguageOperators } from './standard-modules.ts';
-import type { DefinitionSymbol, OperatorDefinitionSymbol, OperatorParameterSymbol } from './symbols.ts';
+import type { DefinitionSymbol, OperatorDefinitionSymbol, OperatorParameterSymbol, Symbol } from './symbols.ts';
 
 /** Resolves the definitions of a LET in a new scope, and returns that scope. */
 export type ResolveLet = (expression: LetExpression, scope: Scope) => Scope;
@@ -56,20 +46,20 @@ interface Found {
 export class ExpressionResolver {
   /** The scope of each active macro call, keyed by the identity that its arguments carry. */
   readonly callScopes = new Map<object, Scope>();
-  private readonly findings: Findings;
+  private readonly resolution: Resolution;
   private readonly resolveLet: ResolveLet;
   private readonly select: SelectSubexpression;
 
-  constructor(findings: Findings, resolveLet: ResolveLet, select: SelectSubexpression) {
-    this.findings = findings;
+  constructor(resolution: Resolution, resolveLet: ResolveLet, select: SelectSubexpression) {
+    this.resolution = resolution;
     this.resolveLet = resolveLet;
     this.select = select;
   }
 
   expression(expression: Expression, scope: Scope): void {
     const { span } = expression;
-    if (isPassedOn(expression)) {
-      this.notAnOperatorHere(span, 'This is an operator, but a value is expected here.', applyIt);
+    if (isLambda(expression)) {
+      this.reportOperatorMismatch(span, 'This is an operator, but a value is expected here.', applyIt);
       return;
     }
     switch (expression.kind) {
@@ -81,7 +71,7 @@ export class ExpressionResolver {
       case 'atSign':
         return;
       case 'error':
-        this.findings.observer?.skipped(span, scope);
+        this.resolution.observer?.skipped(span, scope);
         return;
       case 'application':
         this.application(expression, scope, 0);
@@ -161,7 +151,7 @@ export class ExpressionResolver {
         this.expression(expression.body, this.resolveLet(expression, scope));
         return;
       case 'labelled':
-        for (const param of expression.params) findForUse(param.text, param.span, scope, this.findings);
+        for (const param of expression.params) findForUse(param.text, param.span, scope, this.resolution);
         this.expression(expression.body, scope);
         return;
       case 'action':
@@ -181,14 +171,14 @@ export class ExpressionResolver {
   /** Resolves a subscript or the operand of UNCHANGED, and warns if that lists variables in braces. */
   private variables(list: Expression, scope: Scope): void {
     this.expression(list, scope);
-    const { references } = this.findings;
+    const { references } = this.resolution;
     const named = references.get(list);
     const set = named?.kind === 'operator' ? named.definition.body : list;
     if (set.kind !== 'setEnumeration') return;
     if (!set.elements.some((element) => references.get(element)?.kind === 'variable')) return;
     const fix = `<<${set.elements.map(({ span }) => spanText(span)).join(', ')}>>`;
     const message = 'This is a set of values, and not a list of variables.';
-    this.findings.report(warningAt('MP917', set.span, message, { hint: `Write ${fix}.`, fix }));
+    this.resolution.report(warningAt('MP917', set.span, message, { hint: `Write ${fix}.`, fix }));
   }
 
   all(expressions: readonly Expression[], scope: Scope): void {
@@ -207,21 +197,21 @@ export class ExpressionResolver {
     }
     if (argument.kind === 'lambda') {
       if (arity === 0) {
-        this.notAnOperatorHere(
+        this.reportOperatorMismatch(
           argument.span,
           'A LAMBDA is an operator, but a value is expected here.',
           applyIt,
         );
       } else if (argument.params.length !== arity) {
-        this.notAnOperatorHere(
+        this.reportOperatorMismatch(
           argument.span,
-          `An operator with ${countOf(arity)} is expected here, but this LAMBDA takes ${argument.params.length}.`,
+          `An operator with ${describeArity(arity)} is expected here, but this LAMBDA takes ${argument.params.length}.`,
           giveOperator(arity),
         );
       }
       const inner = new Scope(scope);
       for (const name of argument.params) {
-        declare(name, parameterSymbol(name, 0), inner, this.findings);
+        declare(name, parameterSymbol(name, 0), inner, this.resolution);
       }
       this.expression(argument.body, inner);
       return;
@@ -239,9 +229,9 @@ export class ExpressionResolver {
       return;
     }
     if (arity > 0 && argument.kind !== 'error') {
-      this.notAnOperatorHere(
+      this.reportOperatorMismatch(
         argument.span,
-        `An operator with ${countOf(arity)} is expected here, but this is a value.`,
+        `An operator with ${describeArity(arity)} is expected here, but this is a value.`,
         giveOperator(arity),
       );
     }
@@ -255,14 +245,14 @@ export class ExpressionResolver {
     for (const [index, step] of application.steps.entries()) {
       const slot: Slot | undefined =
         members === undefined
-          ? findForUse(step.name.text, step.name.span, scope, this.findings)
+          ? findForUse(step.name.text, step.name.span, scope, this.resolution)
           : members(step.name);
       if (slot === undefined) return undefined;
       const { entry } = slot;
       if (entry.kind === 'operator' || entry.kind === 'function')
         return this.subexpression(application, index, slot, entry, stepParams);
       if (entry.kind !== 'instance') {
-        this.findings.report(
+        this.resolution.report(
           errorAt('MP207', step.name.span, `${step.name.text} is not an instance of a module.`, {
             hint: `Define it as ${step.name.text} == INSTANCE Module.`,
           }),
@@ -271,18 +261,18 @@ export class ExpressionResolver {
       }
       const wanted = entry.params.length - stepParams;
       if (step.args.length !== wanted) {
-        this.wrongCount(step.name, `Instance ${entry.name}`, wanted, step.args.length, entry.span);
+        this.reportArgumentCount(step.name, `Instance ${entry.name}`, wanted, step.args.length, entry.span);
       }
       stepParams += step.args.length;
       members = (name) => {
         const member = entry.members.get(name.text);
-        this.findings.observer?.used(name.text, name.span, member, () => entry.members);
+        this.resolution.observer?.used(name.text, name.span, member, () => entry.members);
         if (member === undefined && !scope.isIncomplete()) {
-          this.findings.report(
+          this.resolution.report(
             errorAt('MP201', name.span, `Instance ${entry.name} has no ${name.text}.`, {
               related: relatedAt(entry.span, 'the instance'),
               ...nameHint(
-                this.findings.closest(name.text, () => entry.members.keys()),
+                this.resolution.closest(name.text, () => entry.members.keys()),
                 'Name a definition of the instantiated module that is not LOCAL.',
               ),
             }),
@@ -293,7 +283,7 @@ export class ExpressionResolver {
     }
     const slot =
       members === undefined
-        ? findForUse(application.name.text, application.name.span, scope, this.findings)
+        ? findForUse(application.name.text, application.name.span, scope, this.resolution)
         : members(application.name);
     return slot === undefined ? undefined : { slot, stepParams };
   }
@@ -327,7 +317,7 @@ export class ExpressionResolver {
   mappingSpecial(name: 'variable' | 'value', span: Span, scope: Scope): void {
     if (scope.find(`$${name}`) !== undefined) return;
     const inMapping = scope.find('$variable') !== undefined;
-    this.findings.report(
+    this.resolution.report(
       errorAt(
         'MP209',
         span,
@@ -363,7 +353,7 @@ export class ExpressionResolver {
         name,
         { kind: 'bound', name: name.text, span: name.span, binder: 'expression' },
         inner,
-        this.findings,
+        this.resolution,
       );
     }
     return inner;
@@ -379,12 +369,12 @@ export class ExpressionResolver {
             entry,
             wantedArity,
             (argument) => this.isOperator(argument, scope),
-            this.findings,
+            this.resolution,
           )
         : entry;
     if (symbol === undefined || !isSymbol(symbol)) {
       if (symbol?.kind === 'instance') {
-        this.findings.report(
+        this.resolution.report(
           errorAt(
             'MP207',
             application.name.span,
@@ -398,7 +388,7 @@ export class ExpressionResolver {
       this.argumentsOf(application, scope, []);
       return;
     }
-    this.findings.references.set(application, symbol);
+    this.resolution.references.set(application, symbol);
     const parameters = parameterAritiesOf(symbol);
     if (found?.parts !== undefined) {
       this.partCounts(application, found.parts, wantedArity);
@@ -410,26 +400,26 @@ export class ExpressionResolver {
     const own = arityOf(symbol) - leading;
     if (application.args.length > 0 || wantedArity === 0) {
       if (application.args.length !== own) {
-        this.wrongCount(
+        this.reportArgumentCount(
           application.name,
-          capitalised(describe(symbol)),
+          capitalised(describeSymbol(symbol)),
           own,
           application.args.length,
           symbol.span,
         );
       } else if (wantedArity > 0) {
-        this.notAnOperatorHere(
+        this.reportOperatorMismatch(
           application.span,
-          `An operator with ${countOf(wantedArity)} is expected here, but this is a value.`,
+          `An operator with ${describeArity(wantedArity)} is expected here, but this is a value.`,
           giveOperator(wantedArity),
         );
       }
     } else if (own !== wantedArity) {
-      this.notAnOperatorHere(
+      this.reportOperatorMismatch(
         application.span,
         own === 0
-          ? `An operator with ${countOf(wantedArity)} is expected here, but ${describe(symbol)} is a value.`
-          : `An operator with ${countOf(wantedArity)} is expected here, but ${describe(symbol)} takes ${own}.`,
+          ? `An operator with ${describeArity(wantedArity)} is expected here, but ${describeSymbol(symbol)} is a value.`
+          : `An operator with ${describeArity(wantedArity)} is expected here, but ${describeSymbol(symbol)} takes ${own}.`,
         giveOperator(wantedArity),
       );
     }
@@ -447,7 +437,7 @@ export class ExpressionResolver {
     if (argument.kind !== 'application')
       return argument.kind === 'lambda' || argument.kind === 'operatorSymbol';
     const found =
-      argument.args.length > 0 ? undefined : this.findings.silently(() => this.find(argument, scope));
+      argument.args.length > 0 ? undefined : this.resolution.silently(() => this.find(argument, scope));
     return found !== undefined && isSymbol(found.slot.entry) && arityOf(found.slot.entry) > found.stepParams;
   }
 
@@ -457,16 +447,16 @@ export class ExpressionResolver {
     if (wantedArity > 0 && parts.every(({ args }) => args.length === 0)) {
       if (total === wantedArity) return;
       const what = total === 0 ? 'this is a value' : `this subexpression takes ${total}`;
-      this.notAnOperatorHere(
+      this.reportOperatorMismatch(
         span,
-        `An operator with ${countOf(wantedArity)} is expected here, but ${what}.`,
+        `An operator with ${describeArity(wantedArity)} is expected here, but ${what}.`,
         giveOperator(wantedArity),
       );
       return;
     }
     for (const { name, args, count } of parts) {
       if (name.text === '@') {
-        this.notAnOperatorHere(
+        this.reportOperatorMismatch(
           name.span,
           '`!@` names an operator, but a value is expected here. Write `!(...)`.',
           applyIt,
@@ -475,12 +465,12 @@ export class ExpressionResolver {
       }
       if (args.length === count) continue;
       const what = name.text === '' ? 'This part' : `${/^\w/.test(name.text) ? '' : '!'}${name.text}`;
-      this.wrongCount(name, what, count, args.length, undefined);
+      this.reportArgumentCount(name, what, count, args.length, undefined);
     }
     if (wantedArity > 0) {
-      this.notAnOperatorHere(
+      this.reportOperatorMismatch(
         span,
-        `An operator with ${countOf(wantedArity)} is expected here, but this is a value.`,
+        `An operator with ${describeArity(wantedArity)} is expected here, but this is a value.`,
         giveOperator(wantedArity),
       );
     }
@@ -507,7 +497,7 @@ export class ExpressionResolver {
     }
     const found = this.find(argument, scope);
     if (found !== undefined && isSymbol(found.slot.entry)) {
-      this.findings.references.set(argument, found.slot.entry);
+      this.resolution.references.set(argument, found.slot.entry);
     }
   }
 
@@ -525,11 +515,11 @@ export class ExpressionResolver {
 
   private operator(node: object, operator: string, span: Span, arity: number, scope: Scope): void {
     if (languageOperators.has(operator)) return;
-    const entry = findForUse(operator, span, scope, this.findings)?.entry;
+    const entry = findForUse(operator, span, scope, this.resolution)?.entry;
     if (entry === undefined || !isSymbol(entry)) return;
-    this.findings.references.set(node, entry);
+    this.resolution.references.set(node, entry);
     if (arityOf(entry) !== arity) {
-      this.wrongCount(
+      this.reportArgumentCount(
         { kind: 'name', text: operator, span },
         `Operator ${operator}`,
         arityOf(entry),
@@ -541,37 +531,37 @@ export class ExpressionResolver {
 
   private operatorArgument(node: object, operator: string, span: Span, arity: number, scope: Scope): void {
     if (arity === 0) {
-      this.notAnOperatorHere(span, `${operator} is an operator, but a value is expected here.`, applyIt);
+      this.reportOperatorMismatch(span, `${operator} is an operator, but a value is expected here.`, applyIt);
       return;
     }
     let own = unaryLanguageOperators.has(operator) ? 1 : 2;
     if (!languageOperators.has(operator)) {
-      const entry = findForUse(operator, span, scope, this.findings)?.entry;
+      const entry = findForUse(operator, span, scope, this.resolution)?.entry;
       if (entry === undefined || !isSymbol(entry)) return;
-      this.findings.references.set(node, entry);
+      this.resolution.references.set(node, entry);
       own = arityOf(entry);
     }
     if (own !== arity) {
-      this.notAnOperatorHere(
+      this.reportOperatorMismatch(
         span,
-        `An operator with ${countOf(arity)} is expected here, but ${operator} takes ${own}.`,
+        `An operator with ${describeArity(arity)} is expected here, but ${operator} takes ${own}.`,
         giveOperator(arity),
       );
     }
   }
 
-  private wrongCount(
+  private reportArgumentCount(
     name: Name,
     what: string,
     wanted: number,
     given: number,
     declared: Span | undefined,
   ): void {
-    this.findings.report(
+    this.resolution.report(
       errorAt(
         'MP202',
         name.span,
-        `${what} takes ${countOf(wanted)}, but ${given === 0 ? 'none is' : given === 1 ? '1 is' : `${given} are`} given.`,
+        `${what} takes ${describeArity(wanted)}, but ${given === 0 ? 'none is' : given === 1 ? '1 is' : `${given} are`} given.`,
         {
           related: relatedAt(declared, 'defined here'),
           hint: countHint(wanted),
@@ -580,8 +570,8 @@ export class ExpressionResolver {
     );
   }
 
-  private notAnOperatorHere(span: Span, message: string, hint: string): void {
-    this.findings.report(errorAt('MP207', span, message, { hint }));
+  private reportOperatorMismatch(span: Span, message: string, hint: string): void {
+    this.resolution.report(errorAt('MP207', span, message, { hint }));
   }
 }
 
@@ -589,11 +579,11 @@ const applyIt = 'Apply it to arguments, or use an expression.';
 
 function giveOperator(arity: number): string {
   const params = Array.from({ length: arity }, (_, place) => `x${arity === 1 ? '' : String(place + 1)}`);
-  return `Pass the name of an operator that takes ${countOf(arity)}, or \`LAMBDA ${params.join(', ')} : ...\`.`;
+  return `Pass the name of an operator that takes ${describeArity(arity)}, or \`LAMBDA ${params.join(', ')} : ...\`.`;
 }
 
 /** In a parameterised instance, every bare operator name has become a LAMBDA. */
-function isPassedOn(expression: Expression | Lambda): expression is Lambda {
+function isLambda(expression: Expression | Lambda): expression is Lambda {
   return expression.kind === 'lambda';
 }
 
@@ -611,4 +601,26 @@ function capitalised(text: string): string {
   return first === undefined || text.length < 2 || !text.includes(' ')
     ? text
     : first.toUpperCase() + text.slice(1);
+}
+
+/** Describes a symbol in the user's terms. */
+function describeSymbol(symbol: Symbol): string {
+  switch (symbol.kind) {
+    case 'constant':
+      return `constant ${symbol.name}`;
+    case 'operator':
+    case 'standard':
+    case 'translation':
+      return `operator ${symbol.name}`;
+    case 'function':
+      return `function ${symbol.name}`;
+    case 'parameter':
+    case 'archetypeParameter':
+      return `parameter ${symbol.name}`;
+    case 'variable':
+      return `variable ${symbol.name}`;
+    case 'bound':
+    case 'self':
+      return symbol.name;
+  }
 }

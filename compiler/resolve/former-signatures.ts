@@ -1,7 +1,7 @@
 import { warningAt } from '../diagnostics/index.ts';
 import type { Application, Argument } from '../syntax/index.ts';
-import { parameterAritiesOf } from './names.ts';
-import type { Findings } from './names.ts';
+import { parameterAritiesOf } from './arity.ts';
+import type { Resolution } from './resolution.ts';
 import type { StandardOperatorSymbol } from './symbols.ts';
 
 /** Returns the former version of a standard operator, with a warning, if the arguments fit only that one. */
@@ -10,7 +10,7 @@ export function variantFor(
   symbol: StandardOperatorSymbol,
   wantedArity: number,
   isOperator: (argument: Argument) => boolean,
-  findings: Findings,
+  resolution: Resolution,
 ): StandardOperatorSymbol {
   const { former } = symbol;
   if (former === undefined) return symbol;
@@ -23,6 +23,6 @@ export function variantFor(
   const params = parameterAritiesOf(symbol).map((arity) => (arity === 0 ? 'value' : 'Operator'));
   const form = params.length === 0 ? '[value]' : `(${params.join(', ')})`;
   const message = `${name.text} has other parameters in TLC, which rejects this call.`;
-  findings.report(warningAt('MP910', name.span, message, { hint: `Write ${name.text}${form}.` }));
+  resolution.report(warningAt('MP910', name.span, message, { hint: `Write ${name.text}${form}.` }));
   return former;
 }

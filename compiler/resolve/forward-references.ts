@@ -6,7 +6,7 @@ import { nodesIn } from '../syntax/index.ts';
 import type { Expression, Module, Name, Unit } from '../syntax/index.ts';
 
 /** Reports a name that its module introduces only further down, or in the very definition that uses it. */
-export function usedTooEarly(text: string, use: Span, module: Module | undefined): Diagnostic | undefined {
+export function forwardReference(text: string, use: Span, module: Module | undefined): Diagnostic | undefined {
   if (module === undefined) return undefined;
   if (!startsIn(use, module.span)) return belowTheEnd(text, use, module);
   const around = module.units.filter(({ span }) => startsIn(use, span));

@@ -1,20 +1,5 @@
-import type {
-  Application,
-  Argument,
-  Expression,
-  Infix,
-  InstanceDefinition,
-  Lambda,
-  Name,
-  OperatorDefinition,
-  OperatorParameter,
-  OperatorSymbol,
-  Postfix,
-  Prefix,
-  RecursiveDeclaration,
-  Unit,
-} from '../syntax/index.ts';
 import type { Span } from '../source/index.ts';
+import type { Application, Argument, Expression, Infix, InstanceDefinition, Lambda, Name, OperatorDefinition, OperatorParameter, OperatorSymbol, Postfix, Prefix, RecursiveDeclaration, Unit } from '../syntax/index.ts';
 import { copyTree } from './copy.ts';
 
 /** The parameters of an instance `I(x, Op(_))`, renamed so that they cannot clash with source names. */
@@ -66,7 +51,7 @@ export function copyUnit(
   // Its units are copied when it is instantiated.
   if (unit.kind === 'nestedModule') return copyTree(unit);
 
-  const passed = ({ text }: Name): readonly Argument[] => passedTo(text).map((param) => bareName(param.name));
+  const passed = ({ text }: Name): readonly Argument[] => passedTo(text).map((param) => useOfName(param.name));
 
   const apply = (name: Name, span: Span, args: readonly Argument[]): Application => ({
     kind: 'application',
@@ -82,7 +67,7 @@ export function copyUnit(
       text: `${name.text}!argument${index + 1}`,
       span,
     }));
-    return { kind: 'lambda', span, params: names, body: apply(name, span, names.map(bareName)) };
+    return { kind: 'lambda', span, params: names, body: apply(name, span, names.map(useOfName)) };
   };
 
   const rewrite = <T>(tree: T, hidden: ReadonlySet<string> = new Set()): T =>
@@ -144,7 +129,7 @@ export function copyUnit(
           definitions: [
             { ...inner, local: false, name: { ...inner.name, text: `${unit.name.text}!function` } },
           ],
-          body: bareName({ ...inner.name, text: `${unit.name.text}!function` }),
+          body: useOfName({ ...inner.name, text: `${unit.name.text}!function` }),
         };
       };
       return withBody(
@@ -209,7 +194,7 @@ function renameInside(value: Expression, name: string): Expression {
   });
 }
 
-export function bareName(name: Name): Application {
+export function useOfName(name: Name): Application {
   return { kind: 'application', span: name.span, steps: [], name: { ...name }, args: [] };
 }
 

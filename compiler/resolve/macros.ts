@@ -1,21 +1,7 @@
-import { closest, countHint, errorAt, grouped, nameHint, warningAt } from '../diagnostics/index.ts';
+import { errorAt, grouped } from '../diagnostics/index.ts';
 import type { Diagnostic } from '../diagnostics/index.ts';
-import type {
-  Application,
-  AssignmentTarget,
-  Expression,
-  MacroArgument,
-  MacroCallStatement,
-  MacroDefinition,
-  Name,
-  PathStep,
-  RefArgument,
-  Statement,
-  TreeNode,
-  WithBinding,
-  WithStatement,
-} from '../syntax/index.ts';
-import { innerStatements, statementSpellings, walk } from '../syntax/index.ts';
+import { walk } from '../syntax/index.ts';
+import type { Application, AssignmentTarget, Expression, MacroArgument, MacroCallStatement, MacroDefinition, Name, PathStep, RefArgument, Statement, TreeNode, WithBinding, WithStatement } from '../syntax/index.ts';
 import { binderOf } from './binders.ts';
 import { copyTree } from './copy.ts';
 
@@ -23,7 +9,7 @@ import { copyTree } from './copy.ts';
 export interface MacroExpansion {
   readonly body: readonly Statement[];
   /** The targets and ref arguments named by a macro argument, each with the call in whose scope the name resolves. */
-  readonly foreignNames: ReadonlyMap<object, object>;
+  readonly callsOfTargets: ReadonlyMap<object, object>;
   /** The targets and ref arguments whose macro argument was reported as invalid. */
   readonly broken: ReadonlySet<object>;
   readonly diagnostics: readonly Diagnostic[];
@@ -40,7 +26,7 @@ export function expandMacro(
   call: MacroCallStatement,
 ): MacroExpansion {
   const byName = new Map(macro.params.map((param, index) => [param.name.text, args[index]] as const));
-  const foreignNames = new Map<object, object>();
+  const callsOfTargets = new Map<object, object>();
   const broken = new Set<object>();
   const diagnostics: Diagnostic[] = [];
 
@@ -126,7 +112,7 @@ export function expandMacro(
       return result;
     }
     const result = { ...target, name: variable.name, path: [...variable.path, ...path] };
-    foreignNames.set(result, variable.call);
+    callsOfTargets.set(result, variable.call);
     return result;
   };
 
@@ -141,16 +127,16 @@ export function expandMacro(
       return result;
     }
     const result = { ...ref, name: variable.name };
-    foreignNames.set(result, variable.call);
+    callsOfTargets.set(result, variable.call);
     return result;
   };
 
-  return { body: substitute(macro.body, new Set()), foreignNames, broken, diagnostics };
+  return { body: substitute(macro.body, new Set()), callsOfTargets, broken, diagnostics };
 }
 
 /** Thirty macros that each call the previous one twice would expand to a billion statements. */
-const mostExpandedNodes = 100_000;
-const deepestExpansion = 100;
+const maxExpandedNodes = 100_000;
+const maxExpansionDepth = 100;
 
 /** Limits the expansion of macros in one algorithm. */
 export class ExpansionBudget {
@@ -163,12 +149,12 @@ export class ExpansionBudget {
   enter(call: MacroCallStatement, body: readonly Statement[]): Diagnostic | undefined {
     this.#open.push(call);
     walk(body, () => void this.#nodes++);
-    const isDeep = this.#open.length > deepestExpansion;
-    this.isSpent = isDeep || this.#nodes > mostExpandedNodes;
+    const isDeep = this.#open.length > maxExpansionDepth;
+    this.isSpent = isDeep || this.#nodes > maxExpandedNodes;
     if (!this.isSpent) return undefined;
     const message = isDeep
-      ? `This call nests more than ${deepestExpansion} macros.`
-      : `With this call, macros expand to more than ${grouped(mostExpandedNodes)} names and operations.`;
+      ? `This call nests more than ${maxExpansionDepth} macros.`
+      : `With this call, macros expand to more than ${grouped(maxExpandedNodes)} names and operations.`;
     return errorAt('MP109', (this.#open[0] ?? call).span, message, {
       hint: 'Use a procedure or an operator. Each call of a macro copies its body.',
     });
@@ -177,112 +163,6 @@ export class ExpansionBudget {
   leave(): void {
     this.#open.pop();
   }
-}
-
-/**
- * Reports unknown macros, wrong argument counts and recursion in all macro bodies, even unused ones. With `inOrder`, it
- * also reports use before definition.
- */
-export function checkMacroDefinitions(
-  macros: readonly MacroDefinition[],
-  inOrder: boolean,
-): readonly Diagnostic[] {
-  const byName = new Map(macros.map((macro) => [macro.name.text, macro]));
-  const calls = new Map(macros.map((macro) => [macro.name.text, macroCallsIn(macro.body)]));
-  const reaches = (from: string, goal: string, seen: Set<string>): boolean =>
-    (calls.get(from) ?? []).some(({ macro }) => {
-      if (macro.text === goal) return true;
-      if (seen.has(macro.text)) return false;
-      seen.add(macro.text);
-      return reaches(macro.text, goal, seen);
-    });
-  return macros.flatMap((macro) =>
-    (calls.get(macro.name.text) ?? []).flatMap((call) => {
-      const problem = checkMacroCall(call, byName);
-      if (problem !== undefined) return [problem];
-      const recursive =
-        call.macro.text === macro.name.text || reaches(call.macro.text, macro.name.text, new Set());
-      if (!recursive) return inOrder ? usedEarly(call, macro, byName.get(call.macro.text)) : [];
-      return [
-        errorAt('MP403', call.macro.span, `Macro ${macro.name.text} calls itself.`, {
-          related: [{ span: macro.name.span, message: 'the macro' }],
-          hint: 'Use a procedure. Macros are expanded inline, so they cannot be recursive.',
-        }),
-      ];
-    }),
-  );
-}
-
-/** Reports a call to a macro defined further down, which pcal.trans rejects. */
-function usedEarly(
-  { macro: { text, span } }: MacroCallStatement,
-  { name }: MacroDefinition,
-  called: MacroDefinition | undefined,
-): readonly Diagnostic[] {
-  if (called === undefined || called.span.start < name.span.start) return [];
-  return [
-    warningAt('MP908', span, `pcal.trans requires macro ${text} to be defined before it is used.`, {
-      related: [{ span: called.name.span, message: 'defined here' }],
-      hint: `Move ${text} above ${name.text}.`,
-    }),
-  ];
-}
-
-/** Reports an unknown macro (MP401) or a wrong number of arguments (MP402). */
-export function checkMacroCall(
-  call: MacroCallStatement,
-  macros: ReadonlyMap<string, MacroDefinition>,
-): Diagnostic | undefined {
-  const macro = macros.get(call.macro.text);
-  if (macro === undefined) {
-    const near = closest(call.macro.text, [...macros.keys(), ...statementSpellings()]);
-    return errorAt(
-      'MP401',
-      call.macro.span,
-      `There is no macro ${call.macro.text}.`,
-      nameHint(near, `Define it: macro ${call.macro.text}(...) { ... }. To call a procedure, use \`call\`.`),
-    );
-  }
-  if (macro.params.length !== call.args.length) {
-    return errorAt(
-      'MP402',
-      { ...call.span, start: call.macro.span.start },
-      `Macro ${macro.name.text} takes ${countOf(macro.params.length)}, but ${call.args.length} ${call.args.length === 1 ? 'is' : 'are'} given.`,
-      { related: [{ span: macro.name.span, message: 'defined here' }], hint: countHint(macro.params.length) },
-    );
-  }
-  return undefined;
-}
-
-/** `F(_, _)`, as RECURSIVE declares it. */
-export function announcementOf(name: string, arity: number): string {
-  return arity === 0 ? name : `${name}(${Array.from({ length: arity }, () => '_').join(', ')})`;
-}
-
-export function countOf(number: number): string {
-  return number === 0 ? 'no arguments' : number === 1 ? '1 argument' : `${number} arguments`;
-}
-
-/** The macros whose expansion would never end: recursive ones, and their callers. */
-export function endlessMacros(macros: ReadonlyMap<string, MacroDefinition>): ReadonlySet<string> {
-  const endless = new Set<string>();
-  const finished = new Set<string>();
-  const visit = (name: string, path: readonly string[]): boolean => {
-    if (endless.has(name) || path.includes(name)) return true;
-    if (finished.has(name)) return false;
-    const calls = macroCallsIn(macros.get(name)?.body ?? []);
-    const isEndless = calls.some((call) => visit(call.macro.text, [...path, name]));
-    (isEndless ? endless : finished).add(name);
-    return isEndless;
-  };
-  for (const name of macros.keys()) visit(name, []);
-  return endless;
-}
-
-function macroCallsIn(body: readonly Statement[]): readonly MacroCallStatement[] {
-  return body.flatMap((statement) =>
-    statement.kind === 'macroCall' ? [statement] : macroCallsIn(innerStatements(statement)),
-  );
 }
 
 function wrap(inner: Expression, call: object): MacroArgument {

@@ -1,8 +1,9 @@
 import { closest, errorAt, warningAt } from '../diagnostics/index.ts';
 import type { Name } from '../syntax/index.ts';
-import type { Findings } from './names.ts';
+import type { Resolution } from './resolution.ts';
+import type { MacroOperators } from './resolved-spec.ts';
 import type { Entry } from './scope.ts';
-import type { MacroOperators, OperatorDefinitionSymbol, Symbol } from './symbols.ts';
+import type { OperatorDefinitionSymbol, Symbol } from './symbols.ts';
 
 const suffixes = ['Commit', 'Restart', 'Validate', 'Fair', 'Unsent', 'Overrun', 'Refused'];
 
@@ -10,15 +11,15 @@ const suffixes = ['Commit', 'Restart', 'Validate', 'Fair', 'Unsent', 'Overrun', 
 export function bindMacroOperators(
   macro: Name,
   find: (name: string) => Entry | undefined,
-  findings: Findings,
+  resolution: Resolution,
 ): void {
   const operator = (suffix: string, ...params: readonly string[]): OperatorDefinitionSymbol | undefined => {
     const name = `${macro.text}_${suffix}`;
     const entry = find(name);
     if (entry?.kind !== 'operator') return undefined;
-    findings.observer?.used(name, macro.span, { entry, shadowable: false, instanceParams: 0 }, () => []);
+    resolution.observer?.used(name, macro.span, { entry, shadowable: false, instanceParams: 0 }, () => []);
     if (entry.params.length === params.length && entry.params.every(({ arity }) => arity === 0)) return entry;
-    findings.report(
+    resolution.report(
       errorAt(
         'MP202',
         entry.definition.name.span,
@@ -37,18 +38,18 @@ export function bindMacroOperators(
     bound: operator('Overrun', 'value'),
     refused: operator('Refused', 'value', 'accesses'),
   };
-  findings.macroOperators.set(macro, operators);
+  resolution.macroOperators.set(macro, operators);
 }
 
 /** Warns of unused definitions that are named almost like an operator of a mapping macro, such as `M_UnSent`. */
 export function reportMisspeltOperators(
   own: readonly Name[],
   visible: Iterable<Symbol>,
-  findings: Findings,
+  resolution: Resolution,
 ): void {
   if (own.length === 0) return;
-  const bound = [...findings.macroOperators.values()].flatMap((operators) => Object.values(operators));
-  const used = new Set<unknown>([...findings.references.values(), ...bound]);
+  const bound = [...resolution.macroOperators.values()].flatMap((operators) => Object.values(operators));
+  const used = new Set<unknown>([...resolution.references.values(), ...bound]);
   const macros = own.map(({ text }) => text);
   const meant = (word: string, names: readonly string[]): string | undefined =>
     names.includes(word) ? word : closest(word, names);
@@ -63,7 +64,7 @@ export function reportMisspeltOperators(
     const isNear = macro === head || (suffix === tail && symbol.name.includes('_'));
     if (macro === undefined || suffix === undefined || !isNear || name === symbol.name) continue;
     const message = `${symbol.name} is never used. Mapping macro ${macro} looks for ${name}.`;
-    findings.report(
+    resolution.report(
       warningAt('MP914', symbol.definition.name.span, message, { hint: `Did you mean ${name}?`, fix: name }),
     );
   }

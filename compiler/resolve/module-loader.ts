@@ -1,17 +1,10 @@
 import { closest, errorAt, grouped, hasErrors, nameHint } from '../diagnostics/index.ts';
 import { isSamePlace, Source, spanText } from '../source/index.ts';
-import { parseFurtherModule, parseModule, parseModuleOnce, parseTranslated } from '../syntax/index.ts';
-import type {
-  MappingMacroDefinition,
-  ProcedureDefinition,
-  Module,
-  Name,
-  ParsedModule,
-  Unit,
-} from '../syntax/index.ts';
-import type { Findings } from './names.ts';
-import type { Scope } from './scope.ts';
+import { parseLaterModule, parseModule, parseModuleOnce, parseTranslated } from '../syntax/index.ts';
+import type { MappingMacroDefinition, Module, Name, ParsedModule, ProcedureDefinition, Unit } from '../syntax/index.ts';
 import { libraryModules } from './library.ts';
+import type { Resolution } from './resolution.ts';
+import type { Scope } from './scope.ts';
 import { isOverridden, standardModule, standardModuleNames, yieldsToFile } from './standard-modules.ts';
 
 /** Returns the source of a user module, or undefined if there is none. */
@@ -30,9 +23,9 @@ export interface BuiltInPart {
 }
 
 /** Modules load recursively, so the length of a dependency chain is limited. */
-const longestChain = 200;
+const maxChainLength = 200;
 /** Each instance copies its module, so thirty modules that each instantiate the previous one twice need a billion. */
-const mostCopiedCharacters = 10_000_000;
+const maxCopiedCharacters = 10_000_000;
 /** Even an empty module costs as much as this many characters. */
 const charactersPerCopy = 2000;
 
@@ -54,7 +47,7 @@ export function isOfLibrary(source: Source): boolean {
 
 /** Parses each module once, and detects circular dependencies. */
 export class ModuleLoader {
-  private readonly findings: Findings;
+  private readonly resolution: Resolution;
   private readonly findModule: FindModule;
   private readonly parsed = new Map<string, Module | undefined>();
   private readonly builtIns = new Map<string, Module | undefined>();
@@ -62,19 +55,19 @@ export class ModuleLoader {
   /** Modules with syntax errors. */
   private readonly incomplete = new Set<string>();
   /** Outermost first. */
-  private readonly underWay: Module[] = [];
+  private readonly inProgress: Module[] = [];
   private readonly copies = { count: 0, characters: 0 };
 
-  constructor(findings: Findings, findModule: FindModule) {
-    this.findings = findings;
+  constructor(resolution: Resolution, findModule: FindModule) {
+    this.resolution = resolution;
     this.findModule = findModule;
   }
 
   /** Runs `elaborate` with the module marked as in progress. */
   during(module: Module, elaborate: () => void): void {
-    this.underWay.push(module);
+    this.inProgress.push(module);
     elaborate();
-    this.underWay.pop();
+    this.inProgress.pop();
   }
 
   partOf(module: Module): BuiltInPart | undefined {
@@ -87,21 +80,21 @@ export class ModuleLoader {
    */
   load(name: Name, scope: Scope): Module | undefined {
     const isNamed = (module: Module): boolean => module.name.text === name.text;
-    const isOwn = yieldsToFile(name.text) && !this.underWay.some(isNamed) && this.own(name) !== undefined;
+    const isUserModule = yieldsToFile(name.text) && !this.inProgress.some(isNamed) && this.userModule(name) !== undefined;
     // A module that has the name of a built-in one may extend that one.
-    const builtIn = isOwn ? undefined : this.builtIn(name);
+    const builtIn = isUserModule ? undefined : this.builtIn(name);
     if (builtIn !== undefined) return builtIn;
     if (this.isCircular(isNamed, name, scope)) return undefined;
-    if (this.underWay.length >= longestChain) {
-      this.findings.report(
-        errorAt('MP109', name.span, `More than ${longestChain} modules depend on each other in a chain.`, {
+    if (this.inProgress.length >= maxChainLength) {
+      this.resolution.report(
+        errorAt('MP109', name.span, `More than ${maxChainLength} modules depend on each other in a chain.`, {
           hint: 'Shorten the chain by extending several modules from one.',
         }),
       );
       scope.incomplete = true;
       return undefined;
     }
-    const module = this.own(name);
+    const module = this.userModule(name);
     if (module === undefined) this.notFound(name, scope);
     // The file's name may differ from its module's name, and a module is parsed again for its translation.
     else if (this.isCircular((other) => isSamePlace(other.span, module.span), name, scope)) return undefined;
@@ -113,12 +106,12 @@ export class ModuleLoader {
   /** Counts an instance of a module. Returns false, and marks the scope as incomplete, if there are too many. */
   mayCopy({ span }: Module, name: Name, scope: Scope): boolean {
     const { copies } = this;
-    if (copies.characters <= mostCopiedCharacters) {
+    if (copies.characters <= maxCopiedCharacters) {
       copies.characters += span.end - span.start + charactersPerCopy;
       copies.count += 1;
-      if (copies.characters <= mostCopiedCharacters) return true;
+      if (copies.characters <= maxCopiedCharacters) return true;
       const count = grouped(copies.count);
-      this.findings.report(
+      this.resolution.report(
         errorAt('MP109', name.span, `The spec has too many instances of modules: this is number ${count}.`, {
           hint: 'Use one instance with parameters. Each INSTANCE copies its module.',
         }),
@@ -134,10 +127,10 @@ export class ModuleLoader {
   }
 
   private isCircular(isWanted: (module: Module) => boolean, name: Name, scope: Scope): boolean {
-    const index = this.underWay.findIndex(isWanted);
+    const index = this.inProgress.findIndex(isWanted);
     if (index < 0) return false;
-    const way = this.underWay.slice(index).map((module) => module.name.text);
-    this.findings.report(
+    const way = this.inProgress.slice(index).map((module) => module.name.text);
+    this.resolution.report(
       errorAt('MP205', name.span, `Module ${name.text} depends on itself.`, {
         hint: `Break the cycle ${[...way, name.text].join(' -> ')}.`,
       }),
@@ -153,14 +146,14 @@ export class ModuleLoader {
   translated(module: Module): Module | undefined {
     if (module.translation === undefined || spanText(module.translation).trim() === '') return undefined;
     const { value, diagnostics } = parseTranslated(module);
-    this.findings.report(...diagnostics);
+    this.resolution.report(...diagnostics);
     return value;
   }
 
   /** A file is found by the name of its module, so the two have to agree. */
   private checkName(wanted: Name, { name }: Module): void {
     if (name.text === '' || name.text === wanted.text) return;
-    this.findings.report(
+    this.resolution.report(
       errorAt('MP204', wanted.span, `The file for module ${wanted.text} contains module ${name.text}.`, {
         related: [{ span: name.span, message: 'named here' }],
         hint: `Rename the module to ${wanted.text} to match the file.`,
@@ -168,15 +161,15 @@ export class ModuleLoader {
     );
   }
 
-  private own(name: Name): Module | undefined {
+  private userModule(name: Name): Module | undefined {
     if (this.parsed.has(name.text)) return this.parsed.get(name.text);
     const file = this.findModule(name.text);
-    const [main] = this.underWay;
-    const result = file === undefined ? main && parseFurtherModule(main, name.text) : parseModuleOnce(file);
+    const [main] = this.inProgress;
+    const result = file === undefined ? main && parseLaterModule(main, name.text) : parseModuleOnce(file);
     if (result !== undefined) {
-      this.findings.report(...result.diagnostics);
-      this.findings.allowances.push(...result.allowances);
-      this.findings.annotations.push(...result.annotations);
+      this.resolution.report(...result.diagnostics);
+      this.resolution.allowances.push(...result.allowances);
+      this.resolution.annotations.push(...result.annotations);
       this.checkName(name, result.value);
       if (hasErrors(result.diagnostics)) this.incomplete.add(name.text);
     }
@@ -210,7 +203,7 @@ export class ModuleLoader {
     const definitions = Object.hasOwn(libraryModules, text) ? libraryModules[text] : undefined;
     if (this.builtIns.has(text) || (standard ?? definitions) === undefined) return this.builtIns.get(text);
     const written = definitions === undefined ? undefined : parsedLibrary(text, definitions);
-    this.findings.report(...(written?.diagnostics ?? []));
+    this.resolution.report(...(written?.diagnostics ?? []));
     const units = written?.value.units ?? [];
     const module: Module = {
       kind: 'module',
@@ -238,7 +231,7 @@ export class ModuleLoader {
   notFound(name: Name, scope: Scope): void {
     scope.incomplete = true;
     const near = closest(name.text, standardModuleNames());
-    this.findings.report(
+    this.resolution.report(
       errorAt(
         'MP204',
         name.span,

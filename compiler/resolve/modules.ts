@@ -16,42 +16,27 @@
 import { errorAt } from '../diagnostics/index.ts';
 import { isSamePlace, spanText } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
-import type {
-  Algorithm,
-  ConstantDeclaration,
-  Definition,
-  Expression,
-  InstanceDefinition,
-  InstanceUnit,
-  MappingMacroDefinition,
-  ProcedureDefinition,
-  Module,
-  Name,
-  OperatorDefinition,
-  OperatorParameter,
-  RecursiveDeclaration,
-  Substitution,
-  Unit,
-  VariableDeclaration,
-} from '../syntax/index.ts';
+import type { Algorithm, ConstantDeclaration, Definition, Expression, InstanceDefinition, InstanceUnit, MappingMacroDefinition, Module, Name, OperatorDefinition, OperatorParameter, ProcedureDefinition, RecursiveDeclaration, Substitution, Unit, VariableDeclaration } from '../syntax/index.ts';
+import { arityOf } from './arity.ts';
 import { isDefinitionOf } from './definitions.ts';
-import type { DefinitionResolver } from './definitions.ts';
-import type { DefinitionContext } from './definitions.ts';
+import type { DefinitionContext, DefinitionResolver } from './definitions.ts';
+import { isSameDeclaration, markOrigin, mergeImports } from './imports.ts';
+import type { Exports } from './imports.ts';
 import { copyUnit, instanceParameters } from './instance-copies.ts';
-import { isOfLibrary, ModuleLoader } from './module-loader.ts';
+import { ModuleLoader } from './module-loader.ts';
 import type { FindModule } from './module-loader.ts';
-import { definitionOf, Theorems } from './theorems.ts';
-import type { Statement } from './theorems.ts';
-import { arityOf, declare, definedTwice, isSymbol, parameterAritiesOf } from './names.ts';
-import type { Findings } from './names.ts';
+import { declare } from './names.ts';
 import { OutlineBuilder } from './outline.ts';
+import type { Resolution } from './resolution.ts';
+import { isSymbol, Scope } from './scope.ts';
+import type { InstanceEntry, Slot } from './scope.ts';
 import { isCoreModule } from './standard-modules.ts';
 import { StandardSymbols } from './standard-symbols.ts';
 import { Substituter } from './substitutions.ts';
 import type { Instance } from './substitutions.ts';
-import { Scope } from './scope.ts';
-import type { InstanceEntry, Slot } from './scope.ts';
 import type { ConstantSymbol, DefinitionSymbol, TranslationSymbol, VariableSymbol } from './symbols.ts';
+import { definitionOf, Theorems } from './theorems.ts';
+import type { AssumptionOrTheorem } from './theorems.ts';
 
 /** Resolves an algorithm at its position in the module. Returns the scope for the units after it. */
 export type ResolveAlgorithm = (algorithm: Algorithm, scope: Scope, define: ResolveDefine) => Scope;
@@ -64,9 +49,6 @@ export type OfferedMacros = Map<string, { readonly macro: MappingMacroDefinition
 
 /** Their procedures, each with the scope of its module. */
 export type OfferedProcedures = Map<ProcedureDefinition, Scope>;
-
-/** The names that a module provides when it is extended or instantiated. */
-type Exports = Map<string, Slot>;
 
 /** A module declared inside another. */
 interface NestedModule {
@@ -115,14 +97,14 @@ export class ModuleElaborator {
   readonly variables: VariableSymbol[] = [];
   private readonly operators: DefinitionSymbol[] = [];
   /** The operators that represent assumptions and theorems. */
-  private readonly statements = new Set<DefinitionSymbol>();
+  private readonly assumptionsAndTheorems = new Set<DefinitionSymbol>();
   private readonly theorems: Theorems;
   readonly assumptions: Expression[] = [];
   readonly outline = new OutlineBuilder();
   readonly offeredMacros: OfferedMacros = new Map();
   readonly offeredProcedures: OfferedProcedures = new Map();
   readonly definitions: DefinitionResolver;
-  private readonly findings: Findings;
+  private readonly resolution: Resolution;
   private readonly resolveAlgorithm: ResolveAlgorithm;
   private readonly loader: ModuleLoader;
   private readonly substituter: Substituter;
@@ -134,20 +116,20 @@ export class ModuleElaborator {
   private current: Elaboration | undefined;
 
   constructor(
-    findings: Findings,
+    resolution: Resolution,
     definitions: DefinitionResolver,
     findModule: FindModule,
     resolveAlgorithm: ResolveAlgorithm,
   ) {
-    this.findings = findings;
+    this.resolution = resolution;
     this.definitions = definitions;
-    this.theorems = new Theorems(findings, definitions);
+    this.theorems = new Theorems(resolution, definitions);
     definitions.instantiate = (unit, context) => {
       this.instanceInLet(unit, context);
     };
     this.resolveAlgorithm = resolveAlgorithm;
-    this.loader = new ModuleLoader(findings, findModule);
-    this.substituter = new Substituter(findings, definitions);
+    this.loader = new ModuleLoader(resolution, findModule);
+    this.substituter = new Substituter(resolution, definitions);
   }
 
   /** `implicit` lists standard modules that are in scope without EXTENDS. */
@@ -177,8 +159,8 @@ export class ModuleElaborator {
 
   /** All top-level definitions, in order. Named assumptions and theorems are included only if they are used. */
   definedOperators(): readonly DefinitionSymbol[] {
-    const used = new Set<unknown>(this.findings.references.values());
-    return this.operators.filter((symbol) => !this.statements.has(symbol) || used.has(symbol));
+    const used = new Set<unknown>(this.resolution.references.values());
+    return this.operators.filter((symbol) => !this.assumptionsAndTheorems.has(symbol) || used.has(symbol));
   }
 
   /** The names for a comment in a module: its own, and then the root's. Undefined if the module is only instantiated. */
@@ -196,7 +178,7 @@ export class ModuleElaborator {
     for (const name of names) {
       const slots = this.standard.slotsOf(name.text);
       if (slots === undefined) this.loader.notFound(name, scope);
-      else this.merge(slots, name, scope, new Map());
+      else mergeImports(slots, name, scope, new Map(), this.resolution);
     }
     return scope;
   }
@@ -222,23 +204,23 @@ export class ModuleElaborator {
         level: instance?.outer.context.level ?? 'top',
         prefix: instance?.prefix ?? '',
         instanceParams: instance?.params.length ?? 0,
-        announced: new Map(),
+        pendingRecursive: new Map(),
         defined: instance?.outer.context.defined ?? ((symbol) => this.operators.push(symbol)),
         derived: instance?.outer.context.derived ?? ((_, symbol) => this.operators.push(symbol)),
       },
     };
     const around = this.current;
-    this.findings.observer?.entered(module, scope);
+    this.resolution.observer?.entered(module, scope);
     this.loader.during(module, () => {
       this.current = elaboration;
-      this.findings.module = module;
+      this.resolution.module = module;
       for (const name of module.extends) {
         this.extend(name, elaboration);
         this.outline.import(module, name.text, elaboration.exports.keys(), 'extends');
       }
       const part = this.loader.partOf(module);
       const isLibrary = part?.isBuiltIn === true && !isCoreModule(module.name.text);
-      if (isLibrary) markOrigin(elaboration, 'passedOn');
+      if (isLibrary) markOrigin(scope, elaboration.exports, 'passedOn');
       for (const name of part?.operators ?? []) this.standardOperator(name, elaboration);
       const before = this.operators.length;
       const own = instance === undefined ? (unit: Unit): Unit => unit : this.copier(elaboration, instance);
@@ -248,12 +230,12 @@ export class ModuleElaborator {
             .slice(index + 1)
             .filter((other) => declaration.operators.some(({ name }) => isDefinitionOf(other, name.text)))
             .map(own);
-        const isStatement = unit.kind === 'assume' || unit.kind === 'skipped';
-        if (isStatement) this.statement(unit, own, elaboration);
+        const isAssumptionOrTheorem = unit.kind === 'assume' || unit.kind === 'skipped';
+        if (isAssumptionOrTheorem) this.assumptionOrTheorem(unit, own, elaboration);
         else this.unit(own(unit), following, elaboration);
       });
       if (!isLibrary) return;
-      markOrigin(elaboration, 'library');
+      markOrigin(scope, elaboration.exports, 'library');
       if (instance === undefined) {
         for (const macro of part.mappingMacros) this.offeredMacros.set(macro.name.text, { macro, scope });
         for (const procedure of part.procedures) this.offeredProcedures.set(procedure, scope);
@@ -261,7 +243,7 @@ export class ModuleElaborator {
       for (const symbol of this.operators.slice(before)) this.outline.libraries.set(symbol, module.name.text);
     });
     this.current = around;
-    this.findings.module = around?.module;
+    this.resolution.module = around?.module;
     if (instance === undefined) this.scopes.set(module.span, scope);
     return elaboration;
   }
@@ -321,7 +303,7 @@ export class ModuleElaborator {
         this.export(unit.name.text, unit.local, to);
         return;
       case 'recursive':
-        this.definitions.announce(unit, following(unit), to.context);
+        this.definitions.declareRecursive(unit, following(unit), to.context);
         return;
       case 'constants':
         this.constantsUnit(unit, to);
@@ -347,7 +329,7 @@ export class ModuleElaborator {
         return;
       case 'assume':
       case 'skipped':
-        this.statement(unit, (own) => own, to);
+        this.assumptionOrTheorem(unit, (own) => own, to);
         return;
     }
   }
@@ -356,9 +338,9 @@ export class ModuleElaborator {
    * Resolves an assumption or theorem, defining its name as an operator. `own` copies it for the current instance. As in
    * TLC, an AXIOM is not evaluated.
    */
-  private statement(unit: Statement, own: (unit: Unit) => Unit, to: Elaboration): void {
+  private assumptionOrTheorem(unit: AssumptionOrTheorem, own: (unit: Unit) => Unit, to: Elaboration): void {
     const definition = definitionOf(unit);
-    if (unit.kind === 'skipped') this.findings.observer?.skipped(unit.span, to.scope);
+    if (unit.kind === 'skipped') this.resolution.observer?.skipped(unit.span, to.scope);
     if (definition === undefined) {
       if (unit.kind === 'skipped') this.theorems.withoutFormula(unit, to.scope);
       return;
@@ -369,7 +351,7 @@ export class ModuleElaborator {
         ? this.theorems.define(copied, to.context)
         : this.definitions.operator(copied, to.context);
     if (symbol === undefined) return;
-    this.statements.add(symbol);
+    this.assumptionsAndTheorems.add(symbol);
     this.export(definition.name.text, false, to);
     if (unit.kind !== 'assume' || to.instance !== undefined || spanText(unit.span).startsWith('AXIOM'))
       return;
@@ -382,7 +364,7 @@ export class ModuleElaborator {
       const inner: Elaboration = {
         ...to,
         scope,
-        context: { ...to.context, scope, announced: new Map() },
+        context: { ...to.context, scope, pendingRecursive: new Map() },
       };
       definitions.forEach((definition, index) => {
         this.unit(definition, () => definitions.slice(index + 1), inner);
@@ -408,7 +390,7 @@ export class ModuleElaborator {
         continue;
       }
       const symbol: ConstantSymbol = { kind: 'constant', name: name.text, span: name.span, arity };
-      declare(name, symbol, to.scope, this.findings);
+      declare(name, symbol, to.scope, this.resolution);
       this.constants.push(symbol);
       this.export(name.text, false, to);
     }
@@ -427,7 +409,7 @@ export class ModuleElaborator {
         scope: 'module',
         declaration: undefined,
       };
-      declare(name, symbol, to.scope, this.findings);
+      declare(name, symbol, to.scope, this.resolution);
       this.variables.push(symbol);
       this.export(name.text, false, to);
     }
@@ -453,7 +435,7 @@ export class ModuleElaborator {
     to.scope.import(name.text, slot);
     to.substituted.set(name.text, slot);
     const explicit = instance.substitutions.get(name.text);
-    this.findings.find(name.text, (explicit?.name ?? instance.moduleName).span, to.scope);
+    this.resolution.find(name.text, (explicit?.name ?? instance.moduleName).span, to.scope);
     if (!isSymbol(slot.entry)) return;
     if (!isSamePlace(slot.entry.span, name.span) || slot.entry.kind === 'operator')
       this.outline.rebindings.push({ prefix: instance.prefix, declaration: name.span });
@@ -461,7 +443,7 @@ export class ModuleElaborator {
     const written = explicit === undefined ? name.text : spanText(at);
     if (isSymbol(outer)) this.outline.aliases.push({ inner: slot.entry, outer, name: written, at });
     const instanceParams = instance.params.length;
-    this.findings.substitutions.push({ declared, name, symbol: slot.entry, at, instance, instanceParams });
+    this.resolution.substitutions.push({ declared, name, symbol: slot.entry, at, instance, instanceParams });
   }
 
   private extend(name: Name, to: Elaboration): void {
@@ -481,8 +463,8 @@ export class ModuleElaborator {
       const outer = to.scope.own(text) === undefined ? to.scope.find(text) : undefined;
       if (outer !== undefined && isSameDeclaration(outer, slot)) to.scope.import(text, slot);
     }
-    this.merge(extended.exports, name, to.scope, to.exports);
-    this.merge(extended.substituted, name, to.scope, to.substituted);
+    mergeImports(extended.exports, name, to.scope, to.exports, this.resolution);
+    mergeImports(extended.substituted, name, to.scope, to.substituted, this.resolution);
     for (const [text, inner] of extended.nested) if (!to.nested.has(text)) to.nested.set(text, inner);
   }
 
@@ -498,7 +480,7 @@ export class ModuleElaborator {
     };
     if (members === undefined) to.scope.incomplete = true;
     this.outline.import(to.module, unit.module.text, [unit.name.text], 'named instance');
-    declare(unit.name, entry, to.scope, this.findings, { instanceParams: to.context.instanceParams });
+    declare(unit.name, entry, to.scope, this.resolution, { instanceParams: to.context.instanceParams });
     this.export(unit.name.text, unit.local, to);
   }
 
@@ -529,7 +511,7 @@ export class ModuleElaborator {
       members.keys(),
       unit.local ? 'local instance' : 'instance',
     );
-    this.merge(members, unit.module, to.scope, unit.local ? new Map<string, Slot>() : to.exports);
+    mergeImports(members, unit.module, to.scope, unit.local ? new Map<string, Slot>() : to.exports, this.resolution);
   }
 
   /**
@@ -572,7 +554,7 @@ export class ModuleElaborator {
     if (!module.units.some(({ kind }) => kind === 'algorithmUnit')) return module;
     const translated = this.loader.translated(module);
     if (translated === undefined) {
-      this.findings.report(
+      this.resolution.report(
         errorAt(
           'MP801',
           at.span,
@@ -585,7 +567,7 @@ export class ModuleElaborator {
   }
 
   private nothingToSubstitute(substitution: Substitution, module: Name): void {
-    this.findings.report(
+    this.resolution.report(
       errorAt(
         'MP201',
         substitution.name.span,
@@ -594,47 +576,6 @@ export class ModuleElaborator {
       ),
     );
   }
-
-  /** SANY lets two modules define the same name if the arities agree (the first wins); otherwise that is an error. */
-  private merge(slots: Exports, at: Name, scope: Scope, exports: Exports): void {
-    for (const [name, slot] of slots) {
-      const existing = scope.find(name);
-      if (existing === undefined || replaces(slot, existing)) {
-        scope.import(name, slot);
-        exports.set(name, slot);
-      } else if (slot.origin !== undefined) exports.set(name, exports.get(name) ?? slot);
-      else if (
-        existing.entry === slot.entry ||
-        sameArity(existing, slot) ||
-        isSameDeclaration(existing, slot)
-      )
-        exports.set(name, existing);
-      else this.findings.report(definedTwice({ kind: 'name', text: name, span: at.span }, existing.entry));
-    }
-  }
-}
-
-/** Marks the definitions that a built-in community module has gathered so far. A spec may reuse their names. */
-function markOrigin({ scope, exports }: Elaboration, origin: NonNullable<Slot['origin']>): void {
-  for (const [name, slot] of exports) {
-    if (slot.entry.kind === 'variable' || (origin === 'library' && slot.origin !== undefined)) continue;
-    const marked: Slot = { ...slot, shadowable: true, origin };
-    scope.import(name, marked);
-    exports.set(name, marked);
-  }
-}
-
-/** True if an imported name takes the place of one in scope. A community module's name gives way where SANY's would clash. */
-function replaces(slot: Slot, existing: Slot): boolean {
-  if (existing.origin === undefined) return existing.shadowable || existing.entry.kind === 'hidden';
-  if (existing.origin === 'passedOn') return slot.origin !== 'passedOn';
-  const parameters = ({ entry }: Slot): string | false => isSymbol(entry) && parameterAritiesOf(entry).join();
-  const isDefinition = ['operator', 'function'].includes(slot.entry.kind);
-  const isTwin = isDefinition && existing.entry !== slot.entry && parameters(existing) === parameters(slot);
-  // Resources gains names in new versions, and TLC does not know it.
-  const source = existing.entry.span?.source;
-  const isOfResources = source?.name === 'Resources.tla' && isOfLibrary(source);
-  return slot.origin === undefined && (!isTwin || isOfResources);
 }
 
 /** The root scope of every module. It has `defaultInitValue`, which pcal.trans declares for uninitialised variables. */
@@ -676,14 +617,4 @@ function passedTo(name: string, from: Elaboration): readonly OperatorParameter[]
 
 function findNested(name: string, from: Elaboration | undefined): NestedModule | undefined {
   return from === undefined ? undefined : (from.nested.get(name) ?? findNested(name, from.parent));
-}
-
-function isSameDeclaration(a: Slot, b: Slot): boolean {
-  const place = a.declared ?? a.entry.span;
-  return place !== undefined && isSamePlace(b.declared ?? b.entry.span, place);
-}
-
-function sameArity(a: Slot, b: Slot): boolean {
-  if (!isSymbol(a.entry) || !isSymbol(b.entry)) return false;
-  return arityOf(a.entry) - a.instanceParams === arityOf(b.entry) - b.instanceParams;
 }

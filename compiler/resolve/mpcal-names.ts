@@ -1,14 +1,8 @@
-import type {
-  Algorithm,
-  ArchetypeDefinition,
-  Parameter,
-  ProcedureDefinition,
-  StateVariable,
-} from '../syntax/index.ts';
 import { byName } from '../syntax/index.ts';
-import type { ArchetypeParameterSymbol, VariableSymbol } from './symbols.ts';
+import type { Algorithm, ArchetypeDefinition, Parameter, ProcedureDefinition, StateVariable } from '../syntax/index.ts';
 import { disambiguate } from './disambiguate.ts';
 import type { Declared } from './disambiguate.ts';
+import type { ArchetypeParameterSymbol, VariableSymbol } from './symbols.ts';
 
 type Declaration = Parameter | StateVariable;
 
@@ -24,7 +18,7 @@ interface Local extends Declared {
  * procedure parameters win over procedure variables, and those over process variables. Archetypes without instances
  * contribute no variables. The procedures of built-in modules come last, so they take no name from the spec.
  */
-export function modularNames(
+export function mpcalNames(
   algorithm: Algorithm,
   isDefined: (name: string) => boolean,
 ): ReadonlyMap<Declaration, string> {
@@ -109,7 +103,7 @@ export function isPlusCalProcedure({ span }: ProcedureDefinition, algorithm: Alg
 }
 
 /** The names of the variables that instances pass to a `ref` parameter. */
-export function givenFor(param: Parameter, { archetypes, instances }: Algorithm): readonly string[] {
+export function variablesPassedTo(param: Parameter, { archetypes, instances }: Algorithm): readonly string[] {
   const archetype = archetypes.find(({ params }) => params.includes(param));
   const position = archetype?.params.indexOf(param) ?? -1;
   const args = instances

@@ -1,95 +1,27 @@
-import { errorAt, fewSearches, insertAfter, nameHint, relatedAt, warningAt } from '../diagnostics/index.ts';
-import type { Diagnostic, Fix, RelatedSpan } from '../diagnostics/index.ts';
+import { errorAt, insertAfter, nameHint, relatedAt, warningAt } from '../diagnostics/index.ts';
+import type { Diagnostic, Fix } from '../diagnostics/index.ts';
 import { spanText, startsIn } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
-import type { Allowance, AnnotationComment, InstanceDefinition, Module, Name } from '../syntax/index.ts';
-import { usedTooEarly } from './forward-references.ts';
-import type { NameObserver } from './observer.ts';
+import type { Module, Name } from '../syntax/index.ts';
+import { forwardReference } from './forward-references.ts';
+import type { Resolution } from './resolution.ts';
+import { isSymbol } from './scope.ts';
 import type { Entry, Scope, Slot } from './scope.ts';
-import { catalogueRow, libraryModuleWith, modulesThatDefine, standardModule } from './standard-modules.ts';
-import type {
-  Bindings,
-  DefinitionSymbol,
-  InstanceSubstitution,
-  MacroOperators,
-  OperatorDefinitionSymbol,
-  Symbol,
-} from './symbols.ts';
-
-/** Collects the resolver's bindings and diagnostics. */
-export class Findings {
-  readonly references = new Map<object, Symbol>();
-  readonly declarations = new Map<Name, Symbol>();
-  readonly letInstances = new Map<InstanceDefinition, readonly DefinitionSymbol[]>();
-  readonly derived = new Map<DefinitionSymbol['definition'], OperatorDefinitionSymbol[]>();
-  readonly substitutions: InstanceSubstitution[] = [];
-  readonly macroOperators = new Map<Name, MacroOperators>();
-  readonly diagnostics: Diagnostic[] = [];
-  /** Those of the loaded modules, without the root's. */
-  readonly allowances: Allowance[] = [];
-  readonly annotations: AnnotationComment[] = [];
-  /** The candidate that a misspelt word most likely means. */
-  readonly closest = fewSearches();
-  readonly observer: NameObserver | undefined;
-  /** The module whose units are being resolved. */
-  module: Module | undefined;
-
-  constructor(observer?: NameObserver) {
-    this.observer = observer;
-  }
-
-  /** Looks up a name that the text mentions or implies at `span`. */
-  find(text: string, span: Span, scope: Scope): Slot | undefined {
-    const slot = scope.find(text);
-    this.observer?.used(text, span, slot, () => scope.usable());
-    return slot;
-  }
-
-  bindings(): Bindings {
-    const { references, declarations, letInstances, derived, substitutions, macroOperators } = this;
-    return { references, declarations, letInstances, derived, substitutions, macroOperators };
-  }
-
-  report(...diagnostics: readonly Diagnostic[]): void {
-    this.diagnostics.push(...diagnostics);
-  }
-
-  /** Runs `resolve`, keeping its bindings but discarding its diagnostics. */
-  silently<T>(resolve: () => T): T {
-    const before = this.diagnostics.length;
-    const result = resolve();
-    this.diagnostics.length = before;
-    return result;
-  }
-
-  /** Adds a related span to the diagnostics from index `before` on that lie in `region`. */
-  relate(before: number, region: Span, place: RelatedSpan): void {
-    for (let index = before; index < this.diagnostics.length; index++) {
-      const diagnostic = this.diagnostics[index];
-      if (diagnostic === undefined || diagnostic.span.source !== region.source) continue;
-      if (diagnostic.span.start < region.start || diagnostic.span.end > region.end) continue;
-      this.diagnostics[index] = { ...diagnostic, related: [...diagnostic.related, place] };
-    }
-  }
-}
-
-export function isSymbol(entry: Entry): entry is Symbol {
-  return entry.kind !== 'instance' && entry.kind !== 'hidden' && entry.kind !== 'special';
-}
+import { libraryModuleWith, modulesThatDefine } from './standard-modules.ts';
 
 /**
  * Looks up a name. Reports it and returns undefined if it is unknown (MP201) or hidden (MP209). A name that may come
  * from a missing module is not reported.
  */
-export function findForUse(text: string, span: Span, scope: Scope, findings: Findings): Slot | undefined {
-  const slot = findings.find(text, span, scope);
+export function findForUse(text: string, span: Span, scope: Scope, resolution: Resolution): Slot | undefined {
+  const slot = resolution.find(text, span, scope);
   if (slot === undefined) {
-    if (!scope.isIncomplete()) findings.report(unknownName(text, span, scope, findings));
+    if (!scope.isIncomplete()) resolution.report(unknownName(text, span, scope, resolution));
     return undefined;
   }
   const { entry } = slot;
   if (entry.kind === 'hidden') {
-    findings.report(
+    resolution.report(
       errorAt('MP209', span, entry.message, {
         related: relatedAt(entry.span, 'declared here'),
         ...(entry.hint === undefined ? {} : { hint: entry.hint }),
@@ -100,9 +32,9 @@ export function findForUse(text: string, span: Span, scope: Scope, findings: Fin
   return slot;
 }
 
-function unknownName(text: string, span: Span, scope: Scope, findings: Findings): Diagnostic {
+function unknownName(text: string, span: Span, scope: Scope, resolution: Resolution): Diagnostic {
   // The search walks the module, so only the first errors get it.
-  const early = findings.diagnostics.length < 10 ? usedTooEarly(text, span, findings.module) : undefined;
+  const early = resolution.diagnostics.length < 10 ? forwardReference(text, span, resolution.module) : undefined;
   if (early !== undefined) return early;
   const what = text === '-.' ? 'Unary minus' : text;
   const modules = modulesThatDefine(text);
@@ -111,15 +43,15 @@ function unknownName(text: string, span: Span, scope: Scope, findings: Findings)
     const choice = modules.length > 1 ? modules.slice(0, 3).join(' or ') : module;
     return errorAt('MP201', span, `${what} is not defined.`, {
       hint: `Add ${choice} to EXTENDS.`,
-      fix: extending(module, findings.module, span),
+      fix: extendsFix(module, resolution.module, span),
     });
   }
-  const near = findings.closest(text, () => scope.names());
+  const near = resolution.closest(text, () => scope.names());
   const library = libraryModuleWith(text);
   if (near === undefined && library !== undefined)
     return errorAt('MP201', span, `${what} is not defined.`, {
       hint: `Define it, or add ${library} to EXTENDS.`,
-      fix: extending(library, findings.module, span),
+      fix: extendsFix(library, resolution.module, span),
     });
   const otherwise =
     text === 'Done'
@@ -129,7 +61,7 @@ function unknownName(text: string, span: Span, scope: Scope, findings: Findings)
 }
 
 /** Adds a module to the EXTENDS of the module that contains `use`. */
-export function extending(added: string, module: Module | undefined, use: Span): Fix | undefined {
+export function extendsFix(added: string, module: Module | undefined, use: Span): Fix | undefined {
   if (module === undefined || !startsIn(use, module.span)) return undefined;
   const title = `Add ${added} to EXTENDS`;
   const last = module.extends.findLast(({ text, span }) => spanText(span) === text);
@@ -148,22 +80,22 @@ export function declare(
   name: Name,
   symbol: Entry,
   scope: Scope,
-  findings: Findings,
+  resolution: Resolution,
   options: { readonly shadowable?: boolean; readonly hides?: boolean; readonly instanceParams?: number } = {},
 ): void {
   const clash = clashOf(name.text, scope, options.hides ?? false);
-  if (clash !== undefined && clash !== symbol) findings.report(definedTwice(name, clash));
-  else if (options.hides !== true) warnOfTranslation(name, scope, findings);
+  if (clash !== undefined && clash !== symbol) resolution.report(definedTwice(name, clash));
+  else if (options.hides !== true) warnOfTranslation(name, scope, resolution);
   scope.define(name.text, symbol, options);
-  findings.observer?.declared(name, symbol);
-  if (isSymbol(symbol)) findings.declarations.set(name, symbol);
+  resolution.observer?.declared(name, symbol);
+  if (isSymbol(symbol)) resolution.declarations.set(name, symbol);
 }
 
 /** Warns if the translation of plain PlusCal defines this name for a process, label or procedure. */
-function warnOfTranslation(name: Name, scope: Scope, findings: Findings): void {
+function warnOfTranslation(name: Name, scope: Scope, resolution: Resolution): void {
   const translates = scope.find(name.text)?.translates;
   if (translates === undefined) return;
-  findings.report(
+  resolution.report(
     warningAt(
       'MP908',
       name.span,
@@ -195,57 +127,4 @@ export function definedTwice(name: Name, earlier: Entry): Diagnostic {
     related: relatedAt(earlier.span, 'defined here'),
     hint: 'Choose another name.',
   });
-}
-
-/** The number of arguments that a symbol takes. */
-export function arityOf(symbol: Symbol): number {
-  switch (symbol.kind) {
-    case 'constant':
-    case 'standard':
-    case 'parameter':
-    case 'translation':
-      return symbol.arity;
-    case 'operator':
-      return symbol.params.length;
-    case 'function':
-    case 'bound':
-    case 'variable':
-    case 'archetypeParameter':
-    case 'self':
-      return 0;
-  }
-}
-
-/** The arity each argument of a symbol must have (0: a value). */
-export function parameterAritiesOf(symbol: Symbol): readonly number[] {
-  if (symbol.kind === 'operator') return symbol.params.map((param) => param.arity);
-  if (symbol.kind === 'standard') {
-    const { module, name, isFormer } = symbol;
-    return (
-      (isFormer ? catalogueRow(module, name)?.former?.params : standardModule(module)?.operators[name]) ?? []
-    );
-  }
-  return new Array<number>(arityOf(symbol)).fill(0);
-}
-
-/** Describes a symbol in the user's terms. */
-export function describe(symbol: Symbol): string {
-  switch (symbol.kind) {
-    case 'constant':
-      return `constant ${symbol.name}`;
-    case 'operator':
-    case 'standard':
-    case 'translation':
-      return `operator ${symbol.name}`;
-    case 'function':
-      return `function ${symbol.name}`;
-    case 'parameter':
-    case 'archetypeParameter':
-      return `parameter ${symbol.name}`;
-    case 'variable':
-      return `variable ${symbol.name}`;
-    case 'bound':
-    case 'self':
-      return symbol.name;
-  }
 }

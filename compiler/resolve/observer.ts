@@ -1,8 +1,8 @@
 /** The resolver's report on names, for editors. Bindings are keyed by nodes of copied trees, but these events by spans. */
 import type { Span } from '../source/index.ts';
 import type { AnnotationComment, MacroDefinition, Module, Name } from '../syntax/index.ts';
+import type { AnnotationTarget } from './resolved-spec.ts';
 import type { Entry, Scope, Slot } from './scope.ts';
-import type { AnnotationTarget } from './symbols.ts';
 
 /**
  * Text that is copied, as in macros and instances, causes one event for each copy. A scope grows after the event, so
@@ -15,7 +15,7 @@ export interface NameObserver {
    * `slot` is undefined for an unknown name, and `candidates` lists the names that could stand in its place. If `span`
    * has another text, the name is implied there: INSTANCE without WITH implies the constants of its module.
    */
-  used(text: string, span: Span, slot: Slot | undefined, candidates: () => Iterable<Slotted>): void;
+  used(text: string, span: Span, slot: Slot | undefined, candidates: () => Iterable<NamedSlot>): void;
   annotated(comment: AnnotationComment, target: AnnotationTarget): void;
   /** The resolver passes over text that did not parse. */
   skipped(span: Span, scope: Scope): void;
@@ -23,4 +23,4 @@ export interface NameObserver {
   deferred(macro: MacroDefinition, scope: Scope): void;
 }
 
-export type Slotted = readonly [name: string, slot: Slot];
+export type NamedSlot = readonly [name: string, slot: Slot];

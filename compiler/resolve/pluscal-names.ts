@@ -12,7 +12,7 @@ interface Entry {
 }
 
 /** The module-level names of a PlusCal algorithm, whose locals and labels all share one namespace. */
-export interface VisibleNames {
+export interface PlusCalNames {
   /** The module-level name of a variable or parameter. */
   readonly of: (declaration: { readonly name: Name }) => string;
   /** The new names of a body's renamed labels. */
@@ -24,7 +24,7 @@ export interface VisibleNames {
  * Globals keep their names. The others are ordered by kind (labels, procedures, processes, variables, parameters) and
  * then by position, and the last keeps its name.
  */
-export function visibleNames(algorithm: Algorithm): VisibleNames {
+export function pluscalNames(algorithm: Algorithm): PlusCalNames {
   const bodies = [...algorithm.procedures, ...algorithm.processes];
   const labels = bodies.map(
     ({ name, body }) => [body, entries(distinct(labelsIn(body)), name.text)] as const,

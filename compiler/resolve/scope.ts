@@ -25,6 +25,10 @@ export interface SpecialEntry {
 }
 export type Entry = Symbol | InstanceEntry | HiddenEntry | SpecialEntry;
 
+export function isSymbol(entry: Entry): entry is Symbol {
+  return entry.kind !== 'instance' && entry.kind !== 'hidden' && entry.kind !== 'special';
+}
+
 export interface Slot {
   readonly entry: Entry;
   /** True if an inner binding may reuse the name. Otherwise that is an error, as in SANY. */

@@ -1,7 +1,7 @@
 import { builtInModules } from '../../catalogue/index.ts';
 import type { StandardOperator } from '../../catalogue/index.ts';
-import { furtherModules, furtherOperators } from './unimplemented-modules.ts';
 import { libraryModules } from './library.ts';
+import { unimplementedModules, unimplementedOperators } from './unimplemented-modules.ts';
 
 /** A module that needs no file. Each operator maps to the arities of its parameters: `[0, 1]` for `SelectSeq(s, Test(_))`. */
 export interface StandardModule {
@@ -26,9 +26,9 @@ export const standardModules: Readonly<Record<string, StandardModule>> = Object.
 
 /** The operators of the runtime, together with the operators and modules that only resolve. */
 const knownModules: ReadonlyMap<string, StandardModule> = new Map([
-  ...Object.entries(furtherModules),
+  ...Object.entries(unimplementedModules),
   ...implementedModules.map(([name, module]) => {
-    const operators = { ...furtherOperators[name], ...module.operators };
+    const operators = { ...unimplementedOperators[name], ...module.operators };
     return [name, { ...module, operators }] as const;
   }),
 ]);

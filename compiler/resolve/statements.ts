@@ -1,50 +1,40 @@
 import { errorAt, warningAt } from '../diagnostics/index.ts';
 import { listsIn, mapInnerStatements } from '../syntax/index.ts';
-import type {
-  AssignStatement,
-  AssignmentTarget,
-  BlockStatement,
-  CallArgument,
-  Expression,
-  MacroCallStatement,
-  MacroDefinition,
-  SingleAssignment,
-  Statement,
-  WithStatement,
-} from '../syntax/index.ts';
+import type { AssignmentTarget, AssignStatement, BlockStatement, CallArgument, Expression, MacroCallStatement, MacroDefinition, SingleAssignment, Statement, WithStatement } from '../syntax/index.ts';
 import { isPartOfCall } from './added-labels.ts';
 import type { ExpressionResolver } from './expressions.ts';
-import { ExpansionBudget, checkMacroCall, endlessMacros, expandMacro } from './macros.ts';
-import { declare, findForUse, isSymbol } from './names.ts';
-import type { Findings } from './names.ts';
+import { checkMacroCall, endlessMacros } from './macro-checks.ts';
+import { expandMacro, ExpansionBudget } from './macros.ts';
+import { declare, findForUse } from './names.ts';
 import { oldValueIn, readOf, withOldValue } from './old-values.ts';
-import { Scope } from './scope.ts';
+import type { Resolution } from './resolution.ts';
+import { isSymbol, Scope } from './scope.ts';
 
 /** Binds the names of statements and expands macro calls. */
 export class StatementResolver {
   private readonly expressions: ExpressionResolver;
-  private readonly findings: Findings;
+  private readonly resolution: Resolution;
   private readonly macros: ReadonlyMap<string, MacroDefinition>;
   private readonly endless: ReadonlySet<string>;
   private readonly budget = new ExpansionBudget();
   /** True in MPCal, where `with` may shadow names. In PlusCal, the rules of the translated module apply. */
-  private readonly modular: boolean;
+  private readonly isMpcal: boolean;
   /** The targets and ref arguments named by a macro argument, each with the call in whose scope the name resolves. */
-  private readonly foreignNames = new Map<object, object>();
+  private readonly callsOfTargets = new Map<object, object>();
   /** Targets and ref arguments whose name is known to be wrong. */
   private readonly broken = new Set<object>();
 
   constructor(
     expressions: ExpressionResolver,
-    findings: Findings,
+    resolution: Resolution,
     macros: ReadonlyMap<string, MacroDefinition>,
-    modular: boolean,
+    isMpcal: boolean,
   ) {
     this.expressions = expressions;
-    this.findings = findings;
+    this.resolution = resolution;
     this.macros = macros;
     this.endless = endlessMacros(macros);
-    this.modular = modular;
+    this.isMpcal = isMpcal;
   }
 
   all(statements: readonly Statement[], scope: Scope): readonly Statement[] {
@@ -90,7 +80,7 @@ export class StatementResolver {
       case 'goto':
         return statement;
       case 'errorStatement':
-        this.findings.observer?.skipped(statement.span, scope);
+        this.resolution.observer?.skipped(statement.span, scope);
         return statement;
     }
   }
@@ -105,10 +95,10 @@ export class StatementResolver {
         name,
         { kind: 'bound', name: name.text, span: name.span, binder: 'with' },
         inner,
-        this.findings,
+        this.resolution,
         {
-          shadowable: this.modular,
-          hides: this.modular,
+          shadowable: this.isMpcal,
+          hides: this.isMpcal,
         },
       );
     }
@@ -134,11 +124,11 @@ export class StatementResolver {
     if (at === undefined) return value;
     if (target.path.length === 0) {
       const message = '`@` cannot be used in an assignment to a whole variable.';
-      this.findings.report(errorAt('MP103', at, message, { hint: `Write ${target.name.text}.` }));
+      this.resolution.report(errorAt('MP103', at, message, { hint: `Write ${target.name.text}.` }));
       return { kind: 'error', span: value.span };
     }
-    if (!this.modular) return value;
-    const call = this.foreignNames.get(target);
+    if (!this.isMpcal) return value;
+    const call = this.callsOfTargets.get(target);
     return withOldValue(value, (span) => {
       const name = { ...target.name, span };
       const variable: Expression =
@@ -166,13 +156,13 @@ export class StatementResolver {
 
   private named(node: AssignmentTarget | Extract<CallArgument, { kind: 'refArgument' }>, scope: Scope): void {
     if (this.broken.has(node)) return;
-    const entry = findForUse(node.name.text, node.name.span, this.scopeOf(node, scope), this.findings)?.entry;
+    const entry = findForUse(node.name.text, node.name.span, this.scopeOf(node, scope), this.resolution)?.entry;
     if (entry === undefined) return;
     if (isSymbol(entry)) {
-      this.findings.references.set(node, entry);
+      this.resolution.references.set(node, entry);
       return;
     }
-    this.findings.report(
+    this.resolution.report(
       errorAt('MP501', node.name.span, `${node.name.text} is not a variable.`, {
         hint: 'Assign to a variable of the algorithm or of the process.',
       }),
@@ -180,7 +170,7 @@ export class StatementResolver {
   }
 
   private scopeOf(node: object, scope: Scope): Scope {
-    const call = this.foreignNames.get(node);
+    const call = this.callsOfTargets.get(node);
     return call === undefined ? scope : this.expressions.scopeOfCall(call);
   }
 
@@ -191,7 +181,7 @@ export class StatementResolver {
   private macroCall(call: MacroCallStatement, scope: Scope): Statement {
     const macro = this.macros.get(call.macro.text);
     const problem = checkMacroCall(call, this.macros);
-    if (problem !== undefined) this.findings.report(problem);
+    if (problem !== undefined) this.resolution.report(problem);
     if (
       macro === undefined ||
       problem !== undefined ||
@@ -203,13 +193,13 @@ export class StatementResolver {
     }
     this.expressions.callScopes.set(call, scope);
     // The expansion lacks the arguments that the macro does not use.
-    for (const { span } of call.args) this.findings.observer?.skipped(span, scope);
+    for (const { span } of call.args) this.resolution.observer?.skipped(span, scope);
     const expansion = expandMacro(macro, call.args, call);
-    for (const [node, foreign] of expansion.foreignNames) this.foreignNames.set(node, foreign);
+    for (const [node, foreign] of expansion.callsOfTargets) this.callsOfTargets.set(node, foreign);
     for (const node of expansion.broken) this.broken.add(node);
-    this.findings.report(...expansion.diagnostics);
-    if (!this.modular && hasTailCall(macro.body))
-      this.findings.report(
+    this.resolution.report(...expansion.diagnostics);
+    if (!this.isMpcal && hasTailCall(macro.body))
+      this.resolution.report(
         warningAt(
           'MP908',
           { ...call.span, start: call.macro.span.start },
@@ -220,11 +210,11 @@ export class StatementResolver {
         ),
       );
     const tooLarge = this.budget.enter(call, expansion.body);
-    if (tooLarge !== undefined) this.findings.report(tooLarge);
-    const before = this.findings.diagnostics.length;
+    if (tooLarge !== undefined) this.resolution.report(tooLarge);
+    const before = this.resolution.diagnostics.length;
     const body = this.all(expansion.body, new Scope(scope, { fresh: true }));
     this.budget.leave();
-    this.findings.relate(before, macro.span, { span: call.span, message: 'in the expansion of this call' });
+    this.resolution.relate(before, macro.span, { span: call.span, message: 'in the expansion of this call' });
     const block: BlockStatement = { kind: 'block', span: call.span, label: call.label, body };
     return call.isFair === true ? { ...block, isFair: true } : block;
   }

@@ -2,7 +2,7 @@ import type { Span } from '../source/index.ts';
 import type { Application, Argument, CaseArm, Except, Expression, Name } from '../syntax/index.ts';
 import { boundNames, patternNames } from './binders.ts';
 import { copyTree } from './copy.ts';
-import { applyArgument, bareName } from './instance-copies.ts';
+import { applyArgument, useOfName } from './instance-copies.ts';
 import { withOldValue } from './old-values.ts';
 
 /** `OTHER -> e`: an arm without a condition. */
@@ -16,7 +16,7 @@ interface OtherArm {
 export type Part = Argument | CaseArm | OtherArm;
 
 /** Strips parentheses and labels from a part. */
-export function whole(part: Part): Part {
+export function unwrapped(part: Part): Part {
   let inner = part;
   while (inner.kind === 'parenthesized' || inner.kind === 'labelled')
     inner = inner.kind === 'labelled' ? inner.body : inner.inner;
@@ -140,7 +140,7 @@ export function operatorPart(
   part: Part,
   arityOf: (application: Application) => number,
 ): { readonly names: readonly Name[]; readonly body: Expression } | undefined {
-  const operator = whole(part);
+  const operator = unwrapped(part);
   if (operator.kind === 'lambda') return { names: operator.params, body: operator.body };
   if (operator.kind !== 'operatorSymbol' && operator.kind !== 'application') return undefined;
   if (operator.kind === 'application' && operator.args.length > 0) return undefined;
@@ -152,11 +152,11 @@ export function operatorPart(
     text: `argument${index + 1}!`,
     span,
   }));
-  return { names, body: applyArgument(operator, names.map(bareName), span) };
+  return { names, body: applyArgument(operator, names.map(useOfName), span) };
 }
 
 /** Describes a part in a message. */
-export function partsText(part: Part): string {
+export function describePart(part: Part): string {
   return names[part.kind] ?? 'this part';
 }
 

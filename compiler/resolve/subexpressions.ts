@@ -8,28 +8,29 @@
  *
  *     Op!2!()(a, x) == x > a
  *
- * `Walk` follows the path, collecting the bound names as parameters and the LETs that must wrap the body. The body is
+ * `PathWalker` follows the path, collecting the bound names as parameters and the LETs that must wrap the body. The body is
  * a copy and is resolved again. That is done silently, because its errors were reported for the original.
  */
 import { errorAt, relatedAt } from '../diagnostics/index.ts';
 import type { Span } from '../source/index.ts';
 import { plainDefinition } from '../syntax/index.ts';
 import type { Definition, Expression, LetExpression, Name, OperatorParameter } from '../syntax/index.ts';
+import { arityOf } from './arity.ts';
 import { copyTree } from './copy.ts';
 import { parameterSymbol } from './expressions.ts';
 import type { ExpressionResolver, ResolveLet, Subexpression } from './expressions.ts';
-import { bareName } from './instance-copies.ts';
-import { findLabel } from './subexpression-labels.ts';
-import { arityOf, declare, isSymbol } from './names.ts';
-import type { Findings } from './names.ts';
-import { boundPart, operatorPart, partCount, partsText, positionedPart, whole } from './subexpression-parts.ts';
-import type { Part } from './subexpression-parts.ts';
-import { Scope } from './scope.ts';
+import { useOfName } from './instance-copies.ts';
+import { declare } from './names.ts';
+import type { Resolution } from './resolution.ts';
+import { isSymbol, Scope } from './scope.ts';
 import type { InstanceEntry } from './scope.ts';
+import { findLabel } from './subexpression-labels.ts';
+import { boundPart, describePart, operatorPart, partCount, positionedPart, unwrapped } from './subexpression-parts.ts';
+import type { Part } from './subexpression-parts.ts';
 import type { DefinitionSymbol, OperatorDefinitionSymbol, OperatorParameterSymbol } from './symbols.ts';
 
 /** The context of a definition, which its derived operators share. */
-export interface DefinitionPlace {
+export interface DefinitionSite {
   readonly scope: Scope;
   readonly level: 'top' | 'let';
   /** Called for every operator derived in this context. */
@@ -37,36 +38,36 @@ export interface DefinitionPlace {
 }
 
 /** The context and derived operators of a fully resolved definition. */
-interface Home {
-  readonly context: DefinitionPlace;
+interface DefinitionRecord {
+  readonly context: DefinitionSite;
   readonly found: Map<string, Subexpression>;
   /** The paths being looked up, to stop on a part that names itself. That error was reported for the original. */
-  readonly underWay: Set<string>;
+  readonly inProgress: Set<string>;
 }
 
 /** Creates and caches the derived operators. */
 export class SubexpressionNames {
-  private readonly findings: Findings;
+  private readonly resolution: Resolution;
   private readonly expressions: ExpressionResolver;
   private readonly resolveLet: ResolveLet;
-  private readonly homes = new Map<DefinitionSymbol, Home>();
+  private readonly records = new Map<DefinitionSymbol, DefinitionRecord>();
 
-  constructor(findings: Findings, expressions: ExpressionResolver, resolveLet: ResolveLet) {
-    this.findings = findings;
+  constructor(resolution: Resolution, expressions: ExpressionResolver, resolveLet: ResolveLet) {
+    this.resolution = resolution;
     this.expressions = expressions;
     this.resolveLet = resolveLet;
   }
 
   /** Registers a definition once it is fully resolved. */
-  completed(symbol: DefinitionSymbol, context: DefinitionPlace): void {
-    this.homes.set(symbol, { context, found: new Map(), underWay: new Set() });
+  completed(symbol: DefinitionSymbol, context: DefinitionSite): void {
+    this.records.set(symbol, { context, found: new Map(), inProgress: new Set() });
   }
 
   /** Selects the subexpression at `path`, or reports MP212. `at` is the occurrence of the definition's name. */
   select(base: DefinitionSymbol, at: Name, path: readonly Name[]): Subexpression | undefined {
-    const home = this.homes.get(base);
-    if (home === undefined) {
-      this.findings.report(
+    const record = this.records.get(base);
+    if (record === undefined) {
+      this.resolution.report(
         errorAt(
           'MP212',
           at.span,
@@ -80,28 +81,28 @@ export class SubexpressionNames {
       return undefined;
     }
     const key = path.map(({ text }) => (text === '@' || text === '' ? '()' : text)).join('!');
-    const known = home.found.get(key);
+    const known = record.found.get(key);
     if (known !== undefined) return known;
-    if (home.underWay.has(key)) return undefined;
-    home.underWay.add(key);
-    const found = this.look(base, home, at, path, key);
-    home.underWay.delete(key);
+    if (record.inProgress.has(key)) return undefined;
+    record.inProgress.add(key);
+    const found = this.derive(base, record, at, path, key);
+    record.inProgress.delete(key);
     return found;
   }
 
-  private look(
+  private derive(
     base: DefinitionSymbol,
-    home: Home,
+    record: DefinitionRecord,
     at: Name,
     path: readonly Name[],
     key: string,
   ): Subexpression | undefined {
-    const { walk, reached } = this.findings.silently(() => {
-      const walk = new Walk(this.findings, this.resolveLet, this.homes, base, home.context.scope);
-      return { walk, reached: walk.along(at, path) };
+    const { walker, reached } = this.resolution.silently(() => {
+      const walker = new PathWalker(this.resolution, this.resolveLet, this.records, base, record.context.scope);
+      return { walker, reached: walker.along(at, path) };
     });
     if ('message' in reached) {
-      this.findings.report(
+      this.resolution.report(
         errorAt('MP212', reached.span, reached.message, {
           ...(base.span === undefined
             ? {}
@@ -111,23 +112,23 @@ export class SubexpressionNames {
       );
       return undefined;
     }
-    const found = this.define(base, home, key, walk, reached.body);
-    home.found.set(key, found);
+    const found = this.define(base, record, key, walker, reached.body);
+    record.found.set(key, found);
     return found;
   }
 
   private define(
     base: DefinitionSymbol,
-    { context }: Home,
+    { context }: DefinitionRecord,
     key: string,
-    walk: Walk,
+    walker: PathWalker,
     part: Expression,
   ): Subexpression {
     const inner = copyTree(part);
-    this.findings.silently(() => {
-      this.expressions.expression(inner, walk.scope);
+    this.resolution.silently(() => {
+      this.expressions.expression(inner, walker.scope);
     });
-    const body = walk.lets.reduceRight<Expression>(
+    const body = walker.lets.reduceRight<Expression>(
       (around, definitions) => ({ kind: 'let', definitions, body: around, span: part.span }),
       inner,
     );
@@ -136,26 +137,26 @@ export class SubexpressionNames {
       kind: 'operator',
       name: name.text,
       span: part.span,
-      definition: { ...plainDefinition(name, body, part.span), local: true, params: walk.params },
-      params: walk.symbols,
+      definition: { ...plainDefinition(name, body, part.span), local: true, params: walker.params },
+      params: walker.symbols,
       level: context.level,
       recursive: false,
     };
-    this.findings.declarations.set(name, symbol);
+    this.resolution.declarations.set(name, symbol);
     context.derived(base, symbol);
-    return { symbol, counts: walk.counts };
+    return { symbol, counts: walker.counts };
   }
 }
 
 /** The reason why a path is invalid. */
-interface Failure {
+interface InvalidPath {
   readonly span: Span;
   readonly message: string;
   readonly hint?: string | undefined;
 }
 
 /** Follows a path from a definition to one of its parts. */
-class Walk {
+class PathWalker {
   /** The scope of the current part. */
   scope: Scope;
   readonly params: OperatorParameter[] = [];
@@ -163,30 +164,30 @@ class Walk {
   /** Resolved copies of the LET definitions along the path, outermost first. */
   readonly lets: (readonly Definition[])[] = [];
   readonly counts: number[] = [];
-  private readonly findings: Findings;
+  private readonly resolution: Resolution;
   private readonly resolveLet: ResolveLet;
-  private readonly homes: ReadonlyMap<DefinitionSymbol, Home>;
+  private readonly records: ReadonlyMap<DefinitionSymbol, DefinitionRecord>;
   private part: Part | undefined;
   private instance: InstanceEntry | undefined;
   /** True if the current part is the whole body of a definition. */
   private isBody = true;
 
   constructor(
-    findings: Findings,
+    resolution: Resolution,
     resolveLet: ResolveLet,
-    homes: ReadonlyMap<DefinitionSymbol, Home>,
+    records: ReadonlyMap<DefinitionSymbol, DefinitionRecord>,
     base: DefinitionSymbol,
     scope: Scope,
   ) {
-    this.findings = findings;
+    this.resolution = resolution;
     this.resolveLet = resolveLet;
-    this.homes = homes;
+    this.records = records;
     this.scope = scope;
     this.enter(base, scope);
     this.counts.push(this.params.length);
   }
 
-  along(at: Name, path: readonly Name[]): { readonly body: Expression } | Failure {
+  along(at: Name, path: readonly Name[]): { readonly body: Expression } | InvalidPath {
     let last = at;
     for (const step of path) {
       const before = this.params.length;
@@ -199,7 +200,7 @@ class Walk {
   }
 
   /** Returns the part as an expression. An operator argument is applied to new parameters. */
-  private end(last: Name): { readonly body: Expression } | Failure {
+  private end(last: Name): { readonly body: Expression } | InvalidPath {
     const { part } = this;
     if (part === undefined)
       return { span: last.span, message: `${last.text} is an instance of a module, not a value.` };
@@ -211,7 +212,7 @@ class Walk {
       };
     }
     const operator = operatorPart(part, (application) => {
-      const symbol = this.findings.references.get(application);
+      const symbol = this.resolution.references.get(application);
       return symbol === undefined ? 0 : arityOf(symbol);
     });
     if (operator === undefined) return { body: part as Expression };
@@ -222,7 +223,7 @@ class Walk {
     return { body: operator.body };
   }
 
-  private step(step: Name): Failure | undefined {
+  private step(step: Name): InvalidPath | undefined {
     if (this.instance !== undefined) return this.member(step, this.instance);
     const { text } = step;
     if (text === ':') {
@@ -230,19 +231,19 @@ class Walk {
       return { span: step.span, message: '`!:` can only follow the name of an operator.' };
     }
     this.isBody = false;
-    const part = this.part === undefined ? undefined : whole(this.part);
+    const part = this.part === undefined ? undefined : unwrapped(this.part);
     if (part === undefined) return { span: step.span, message: 'There is nothing to select from.' };
     if (text === '' || text === '@') return this.bound(part, step);
     if (/^[0-9]+$/.test(text) || text === '<<' || text === '>>') return this.position(part, step);
     return this.named(part, this.part ?? part, step);
   }
 
-  private bound(part: Part, step: Name): Failure | undefined {
+  private bound(part: Part, step: Name): InvalidPath | undefined {
     const found = boundPart(part);
     if (found === undefined) {
       return {
         span: step.span,
-        message: `\`!${step.text === '' ? '(...)' : step.text}\` needs bound names, but ${partsText(part)} binds none.`,
+        message: `\`!${step.text === '' ? '(...)' : step.text}\` needs bound names, but ${describePart(part)} binds none.`,
       };
     }
     this.bind(found.names);
@@ -250,13 +251,13 @@ class Walk {
     return undefined;
   }
 
-  private position(part: Part, step: Name): Failure | undefined {
+  private position(part: Part, step: Name): InvalidPath | undefined {
     const count = partCount(part);
     const { text } = step;
     if ((text === '<<' || text === '>>') && (count < 1 || count > 2)) {
       return {
         span: step.span,
-        message: `\`!${text}\` needs one or two operands, but ${partsText(part)} has ${count}.`,
+        message: `\`!${text}\` needs one or two operands, but ${describePart(part)} has ${count}.`,
         hint: count > 2 ? 'Select it by its number: `!1`, `!2`, ...' : undefined,
       };
     }
@@ -264,30 +265,30 @@ class Walk {
     if (position < 1 || position > count) {
       const range =
         count === 0 ? 'has no numbered parts' : count === 1 ? 'has only one part' : `has parts 1 to ${count}`;
-      return { span: step.span, message: `There is no part ${text}: ${partsText(part)} ${range}.` };
+      return { span: step.span, message: `There is no part ${text}: ${describePart(part)} ${range}.` };
     }
-    if (part.kind === 'let') this.around(part);
+    if (part.kind === 'let') this.enterLet(part);
     this.part = positionedPart(part, position);
     if (this.part === undefined) return { span: step.span, message: 'OTHER has no condition.' };
     return undefined;
   }
 
   /** Selects a part by its label or LET name. */
-  private named(part: Part, labelled: Part, step: Name): Failure | undefined {
-    for (let around: Part = part; around.kind === 'let'; around = whole(around.body)) {
+  private named(part: Part, labelled: Part, step: Name): InvalidPath | undefined {
+    for (let around: Part = part; around.kind === 'let'; around = unwrapped(around.body)) {
       const found = around.definitions.some(
         (definition) => definition.kind !== 'recursive' && definition.name.text === step.text,
       );
-      const scope = this.around(around);
+      const scope = this.enterLet(around);
       if (found) return this.local(scope, step);
-      if (whole(around.body).kind !== 'let') {
+      if (unwrapped(around.body).kind !== 'let') {
         return this.label(around.body, step);
       }
     }
     return this.label(labelled, step);
   }
 
-  private label(part: Part, step: Name): Failure | undefined {
+  private label(part: Part, step: Name): InvalidPath | undefined {
     const { found, labels, isTwice } = findLabel(part, step.text);
     if (found === undefined) {
       return {
@@ -315,7 +316,7 @@ class Walk {
     // The label's parameters in its own order; each is looked up in the scope of the frame that binds it.
     const bound = new Map(params.map((name) => [name.text, this.parameter({ ...name })] as const));
     for (const frame of found.frames) {
-      if (frame.kind === 'let') this.around(frame.node);
+      if (frame.kind === 'let') this.enterLet(frame.node);
       else {
         this.scope = new Scope(this.scope);
         for (const name of frame.names) {
@@ -329,7 +330,7 @@ class Walk {
   }
 
   /** Selects a definition of a LET. */
-  private local(scope: Scope, step: Name): Failure | undefined {
+  private local(scope: Scope, step: Name): InvalidPath | undefined {
     const entry = scope.own(step.text)?.entry;
     if (entry?.kind === 'instance') {
       this.part = undefined;
@@ -342,17 +343,17 @@ class Walk {
     return undefined;
   }
 
-  private member(step: Name, instance: InstanceEntry): Failure | undefined {
+  private member(step: Name, instance: InstanceEntry): InvalidPath | undefined {
     const entry = instance.members.get(step.text)?.entry;
     if (entry?.kind === 'instance') {
       this.instance = entry;
       return undefined;
     }
-    const home = entry?.kind === 'operator' || entry?.kind === 'function' ? this.homes.get(entry) : undefined;
-    if (home === undefined || (entry?.kind !== 'operator' && entry?.kind !== 'function'))
+    const record = entry?.kind === 'operator' || entry?.kind === 'function' ? this.records.get(entry) : undefined;
+    if (record === undefined || (entry?.kind !== 'operator' && entry?.kind !== 'function'))
       return { span: step.span, message: `Instance ${instance.name} has no definition ${step.text}.` };
     this.instance = undefined;
-    this.enter(entry, home.context.scope);
+    this.enter(entry, record.context.scope);
     return undefined;
   }
 
@@ -368,7 +369,7 @@ class Walk {
     const { params, body } = symbol.definition;
     for (const { name, arity } of params) {
       const own = { ...name };
-      declare(own, this.parameter(own, arity), this.scope, this.findings);
+      declare(own, this.parameter(own, arity), this.scope, this.resolution);
     }
     this.part = body;
   }
@@ -378,23 +379,23 @@ class Walk {
     this.scope = new Scope(this.scope);
     for (const name of names) {
       const own = { ...name };
-      declare(own, this.parameter(own), this.scope, this.findings);
+      declare(own, this.parameter(own), this.scope, this.resolution);
     }
   }
 
   private parameter(name: Name, arity = 0): OperatorParameterSymbol {
     const symbol = parameterSymbol(name, arity);
-    this.findings.declarations.set(name, symbol);
+    this.resolution.declarations.set(name, symbol);
     this.params.push({ kind: 'operatorParameter', name, arity, span: name.span });
     this.symbols.push(symbol);
     return symbol;
   }
 
   /** Wraps the rest of the path in copies of a LET's definitions. */
-  private around(node: LetExpression): Scope {
+  private enterLet(node: LetExpression): Scope {
     const definitions = copyTree(node.definitions);
     this.lets.push(definitions);
-    const scope = this.resolveLet({ ...node, definitions, body: bareName(noName(node)) }, this.scope);
+    const scope = this.resolveLet({ ...node, definitions, body: useOfName(noName(node)) }, this.scope);
     this.scope = scope;
     return scope;
   }

@@ -1,17 +1,10 @@
 import { errorAt } from '../diagnostics/index.ts';
-import type {
-  Argument,
-  Expression,
-  Name,
-  OperatorDefinition,
-  OperatorParameter,
-  Substitution,
-} from '../syntax/index.ts';
+import type { Argument, Expression, Name, OperatorDefinition, OperatorParameter, Substitution } from '../syntax/index.ts';
+import { arityOf } from './arity.ts';
 import type { DefinitionContext, DefinitionResolver } from './definitions.ts';
-import { applyArgument, bareName } from './instance-copies.ts';
-import { arityOf, isSymbol } from './names.ts';
-import type { Findings } from './names.ts';
-import { Scope } from './scope.ts';
+import { applyArgument, useOfName } from './instance-copies.ts';
+import type { Resolution } from './resolution.ts';
+import { isSymbol, Scope } from './scope.ts';
 import type { Slot } from './scope.ts';
 import { languageOperators } from './standard-modules.ts';
 
@@ -37,11 +30,11 @@ export interface Instance {
  * scope.
  */
 export class Substituter {
-  private readonly findings: Findings;
+  private readonly resolution: Resolution;
   private readonly definitions: DefinitionResolver;
 
-  constructor(findings: Findings, definitions: DefinitionResolver) {
-    this.findings = findings;
+  constructor(resolution: Resolution, definitions: DefinitionResolver) {
+    this.resolution = resolution;
     this.definitions = definitions;
   }
 
@@ -57,7 +50,7 @@ export class Substituter {
     const explicit = instance.substitutions.get(name.text);
     const isParameter = instance.params.some((param) => param.name.text === name.text);
     if (explicit === undefined && !isParameter) {
-      const slot = this.findings.find(name.text, instance.moduleName.span, instance.outer.scope);
+      const slot = this.resolution.find(name.text, instance.moduleName.span, instance.outer.scope);
       if (slot === undefined || !isSymbol(slot.entry)) {
         this.missing(name, instance);
         scope.incomplete = true;
@@ -66,17 +59,17 @@ export class Substituter {
       if (
         slot.instanceParams === 0 &&
         mayStandFor(declared, slot.entry) &&
-        !this.isTaken(declared, name, slot, instance)
+        !this.isSharedSubstitute(declared, name, slot, instance)
       ) {
         scope.import(name.text, slot);
         return;
       }
     }
-    const value: Argument = explicit?.value ?? bareName({ ...name, span: instance.moduleName.span });
+    const value: Argument = explicit?.value ?? useOfName({ ...name, span: instance.moduleName.span });
     const slot = this.slotOf(value, arity, instance);
     if (slot === undefined || !mayStandFor(declared, slot.entry))
       this.define(declared, name, arity, value, instance, scope);
-    else if (!this.isTaken(declared, name, slot, instance)) scope.import(name.text, slot);
+    else if (!this.isSharedSubstitute(declared, name, slot, instance)) scope.import(name.text, slot);
     else {
       // An expression is no alias, so ENABLED gives this variable a next value of its own.
       const { span } = value;
@@ -95,7 +88,7 @@ export class Substituter {
   }
 
   /** True if another variable of the instance has the same substitute, in a module where that matters. */
-  private isTaken(
+  private isSharedSubstitute(
     declared: 'constant' | 'variable',
     name: Name,
     { entry }: Slot,
@@ -103,14 +96,14 @@ export class Substituter {
   ): boolean {
     return (
       declared === 'variable' &&
-      this.findings.substitutions.some((other) => other.instance === instance && other.symbol === entry) &&
+      this.resolution.substitutions.some((other) => other.instance === instance && other.symbol === entry) &&
       /\b(?:ENABLED\b|[WS]F_)/.test(name.span.source.text)
     );
   }
 
   private missing(name: Name, instance: Instance): void {
     if (instance.outer.scope.isIncomplete()) return;
-    this.findings.report(
+    this.resolution.report(
       errorAt(
         'MP201',
         instance.moduleName.span,
@@ -133,13 +126,13 @@ export class Substituter {
     if (value.kind === 'application' && params.some((param) => param.name.text === value.name.text))
       return undefined;
     if (value.kind === 'application' && value.args.length === 0 && value.steps.length === 0) {
-      slot = this.findings.find(value.name.text, value.span, outer);
+      slot = this.resolution.find(value.name.text, value.span, outer);
     } else if (value.kind === 'operatorSymbol' && !languageOperators.has(value.operator)) {
-      slot = this.findings.find(value.operator, value.span, outer);
+      slot = this.resolution.find(value.operator, value.span, outer);
     }
     if (slot === undefined || slot.instanceParams > 0 || !isSymbol(slot.entry)) return undefined;
     if (arityOf(slot.entry) !== arity) return undefined;
-    this.findings.references.set(value, slot.entry);
+    this.resolution.references.set(value, slot.entry);
     return slot;
   }
 
@@ -168,7 +161,7 @@ export class Substituter {
       params: [...instance.params.map((param) => ({ ...param, name: { ...param.name } })), ...formals],
       body: applyArgument(
         value,
-        [...this.passedOn(name, value, instance), ...formals.map((formal) => bareName(formal.name))],
+        [...this.passedOn(name, value, instance), ...formals.map((formal) => useOfName(formal.name))],
         value.span,
       ),
       comment: undefined,
@@ -177,7 +170,7 @@ export class Substituter {
       ...outer.context,
       scope: new Scope(outer.scope),
       prefix: '',
-      announced: new Map(),
+      pendingRecursive: new Map(),
       isVariableOfInstance: declared === 'variable' && !namesVariableOfInstance(value, instance),
     });
     scope.define(name.text, symbol, { instanceParams: instance.params.length });
@@ -187,7 +180,7 @@ export class Substituter {
   private passedOn(name: Name, value: Argument, instance: Instance): readonly Expression[] {
     if (instance.substitutions.has(name.text) || value.kind !== 'application') return [];
     if (instance.params.some((param) => param.name.text === name.text)) return [];
-    return instance.passedOutside(name.text).map((param) => bareName(param.name));
+    return instance.passedOutside(name.text).map((param) => useOfName(param.name));
   }
 }
 

@@ -2,12 +2,12 @@ import type { Diagnostic } from '../diagnostics/index.ts';
 import { plainDefinition } from '../syntax/index.ts';
 import type { OperatorDefinition, Unit } from '../syntax/index.ts';
 import type { DefinitionContext, DefinitionResolver } from './definitions.ts';
-import type { Findings } from './names.ts';
+import type { Resolution } from './resolution.ts';
 import type { Scope } from './scope.ts';
 import type { OperatorDefinitionSymbol } from './symbols.ts';
 
 /** An assumption or a named theorem. */
-export type Statement = Extract<Unit, { readonly kind: 'assume' | 'skipped' }>;
+export type AssumptionOrTheorem = Extract<Unit, { readonly kind: 'assume' | 'skipped' }>;
 
 /**
  * Converts an assumption or theorem to a definition, so that expressions can use its name. An unnamed assumption gets
@@ -37,12 +37,12 @@ interface UsableTheorem {
  * compiler does.
  */
 export class Theorems {
-  private readonly findings: Findings;
+  private readonly resolution: Resolution;
   private readonly definitions: DefinitionResolver;
   private readonly defined: UsableTheorem[] = [];
 
-  constructor(findings: Findings, definitions: DefinitionResolver) {
-    this.findings = findings;
+  constructor(resolution: Resolution, definitions: DefinitionResolver) {
+    this.resolution = resolution;
     this.definitions = definitions;
   }
 
@@ -50,7 +50,7 @@ export class Theorems {
   define(definition: OperatorDefinition, context: DefinitionContext): OperatorDefinitionSymbol | undefined {
     const { text } = definition.name;
     if (isTaken(text, context.scope)) return undefined;
-    const before = this.findings.diagnostics.length;
+    const before = this.resolution.diagnostics.length;
     const usedParts: unknown[] = [];
     const symbol = this.definitions.operator(definition, {
       ...context,
@@ -59,14 +59,14 @@ export class Theorems {
         context.derived(base, part);
       },
     });
-    this.defined.push({ symbol, problems: this.findings.diagnostics.splice(before), usedParts });
+    this.defined.push({ symbol, problems: this.resolution.diagnostics.splice(before), usedParts });
     const slot = context.scope.own(text);
     if (slot !== undefined) context.scope.import(text, { ...slot, shadowable: true });
     return symbol;
   }
 
   /** Declares a theorem that is not a plain formula, so that using its name reports why it cannot be used. */
-  withoutFormula({ theorem }: Extract<Statement, { readonly kind: 'skipped' }>, scope: Scope): void {
+  withoutFormula({ theorem }: Extract<AssumptionOrTheorem, { readonly kind: 'skipped' }>, scope: Scope): void {
     if (theorem === undefined || isTaken(theorem.name.text, scope)) return;
     const { text, span } = theorem.name;
     scope.define(text, {
@@ -79,9 +79,9 @@ export class Theorems {
   }
 
   reportUsed(): void {
-    const references = new Set<unknown>(this.findings.references.values());
+    const references = new Set<unknown>(this.resolution.references.values());
     for (const { symbol, problems, usedParts } of this.defined)
-      if (usedParts.length > 0 || references.has(symbol)) this.findings.report(...problems);
+      if (usedParts.length > 0 || references.has(symbol)) this.resolution.report(...problems);
   }
 }
 

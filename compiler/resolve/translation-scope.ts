@@ -1,9 +1,9 @@
 import { relatedAt, warningAt } from '../diagnostics/index.ts';
 import type { Algorithm, Name } from '../syntax/index.ts';
 import { labelsIn } from './labels.ts';
-import type { Findings } from './names.ts';
-import { hasActions } from './translation-shape.ts';
+import type { Resolution } from './resolution.ts';
 import type { Scope, Slot } from './scope.ts';
+import { hasActions } from './translation-shape.ts';
 import { reservedNames, translatedNames } from './translation-table.ts';
 
 /** True if a name is undefined or hidden in a scope. */
@@ -38,7 +38,7 @@ export function defineForBodies(algorithm: Algorithm, scope: Scope): void {
  * Defines the translation's names for the rest of the module. SANY rejects redefining any of them. We allow it where
  * the intent is clear, with a warning in plain PlusCal.
  */
-export function defineForModule(algorithm: Algorithm, scope: Scope, findings: Findings): void {
+export function defineForModule(algorithm: Algorithm, scope: Scope, resolution: Resolution): void {
   const isPlain = algorithm.dialect === 'pluscal';
   const multiple = algorithm.body === undefined;
   for (const { name, kind, exists, alwaysResolves, isReusable } of translatedNames) {
@@ -57,7 +57,7 @@ export function defineForModule(algorithm: Algorithm, scope: Scope, findings: Fi
       known !== undefined &&
       ['constant', 'operator', 'function', 'standard'].includes(known.kind)
     )
-      findings.report(
+      resolution.report(
         warningAt(
           'MP908',
           translates,

@@ -8,7 +8,7 @@ import { labelsIn } from './labels.ts';
  * `goto Done`. It then defines neither `Termination` nor `Terminating`.
  */
 export function neverEnds(algorithm: Algorithm): boolean {
-  return !isOldVersion(algorithm) && isStuckIn(algorithm, isEndlessLoop);
+  return !isOldVersion(algorithm) && hasProcessThatLoops(algorithm, isEndlessLoop);
 }
 
 /** Like `neverEnds`, but other statements may precede the loop. */
@@ -17,10 +17,10 @@ export function endsInLoop(algorithm: Algorithm): boolean {
     const last = statements.at(-1);
     return last?.kind === 'block' ? isLast(last.body) : isEndlessLoop(statements.slice(-1));
   };
-  return isStuckIn(algorithm, isLast);
+  return hasProcessThatLoops(algorithm, isLast);
 }
 
-function isStuckIn(algorithm: Algorithm, isLoop: (body: readonly Statement[]) => boolean): boolean {
+function hasProcessThatLoops(algorithm: Algorithm, isLoop: (body: readonly Statement[]) => boolean): boolean {
   const bodies = bodiesOf(algorithm);
   const others = [...algorithm.procedures, ...algorithm.macros].map(({ body }) => body);
   return bodies.some(isLoop) && ![...bodies, ...others].some(goesToDone);

@@ -19,7 +19,7 @@ function operators(...texts: readonly string[]): Operators {
 }
 
 /** The unimplemented operators of modules that are in the catalogue. */
-export const furtherOperators: Readonly<Record<string, Operators>> = {
+export const unimplementedOperators: Readonly<Record<string, Operators>> = {
   Reals: operators('Infinity'),
   TLCExt: operators('PickSuccessor/1 TLCEvalDefinition/1'),
   Randomization: operators('RandomSubsetSet/2 TestRandomSubset/3'),
@@ -42,7 +42,7 @@ const proofMethods = [
   ),
 ];
 
-export const furtherModules: Readonly<Record<string, StandardModule>> = {
+export const unimplementedModules: Readonly<Record<string, StandardModule>> = {
   TLAPS: { extends: [], operators: { ...operators(...proofMethods), EnabledWrapper: [1], CdotWrapper: [1] } },
   NaturalsInduction: {
     extends: ['Integers', 'TLAPS'],

@@ -1,24 +1,10 @@
-import type { Diagnostic } from '../diagnostics/index.ts';
 import { errorAt, hasErrors } from '../diagnostics/index.ts';
-import type {
-  Algorithm,
-  ArchetypeDefinition,
-  FairnessKind,
-  InstanceDeclaration,
-  MacroDefinition,
-  MappingClause,
-  MappingMacroDefinition,
-  Parameter,
-  ProcedureDefinition,
-  ProcessDefinition,
-  StateVariable,
-  Statement,
-} from './algorithms.ts';
-import type { IToken, TokenType } from './chevrotain.ts';
+import type { Diagnostic } from '../diagnostics/index.ts';
 import type { Span } from '../source/index.ts';
-import type { Expression, Name } from './expressions.ts';
+import type { Algorithm, ArchetypeDefinition, FairnessKind, InstanceDeclaration, MacroDefinition, MappingClause, MappingMacroDefinition, Parameter, ProcedureDefinition, ProcessDefinition, Statement, StateVariable } from './algorithms.ts';
+import type { IToken, TokenType } from './chevrotain.ts';
+import type { Definition, Expression, Name } from './expressions.ts';
 import type { Token, TokenText } from './lexer.ts';
-import type { Definition } from './modules.ts';
 import type { AlgorithmStart } from './locate.ts';
 import { SectionOrder } from './section-order.ts';
 import { StatementGrammar } from './statement-grammar.ts';
@@ -61,10 +47,10 @@ export class AlgorithmGrammar extends StatementGrammar {
       for (let at = types.indexOf(type); at >= 0; at = types.indexOf(type, at + 1)) found += 1;
       return found;
     };
-    const isWordy = count(t.BeginWord) + count(t.EndWord) > 0;
-    this.hasLostBrace = count(t.RightBrace) > count(t.LeftBrace);
-    this.braces = this.next(t.LeftBrace, 1) || start.dialect === 'mpcal' || !isWordy;
-    this.isForTranslator = start.dialect === 'pluscal';
+    const hasBeginOrEnd = count(t.BeginWord) + count(t.EndWord) > 0;
+    this.lacksOpeningBrace = count(t.RightBrace) > count(t.LeftBrace);
+    this.isCSyntax = this.at(t.LeftBrace, 1) || start.dialect === 'mpcal' || !hasBeginOrEnd;
+    this.isPlainPlusCal = start.dialect === 'pluscal';
     return this.algorithm(start, options);
   }
 
@@ -76,7 +62,7 @@ export class AlgorithmGrammar extends StatementGrammar {
   } {
     const end = this.ahead(-1).endOffset;
     return {
-      diagnostics: [...this.diagnostics, ...this.fairMarks.unclaimed(end)],
+      diagnostics: [...this.diagnostics, ...this.fairMarks.warnings(end)],
       broken: this.expressions.broken,
       end,
     };
@@ -89,23 +75,23 @@ export class AlgorithmGrammar extends StatementGrammar {
       let name: Name | undefined;
       const all = (): void => {
         name = this.SUBRULE(this.identifier);
-        const needsBrace = this.braces && this.isForTranslator;
-        if (!needsBrace || !this.lacks(t.LeftBrace)) this.OPTION(() => this.CONSUME(t.LeftBrace));
+        const needsBrace = this.isCSyntax && this.isPlainPlusCal;
+        if (!needsBrace || !this.reportIfMissing(t.LeftBrace)) this.OPTION(() => this.CONSUME(t.LeftBrace));
         this.SUBRULE(this.sections, { ARGS: [sections, options] });
-        if (this.RECORDING_PHASE || !this.next(t.EOF) || !this.isDamaged) this.SUBRULE(this.algorithmEnd);
+        if (this.RECORDING_PHASE || !this.at(t.EOF) || !this.hasErrorInSection) this.SUBRULE(this.algorithmEnd);
       };
       if (this.RECORDING_PHASE) all();
       else
-        this.attempt(
+        this.tryRule(
           all,
           () => undefined,
           () => undefined,
         );
       return this.ACTION(() => {
         this.reportBodyBesideProcesses(sections);
-        const isWhole = !hasErrors(this.diagnostics);
-        if (isWhole && name !== undefined && sections.body === undefined && sections.processes.length === 0)
-          this.refused(
+        const hasNoErrors = !hasErrors(this.diagnostics);
+        if (hasNoErrors && name !== undefined && sections.body === undefined && sections.processes.length === 0)
+          this.warnOfTranslator(
             name.span,
             'pcal.trans requires an algorithm to have a body or a process.',
             'Add a body or a process.',
@@ -115,7 +101,7 @@ export class AlgorithmGrammar extends StatementGrammar {
         const { dialect } = start;
         const { hasFairBody, ...rest } = sections;
         const fair = start.fair || hasFairBody;
-        const syntax = this.braces ? 'c' : 'p';
+        const syntax = this.isCSyntax ? 'c' : 'p';
         return {
           kind: 'algorithm',
           dialect,
@@ -153,8 +139,8 @@ export class AlgorithmGrammar extends StatementGrammar {
       this.sectionStart = this.ahead().startOffset;
       this.openBraces = 2;
       const problem = order.problemWith(this.ahead());
-      if (problem !== undefined) this.refused(this.ahead(), problem.message, problem.hint);
-      this.attempt(
+      if (problem !== undefined) this.warnOfTranslator(this.ahead(), problem.message, problem.hint);
+      this.tryRule(
         () => {
           this.fairBody(into, options);
           this.SUBRULE1(this.section, { ARGS: [into] });
@@ -167,13 +153,13 @@ export class AlgorithmGrammar extends StatementGrammar {
 
   /** After a syntax error, a closer that further sections follow is stray. */
   private atAlgorithmEnd(): boolean {
-    if (!this.next(t.RightBrace) && !this.next(t.EndWord)) return this.next(t.EOF);
-    if (this.next(t.AlgorithmWord, 1) || !this.isDamaged) return true;
+    if (!this.at(t.RightBrace) && !this.at(t.EndWord)) return this.at(t.EOF);
+    if (this.at(t.AlgorithmWord, 1) || !this.hasErrorInSection) return true;
     return !this.hasSectionAhead();
   }
 
   private hasSectionAhead(): boolean {
-    for (let distance = 0; !this.next(t.EOF, distance); distance += 1) {
+    for (let distance = 0; !this.at(t.EOF, distance); distance += 1) {
       const token = this.ahead(distance);
       if (token.firstOnLine && this.atSection(distance)) return true;
     }
@@ -183,25 +169,25 @@ export class AlgorithmGrammar extends StatementGrammar {
   /** Moves to the next section. Variables that a body follows belong to the section that failed. */
   private skipSection(first: Token): void {
     if (this.position === first.index) this.SKIP_TOKEN();
-    for (; !this.next(t.EOF); this.SKIP_TOKEN())
+    for (; !this.at(t.EOF); this.SKIP_TOKEN())
       if (this.atSection() && this.ahead().firstOnLine && !this.atLocals()) return;
   }
 
   private atLocals(): boolean {
-    if (!this.next(t.VariablesWord)) return this.next(t.BeginWord);
+    if (!this.at(t.VariablesWord)) return this.at(t.BeginWord);
     let distance = 1;
-    for (; !this.next(t.EOF, distance) && !this.atSection(distance); distance += 1)
-      if (this.next(t.Colon, distance + 1) && this.next(t.LeftBrace, distance - 1)) return true;
-    return this.next(t.BeginWord, distance);
+    for (; !this.at(t.EOF, distance) && !this.atSection(distance); distance += 1)
+      if (this.at(t.Colon, distance + 1) && this.at(t.LeftBrace, distance - 1)) return true;
+    return this.at(t.BeginWord, distance);
   }
 
   /** Runs a rule for a part of a section. After a failure, the section resumes at a token that `isNext` accepts. */
   private recovering(rule: () => unknown, isNext: () => boolean): void {
     const skip = (): void => {
-      while (!this.next(t.EOF) && !this.atSection() && !isNext()) this.SKIP_TOKEN();
+      while (!this.at(t.EOF) && !this.atSection() && !isNext()) this.SKIP_TOKEN();
     };
     if (this.RECORDING_PHASE) rule();
-    else this.attempt(rule, skip, () => undefined, false);
+    else this.tryRule(rule, skip, () => undefined, false);
   }
 
   private readonly section = this.RULE('section', (into: Sections): void => {
@@ -220,11 +206,11 @@ export class AlgorithmGrammar extends StatementGrammar {
 
   /** `fair {`, which could start the body of a single-process algorithm in PlusCal 1.5. */
   private fairBody(into: Sections, options: readonly string[]): void {
-    const length = this.next(t.Plus, 1) ? 2 : 1;
-    if (!this.next(t.FairWord) || this.next(t.ProcessWord, length)) return;
+    const length = this.at(t.Plus, 1) ? 2 : 1;
+    if (!this.at(t.FairWord) || this.at(t.ProcessWord, length)) return;
     into.hasFairBody = true;
     if (!options.includes('version 1.5'))
-      this.refused(
+      this.warnOfTranslator(
         this.ahead(),
         'pcal.trans accepts `fair` before a body only with the option `version 1.5`.',
         'Write `--fair algorithm` instead.',
@@ -260,9 +246,9 @@ export class AlgorithmGrammar extends StatementGrammar {
         const variable = this.SUBRULE(this.stateVariable);
         list.push(variable);
         // To pcal.trans, `{` and `macro` continue an expression.
-        const runsOn = variable.initial !== undefined && (this.next(t.LeftBrace) || this.next(t.MacroWord));
-        const isJoined = runsOn || (this.next(t.Identifier) && !this.atLabel());
-        if (!this.RECORDING_PHASE && isJoined) this.refusedWithoutSemicolon('variable');
+        const continuesExpression = variable.initial !== undefined && (this.at(t.LeftBrace) || this.at(t.MacroWord));
+        const isJoined = continuesExpression || (this.at(t.Identifier) && !this.atLabel());
+        if (!this.RECORDING_PHASE && isJoined) this.warnOfMissingSemicolon('variable');
         this.OPTION(() =>
           this.OR([{ ALT: () => this.CONSUME(t.Semicolon) }, { ALT: () => this.CONSUME(t.Comma) }]),
         );
@@ -275,8 +261,8 @@ export class AlgorithmGrammar extends StatementGrammar {
   /** One comma or semicolon follows each variable. */
   private checkSeparators(): void {
     const last = this.ahead(-1);
-    if (this.next(t.Semicolon))
-      this.refused(
+    if (this.at(t.Semicolon))
+      this.warnOfTranslator(
         this.ahead(),
         `pcal.trans expects another variable after \`${last.image}\`.`,
         'End the declarations with a single semicolon.',
@@ -303,7 +289,7 @@ export class AlgorithmGrammar extends StatementGrammar {
     this.CONSUME(t.DefineWord);
     this.OPTION(() => this.CONSUME(t.LeftBrace));
     this.MANY({
-      GATE: () => !this.next(t.RightBrace) && !this.next(t.EndWord),
+      GATE: () => !this.at(t.RightBrace) && !this.at(t.EndWord),
       DEF: () => {
         const first = this.LA(1) as Token;
         const local = this.OPTION2(() => this.CONSUME(t.Local)) !== undefined;
@@ -335,7 +321,7 @@ export class AlgorithmGrammar extends StatementGrammar {
   /** `end macro`, `end procedure` or `end process`, in P syntax. */
   private readonly bodyEnd = this.RULE('bodyEnd', (word: typeof t.MacroWord): void => {
     this.OPTION({
-      GATE: () => !this.braces,
+      GATE: () => !this.isCSyntax,
       DEF: () => {
         this.CONSUME(t.EndWord);
         if (this.RECORDING_PHASE) this.CONSUME(t.MacroWord);
@@ -352,7 +338,7 @@ export class AlgorithmGrammar extends StatementGrammar {
     const body = this.SUBRULE(this.body);
     this.SUBRULE(this.bodyEnd, { ARGS: [t.ProcedureWord] });
     this.checkInitials(
-      [...listed(params), ...listed(variables)],
+      [...arrayOrEmpty(params), ...arrayOrEmpty(variables)],
       'a parameter or variable of a procedure',
       (relation) => relation === '=',
     );
@@ -368,7 +354,7 @@ export class AlgorithmGrammar extends StatementGrammar {
     if (this.RECORDING_PHASE) return;
     for (const { initial, span } of declared)
       if (initial !== undefined && !isAccepted(initial.relation))
-        this.refused(
+        this.warnOfTranslator(
           span,
           `pcal.trans does not accept \`${initial.relation}\` after ${what}.`,
           'Assign the value in the body.',
@@ -388,12 +374,12 @@ export class AlgorithmGrammar extends StatementGrammar {
     const list: StateVariable[] = [];
     this.MANY(() => {
       if (list.length > 0)
-        this.refused(
+        this.warnOfTranslator(
           this.ahead(),
           'pcal.trans requires the variables to be in one section.',
           'Merge the two sections.',
         );
-      list.push(...listed(this.SUBRULE(this.variables)));
+      list.push(...arrayOrEmpty(this.SUBRULE(this.variables)));
     });
     return list;
   });
@@ -406,7 +392,7 @@ export class AlgorithmGrammar extends StatementGrammar {
       this.MANY_SEP({ SEP: t.Comma, DEF: () => params.push(this.SUBRULE(this.parameter)) });
       this.CONSUME(t.RightParenthesis);
     };
-    this.recovering(list, () => this.next(t.LeftBrace) || this.atLabel());
+    this.recovering(list, () => this.at(t.LeftBrace) || this.atLabel());
     return params;
   });
 
@@ -432,7 +418,7 @@ export class AlgorithmGrammar extends StatementGrammar {
     const writeWord = this.CONSUME(t.WriteWord);
     const write = this.SUBRULE2(this.block, { ARGS: [true] });
     const writeSpan = this.spanFrom(writeWord);
-    if (!this.lacksCloser(t.RightBrace)) this.CONSUME(t.RightBrace);
+    if (!this.reportIfCloserMissing(t.RightBrace)) this.CONSUME(t.RightBrace);
     return { kind: 'mappingMacro', name, read, readSpan, write, writeSpan, span: this.spanFrom(first) };
   });
 
@@ -481,7 +467,7 @@ export class AlgorithmGrammar extends StatementGrammar {
     const name = this.SUBRULE(this.identifier);
     const relation = this.SUBRULE(this.relation);
     const id = this.SUBRULE(this.expression);
-    if (bracket !== undefined && !this.lacks(t.RightParenthesis, bracket)) this.CONSUME(t.RightParenthesis);
+    if (bracket !== undefined && !this.reportIfMissing(t.RightParenthesis, bracket)) this.CONSUME(t.RightParenthesis);
     this.checkParentheses('process', bracket, [name, id]);
     return { name, relation, id };
   });
@@ -495,11 +481,11 @@ export class AlgorithmGrammar extends StatementGrammar {
       const args = this.SUBRULE(this.callArguments);
       const mappings: MappingClause[] = [];
       this.MANY({
-        GATE: () => !this.next(t.MacroWord, 1),
+        GATE: () => !this.at(t.MacroWord, 1),
         DEF: () =>
           this.recovering(
             () => mappings.push(this.SUBRULE(this.mappingClause)),
-            () => this.next(t.MappingWord) || this.next(t.Semicolon) || this.next(t.RightBrace),
+            () => this.at(t.MappingWord) || this.at(t.Semicolon) || this.at(t.RightBrace),
           ),
       });
       return {
@@ -539,11 +525,11 @@ export class AlgorithmGrammar extends StatementGrammar {
  * recorded even though there is no list yet.
  */
 function addAll<T>(list: T[] | undefined, items: readonly T[]): void {
-  list?.push(...listed(items));
+  list?.push(...arrayOrEmpty(items));
 }
 
 /** A rule's results, or an empty list while chevrotain records the grammar. */
-function listed<T>(items: readonly T[]): readonly T[] {
+function arrayOrEmpty<T>(items: readonly T[]): readonly T[] {
   return Array.isArray(items) ? items : [];
 }
 

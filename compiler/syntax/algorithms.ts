@@ -1,11 +1,6 @@
 import type { Span } from '../source/index.ts';
-import type { Expression, Name, PathStep } from './expressions.ts';
-import type { Definition } from './modules.ts';
-
-interface Node<K extends string> {
-  readonly kind: K;
-  readonly span: Span;
-}
+import type { Definition, Expression, Name, PathStep } from './expressions.ts';
+import type { Node } from './node.ts';
 
 /** `x = e`, `x \in S` or `x` (then `initial` is undefined). */
 export interface StateVariable extends Node<'stateVariable'> {

@@ -1,9 +1,9 @@
 /** Finds comments such as `\* @values ADesk.seats: Nat`. The resolver decides which of them are annotations, and which prose. */
 import type { PhaseResult } from '../diagnostics/index.ts';
-import type { Source, Span } from '../source/index.ts';
 import { spanText } from '../source/index.ts';
+import type { Source, Span } from '../source/index.ts';
 import type { Expression, Name } from './expressions.ts';
-import type { Comment, Window } from './lexer.ts';
+import type { Comment, TextRange } from './lexer.ts';
 
 /** A line of a comment that starts with `@tag Name` or `@tag Archetype.name`. */
 export interface AnnotationComment {
@@ -19,8 +19,8 @@ export interface AnnotationComment {
   readonly isProse: boolean;
 }
 
-export const head = /^@(\w+)[ \t]+(?:(\w+)\.)?(\w+)(?:\[_\])*[ \t]*(:)?[ \t]*/d;
-export const sentence = /^(?!SUBSET|UNION|DOMAIN|CHOOSE|CASE|LET|IF)[A-Za-z][\w'-]*,?[ \t]+[a-z]/;
+export const annotationHead = /^@(\w+)[ \t]+(?:(\w+)\.)?(\w+)(?:\[_\])*[ \t]*(:)?[ \t]*/d;
+export const sentenceStart = /^(?!SUBSET|UNION|DOMAIN|CHOOSE|CASE|LET|IF)[A-Za-z][\w'-]*,?[ \t]+[a-z]/;
 const continuation = /^\\(?:cup|union|cap|intersect|X|times)?[ \t]/;
 
 /** `comments` may include the one that holds the algorithm. Only its text outside `algorithm` counts. */
@@ -28,13 +28,13 @@ export function annotationsIn(
   module: Span,
   comments: readonly Comment[],
   algorithm: Span | undefined,
-  parse: (window: Window) => PhaseResult<Expression>,
+  parse: (range: TextRange) => PhaseResult<Expression>,
 ): readonly AnnotationComment[] {
   const { source } = module;
   if (!/@\w+[ \t]+\w/.test(source.text)) return [];
   const lines = commentLines(source, comments, algorithm);
   return lines.flatMap((line, position): readonly AnnotationComment[] => {
-    const match = head.exec(spanText(line));
+    const match = annotationHead.exec(spanText(line));
     if (match === null) return [];
     const nameAt = (group: number): Name => {
       const [start = 0, end = 0] = match.indices?.[group] ?? [];
@@ -48,8 +48,8 @@ export function annotationsIn(
         tag: nameAt(1),
         owner: match[2] === undefined ? undefined : nameAt(2),
         name: nameAt(3),
-        set: match[4] === undefined ? undefined : parse(windowFrom(rest, lines, position + 1)),
-        isProse: sentence.test(spanText(rest)),
+        set: match[4] === undefined ? undefined : parse(rangeOfSet(rest, lines, position + 1)),
+        isProse: sentenceStart.test(spanText(rest)),
       },
     ];
   });
@@ -91,7 +91,7 @@ function linesOf(source: Source, { start, end }: Range): readonly Span[] {
 }
 
 /** A set goes on in the next line of comment if it is unfinished, or if that line starts with an operator on sets. */
-function windowFrom(first: Span, lines: readonly Span[], position: number): Window {
+function rangeOfSet(first: Span, lines: readonly Span[], position: number): TextRange {
   const { source, start } = first;
   let text = spanText(first);
   let end = first.end;

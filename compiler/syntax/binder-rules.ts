@@ -1,22 +1,11 @@
 import { BracketRules } from './bracket-rules.ts';
-import { call } from './cursor.ts';
-import type { Rule } from './cursor.ts';
 import { startsDefinition } from './definition-heads.ts';
-import type {
-  CaseArm,
-  CaseExpression,
-  Choose,
-  Fairness,
-  IfExpression,
-  LetExpression,
-  Name,
-  Pattern,
-  Quantifier,
-} from './expressions.ts';
+import type { CaseArm, CaseExpression, Choose, Definition, Fairness, IfExpression, LetExpression, Name, Pattern, Quantifier } from './expressions.ts';
 import { tokenSpan } from './lexer.ts';
-import type { Definition } from './modules.ts';
 import { canonicalSpelling } from './operators.ts';
 import * as t from './tokens.ts';
+import { call } from './trampoline.ts';
+import type { Rule } from './trampoline.ts';
 
 const otherAlone = 'A CASE needs at least one arm before OTHER.';
 

@@ -1,23 +1,14 @@
 import { errorAt } from '../diagnostics/index.ts';
 import { spanning } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
-import { call } from './cursor.ts';
-import type { Rule } from './cursor.ts';
 import { ExpressionRules } from './expression-rules.ts';
-import type {
-  ActionExpression,
-  Bound,
-  ExceptUpdate,
-  Expression,
-  Infix,
-  PathStep,
-  Pattern,
-  RecordField,
-} from './expressions.ts';
+import type { ActionExpression, Bound, ExceptUpdate, Expression, Infix, PathStep, Pattern, RecordField } from './expressions.ts';
 import * as t from './tokens.ts';
+import { call } from './trampoline.ts';
+import type { Rule } from './trampoline.ts';
 
 /** An expression read as `x \in S` that turns out to be a bound. */
-interface ReadBound {
+interface ParsedBound {
   readonly pattern: Pattern;
   readonly set: Expression;
 }
@@ -27,12 +18,12 @@ export abstract class BracketRules extends ExpressionRules {
   /** The number of enclosing EXCEPT values, inside which `@` is allowed. */
   protected exceptDepth = 0;
   /** True on the right of an assignment, where `@` may mean the target's old value. */
-  isAssigned = false;
+  isInAssignment = false;
   /** The nesting depth of the current expression. */
   protected depth = 0;
 
   /** Discards the lists and brackets that were open when parsing failed. */
-  forget(): void {
+  resetNesting(): void {
     this.bullets = [];
     this.brackets = [];
     this.exceptDepth = 0;
@@ -100,7 +91,7 @@ export abstract class BracketRules extends ExpressionRules {
   }
 
   private *comprehension(first: Expression, start: number): Rule<Expression> {
-    const read = this.readBound(first);
+    const read = this.asBound(first);
     if (read !== undefined) {
       const predicate = yield* call(this.expression());
       this.close(t.RightBrace);
@@ -117,7 +108,7 @@ export abstract class BracketRules extends ExpressionRules {
     return { kind: 'setMap', body: first, bounds, span: this.spanFrom(start) };
   }
 
-  private readBound(expression: Expression): ReadBound | undefined {
+  private asBound(expression: Expression): ParsedBound | undefined {
     const infix: Infix | undefined = expression.kind === 'infix' ? expression : undefined;
     if (infix?.operator !== '\\in') return undefined;
     const pattern = this.patternOf(infix.left);
@@ -152,7 +143,7 @@ export abstract class BracketRules extends ExpressionRules {
 
   /** `[x, y \in S, z \in T |-> e]`, of which `first` is `x` or `x \in S`. */
   private *functionConstructor(first: Expression, start: number): Rule<Expression> {
-    const read = this.readBound(first);
+    const read = this.asBound(first);
     let bounds: Bound[];
     if (read !== undefined) {
       bounds = [this.bound([read.pattern], read.set)];

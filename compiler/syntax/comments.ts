@@ -54,14 +54,14 @@ export function commentBefore(
     if (comment === undefined || !isOneLineEnd(source.slice(comment.end, next))) break;
     const lineStart = source.lastIndexOf('\n', comment.start - 1) + 1;
     if (source.slice(lineStart, comment.start).trim() !== '') break;
-    if (isStructure(source.slice(comment.start, comment.end))) break;
+    if (isAlgorithmOrMarker(source.slice(comment.start, comment.end))) break;
     if (!allowancePattern.test(source.slice(comment.start, comment.end))) parts.push(comment);
     next = comment.start;
   }
   // The parts were collected backwards, because prepending each would take quadratic time.
   const lines = parts
     .reverse()
-    .flatMap((comment) => commentLines(source.slice(comment.start, comment.end), comment.block))
+    .flatMap((comment) => linesWithoutDelimiters(source.slice(comment.start, comment.end), comment.block))
     .filter((line) => !/^@(?:values|reads|writes|indices) [\w.]+:/.test(line));
   const joined = lines.join('\n').trim();
   return joined === '' ? undefined : joined;
@@ -72,14 +72,14 @@ function isOneLineEnd(between: string): boolean {
 }
 
 /** True for algorithms and translation markers, which are comments only to TLA+. */
-function isStructure(comment: string): boolean {
+function isAlgorithmOrMarker(comment: string): boolean {
   return (
     /^\\\*+[ \t]*(?:BEGIN|END) (?:PLUSCAL |RESOURCES )?TRANSLATION/.test(comment) ||
     /--(?:mpcal|algorithm|fair)\b/.test(comment)
   );
 }
 
-function commentLines(comment: string, block: boolean): readonly string[] {
+function linesWithoutDelimiters(comment: string, block: boolean): readonly string[] {
   if (!block) return [comment.replace(/^\\\*+[ \t]?/, '').trimEnd()];
   const inner = comment.slice(2).replace(/\*\)$/, '').replace(/^\*+/, '').replace(/\*+$/, '');
   return inner.split(/\r\n|\n|\r/).map((line) => line.trim());

@@ -1,67 +1,14 @@
-import { changeTo, closest, errorAt } from '../diagnostics/index.ts';
-import type { Diagnostic, DiagnosticCode, DiagnosticDetails, RelatedSpan } from '../diagnostics/index.ts';
+import { errorAt } from '../diagnostics/index.ts';
+import type { Diagnostic, DiagnosticCode, RelatedSpan } from '../diagnostics/index.ts';
 import type { Source, Span } from '../source/index.ts';
 import { tokenMatcher } from './chevrotain.ts';
 import type { TokenType } from './chevrotain.ts';
+import { startsDefinition } from './definition-heads.ts';
 import type { Name } from './expressions.ts';
+import { expressionHint, reservedHint } from './hints.ts';
 import { tokenSpan } from './lexer.ts';
 import type { Token, TokenText } from './lexer.ts';
-import { startsDefinition } from './definition-heads.ts';
-import {
-  Assume,
-  Constant,
-  Dashes,
-  Identifier,
-  InstanceWord,
-  keywordType,
-  Local,
-  ModuleEnd,
-  moduleSpellings,
-  Recursive,
-  Theorem,
-  UseOrHide,
-  VariableWord,
-} from './tokens.ts';
-
-/**
- * A parsing rule. Rules are generators, so deeply nested brackets do not overflow the call stack. `yield* call(rule)`
- * runs another rule and returns its result.
- */
-export type Rule<T> = Generator<unknown, T, unknown>;
-
-export function* call<T>(rule: Rule<T>): Rule<T> {
-  return (yield rule) as T;
-}
-
-/** Runs a rule and the rules it calls. Exceptions propagate through the calling rules. */
-export function run<T>(root: Rule<T>): T {
-  const callers: Rule<unknown>[] = [];
-  let current: Rule<unknown> = root;
-  let result: unknown = undefined;
-  let failure: { readonly error: unknown } | undefined;
-  for (;;) {
-    try {
-      const step: IteratorResult<unknown, unknown> =
-        failure === undefined ? current.next(result) : current.throw(failure.error);
-      failure = undefined;
-      result = undefined;
-      if (step.done !== true) {
-        callers.push(current);
-        current = step.value as Rule<unknown>;
-        continue;
-      }
-      result = step.value;
-    } catch (error) {
-      failure = { error };
-    }
-    const caller = callers.pop();
-    if (caller === undefined) {
-      if (failure !== undefined) throw failure.error;
-      return result as T;
-    }
-    current = caller;
-  }
-}
+import { Assume, Constant, Dashes, Identifier, InstanceWord, keywordType, Local, ModuleEnd, Recursive, Theorem, UseOrHide, VariableWord } from './tokens.ts';
 
 /** Unwinds to a rule that can recover. It never escapes this folder. */
 export class SyntaxFailure extends Error {
@@ -72,61 +19,6 @@ export class SyntaxFailure extends Error {
     this.diagnostic = diagnostic;
   }
 }
-
-/** Guesses the user's intent from an unexpected token and the one before it. */
-function hintFor(source: Source, before: Token | undefined, actual: Token | undefined): DiagnosticDetails {
-  const slip = actual === undefined ? undefined : slips[actual.image];
-  if (slip !== undefined) return { hint: slip };
-  const parted = partedHint(before, actual);
-  if (parted !== undefined) return { hint: parted };
-  for (const token of [before, actual]) {
-    if (token === undefined || !tokenMatcher(token, Identifier)) continue;
-    const upper = token.image.toUpperCase();
-    const meant =
-      upper !== token.image && keywordType(upper, 'module') !== undefined
-        ? upper
-        : closest(token.image, moduleSpellings());
-    if (meant !== undefined) return keywordHint(meant, tokenSpan(source, token));
-  }
-  return {};
-}
-
-export function keywordHint(meant: string, misspelt: Span): DiagnosticDetails {
-  return { hint: `Did you mean \`${meant}\`?`, fix: changeTo(meant, misspelt) };
-}
-
-/** A hint for text such as `=<<1>>`, whose first token is `=<`. */
-export function partedHint(symbol: Token | undefined, next: Token | undefined): string | undefined {
-  const isMeant = symbol?.image === '=<' && next?.image === '<' && symbol.endOffset === next.startOffset;
-  return isMeant ? 'Put a space after `=`, because `=<` is a single symbol.' : undefined;
-}
-
-/** A hint for a keyword that stands where only a name can: before `=` and the like, or in a list of declarations. */
-export function reservedHint(
-  tokens: readonly Token[],
-  index: number,
-  isNameDue = false,
-): DiagnosticDetails | undefined {
-  const before = tokens[index - 1];
-  const token = tokens[index];
-  const next = tokens[index + 1];
-  if (token === undefined || tokenMatcher(token, Identifier) || !/^[A-Za-z]+$/.test(token.image))
-    return undefined;
-  const isListed =
-    /^(?:,|\(|ref|variables?|constants?)$/i.test(before?.image ?? '') &&
-    (/^[,;)[]$/.test(next?.image ?? '') || (next?.firstOnLine === true && !token.firstOnLine));
-  const isDeclared = isListed || (isNameDue && /^[(),;]$/.test(next?.image ?? ''));
-  if (!isDeclared && !/^(?:==?|:=|\\in|\|->)$/.test(next?.image ?? '')) return undefined;
-  return { hint: `Choose another name, because \`${token.image}\` is a reserved word.` };
-}
-
-/** Hints for syntax from other languages. */
-const slips: Readonly<Record<string, string>> = {
-  "'": 'Write a string in double quotes: "text".',
-  '==': 'Write `==` to define and `=` to compare.',
-  '=': 'Write `==` to define and `=` to compare.',
-  '!': 'Write `~` for "not", and `/=` or `#` for "not equal".',
-};
 
 const unitStarts: ReadonlySet<TokenType> = new Set([
   Constant,
@@ -276,23 +168,23 @@ export class Cursor {
     }
     const before = this.text.tokens[this.position - 1];
     // Report something missing at the end of its line, not at the start of the next unit.
-    if (before !== undefined && actual.firstOnLine && this.beginsAnew(actual)) {
+    if (before !== undefined && actual.firstOnLine && this.startsUnit(actual)) {
       const place = tokenSpan(this.source, before);
       return errorAt('MP103', place, `${expected} after this.`, {
         related,
         hint: 'Complete this line.',
-        ...hintFor(this.source, before, undefined),
+        ...expressionHint(this.source, before, undefined),
       });
     }
     return errorAt('MP103', span, `${expected}, but found \`${actual.image}\`.`, {
       related,
       hint: `Add the missing syntax before \`${actual.image}\`, or remove that token.`,
-      ...(reservedHint(this.text.tokens, actual.index) ?? hintFor(this.source, before, actual)),
+      ...(reservedHint(this.text.tokens, actual.index) ?? expressionHint(this.source, before, actual)),
     });
   }
 
   /** True if a token starts something new, and cannot continue an expression. */
-  protected beginsAnew(token: Token): boolean {
+  protected startsUnit(token: Token): boolean {
     return unitStarts.has(token.tokenType) || startsDefinition(this.text, token.index);
   }
 

@@ -1,7 +1,6 @@
 import type { Span } from '../source/index.ts';
 import type { InstanceDeclaration, MappingClause } from './algorithms.ts';
-import type { Expression, Name } from './expressions.ts';
-import type { OperatorDefinition } from './modules.ts';
+import type { Expression, Name, OperatorDefinition } from './expressions.ts';
 
 /** Indexes declarations by name, for repeated lookups. The first of several with one name wins. */
 export function byName<T extends { readonly name: Name }>(

@@ -1,20 +1,13 @@
 import { BinderRules } from './binder-rules.ts';
 import { commentBefore } from './comments.ts';
-import { call } from './cursor.ts';
-import type { Rule } from './cursor.ts';
-import type { Expression, Name } from './expressions.ts';
+import type { Definition, Expression, Name, OperatorDefinition, OperatorParameter, RecursiveDeclaration, Substitution } from './expressions.ts';
 import { tokenSpan } from './lexer.ts';
-import type {
-  Definition,
-  InstanceUnit,
-  OperatorDefinition,
-  OperatorParameter,
-  RecursiveDeclaration,
-  Substitution,
-} from './modules.ts';
+import type { InstanceUnit } from './modules.ts';
 import { infixOperators, postfixOperators } from './operators.ts';
 import { operatorAt } from './token-classes.ts';
 import * as t from './tokens.ts';
+import { call } from './trampoline.ts';
+import type { Rule } from './trampoline.ts';
 
 /** The left side of `==`. */
 interface Head {
@@ -80,7 +73,7 @@ export abstract class DefinitionRules extends BinderRules {
     try {
       return yield* call(this.expression());
     } catch (failure) {
-      this.forget();
+      this.resetNesting();
       return onFailure(failure, start);
     }
   }

@@ -1,8 +1,8 @@
 import { errorAt } from '../diagnostics/index.ts';
 import { spanning, spanText } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
-import { call, run, SyntaxFailure } from './cursor.ts';
-import type { Bullet, Rule } from './cursor.ts';
+import { SyntaxFailure } from './cursor.ts';
+import type { Bullet } from './cursor.ts';
 import { startsDefinition } from './definition-heads.ts';
 import { DefinitionRules } from './definition-rules.ts';
 import type { Application, Expression, Junction, Name } from './expressions.ts';
@@ -13,9 +13,11 @@ import { canonicalSpelling, infixOperators, postfixOperators, prefixOperators } 
 import type { PrecedenceRange } from './operators.ts';
 import { closers, openers } from './token-classes.ts';
 import * as t from './tokens.ts';
+import { call, run } from './trampoline.ts';
+import type { Rule } from './trampoline.ts';
 
 /** An operator that waits for its right operand. */
-interface Pending extends PrecedenceRange {
+interface PendingOperator extends PrecedenceRange {
   readonly operator: string;
   readonly prefix: boolean;
   readonly associative: boolean;
@@ -34,29 +36,29 @@ export const expressionDepthLimit = 10_000;
 export class ExpressionParser extends DefinitionRules {
   /** Runs one rule from the current position. On failure, the position stays at the error. */
   read<T>(rule: Rule<T>): T {
-    this.forget();
+    this.resetNesting();
     return run(rule);
   }
 
   *expression(): Rule<Expression> {
     if (this.depth >= expressionDepthLimit) this.failTooDeep();
     this.depth += 1;
-    const operators: Pending[] = [];
+    const operators: PendingOperator[] = [];
     const operands: Expression[] = [];
     let height = 0;
-    let steps: Pending['steps'];
+    let steps: PendingOperator['steps'];
     do {
       height = this.prefixes(operators, height);
       let operand = this.leaf() ?? (yield* call(this.operand()));
-      for (let minus = this.minusOf(operand); minus !== undefined; minus = this.minusOf(operand)) {
+      for (let minus = this.instanceMinusOf(operand); minus !== undefined; minus = this.instanceMinusOf(operand)) {
         this.pushPrefix(operators, minus.pending);
-        height = this.grow(height);
+        height = this.deepen(height);
         if (minus.operand === undefined) height = this.prefixes(operators, height);
         operand = minus.operand ?? this.leaf() ?? (yield* call(this.operand()));
       }
       operands.push(operand);
       if (this.mayBeAtSuffix()) height = yield* this.suffixes(operators, operands, height);
-      height = this.grow(height);
+      height = this.deepen(height);
       steps = this.atName() ? yield* this.stepsToOperator(infixOperators) : undefined;
     } while (this.infix(operators, operands, steps));
     while (operators.length > 0) this.reduce(operators, operands);
@@ -67,7 +69,7 @@ export class ExpressionParser extends DefinitionRules {
   }
 
   /** Adds one level to a chain of operators or suffixes, and checks the limit. */
-  private grow(height: number): number {
+  private deepen(height: number): number {
     if (this.depth + height >= expressionDepthLimit) this.failTooDeep();
     return height + 1;
   }
@@ -81,8 +83,8 @@ export class ExpressionParser extends DefinitionRules {
   }
 
   /** Consumes prefix operators. */
-  private prefixes(operators: Pending[], height: number): number {
-    for (let grown = height; ; grown = this.grow(grown)) {
+  private prefixes(operators: PendingOperator[], height: number): number {
+    for (let grown = height; ; grown = this.deepen(grown)) {
       const token = this.peek();
       const canonical = canonicalSpelling(token.image);
       const operator = prefixOperators.get(canonical === '-' ? '-.' : canonical);
@@ -93,11 +95,11 @@ export class ExpressionParser extends DefinitionRules {
     }
   }
 
-  private pushPrefix(operators: Pending[], pending: Pending): void {
+  private pushPrefix(operators: PendingOperator[], pending: PendingOperator): void {
     const before = operators.at(-1);
     // Minus could be infix as well, so an infix operator before it that only binds tighter would take its left operand: `2 ^ -1`.
     const minusAfterInfix = pending.operator === '-.' && before !== undefined && !before.prefix;
-    if (minusAfterInfix && before.low > pending.high) this.conflict(before, pending);
+    if (minusAfterInfix && before.low > pending.high) this.reportConflict(before, pending);
     operators.push(pending);
   }
 
@@ -105,9 +107,9 @@ export class ExpressionParser extends DefinitionRules {
    * Recognises an instance's prefix minus that was parsed as an operand: `M!-` before another operand, or `M!-(a)`.
    * Minus is the only prefix operator that can be defined.
    */
-  private minusOf(
+  private instanceMinusOf(
     read: Expression,
-  ): { readonly pending: Pending; readonly operand: Expression | undefined } | undefined {
+  ): { readonly pending: PendingOperator; readonly operand: Expression | undefined } | undefined {
     if (read.kind !== 'application' || read.steps.length === 0) return undefined;
     const { steps, name, args, span } = read;
     const minus = prefixOperators.get('-.');
@@ -130,8 +132,8 @@ export class ExpressionParser extends DefinitionRules {
   }
 
   /** Consumes `[i]`, `.field` and postfix operators after an operand. */
-  private *suffixes(operators: Pending[], operands: Expression[], height: number): Rule<number> {
-    for (let grown = height; ; grown = this.grow(grown)) {
+  private *suffixes(operators: PendingOperator[], operands: Expression[], height: number): Rule<number> {
+    for (let grown = height; ; grown = this.deepen(grown)) {
       const token = this.peek();
       const operand = operands[operands.length - 1];
       if (operand === undefined) return grown;
@@ -148,7 +150,7 @@ export class ExpressionParser extends DefinitionRules {
         operands[operands.length - 1] = { kind: 'fieldAccess', record: operand, field, span };
       } else if (postfix !== undefined) {
         const operatorSpan = tokenSpan(this.source, this.advance());
-        this.settle(operators, operands, {
+        this.reduceBefore(operators, operands, {
           ...postfix,
           prefix: false,
           associative: false,
@@ -168,7 +170,7 @@ export class ExpressionParser extends DefinitionRules {
   }
 
   /** Consumes an infix operator, if one continues this expression. */
-  private infix(operators: Pending[], operands: Expression[], steps: Pending['steps']): boolean {
+  private infix(operators: PendingOperator[], operands: Expression[], steps: PendingOperator['steps']): boolean {
     const token = this.peek();
     const operator = infixOperators.get(canonicalSpelling(token.image));
     if (operator === undefined || token.tokenType === t.StringText) return false;
@@ -177,7 +179,7 @@ export class ExpressionParser extends DefinitionRules {
     const span = tokenSpan(this.source, token);
     const { low, high, associative } = operator;
     const pending = { operator: operator.operator, low, high, prefix: false, associative, span, steps };
-    this.settle(operators, operands, pending);
+    this.reduceBefore(operators, operands, pending);
     operators.push(pending);
     return true;
   }
@@ -192,19 +194,19 @@ export class ExpressionParser extends DefinitionRules {
   inStatement = false;
 
   /** The factors of products that may still gain another factor. */
-  private readonly growing = new WeakMap<Expression, Expression[]>();
+  private readonly productFactors = new WeakMap<Expression, Expression[]>();
 
   /** Reduces the pending operators that bind tighter than the next one. */
-  private settle(operators: Pending[], operands: Expression[], next: Pending): void {
+  private reduceBefore(operators: PendingOperator[], operands: Expression[], next: PendingOperator): void {
     for (let left = operators.at(-1); left !== undefined; left = operators.at(-1)) {
       if (left.high < next.low) return;
       const chains = left.operator === next.operator && next.associative && !left.prefix;
-      if (left.low <= next.high && !chains) this.conflict(left, next);
+      if (left.low <= next.high && !chains) this.reportConflict(left, next);
       this.reduce(operators, operands);
     }
   }
 
-  private conflict(left: Pending, right: Pending): void {
+  private reportConflict(left: PendingOperator, right: PendingOperator): void {
     const a = spanText(left.span);
     const b = spanText(right.span);
     const message =
@@ -221,7 +223,7 @@ export class ExpressionParser extends DefinitionRules {
     );
   }
 
-  private reduce(operators: Pending[], operands: Expression[]): void {
+  private reduce(operators: PendingOperator[], operands: Expression[]): void {
     const pending = operators.pop();
     const right = operands.pop();
     if (pending === undefined || right === undefined) return;
@@ -243,10 +245,10 @@ export class ExpressionParser extends DefinitionRules {
       operands.push(throughInstance(steps, 'infix', operator, operatorSpan, [left, right]));
     } else if (operator === '\\X') {
       // The factors grow in place: copying them for every factor would take quadratic time.
-      const factors = this.growing.get(left) ?? [left];
+      const factors = this.productFactors.get(left) ?? [left];
       factors.push(right);
       const product: Expression = { kind: 'product', factors, span };
-      this.growing.set(product, factors);
+      this.productFactors.set(product, factors);
       operands.push(product);
     } else {
       operands.push({ kind: 'infix', operator, operatorSpan, left, right, span });
@@ -360,7 +362,7 @@ export class ExpressionParser extends DefinitionRules {
 
   private atSign(): Expression {
     const span = tokenSpan(this.source, this.advance());
-    if (this.exceptDepth === 0 && !this.isAssigned) {
+    if (this.exceptDepth === 0 && !this.isInAssignment) {
       this.report(
         'MP103',
         span,

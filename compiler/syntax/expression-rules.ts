@@ -1,13 +1,13 @@
 import { spanning } from '../source/index.ts';
 import type { TokenType } from './chevrotain.ts';
-import { Cursor, call } from './cursor.ts';
-import type { Rule } from './cursor.ts';
-import type { Argument, Bound, Expression, InstanceStep, Name, Pattern } from './expressions.ts';
-import type { Definition, OperatorParameter } from './modules.ts';
+import { Cursor } from './cursor.ts';
+import type { Argument, Bound, Definition, Expression, InstanceStep, Name, OperatorParameter, Pattern } from './expressions.ts';
 import { tokenSpan } from './lexer.ts';
 import { canonicalSpelling, prefixOperators } from './operators.ts';
 import { closers, openers, operatorAt } from './token-classes.ts';
 import * as t from './tokens.ts';
+import { call } from './trampoline.ts';
+import type { Rule } from './trampoline.ts';
 
 /** The positional selectors that may follow `!`. Names and parentheses may follow it too. */
 const selectors: ReadonlySet<TokenType> = new Set([
@@ -19,7 +19,7 @@ const selectors: ReadonlySet<TokenType> = new Set([
 ]);
 
 /** The name, if the expression is a bare name. */
-export function bareName(expression: Argument): Name | undefined {
+export function asBareName(expression: Argument): Name | undefined {
   if (expression.kind !== 'application') return undefined;
   return expression.steps.length === 0 && expression.args.length === 0 ? expression.name : undefined;
 }
@@ -64,10 +64,10 @@ export abstract class ExpressionRules extends Cursor {
 
   /** Reinterprets a parsed expression as the pattern before `\in`. */
   patternOf(expression: Expression): Pattern | undefined {
-    const name = bareName(expression);
+    const name = asBareName(expression);
     if (name !== undefined) return name;
     if (expression.kind !== 'tuple' || expression.elements.length === 0) return undefined;
-    const names = expression.elements.map(bareName);
+    const names = expression.elements.map(asBareName);
     return names.every((each) => each !== undefined)
       ? { kind: 'tuplePattern', names, span: expression.span }
       : undefined;
@@ -102,7 +102,7 @@ export abstract class ExpressionRules extends Cursor {
   /** The last operator in a WITH is followed by neither a comma nor a bracket. */
   protected endsSubstitution(distance: number): boolean {
     const token = this.peek(distance);
-    return token === this.text.endToken || token.tokenType === t.In || this.beginsAnew(token);
+    return token === this.text.endToken || token.tokenType === t.In || this.startsUnit(token);
   }
 
   *lambda(): Rule<Argument> {
@@ -190,7 +190,7 @@ export abstract class ExpressionRules extends Cursor {
     args: readonly Argument[],
   ): Rule<Expression> {
     if (this.at(t.DoubleColon) && steps.length === 0) {
-      const params = args.map((argument) => bareName(argument));
+      const params = args.map((argument) => asBareName(argument));
       if (!params.every((param) => param !== undefined))
         this.fail('Expected only names in the parentheses of a label');
       this.advance();

@@ -1,15 +1,10 @@
 import type { Span } from '../source/index.ts';
-import type { Definition } from './modules.ts';
+import type { Node } from './node.ts';
 
 /** An identifier with its span. */
 export interface Name {
   readonly kind: 'name';
   readonly text: string;
-  readonly span: Span;
-}
-
-interface Node<K extends string> {
-  readonly kind: K;
   readonly span: Span;
 }
 
@@ -273,3 +268,44 @@ export type Expression =
   | MappingSpecial
   | MacroArgument
   | ErrorExpression;
+
+/** A formal parameter of an operator: `x` (arity 0) or `Op(_, _)` (arity 2); a symbol parameter `_+_` has its canonical spelling as name. */
+export interface OperatorParameter extends Node<'operatorParameter'> {
+  readonly name: Name;
+  readonly arity: number;
+}
+/** `Op(a, b) == e`; infix, prefix and postfix definitions have the canonical operator symbol as name (`a (+) b == ...`: name `(+)`, prefix minus `-.`). */
+export interface OperatorDefinition extends Node<'operatorDefinition'> {
+  readonly local: boolean;
+  readonly name: Name;
+  readonly fixity: 'name' | 'infix' | 'prefix' | 'postfix';
+  readonly params: readonly OperatorParameter[];
+  readonly body: Expression;
+  /** The comment directly above the definition, without its delimiters. */
+  readonly comment: string | undefined;
+}
+/** `f[x \in S, y \in T] == e` */
+export interface FunctionDefinition extends Node<'functionDefinition'> {
+  readonly local: boolean;
+  readonly name: Name;
+  readonly bounds: readonly Bound[];
+  readonly body: Expression;
+  readonly comment: string | undefined;
+}
+export interface Substitution extends Node<'substitution'> {
+  readonly name: Name;
+  readonly value: Argument;
+}
+/** `I(x) == INSTANCE M WITH a <- b` */
+export interface InstanceDefinition extends Node<'instanceDefinition'> {
+  readonly local: boolean;
+  readonly name: Name;
+  readonly params: readonly OperatorParameter[];
+  readonly module: Name;
+  readonly substitutions: readonly Substitution[];
+}
+/** `RECURSIVE F(_), G(_, _)` */
+export interface RecursiveDeclaration extends Node<'recursive'> {
+  readonly operators: readonly OperatorParameter[];
+}
+export type Definition = OperatorDefinition | FunctionDefinition | InstanceDefinition | RecursiveDeclaration;

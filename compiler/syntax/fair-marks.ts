@@ -10,12 +10,12 @@ import type { TokenText } from './lexer.ts';
 const pattern = /^[\\(]\*+\s*@fair\b/;
 
 /** Code that a mark may follow on its line: a label, or the start of a block that offers no choice. */
-const harmless = /^(?!.*\b(?:either|or|with)\b)(?:.*(?:[:{]|:\s*[+-]|\b(?:do|then|else|begin)))?$/;
+const mayPrecedeMark = /^(?!.*\b(?:either|or|with)\b)(?:.*(?:[:{]|:\s*[+-]|\b(?:do|then|else|begin)))?$/;
 
 /** The marks in the text of an algorithm that no statement has claimed yet. */
 export class FairMarks {
   /** By the offset of the next token. */
-  private readonly open = new Map<number, Span>();
+  private readonly pending = new Map<number, Span>();
   /** The offsets of the tokens whose mark ends the line of other code. */
   private readonly trailing = new Set<number>();
   private readonly misplaced = new Set<Span>();
@@ -27,23 +27,23 @@ export class FairMarks {
         firstWhere(0, tokens.length, (at) => (tokens[at]?.startOffset ?? offset) >= offset);
       const next = tokens[firstFrom(end)];
       if (next === undefined) continue;
-      this.open.set(next.startOffset, { source, start, end });
+      this.pending.set(next.startOffset, { source, start, end });
       const line = tokens.slice(firstFrom(source.text.lastIndexOf('\n', start) + 1), firstFrom(end));
       const endsLine = source.text.slice(start, next.startOffset).includes('\n');
-      if (endsLine && !harmless.test(line.map(({ image }) => image).join(' ')))
+      if (endsLine && !mayPrecedeMark.test(line.map(({ image }) => image).join(' ')))
         this.trailing.add(next.startOffset);
     }
   }
 
   /** True if a mark precedes the token at this offset. */
   claim(offset: number): boolean {
-    const span = this.open.get(offset);
+    const span = this.pending.get(offset);
     if (span !== undefined && this.trailing.has(offset)) this.misplaced.add(span);
-    return this.open.delete(offset);
+    return this.pending.delete(offset);
   }
 
   /** Warns of the marks before `end` that precede no statement, or that seem to be about the code before them. */
-  unclaimed(end: number): readonly Diagnostic[] {
+  warnings(end: number): readonly Diagnostic[] {
     const misplaced = [...this.misplaced].map((span) =>
       warningAt(
         'MP913',
@@ -54,14 +54,14 @@ export class FairMarks {
         },
       ),
     );
-    const open = [...this.open.values()]
+    const unused = [...this.pending.values()]
       .filter(({ start }) => start < end)
       .map((span) =>
         warningAt('MP913', span, 'No statement follows this `@fair`, so it has no effect.', {
           hint: 'Put the comment directly above an `either`.',
         }),
       );
-    return [...misplaced, ...open];
+    return [...misplaced, ...unused];
   }
 }
 

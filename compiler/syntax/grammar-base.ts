@@ -2,21 +2,15 @@ import { errorAt, warningAt } from '../diagnostics/index.ts';
 import type { Diagnostic, DiagnosticDetails, Fix, RelatedSpan } from '../diagnostics/index.ts';
 import { Source } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
-import {
-  EmbeddedActionsParser,
-  isRecognitionException,
-  LLkLookaheadStrategy,
-  tokenMatcher,
-} from './chevrotain.ts';
+import { EmbeddedActionsParser, isRecognitionException, LLkLookaheadStrategy, tokenMatcher } from './chevrotain.ts';
 import type { ILookaheadStrategy, IParserErrorMessageProvider, IToken, TokenType } from './chevrotain.ts';
 import { SyntaxFailure } from './cursor.ts';
-import type { Rule } from './cursor.ts';
 import { ExpressionParser } from './expression-parser.ts';
-import type { Expression, Name } from './expressions.ts';
+import type { Definition, Expression, Name } from './expressions.ts';
 import { FairMarks } from './fair-marks.ts';
 import type { Token, TokenText } from './lexer.ts';
-import type { Definition } from './modules.ts';
 import { allTokenTypes, EOF, ExpressionStart, Identifier, OperatorToken, Recursive } from './tokens.ts';
+import type { Rule } from './trampoline.ts';
 
 /** Our wording of chevrotain's messages. They omit the position, which the span carries. */
 const messages: IParserErrorMessageProvider = {
@@ -68,9 +62,9 @@ export abstract class GrammarBase extends EmbeddedActionsParser {
   protected diagnostics: Diagnostic[] = [];
   protected fairMarks = new FairMarks(emptyText);
   /** True for plain PlusCal, where pcal.trans is stricter than this parser. */
-  protected isForTranslator = false;
+  protected isPlainPlusCal = false;
   /** A failure at this token follows from an earlier one and is not reported. */
-  private quietAt = -1;
+  private lastErrorPosition = -1;
   /** The offset at which the current section starts. */
   protected sectionStart = 0;
 
@@ -92,7 +86,7 @@ export abstract class GrammarBase extends EmbeddedActionsParser {
     this.text = text;
     this.diagnostics = [];
     this.fairMarks = new FairMarks(text);
-    this.quietAt = -1;
+    this.lastErrorPosition = -1;
     this.sectionStart = 0;
     this.expressions = new ExpressionParser(text, this.diagnostics);
     this.expressions.inStatement = inStatement;
@@ -110,12 +104,12 @@ export abstract class GrammarBase extends EmbeddedActionsParser {
     return this.text.tokens[this.position + distance] ?? this.text.endToken;
   }
 
-  protected next(type: TokenType, distance = 0): boolean {
+  protected at(type: TokenType, distance = 0): boolean {
     return tokenMatcher(this.LA(1 + distance), type);
   }
 
   protected moveTo(position: number): void {
-    while (this.position < position && !this.next(EOF)) this.SKIP_TOKEN();
+    while (this.position < position && !this.at(EOF)) this.SKIP_TOKEN();
   }
 
   /** Runs the expression parser from the current position. */
@@ -161,7 +155,7 @@ export abstract class GrammarBase extends EmbeddedActionsParser {
     return this.read((parser) =>
       parser.definition(local, first.startOffset, (failure, bodyStart) => {
         this.moveTo(this.expressions.position);
-        this.note(failure);
+        this.reportFailure(failure);
         const start = this.expressions.spanFrom(this.ahead().startOffset).start;
         this.skipDefinition(first.column);
         this.expressions.position = this.position;
@@ -179,7 +173,7 @@ export abstract class GrammarBase extends EmbeddedActionsParser {
    * Runs a rule. On failure it reports the error, calls `resync` and returns the result of `otherwise`. In a loop, it
    * must advance.
    */
-  protected attempt<T>(
+  protected tryRule<T>(
     rule: () => T,
     resync: (first: Token) => void,
     otherwise: (first: Token) => T,
@@ -189,17 +183,17 @@ export abstract class GrammarBase extends EmbeddedActionsParser {
     try {
       return rule();
     } catch (error) {
-      this.note(error);
+      this.reportFailure(error);
       resync(first);
       if (mustAdvance && this.position <= first.index) this.SKIP_TOKEN();
-      this.quietAt = this.position;
+      this.lastErrorPosition = this.position;
       this.expressions.broken.push(this.spanFrom(first));
       return otherwise(first);
     }
   }
 
   /** Reports a rule's failure, unless nothing was consumed since the last one. Rethrows any other error. */
-  protected note(error: unknown): void {
+  protected reportFailure(error: unknown): void {
     if (error instanceof SyntaxFailure) this.reportHere(() => error.diagnostic);
     else if (error instanceof Error && isRecognitionException(error)) this.report(error.message);
     else throw error;
@@ -211,21 +205,21 @@ export abstract class GrammarBase extends EmbeddedActionsParser {
   }
 
   /** Warns about syntax that this parser accepts and pcal.trans rejects. */
-  protected refused(at: Token | Span, message: string, hint: string, fix?: Fix): void {
+  protected warnOfTranslator(at: Token | Span, message: string, hint: string, fix?: Fix): void {
     const span = 'image' in at ? this.name(at).span : at;
-    if (this.isForTranslator) this.diagnostics.push(warningAt('MP908', span, message, { hint, fix }));
+    if (this.isPlainPlusCal) this.diagnostics.push(warningAt('MP908', span, message, { hint, fix }));
   }
 
   private reportHere(diagnostic: () => Diagnostic): void {
-    if (this.position !== this.quietAt) this.diagnostics.push(diagnostic());
-    this.quietAt = this.position;
+    if (this.position !== this.lastErrorPosition) this.diagnostics.push(diagnostic());
+    this.lastErrorPosition = this.position;
   }
 
   /**
    * True after a syntax error in the current section. That error may have lost a brace or a keyword, so blocks that do
    * not match are not reported.
    */
-  protected get isDamaged(): boolean {
+  protected get hasErrorInSection(): boolean {
     const { startOffset } = this.ahead();
     const isHere = ({ severity, span }: Diagnostic): boolean =>
       severity === 'error' && this.sectionStart <= span.start && span.start <= startOffset;
@@ -233,16 +227,16 @@ export abstract class GrammarBase extends EmbeddedActionsParser {
   }
 
   /** Like `lacks`, for a token that closes a block. */
-  protected lacksCloser(type: TokenType, opened?: IToken): boolean {
-    return !this.RECORDING_PHASE && !this.next(type) && (this.isDamaged || this.lacks(type, opened));
+  protected reportIfCloserMissing(type: TokenType, opened?: IToken): boolean {
+    return !this.RECORDING_PHASE && !this.at(type) && (this.hasErrorInSection || this.reportIfMissing(type, opened));
   }
 
   /**
    * True if a required token is missing. It reports that, so the rule can continue as if the token were there. `opened`
    * is the bracket that it would close.
    */
-  protected lacks(type: TokenType, opened?: IToken): boolean {
-    if (this.RECORDING_PHASE || this.next(type)) return false;
+  protected reportIfMissing(type: TokenType, opened?: IToken): boolean {
+    if (this.RECORDING_PHASE || this.at(type)) return false;
     const related =
       opened === undefined
         ? []

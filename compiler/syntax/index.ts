@@ -8,7 +8,7 @@ export type * from './expressions.ts';
 export type * from './modules.ts';
 export {
   parseExpression,
-  parseFurtherModule,
+  parseLaterModule,
   parseModule,
   parseModuleOnce,
   parseTranslated,

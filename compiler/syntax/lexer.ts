@@ -6,24 +6,7 @@ import { tokenMatcher } from './chevrotain.ts';
 import { symbolSpellings } from './operators.ts';
 import { Scanner } from './scanner.ts';
 import type { TextKind } from './scanner.ts';
-import {
-  Dashes,
-  DecimalNumber,
-  EOF,
-  FairnessPrefix,
-  Identifier,
-  InvalidText,
-  keywordType,
-  ModuleEnd,
-  moduleSpellings,
-  OperatorToken,
-  SpecialVariable,
-  statementSpellings,
-  StringText,
-  symbolType,
-  Underscore,
-  WholeNumber,
-} from './tokens.ts';
+import { Dashes, DecimalNumber, EOF, FairnessPrefix, Identifier, InvalidText, keywordType, ModuleEnd, moduleSpellings, OperatorToken, SpecialVariable, statementSpellings, StringText, symbolType, Underscore, WholeNumber } from './tokens.ts';
 import type { Vocabulary } from './tokens.ts';
 
 /** A token with its position. `column` delimits junction lists, and assumes tab stops of eight. */
@@ -54,7 +37,7 @@ export interface TokenText {
 }
 
 /** The range `[start, end)` to lex. `text` is the source text, or a copy with parts blanked out. */
-export interface Window {
+export interface TextRange {
   readonly text: string;
   readonly start: number;
   readonly end: number;
@@ -65,20 +48,20 @@ export function tokenSpan(source: Source, token: Token): Span {
 }
 
 /** Splits a part of a source into tokens with their offsets in the whole source. */
-export function readTokens(source: Source, window: Window, vocabulary: Vocabulary): TokenText {
-  const text = window.text.slice(window.start, window.end);
+export function readTokens(source: Source, range: TextRange, vocabulary: Vocabulary): TokenText {
+  const text = range.text.slice(range.start, range.end);
   const scanner = new Scanner(text, vocabulary !== 'module');
-  const lines = new LineReader(source, window.start);
+  const lines = new LineReader(source, range.start);
   const tokens: Token[] = [];
   const comments: Comment[] = [];
   const diagnostics: Diagnostic[] = [];
   for (let from = 0; from < text.length; from = scanner.end) {
     const kind = scanner.next();
     if (kind === 'space') continue;
-    const start = window.start + from;
+    const start = range.start + from;
     if (kind === 'lineComment' || kind === 'blockComment' || kind === 'openComment') {
       const closed = kind !== 'openComment';
-      comments.push({ start, end: window.start + scanner.end, block: kind !== 'lineComment', closed });
+      comments.push({ start, end: range.start + scanner.end, block: kind !== 'lineComment', closed });
       if (!closed) diagnostics.push(openComment(source, start));
       continue;
     }
@@ -88,7 +71,7 @@ export function readTokens(source: Source, window: Window, vocabulary: Vocabular
     tokens.push(token);
   }
   if (vocabulary !== 'module') readReservedLabels(tokens, source, diagnostics);
-  return { source, tokens, comments, endToken: newToken('', window.end, tokens.length), diagnostics };
+  return { source, tokens, comments, endToken: newToken('', range.end, tokens.length), diagnostics };
 }
 
 /** All tokens have one shape, which keeps the parser's loads fast. They begin with the fields of the end token. */

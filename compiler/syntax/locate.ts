@@ -3,93 +3,13 @@ import type { Diagnostic } from '../diagnostics/index.ts';
 import type { Source, Span } from '../source/index.ts';
 import type { Comment } from './lexer.ts';
 
-/** The parts of a file that pcal.trans and the MPCal compiler generated. */
-export interface TranslationRegions {
-  readonly translation: Span | undefined;
-  readonly pluscalTranslation: Span | undefined;
-  /** The definitions that stand in for `EXTENDS Resources`. */
-  readonly resources: Span | undefined;
-  /** The source's text with the regions blanked out; offsets are the same. */
-  readonly text: string;
-  readonly diagnostics: readonly Diagnostic[];
-}
-
-interface Marker {
-  readonly span: Span;
-  readonly begin: boolean;
-  /** The offset of the next line. */
-  readonly lineEnd: number;
-  readonly lineStart: number;
-}
-
-/**
- * Finds the lines `\* BEGIN TRANSLATION` and `\* END TRANSLATION`, and their PLUSCAL and RESOURCES forms, from `start` on. The search
- * is by line and ignores comments, because the text between the markers may be anything. With `keep`, the TLA+
- * translation is not blanked out.
- */
-export function translationRegions(source: Source, start: number, keep = false): TranslationRegions {
-  const diagnostics: Diagnostic[] = [];
-  const translation = region(source, start, '', diagnostics);
-  const pluscalTranslation = region(source, start, 'PLUSCAL ', diagnostics);
-  const resources = region(source, start, 'RESOURCES ', diagnostics);
-  let text = source.text;
-  for (const span of [keep ? undefined : translation, pluscalTranslation, resources])
-    if (span !== undefined) text = blanked(text, span);
-  return { translation, pluscalTranslation, resources, text, diagnostics };
-}
-
-function region(source: Source, from: number, kind: string, diagnostics: Diagnostic[]): Span | undefined {
-  const pattern = new RegExp(
-    `^[ \\t]*(\\\\\\*+[ \\t]*(BEGIN|END) ${kind}TRANSLATION\\b)[^\\r\\n]*(?:\\r\\n|\\n|\\r|$)`,
-    'gm',
-  );
-  const markers: Marker[] = [];
-  for (const match of source.text.matchAll(pattern)) {
-    if (match.index < from) continue;
-    const start = match.index + match[0].indexOf('\\');
-    const span = { source, start, end: start + (match[1] ?? '').length };
-    markers.push({
-      span,
-      begin: match[2] === 'BEGIN',
-      lineStart: match.index,
-      lineEnd: match.index + match[0].length,
-    });
-  }
-  const [begin, end, extra] = markers;
-  if (begin === undefined) return undefined;
-  if (!begin.begin) {
-    const message = `END ${kind}TRANSLATION has no BEGIN ${kind}TRANSLATION before it.`;
-    diagnostics.push(
-      errorAt('MP107', begin.span, message, { hint: 'Put the markers in order, or remove both.' }),
-    );
-    return undefined;
-  }
-  if (end === undefined || end.begin) {
-    const message = `BEGIN ${kind}TRANSLATION has no matching END ${kind}TRANSLATION.`;
-    const related = end === undefined ? [] : [{ span: end.span, message: 'the next one begins here' }];
-    const hint = `Add a line \`\\* END ${kind}TRANSLATION\`.`;
-    diagnostics.push(errorAt('MP107', begin.span, message, { related, hint }));
-    return undefined;
-  }
-  if (extra !== undefined) {
-    const message = `There is a second pair of markers for the ${{ '': 'TLA+', 'PLUSCAL ': 'PlusCal' }[kind] ?? 'Resources'} translation.`;
-    const related = [{ span: begin.span, message: 'the first one is here' }];
-    diagnostics.push(errorAt('MP107', extra.span, message, { related, hint: 'Keep only one pair.' }));
-  }
-  return { source, start: begin.lineEnd, end: Math.max(begin.lineEnd, end.lineStart) };
-}
-
-function blanked(text: string, span: Span): string {
-  return text.slice(0, span.start) + ' '.repeat(span.end - span.start) + text.slice(span.end);
-}
-
 /** The offset of a file's first module. Earlier text is ignored. */
 export function moduleStart(text: string): number | undefined {
   return /(?<!-)-{4,}[ \t]*MODULE\b/.exec(text)?.index;
 }
 
 /** The start of the named module, searching from an offset. */
-export function furtherModuleStart(text: string, name: string, offset: number): number | undefined {
+export function laterModuleStart(text: string, name: string, offset: number): number | undefined {
   const heads = /^[ \t]*(-{4,}[ \t]*MODULE[ \t]+(\w+)[ \t]*-{4,})/gm;
   heads.lastIndex = offset;
   for (let match = heads.exec(text); match !== null; match = heads.exec(text)) {
@@ -121,11 +41,11 @@ export function findAlgorithm(
   diagnostics: Diagnostic[],
 ): AlgorithmStart | undefined {
   const blocks = comments.filter((comment) => comment.block);
-  const found = blocks.flatMap((comment) => startsIn(source, text, comment, certainStart));
+  const found = blocks.flatMap((comment) => algorithmStartsIn(source, text, comment, certainStart));
   // A comment may merely mention `--algorithm`. If there is no other candidate and a body seems to follow, it is a
   // malformed algorithm.
   if (found.length === 0)
-    return blocks.flatMap((comment) => startsIn(source, text, comment, possibleStart))[0];
+    return blocks.flatMap((comment) => algorithmStartsIn(source, text, comment, possibleStart))[0];
   const chosen = found.find((start) => start.dialect === 'mpcal') ?? found[0];
   for (const other of found) {
     if (chosen === undefined || other === chosen) continue;
@@ -151,7 +71,7 @@ export function findAlgorithmAround(
 ): AlgorithmStart | undefined {
   const { text } = source;
   const starting = (start: number, end: number): AlgorithmStart | undefined =>
-    startsIn(source, text, { start, end, block: true, closed: false }, certainStart)[0];
+    algorithmStartsIn(source, text, { start, end, block: true, closed: false }, certainStart)[0];
   const above = starting(0, module.start);
   if (translation !== undefined) {
     const rest = text.slice(module.end);
@@ -172,7 +92,7 @@ const certainStart = new RegExp(`${head}\\s*(?:\\{|\\(\\*|\\\\\\*|${words}))`);
 const possibleStart = new RegExp(`${head})(?=[\\s\\S]*(?:\\{|\\bbegin\\b|\\bend\\s+algorithm\\b))`);
 
 /** Returns at most one start, because the rest of a comment belongs to its first algorithm. */
-function startsIn(
+function algorithmStartsIn(
   source: Source,
   text: string,
   comment: Comment,

@@ -3,16 +3,16 @@ import { warningAt } from '../diagnostics/index.ts';
 import type { Diagnostic } from '../diagnostics/index.ts';
 import { spanText, startsIn } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
-import { commentLines, head, sentence } from './annotations.ts';
+import { annotationHead, commentLines, sentenceStart } from './annotations.ts';
 import type { Comment } from './lexer.ts';
 
-const nameless = /^@(values|reads|writes|indices)(?:\s*:\s*|\s*$)/;
+const withoutName = /^@(values|reads|writes|indices)(?:\s*:\s*|\s*$)/;
 /** An annotation after other text, unless a sentence goes on around it. */
-const late =
+const afterOtherText =
   /^(?!\\\*).*\s(@(?:values|reads|writes|indices)[ \t]+(?:\w+\.)?\w+(?:\[_\])*[ \t]*:)(?!.*(?: [a-z]+ [a-z]|\.$))/;
-const opening = /[\\(]\*+\s*$/;
+const commentOpening = /[\\(]\*+\s*$/;
 
-export function strayMarks(
+export function misplacedAnnotations(
   { source }: Span,
   comments: readonly Comment[],
   algorithm: Span | undefined,
@@ -23,15 +23,15 @@ export function strayMarks(
     const ignored = (cause: string, hint: string): readonly Diagnostic[] => [
       warningAt('MP912', line, `This is not read as an annotation: ${cause}.`, { hint }),
     ];
-    const [start, tag] = nameless.exec(text) ?? [];
-    if (start !== undefined && !sentence.test(text.slice(start.length)))
+    const [start, tag] = withoutName.exec(text) ?? [];
+    if (start !== undefined && !sentenceStart.test(text.slice(start.length)))
       return ignored('it names nothing', `Write @${tag} Archetype.name: Set.`);
-    const mark = head.test(text) ? undefined : late.exec(text)?.[1];
+    const mark = annotationHead.test(text) ? undefined : afterOtherText.exec(text)?.[1];
     if (mark !== undefined) return ignored('text precedes it', `Start a line of the comment with ${mark}`);
     if (algorithm === undefined) return [];
     const isMeant = startsIn(line, algorithm)
       ? /^@ ?fair|\s@fair$/i.test(text) &&
-        !(/^@fair\b/.test(text) && opening.test(source.text.slice(Math.max(0, line.start - 200), line.start)))
+        !(/^@fair\b/.test(text) && commentOpening.test(source.text.slice(Math.max(0, line.start - 200), line.start)))
       : text === '@fair';
     const hint = 'Write `\\* @fair` as a comment of its own, directly above an `either`.';
     return isMeant ? [warningAt('MP913', line, 'This comment makes nothing fair.', { hint })] : [];

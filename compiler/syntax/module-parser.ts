@@ -4,11 +4,11 @@ import type { Algorithm } from './algorithms.ts';
 import { SyntaxFailure } from './cursor.ts';
 import { startsDefinition } from './definition-heads.ts';
 import { ExpressionParser } from './expression-parser.ts';
-import type { Expression, Name } from './expressions.ts';
+import type { Expression, Name, OperatorParameter } from './expressions.ts';
 import { tokenSpan } from './lexer.ts';
 import type { Token, TokenText } from './lexer.ts';
-import type { Module, OperatorParameter, Unit } from './modules.ts';
-import { readStatement } from './theorems.ts';
+import type { Module, Unit } from './modules.ts';
+import { parseTheoremStatement } from './theorems.ts';
 import * as t from './tokens.ts';
 
 /** The tokens that start a unit when they come first on a line. */
@@ -31,10 +31,10 @@ export interface PlacedAlgorithm {
 }
 
 /** A parsed module without its translation spans. `closed` is true if its `====` was found. */
-export type ReadModule = Omit<Module, 'translation' | 'pluscalTranslation'> & { readonly closed: boolean };
+export type ModuleWithoutRegions = Omit<Module, 'translation' | 'pluscalTranslation'> & { readonly closed: boolean };
 
 /** Reads the units of a module (Specifying Systems, section 17.5). */
-export class ModuleReader {
+export class ModuleParser {
   private readonly text: TokenText;
   private readonly parser: ExpressionParser;
   private readonly diagnostics: Diagnostic[];
@@ -53,7 +53,7 @@ export class ModuleReader {
   }
 
   /** Parses the module whose `----` is at the current position. */
-  module(): ReadModule {
+  module(): ModuleWithoutRegions {
     const start = this.parser.startOffset;
     let name: Name = { kind: 'name', text: '', span: tokenSpan(this.text.source, this.parser.peek()) };
     const units: Unit[] = [];
@@ -176,7 +176,7 @@ export class ModuleReader {
     const { parser } = this;
     return parser.read(
       parser.definition(local, first.startOffset, (failure, bodyStart): Expression => {
-        this.note(failure);
+        this.reportFailure(failure);
         const failedAt = parser.startOffset;
         this.skipUnit(first);
         parser.broken.push(parser.spanFrom(failedAt));
@@ -194,7 +194,7 @@ export class ModuleReader {
     const start = parser.position + 1;
     this.skipUnit(first);
     const theorem =
-      name === undefined ? undefined : { name, body: readStatement(this.text, start, parser.position) };
+      name === undefined ? undefined : { name, body: parseTheoremStatement(this.text, start, parser.position) };
     units.push({ kind: 'skipped', theorem, span: parser.spanFrom(first.startOffset) });
   }
 
@@ -217,15 +217,15 @@ export class ModuleReader {
     try {
       step();
     } catch (failure) {
-      this.note(failure);
-      this.parser.forget();
+      this.reportFailure(failure);
+      this.parser.resetNesting();
       if (this.parser.position === first.index) this.parser.position += 1;
       this.skipUnit(first);
       this.parser.broken.push(this.parser.spanFrom(first.startOffset));
     }
   }
 
-  private note(failure: unknown): void {
+  private reportFailure(failure: unknown): void {
     if (!(failure instanceof SyntaxFailure)) throw failure;
     this.diagnostics.push(failure.diagnostic);
   }

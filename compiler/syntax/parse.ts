@@ -4,7 +4,6 @@ import type { Source, Span } from '../source/index.ts';
 import { AlgorithmGrammar } from './algorithm-grammar.ts';
 import type { Algorithm } from './algorithms.ts';
 import { annotationsIn } from './annotations.ts';
-import { strayMarks } from './misplaced-annotations.ts';
 import type { AnnotationComment } from './annotations.ts';
 import { allowancesIn } from './comments.ts';
 import type { Allowance } from './comments.ts';
@@ -12,21 +11,17 @@ import { SyntaxFailure } from './cursor.ts';
 import { ExpressionParser } from './expression-parser.ts';
 import type { Expression } from './expressions.ts';
 import { readTokens } from './lexer.ts';
-import type { Comment, Token, TokenText, Window } from './lexer.ts';
-import { ModuleReader } from './module-parser.ts';
+import type { Comment, TextRange, Token, TokenText } from './lexer.ts';
+import { findAlgorithm, findAlgorithmAround, laterModuleStart, moduleStart } from './locate.ts';
+import type { AlgorithmStart } from './locate.ts';
+import { misplacedAnnotations } from './misplaced-annotations.ts';
+import { ModuleParser } from './module-parser.ts';
 import type { PlacedAlgorithm } from './module-parser.ts';
 import type { Module, Unit } from './modules.ts';
-import {
-  findAlgorithm,
-  findAlgorithmAround,
-  furtherModuleStart,
-  moduleStart,
-  translationRegions,
-} from './locate.ts';
-import type { AlgorithmStart } from './locate.ts';
 import { Dashes, ModuleEnd, ModuleWord } from './tokens.ts';
 import { translationOptions } from './translation-options.ts';
-import { unreadAlgorithm } from './unrecognised-algorithm.ts';
+import { translationRegions } from './translation-regions.ts';
+import { unrecognisedAlgorithm } from './unrecognised-algorithm.ts';
 
 /** One parser, created on first use, serves all texts. */
 let algorithmParser: AlgorithmGrammar | undefined;
@@ -78,9 +73,9 @@ export function parseModule(source: Source): ParsedModule {
 }
 
 /** Parses the named module that follows another in the same file. Returns undefined if there is none. */
-export function parseFurtherModule(behind: Module, name: string): ParsedModule | undefined {
+export function parseLaterModule(behind: Module, name: string): ParsedModule | undefined {
   const { source, end } = behind.span;
-  const start = furtherModuleStart(source.text, name, end);
+  const start = laterModuleStart(source.text, name, end);
   return start === undefined ? undefined : moduleAt(source, start);
 }
 
@@ -104,7 +99,7 @@ function moduleAt(source: Source, start: number, translated = false): ParsedModu
     const inside = findAlgorithm(source, regions.text, comments, diagnostics);
     const begin = inside ?? algorithmAround(source, { start, end: moduleEnd }, translation, ofAlgorithm);
     const unread =
-      begin === undefined && ofAlgorithm.length === 0 ? unreadAlgorithm(source, start) : undefined;
+      begin === undefined && ofAlgorithm.length === 0 ? unrecognisedAlgorithm(source, start) : undefined;
     if (unread !== undefined) ofAlgorithm.push(unread);
     // Without an algorithm, the text between the markers is part of the spec.
     if (begin === undefined && translation !== undefined) {
@@ -118,7 +113,7 @@ function moduleAt(source: Source, start: number, translated = false): ParsedModu
       algorithm = { ...read, start: Math.max(index, translation?.start ?? 0) };
     }
   }
-  const reader = new ModuleReader(text, diagnostics, algorithm);
+  const reader = new ModuleParser(text, diagnostics, algorithm);
   const { closed, ...module } = reader.module();
   const end = closed ? module.span.end : source.text.length;
   const own = [
@@ -143,10 +138,10 @@ function moduleAt(source: Source, start: number, translated = false): ParsedModu
     value,
     comments: comments.toSorted((a, b) => a.start - b.start),
     allowances: allowancesIn(value, comments),
-    annotations: annotationsIn(value.span, comments, algorithm?.algorithm.span, (window) =>
-      expressionIn(source, window),
+    annotations: annotationsIn(value.span, comments, algorithm?.algorithm.span, (range) =>
+      expressionIn(source, range),
     ),
-    diagnostics: [...withoutEchoes(own), ...strayMarks(value.span, comments, algorithm?.algorithm.span)],
+    diagnostics: [...withoutFollowOnErrors(own), ...misplacedAnnotations(value.span, comments, algorithm?.algorithm.span)],
     broken: isObscure ? [wholeOf(source)] : [...reader.broken, ...(algorithm?.broken ?? [])],
   };
 }
@@ -205,19 +200,19 @@ export function parseExpression(source: Source): PhaseResult<Expression> {
   return expressionIn(source, { text: source.text, start: 0, end: source.text.length });
 }
 
-function expressionIn(source: Source, window: Window): PhaseResult<Expression> {
-  const text = readTokens(source, window, 'module');
+function expressionIn(source: Source, range: TextRange): PhaseResult<Expression> {
+  const text = readTokens(source, range, 'module');
   const diagnostics: Diagnostic[] = [...text.diagnostics];
   const parser = new ExpressionParser(text, diagnostics);
   try {
     const value = parser.read(parser.expression());
     if (parser.position < text.tokens.length) parser.fail('Expected the end of the expression');
-    return { value, diagnostics: withoutEchoes(diagnostics) };
+    return { value, diagnostics: withoutFollowOnErrors(diagnostics) };
   } catch (failure) {
     if (!(failure instanceof SyntaxFailure)) throw failure;
     diagnostics.push(failure.diagnostic);
-    const span = { source, start: window.start, end: window.end };
-    return { value: { kind: 'error', span }, diagnostics: withoutEchoes(diagnostics) };
+    const span = { source, start: range.start, end: range.end };
+    return { value: { kind: 'error', span }, diagnostics: withoutFollowOnErrors(diagnostics) };
   }
 }
 
@@ -225,12 +220,12 @@ function expressionIn(source: Source, window: Window): PhaseResult<Expression> {
 export function parseUnits(source: Source): PhaseResult<readonly Unit[]> {
   const text = readTokens(source, { text: source.text, start: 0, end: source.text.length }, 'module');
   const diagnostics: Diagnostic[] = [...text.diagnostics];
-  const value = new ModuleReader(text, diagnostics, undefined).units();
-  return { value, diagnostics: withoutEchoes(diagnostics) };
+  const value = new ModuleParser(text, diagnostics, undefined).units();
+  return { value, diagnostics: withoutFollowOnErrors(diagnostics) };
 }
 
 /** Sorts diagnostics, and drops "expected" errors at invalid symbols that the lexer already reported. */
-function withoutEchoes(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
+function withoutFollowOnErrors(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
   const invalid = new Set(diagnostics.filter(({ code }) => code === 'MP101').map(({ span }) => span.start));
   return inSourceOrder(diagnostics.filter(({ code, span }) => code === 'MP101' || !invalid.has(span.start)));
 }

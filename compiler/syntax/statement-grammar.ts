@@ -31,9 +31,9 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
       const at = { ARGS: [first, label] as [IToken, Label | undefined] };
       const marks = [first, this.LA(1)].filter(({ startOffset }) => this.fairMarks.claim(startOffset));
       const statement = this.OR<Statement>([
-        { GATE: () => this.next(t.LeftParenthesis, 1), ALT: () => this.SUBRULE(this.macroCall, at) },
+        { GATE: () => this.at(t.LeftParenthesis, 1), ALT: () => this.SUBRULE(this.macroCall, at) },
         { ALT: () => this.assigning(() => this.SUBRULE(this.assignment, at)) },
-        { GATE: () => this.braces, ALT: () => this.SUBRULE(this.blockStatement, at) },
+        { GATE: () => this.isCSyntax, ALT: () => this.SUBRULE(this.blockStatement, at) },
         { ALT: () => this.SUBRULE(this.ifStatement, at) },
         { ALT: () => this.SUBRULE(this.whileStatement, at) },
         { ALT: () => this.SUBRULE(this.eitherStatement, at) },
@@ -65,9 +65,9 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
 
   /** `{ ... }` */
   protected readonly block = this.RULE('block', (isBody?: boolean): Statement[] => {
-    const opened = isBody === true && this.lacksCloser(t.LeftBrace) ? undefined : this.CONSUME(t.LeftBrace);
+    const opened = isBody === true && this.reportIfCloserMissing(t.LeftBrace) ? undefined : this.CONSUME(t.LeftBrace);
     const body = this.SUBRULE(this.sequence, { ARGS: [isBody] });
-    if (this.lacksCloser(t.RightBrace, opened)) return body;
+    if (this.reportIfCloserMissing(t.RightBrace, opened)) return body;
     this.CONSUME(t.RightBrace);
     return body;
   });
@@ -75,16 +75,16 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
   /** The body of a macro, procedure or process: `{ ... }`, or `begin ...` up to `end`. */
   protected readonly body = this.RULE('body', (): Statement[] => {
     const whole = { ARGS: [true] as [boolean] };
-    if (!this.RECORDING_PHASE && !this.next(t.LeftBrace) && !this.next(t.BeginWord)) {
-      if (!this.isDamaged) this.report('Expected `{` or `begin`');
-      if (this.braces) return this.SUBRULE1(this.block, whole);
+    if (!this.RECORDING_PHASE && !this.at(t.LeftBrace) && !this.at(t.BeginWord)) {
+      if (!this.hasErrorInSection) this.report('Expected `{` or `begin`');
+      if (this.isCSyntax) return this.SUBRULE1(this.block, whole);
       const first = this.ahead();
-      while (!this.next(t.EOF) && !this.atSection() && !this.atLabel()) this.SKIP_TOKEN();
+      while (!this.at(t.EOF) && !this.atSection() && !this.atLabel()) this.SKIP_TOKEN();
       this.expressions.broken.push(this.spanFrom(first));
-      if (!this.next(t.BeginWord)) return this.SUBRULE1(this.sequence, whole);
+      if (!this.at(t.BeginWord)) return this.SUBRULE1(this.sequence, whole);
     }
     return this.OR<Statement[]>([
-      { GATE: () => this.braces, ALT: () => this.SUBRULE(this.block, whole) },
+      { GATE: () => this.isCSyntax, ALT: () => this.SUBRULE(this.block, whole) },
       {
         ALT: () => {
           this.CONSUME(t.BeginWord);
@@ -110,13 +110,13 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
         break;
       }
       // In C syntax, these follow the `}` of a block whose `{` is lost.
-      const isContinuation = this.next(t.ElseStatement) || this.next(t.OrWord);
-      if (isContinuation && this.hasLostBrace && this.isDamaged) {
+      const isContinuation = this.at(t.ElseStatement) || this.at(t.OrWord);
+      if (isContinuation && this.lacksOpeningBrace && this.hasErrorInSection) {
         this.SKIP_TOKEN();
         continue;
       }
       const name = this.atLabel() ? this.name(this.ahead()) : undefined;
-      const statement = this.attempt(
+      const statement = this.tryRule(
         () => this.SUBRULE1(this.statement),
         (first) => this.skipStatement(first),
         (first): Statement => ({
@@ -129,7 +129,7 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
       if (statement.kind !== 'errorStatement') this.separator(statement);
     }
     if (statements.length === 0)
-      this.refused(
+      this.warnOfTranslator(
         this.ahead(-1),
         'pcal.trans requires a statement after this.',
         'Write `skip` to do nothing.',
@@ -139,10 +139,10 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
 
   /** In C-syntax, a branch is one statement or a braced list. Those braces do not create a block node. */
   private readonly branch = this.RULE('branch', (): readonly Statement[] => {
-    if (!this.RECORDING_PHASE && this.next(t.LeftBrace)) return this.SUBRULE1(this.block);
+    if (!this.RECORDING_PHASE && this.at(t.LeftBrace)) return this.SUBRULE1(this.block);
     if (!this.RECORDING_PHASE && this.atUnopenedBlock()) {
       const body = this.SUBRULE1(this.sequence);
-      if (this.next(t.RightBrace)) this.SKIP_TOKEN();
+      if (this.at(t.RightBrace)) this.SKIP_TOKEN();
       return body;
     }
     return [this.SUBRULE2(this.statement)];
@@ -155,26 +155,26 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
       this.CONSUME(t.IfStatementWord);
       const of = { ARGS: [start, first, label] as [IToken, IToken, Label | undefined] };
       if (!this.RECORDING_PHASE)
-        return this.braces ? this.SUBRULE1(this.bracedIf, of) : this.SUBRULE2(this.wordyIf, of);
+        return this.isCSyntax ? this.SUBRULE1(this.cSyntaxIf, of) : this.SUBRULE2(this.pSyntaxIf, of);
       const either = [
-        { ALT: () => this.SUBRULE3(this.wordyIf, of) },
-        { ALT: () => this.SUBRULE4(this.bracedIf, of) },
+        { ALT: () => this.SUBRULE3(this.pSyntaxIf, of) },
+        { ALT: () => this.SUBRULE4(this.cSyntaxIf, of) },
       ];
       return this.OR({ DEF: either, IGNORE_AMBIGUITIES: true });
     },
   );
 
-  private readonly bracedIf = this.RULE(
-    'bracedIf',
+  private readonly cSyntaxIf = this.RULE(
+    'cSyntaxIf',
     (start: IToken, first: IToken, label: Label | undefined): Statement => {
-      const arms = [this.SUBRULE(this.bracedArm, { ARGS: [start] })];
+      const arms = [this.SUBRULE(this.cSyntaxArm, { ARGS: [start] })];
       this.MANY({
         GATE: () =>
-          this.elseDistance() !== undefined && this.next(t.IfStatementWord, (this.elseDistance() ?? 0) + 1),
+          this.elseDistance() !== undefined && this.at(t.IfStatementWord, (this.elseDistance() ?? 0) + 1),
         DEF: () => {
           this.OPTION(() => this.CONSUME(t.Semicolon));
           this.CONSUME(t.ElseStatement);
-          arms.push(this.SUBRULE2(this.bracedArm, { ARGS: [this.CONSUME(t.IfStatementWord)] }));
+          arms.push(this.SUBRULE2(this.cSyntaxArm, { ARGS: [this.CONSUME(t.IfStatementWord)] }));
         },
       });
       const otherwise = this.OPTION2({
@@ -191,30 +191,30 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
 
   /** The lookahead distance to this statement's `else`, which a semicolon may precede. */
   private elseDistance(): number | undefined {
-    if (this.next(t.ElseStatement)) return 0;
-    return this.next(t.Semicolon) && this.next(t.ElseStatement, 1) ? 1 : undefined;
+    if (this.at(t.ElseStatement)) return 0;
+    return this.at(t.Semicolon) && this.at(t.ElseStatement, 1) ? 1 : undefined;
   }
 
-  private readonly bracedArm = this.RULE('bracedArm', (first: IToken): Arm => {
+  private readonly cSyntaxArm = this.RULE('cSyntaxArm', (first: IToken): Arm => {
     const condition = this.SUBRULE(this.parenthesized);
     const then = this.SUBRULE(this.branch);
     return { first, condition, then };
   });
 
   private readonly parenthesized = this.RULE('parenthesized', (): Expression => {
-    const opened = this.lacks(t.LeftParenthesis) ? undefined : this.CONSUME(t.LeftParenthesis);
+    const opened = this.reportIfMissing(t.LeftParenthesis) ? undefined : this.CONSUME(t.LeftParenthesis);
     const expression = this.SUBRULE(this.expression);
-    if (opened === undefined ? !this.next(t.RightParenthesis) : this.lacks(t.RightParenthesis, opened))
+    if (opened === undefined ? !this.at(t.RightParenthesis) : this.reportIfMissing(t.RightParenthesis, opened))
       return expression;
     this.CONSUME(t.RightParenthesis);
     return expression;
   });
 
-  private readonly wordyIf = this.RULE(
-    'wordyIf',
+  private readonly pSyntaxIf = this.RULE(
+    'pSyntaxIf',
     (start: IToken, first: IToken, label: Label | undefined): Statement => {
-      const arms = [this.SUBRULE(this.wordyArm, { ARGS: [start] })];
-      this.MANY(() => arms.push(this.SUBRULE2(this.wordyArm, { ARGS: [this.CONSUME(t.ElsifWord)] })));
+      const arms = [this.SUBRULE(this.pSyntaxArm, { ARGS: [start] })];
+      this.MANY(() => arms.push(this.SUBRULE2(this.pSyntaxArm, { ARGS: [this.CONSUME(t.ElsifWord)] })));
       const otherwise = this.OPTION(() => {
         this.CONSUME(t.ElseStatement);
         return this.SUBRULE(this.sequence);
@@ -224,9 +224,9 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
     },
   );
 
-  private readonly wordyArm = this.RULE('wordyArm', (first: IToken): Arm => {
+  private readonly pSyntaxArm = this.RULE('pSyntaxArm', (first: IToken): Arm => {
     const condition = this.SUBRULE(this.expression);
-    if (!this.lacks(t.ThenStatement)) this.CONSUME(t.ThenStatement);
+    if (!this.reportIfMissing(t.ThenStatement)) this.CONSUME(t.ThenStatement);
     const then = this.SUBRULE(this.sequence);
     return { first, condition, then };
   });
@@ -249,7 +249,7 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
     'whileStatement',
     (first: IToken, label: Label | undefined): Statement => {
       this.CONSUME(t.WhileWord);
-      if (!this.RECORDING_PHASE && this.braces) {
+      if (!this.RECORDING_PHASE && this.isCSyntax) {
         const condition = this.SUBRULE(this.parenthesized);
         const body = this.SUBRULE(this.branch);
         return { kind: 'while', condition, body, label, span: this.spanFrom(first) };
@@ -267,11 +267,11 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
       const branches: (readonly Statement[])[] = [];
       this.OR([
         {
-          GATE: () => this.braces,
+          GATE: () => this.isCSyntax,
           ALT: () => {
             branches.push(this.SUBRULE(this.branch));
             this.MANY({
-              GATE: () => this.next(t.OrWord) || this.next(t.OrWord, 1),
+              GATE: () => this.at(t.OrWord) || this.at(t.OrWord, 1),
               DEF: () => {
                 this.OPTION(() => this.CONSUME(t.Semicolon));
                 this.CONSUME(t.OrWord);
@@ -301,7 +301,7 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
       this.CONSUME(t.WithStatementWord);
       const opened = this.OPTION(() => this.CONSUME(t.LeftParenthesis));
       const bindings = this.SUBRULE(this.bindings);
-      if (opened !== undefined && !this.lacks(t.RightParenthesis, opened)) this.CONSUME(t.RightParenthesis);
+      if (opened !== undefined && !this.reportIfMissing(t.RightParenthesis, opened)) this.CONSUME(t.RightParenthesis);
       this.checkParentheses('with', opened, bindings);
       const body = this.SUBRULE(this.withBody);
       return { kind: 'with', bindings, body, label, span: this.spanFrom(first) };
@@ -311,7 +311,7 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
   private readonly withBody = this.RULE('withBody', (): readonly Statement[] => {
     const word = { ARGS: [t.WithStatementWord] as [TokenType] };
     if (!this.RECORDING_PHASE)
-      return this.braces ? this.SUBRULE1(this.branch) : this.SUBRULE2(this.doBody, word);
+      return this.isCSyntax ? this.SUBRULE1(this.branch) : this.SUBRULE2(this.doBody, word);
     return this.OR<readonly Statement[]>([
       { ALT: () => this.SUBRULE3(this.doBody, word) },
       { ALT: () => this.SUBRULE4(this.branch) },
@@ -320,7 +320,7 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
 
   /** `do ... end while` or `do ... end with` */
   private readonly doBody = this.RULE('doBody', (word: TokenType): readonly Statement[] => {
-    if (!this.lacks(t.DoWord)) this.CONSUME(t.DoWord);
+    if (!this.reportIfMissing(t.DoWord)) this.CONSUME(t.DoWord);
     const body = this.SUBRULE(this.sequence);
     this.SUBRULE(this.endOf, { ARGS: [word] });
     return body;
@@ -329,14 +329,14 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
   /** `end if`, `end while` and so on in P-syntax. A wrong keyword is reported and then accepted. */
   private readonly endOf = this.RULE('endOf', (word: TokenType): void => {
     // `end algorithm` and the like close an outer construct.
-    if (!this.RECORDING_PHASE && this.next(t.EndWord) && outerWords.has(this.ahead(1).tokenType)) {
-      if (!this.isDamaged) this.report(`Expected \`end ${(word.LABEL ?? word.name).replaceAll('`', '')}\``);
+    if (!this.RECORDING_PHASE && this.at(t.EndWord) && outerWords.has(this.ahead(1).tokenType)) {
+      if (!this.hasErrorInSection) this.report(`Expected \`end ${(word.LABEL ?? word.name).replaceAll('`', '')}\``);
       return;
     }
-    if (this.lacksCloser(t.EndWord)) return;
+    if (this.reportIfCloserMissing(t.EndWord)) return;
     // A statement on one line cannot have lost its start on another.
     const { firstOnLine } = this.CONSUME(t.EndWord) as Token;
-    if (this.RECORDING_PHASE || !(firstOnLine ? this.lacksCloser(word) : this.lacks(word)))
+    if (this.RECORDING_PHASE || !(firstOnLine ? this.reportIfCloserMissing(word) : this.reportIfMissing(word)))
       this.consume(0, this.RECORDING_PHASE ? t.IfStatementWord : word);
     else if (compoundWords.has(this.ahead().tokenType)) this.SKIP_TOKEN();
   });

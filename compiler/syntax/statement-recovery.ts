@@ -1,13 +1,13 @@
 import { closest, errorAt, insertAfter } from '../diagnostics/index.ts';
 import type { DiagnosticDetails } from '../diagnostics/index.ts';
-import type { Statement } from './algorithms.ts';
-import type { Span } from '../source/index.ts';
 import { spanText } from '../source/index.ts';
+import type { Span } from '../source/index.ts';
+import type { Statement } from './algorithms.ts';
 import type { IToken, TokenType } from './chevrotain.ts';
-import type { Expression } from './expressions.ts';
-import { keywordHint, partedHint, reservedHint } from './cursor.ts';
 import { startsDefinition } from './definition-heads.ts';
+import type { Expression } from './expressions.ts';
 import { GrammarBase } from './grammar-base.ts';
+import { joinedSymbolHint, keywordHint, reservedHint } from './hints.ts';
 import type { Token } from './lexer.ts';
 import { closers, openers } from './token-classes.ts';
 import * as t from './tokens.ts';
@@ -60,17 +60,17 @@ const compound: ReadonlySet<Statement['kind']> = new Set(['block', 'if', 'while'
 /** Error recovery in algorithms, and the rules for statement separators. */
 export abstract class StatementRecovery extends GrammarBase {
   /** C syntax (braces) or P syntax (`begin` and `end`). */
-  protected braces = true;
+  protected isCSyntax = true;
   /** The braces that are open in a body: its own, the algorithm's, and that of a mapping macro. */
   protected openBraces = 2;
   /** True if the text has more `}` than `{`. */
-  protected hasLostBrace = false;
+  protected lacksOpeningBrace = false;
   private isAssigning = false;
 
   protected hintFor(expected: string, token: Token): DiagnosticDetails {
-    const parted = partedHint(token, this.text.tokens[token.index + 1]);
-    if (parted !== undefined) return { hint: parted };
-    if (expected === `Expected ${t.Underscore.LABEL ?? ''}`) return { hint: this.wholeHint(token) };
+    const joined = joinedSymbolHint(token, this.text.tokens[token.index + 1]);
+    if (joined !== undefined) return { hint: joined };
+    if (expected === `Expected ${t.Underscore.LABEL ?? ''}`) return { hint: this.wholeVariableHint(token) };
     const { tokens } = this.text;
     const quotedName = /^"([A-Za-z_]\w*)"$/.exec(token.image)?.[1];
     if (quotedName !== undefined && (expected === 'Expected a name' || expected === 'Expected a statement'))
@@ -100,7 +100,7 @@ export abstract class StatementRecovery extends GrammarBase {
   }
 
   /** A reference is to a whole variable: `ref x[_]`, not `ref x[1]`. */
-  private wholeHint({ index }: Token): string {
+  private wholeVariableHint({ index }: Token): string {
     const name = this.text.tokens[index - 2]?.image ?? 'x';
     return `Write \`${name}[_]\` to pass the whole variable, and select the element where it is used, as in \`${name}[self]\`.`;
   }
@@ -109,16 +109,16 @@ export abstract class StatementRecovery extends GrammarBase {
     if (!this.expressions.inStatement) return super.readExpression();
     const first = this.ahead();
     try {
-      this.expressions.isAssigned = this.isAssigning;
+      this.expressions.isInAssignment = this.isAssigning;
       return super.readExpression();
     } catch (failure) {
       const start = this.ahead();
-      this.note(failure);
+      this.reportFailure(failure);
       this.skipExpression(this.expressions.openBrackets);
       this.expressions.broken.push(this.spanFrom(start));
       return { kind: 'error', span: this.spanFrom(first) };
     } finally {
-      this.expressions.isAssigned = false;
+      this.expressions.isInAssignment = false;
     }
   }
 
@@ -128,32 +128,32 @@ export abstract class StatementRecovery extends GrammarBase {
     opened: IToken | undefined,
     parts: readonly { readonly span: Span }[],
   ): void {
-    if (this.RECORDING_PHASE || this.braces === (opened !== undefined)) return;
+    if (this.RECORDING_PHASE || this.isCSyntax === (opened !== undefined)) return;
     const first = parts[0];
     const last = parts.at(-1);
     if (first === undefined || last === undefined) return;
     const at = opened === undefined ? first.span : this.name(opened).span;
     const inside = spanText({ ...first.span, end: last.span.end }).replace(/\s+/g, ' ');
-    const example = `${word} ${this.braces ? `(${inside})` : inside}`;
-    this.refused(
+    const example = `${word} ${this.isCSyntax ? `(${inside})` : inside}`;
+    this.warnOfTranslator(
       at,
-      `pcal.trans expects ${this.braces ? '' : 'no '}parentheses after \`${word}\` in this syntax.`,
+      `pcal.trans expects ${this.isCSyntax ? '' : 'no '}parentheses after \`${word}\` in this syntax.`,
       `Write it as \`${example}\`.`,
     );
   }
 
   protected atLabel(): boolean {
-    return this.next(t.Identifier) && this.next(t.Colon, 1);
+    return this.at(t.Identifier) && this.at(t.Colon, 1);
   }
 
   protected atSequenceEnd(): boolean {
-    if (this.next(t.EOF) || this.atSection() || this.atWrite()) return true;
-    return this.braces ? this.next(t.RightBrace) : endWords.has(this.LA(1).tokenType);
+    if (this.at(t.EOF) || this.atSection() || this.atWrite()) return true;
+    return this.isCSyntax ? this.at(t.RightBrace) : endWords.has(this.LA(1).tokenType);
   }
 
   /** True on the line after a faulty `if`, `while` or `with`, if a `}` further down is left without its `{`. */
   protected atUnopenedBlock(): boolean {
-    if (!this.hasLostBrace || !this.ahead().firstOnLine) return false;
+    if (!this.lacksOpeningBrace || !this.ahead().firstOnLine) return false;
     const lineOf = (offset: number): number => this.text.source.positionAt(offset).line;
     const last = this.diagnostics.findLast(({ severity }) => severity === 'error');
     return last !== undefined && lineOf(last.span.start) >= lineOf(this.ahead(-1).startOffset);
@@ -161,7 +161,7 @@ export abstract class StatementRecovery extends GrammarBase {
 
   /** True at the second half of a mapping macro. */
   protected atWrite(distance = 0): boolean {
-    return this.next(t.WriteWord, distance) && this.next(t.LeftBrace, distance + 1);
+    return this.at(t.WriteWord, distance) && this.at(t.LeftBrace, distance + 1);
   }
 
   /**
@@ -169,21 +169,21 @@ export abstract class StatementRecovery extends GrammarBase {
    * still belong to their body. Returns false at the real end of a body.
    */
   protected skipStrayCloser(): boolean {
-    if (this.next(t.EOF) || this.atSection() || this.atWrite()) return false;
-    if (this.braces ? this.closesBody() : this.next(t.EndWord) && outerWords.has(this.ahead(1).tokenType))
+    if (this.at(t.EOF) || this.atSection() || this.atWrite()) return false;
+    if (this.isCSyntax ? this.closesBody() : this.at(t.EndWord) && outerWords.has(this.ahead(1).tokenType))
       return false;
     const first = this.ahead();
-    if (!this.isDamaged) this.reportStray(first);
-    if (this.next(t.EndWord) && compoundWords.has(this.ahead(1).tokenType)) this.SKIP_TOKEN();
+    if (!this.hasErrorInSection) this.reportStray(first);
+    if (this.at(t.EndWord) && compoundWords.has(this.ahead(1).tokenType)) this.SKIP_TOKEN();
     this.SKIP_TOKEN();
-    if (this.next(t.Semicolon)) this.SKIP_TOKEN();
+    if (this.at(t.Semicolon)) this.SKIP_TOKEN();
     this.expressions.broken.push(this.spanFrom(first));
     return true;
   }
 
   private reportStray({ image }: Token): void {
     const { span } = this.name(this.ahead());
-    const [message, hint] = this.braces
+    const [message, hint] = this.isCSyntax
       ? [
           'This `}` closes the body, but statements follow it.',
           'Add the missing `{` above, or remove the `}`.',
@@ -194,26 +194,26 @@ export abstract class StatementRecovery extends GrammarBase {
 
   /** True unless the next `}` is followed by more of the same body. */
   private closesBody(): boolean {
-    const after = this.next(t.Semicolon, 1) ? 2 : 1;
+    const after = this.at(t.Semicolon, 1) ? 2 : 1;
     const { tokenType } = this.ahead(after);
-    if (tokenType === t.RightBrace) return !this.isDamaged || !this.hasSpareCloser();
-    if (this.next(t.EOF, after) || this.atSection(after) || this.atWrite(after)) return true;
+    if (tokenType === t.RightBrace) return !this.hasErrorInSection || !this.hasSpareCloser();
+    if (this.at(t.EOF, after) || this.atSection(after) || this.atWrite(after)) return true;
     const isAssignment =
-      this.next(t.Identifier, after) && [t.Colon, t.Assign].some((type) => this.next(type, after + 1));
+      this.at(t.Identifier, after) && [t.Colon, t.Assign].some((type) => this.at(type, after + 1));
     return !(
       isAssignment ||
       statementWords.has(tokenType) ||
       endWords.has(tokenType) ||
-      (this.isDamaged && this.hasSpareCloser())
+      (this.hasErrorInSection && this.hasSpareCloser())
     );
   }
 
   /** True if the text from the next `}` on closes more braces than the algorithm and its section have open. */
   private hasSpareCloser(): boolean {
     let open = this.openBraces - 1;
-    for (let ahead = 1; !this.next(t.EOF, ahead); ahead += 1) {
-      if (this.next(t.LeftBrace, ahead)) open += 1;
-      if (this.next(t.RightBrace, ahead)) open -= 1;
+    for (let ahead = 1; !this.at(t.EOF, ahead); ahead += 1) {
+      if (this.at(t.LeftBrace, ahead)) open += 1;
+      if (this.at(t.RightBrace, ahead)) open -= 1;
       if (open < 0) return true;
       if (this.atSection(ahead)) return open === 0;
     }
@@ -224,34 +224,34 @@ export abstract class StatementRecovery extends GrammarBase {
   protected atSection(distance = 0): boolean {
     const type = this.LA(1 + distance).tokenType;
     if (sectionWords.has(type)) return true;
-    if (type === t.ArchetypeWord) return this.next(t.Identifier, distance + 1);
-    return type === t.MappingWord && this.next(t.MacroWord, distance + 1);
+    if (type === t.ArchetypeWord) return this.at(t.Identifier, distance + 1);
+    return type === t.MappingWord && this.at(t.MacroWord, distance + 1);
   }
 
   /** `;` after a statement; it may be left out before the end of a sequence and, in C syntax, after `}`. */
   protected separator(statement: Statement): void {
-    if (this.next(t.Semicolon)) {
+    if (this.at(t.Semicolon)) {
       this.SKIP_TOKEN();
       return;
     }
     if (this.atSequenceEnd()) return;
     const last = this.ahead(-1);
-    if (!this.braces || last.tokenType !== t.RightBrace || !compound.has(statement.kind))
+    if (!this.isCSyntax || last.tokenType !== t.RightBrace || !compound.has(statement.kind))
       this.reportMissingSemicolon(last);
-    else if (!this.next(t.LeftBrace)) this.refusedWithoutSemicolon('block');
+    else if (!this.at(t.LeftBrace)) this.warnOfMissingSemicolon('block');
   }
 
-  protected refusedWithoutSemicolon(what: string): void {
-    if (this.isDamaged) return;
+  protected warnOfMissingSemicolon(what: string): void {
+    if (this.hasErrorInSection) return;
     const { span } = this.name(this.ahead(-1));
     const fix = insertAfter(span, ';', 'Insert ;');
-    this.refused(span, `pcal.trans requires a \`;\` after this ${what}.`, 'Add the `;`.', fix);
+    this.warnOfTranslator(span, `pcal.trans requires a \`;\` after this ${what}.`, 'Add the `;`.', fix);
   }
 
   private reportMissingSemicolon(last: Token): void {
     const found = this.ahead();
-    const startsStatement = this.atLabel() || this.next(t.Identifier) || statementWords.has(found.tokenType);
-    if (this.braces && endWords.has(found.tokenType) && this.isDamaged) return;
+    const startsStatement = this.atLabel() || this.at(t.Identifier) || statementWords.has(found.tokenType);
+    if (this.isCSyntax && endWords.has(found.tokenType) && this.hasErrorInSection) return;
     if (!startsStatement) {
       this.report('Expected `;`');
       this.skipStatement(found);
@@ -269,12 +269,12 @@ export abstract class StatementRecovery extends GrammarBase {
   /** Skips to the end of a malformed expression that has `depth` open brackets. */
   private skipExpression(depth: number): void {
     let open = depth;
-    for (; !this.next(t.EOF); this.SKIP_TOKEN()) {
+    for (; !this.at(t.EOF); this.SKIP_TOKEN()) {
       const token = this.ahead();
       const type = token.tokenType;
       if (type === t.Semicolon || statementWords.has(type) || innerWords.has(type) || this.atSection())
         return;
-      if (token.firstOnLine && (this.atLabel() || this.atWrite() || this.next(t.Assign, 1))) return;
+      if (token.firstOnLine && (this.atLabel() || this.atWrite() || this.at(t.Assign, 1))) return;
       if (open <= 0 && (closers.has(type) || type === t.Comma || type === t.Parallel)) return;
       if (openers.has(type)) open += 1;
       if (closers.has(type)) open -= 1;
@@ -284,11 +284,11 @@ export abstract class StatementRecovery extends GrammarBase {
   /** Skips past a malformed statement, or to the start of the next one. */
   protected skipStatement(first: Token): void {
     let open = 0;
-    for (; !this.next(t.EOF) && !this.atSection() && !this.atWrite(); this.SKIP_TOKEN()) {
+    for (; !this.at(t.EOF) && !this.atSection() && !this.atWrite(); this.SKIP_TOKEN()) {
       const token = this.ahead();
       const type = token.tokenType;
       if (open === 0) {
-        if (this.braces ? type === t.RightBrace : endWords.has(type)) return;
+        if (this.isCSyntax ? type === t.RightBrace : endWords.has(type)) return;
         const isNew = token.index > first.index && token.firstOnLine;
         if (isNew && (statementWords.has(type) || this.atLabel())) return;
         if (type === t.Semicolon) {
@@ -304,7 +304,7 @@ export abstract class StatementRecovery extends GrammarBase {
   /** Moves to the next definition of a define section, or to the end of the section. */
   protected skipDefinition(column: number): void {
     let open = this.expressions.openBrackets;
-    for (; !this.next(t.EOF) && !this.next(t.EndWord) && !this.atSection(); this.SKIP_TOKEN()) {
+    for (; !this.at(t.EOF) && !this.at(t.EndWord) && !this.atSection(); this.SKIP_TOKEN()) {
       const token = this.ahead();
       if (token.firstOnLine && token.column <= column && startsDefinition(this.text, token.index)) return;
       if (open <= 0 && token.tokenType === t.RightBrace) return;

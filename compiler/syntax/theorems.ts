@@ -11,7 +11,7 @@ const proofWords = new Set(['PROOF', 'BY', 'OBVIOUS', 'OMITTED']);
  * Parses a theorem's statement from a token range that also holds its proof. Returns undefined if it is not a single
  * expression. That is an error only if the theorem's name is used.
  */
-export function readStatement(text: TokenText, start: number, end: number): Expression | undefined {
+export function parseTheoremStatement(text: TokenText, start: number, end: number): Expression | undefined {
   const whole = text.tokens.slice(start, end);
   const proof = whole.findIndex((token, index) => proofWords.has(token.image) || isStep(whole, index));
   const tokens = (proof < 0 ? whole : whole.slice(0, proof)).map((token, index) => ({ ...token, index }));

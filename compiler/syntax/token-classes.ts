@@ -1,6 +1,6 @@
+import type { TokenType } from './chevrotain.ts';
 import type { Token } from './lexer.ts';
 import { canonicalSpelling, infixOperators, postfixOperators, prefixOperators } from './operators.ts';
-import type { TokenType } from './chevrotain.ts';
 import * as t from './tokens.ts';
 import { EOF, StringText } from './tokens.ts';
 

@@ -4,7 +4,7 @@ import type { Source } from '../source/index.ts';
 import type { Algorithm, FairnessKind } from './algorithms.ts';
 
 /** The options of pcal.trans, each with its number of arguments. */
-const known: Readonly<Record<string, number>> = {
+const argumentCounts: Readonly<Record<string, number>> = {
   termination: 0,
   wf: 0,
   sf: 0,
@@ -48,7 +48,7 @@ export function translationOptions(source: Source, diagnostics: Diagnostic[]): r
   const options: string[] = [];
   for (let word = words.shift(); word !== undefined; word = words.shift()) {
     const name = word.text.replace(/^-/, '');
-    const following = known[name];
+    const following = argumentCounts[name];
     if (following === undefined) {
       diagnostics.push(
         warningAt('MP908', word.span, `${word.text} is not an option of pcal.trans.`, {

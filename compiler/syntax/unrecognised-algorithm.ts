@@ -1,5 +1,5 @@
-import type { Diagnostic } from '../diagnostics/index.ts';
 import { closest, warningAt } from '../diagnostics/index.ts';
+import type { Diagnostic } from '../diagnostics/index.ts';
 import type { Source } from '../source/index.ts';
 
 /** Matches `algorithm Name` and a plausible continuation, after any kind of dash or at the start of a comment. */
@@ -14,7 +14,7 @@ const misspelt =
  * In a module without an algorithm, reports a comment that looks like one. Editors often turn the two hyphens into a
  * long dash. Other modules of the file are ignored.
  */
-export function unreadAlgorithm(source: Source, moduleStart: number): Diagnostic | undefined {
+export function unrecognisedAlgorithm(source: Source, moduleStart: number): Diagnostic | undefined {
   // The first module's algorithm may stand before its header.
   const offset = source.text.lastIndexOf('\n====', moduleStart) < 0 ? 0 : moduleStart;
   const rest = source.text.slice(offset);

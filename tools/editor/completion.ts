@@ -8,7 +8,7 @@ import {
   statementSpellings,
   symbolSpellings,
 } from '../../compiler/internals.ts';
-import type { Algorithm, Name, Slotted } from '../../compiler/internals.ts';
+import type { Algorithm, Name, NamedSlot } from '../../compiler/internals.ts';
 import { specOf } from './configurations.ts';
 import { completionKind } from './kinds.ts';
 import type { NameKind } from './kinds.ts';
@@ -54,7 +54,7 @@ function named(
 }
 
 function meanings(
-  slots: Iterable<Slotted>,
+  slots: Iterable<NamedSlot>,
   { table }: SpecNames,
   isWanted: (kind: DeclarationKind) => boolean = () => true,
 ): readonly CompletionItem[] {

@@ -1,4 +1,4 @@
-import { announcementOf, arityOf, isSamePlace, spanText } from '../../../compiler/internals.ts';
+import { operatorSignature, arityOf, isSamePlace, spanText } from '../../../compiler/internals.ts';
 import type { Entry, Slot, Span } from '../../../compiler/internals.ts';
 import { keyOf } from '../positions.ts';
 import { declaredBy } from './outline.ts';
@@ -73,11 +73,11 @@ function declarationOf(entry: Entry): Declaration | undefined {
     case 'instance':
       return { ...plain, kind: 'instance' };
     case 'parameter':
-      return { ...plain, kind: 'parameter', head: announcementOf(name, entry.arity) };
+      return { ...plain, kind: 'parameter', head: operatorSignature(name, entry.arity) };
     case 'bound':
       return { ...plain, kind: 'bound name' };
     case 'standard': {
-      const head = /^\w/.test(name) ? announcementOf(name, arityOf(entry)) : name;
+      const head = /^\w/.test(name) ? operatorSignature(name, arityOf(entry)) : name;
       return { ...plain, kind: 'operator', head, origin: `of module ${entry.module}` };
     }
     case 'translation': {

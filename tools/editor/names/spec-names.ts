@@ -24,7 +24,7 @@ import type {
   Name,
   NameObserver,
 } from '../../../compiler/internals.ts';
-import type { ParsedModule, Scope, Slot, Slotted, Span } from '../../../compiler/internals.ts';
+import type { ParsedModule, Scope, Slot, NamedSlot, Span } from '../../../compiler/internals.ts';
 import { keyOf, touches } from '../positions.ts';
 import type { Document, Workspace } from '../workspace.ts';
 import { addAlgorithmNames } from './algorithm-names.ts';
@@ -60,7 +60,7 @@ export class SpecNames implements NameObserver {
   /** The expressions in text that did not parse. */
   readonly fragments: Expression[] = [];
   /** The names that could stand at the cursor. */
-  candidates: readonly Slotted[] | undefined;
+  candidates: readonly NamedSlot[] | undefined;
   private readonly cursor: string | undefined;
   /** Uses in fragments and in macros without a call. They count only where the resolver itself found nothing. */
   private readonly guesses = new Map<string, Use>();
@@ -138,7 +138,7 @@ export class SpecNames implements NameObserver {
     this.note({ text, span, slot: { entry } });
   }
 
-  used(text: string, span: Span, slot: Slot | undefined, candidates: () => Iterable<Slotted>): void {
+  used(text: string, span: Span, slot: Slot | undefined, candidates: () => Iterable<NamedSlot>): void {
     if (this.cursor !== undefined && keyOf(span) === this.cursor) this.candidates ??= [...candidates()];
     if (slot !== undefined) this.note({ text, span, slot });
   }

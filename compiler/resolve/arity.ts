@@ -1,0 +1,42 @@
+import { catalogueRow, standardModule } from './standard-modules.ts';
+import type { Symbol } from './symbols.ts';
+
+/** The number of arguments that a symbol takes. */
+export function arityOf(symbol: Symbol): number {
+  switch (symbol.kind) {
+    case 'constant':
+    case 'standard':
+    case 'parameter':
+    case 'translation':
+      return symbol.arity;
+    case 'operator':
+      return symbol.params.length;
+    case 'function':
+    case 'bound':
+    case 'variable':
+    case 'archetypeParameter':
+    case 'self':
+      return 0;
+  }
+}
+
+/** The arity each argument of a symbol must have (0: a value). */
+export function parameterAritiesOf(symbol: Symbol): readonly number[] {
+  if (symbol.kind === 'operator') return symbol.params.map((param) => param.arity);
+  if (symbol.kind === 'standard') {
+    const { module, name, isFormer } = symbol;
+    return (
+      (isFormer ? catalogueRow(module, name)?.former?.params : standardModule(module)?.operators[name]) ?? []
+    );
+  }
+  return new Array<number>(arityOf(symbol)).fill(0);
+}
+
+/** `F(_, _)`, as RECURSIVE declares it. */
+export function operatorSignature(name: string, arity: number): string {
+  return arity === 0 ? name : `${name}(${Array.from({ length: arity }, () => '_').join(', ')})`;
+}
+
+export function describeArity(number: number): string {
+  return number === 0 ? 'no arguments' : number === 1 ? '1 argument' : `${number} arguments`;
+}
