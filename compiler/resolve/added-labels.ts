@@ -59,7 +59,7 @@ interface StepState {
 
 const nothing: ReadonlySet<string> = new Set();
 /** Stands for the variables of every procedure. Listing them at each return would take quadratic time. */
-const allOfProcedures = '*';
+const allProcedureLocals = '*';
 
 /** The labels decide which states exist, so this follows `InnerAddLabels` of pcal.trans in its oddities too. */
 class LabelAdder {
@@ -70,7 +70,7 @@ class LabelAdder {
   private readonly procedures: ReadonlyMap<string, ProcedureDefinition>;
   private readonly taken: ReadonlySet<string>;
   /** A return or recursive call counts as an assignment to the variables of every procedure. */
-  private readonly ofProcedures: ReadonlySet<string>;
+  private readonly procedureLocals: ReadonlySet<string>;
   /** The procedure whose calls count as recursive. */
   private current: ProcedureDefinition | undefined;
   /** The locals of the body that is being labelled. They hide those of a callee. */
@@ -81,7 +81,7 @@ class LabelAdder {
     this.algorithm = algorithm;
     this.procedures = byName(algorithm.procedures);
     this.taken = new Set(writtenLabels(algorithm));
-    this.ofProcedures = new Set(
+    this.procedureLocals = new Set(
       algorithm.procedures
         .flatMap(({ params, variables }) => [...params, ...variables])
         .map(({ name }) => name.text),
@@ -135,25 +135,26 @@ class LabelAdder {
     if (step.needsLabel || statement.kind === 'while' || this.overlaps(counted, step.counted)) startStep();
 
     const isWith = statement.kind === 'with';
-    const before = !isWith ? step.counted : step.isInWith ? step.countedBefore : nothing;
-    const ends: StepState[] = [];
+    let before = step.counted;
+    if (isWith) before = step.isInWith ? step.countedBefore : nothing;
+    const branchEnds: StepState[] = [];
     const result = mapInnerStatements(statement, (list) => {
       const inner = stepWith(before, isWith ? nothing : step.assigned, isWith || step.isInWith);
-      ends.push(inner);
+      branchEnds.push(inner);
       return this.sequence(list, inner);
     });
     if (statement.kind === 'while') return { ...result, label };
 
-    const inside = ends.flatMap((end) => [...end.counted]);
-    const assigned = [...this.assignedBy(statement, next), ...ends.flatMap((end) => [...end.assigned])];
+    const inside = branchEnds.flatMap((end) => [...end.counted]);
+    const assigned = [...this.assignedBy(statement, next), ...branchEnds.flatMap((end) => [...end.assigned])];
     // pcal.trans compares a `with` with the start of its sequence, and then forgets the statements before it.
     const isRestarted = isWith && !step.isInWith && this.overlaps(inside, step.countedBefore);
     if (isRestarted) startStep();
-    else if ((isWith || ends.length === 0) && !step.isInWith && this.overlaps(assigned, step.assigned)) {
+    else if ((isWith || branchEnds.length === 0) && !step.isInWith && this.overlaps(assigned, step.assigned)) {
       this.overlooked.push(statement);
       startStep();
     }
-    const hasPathAround = ends.length === 0 || (statement.kind === 'if' && statement.else === undefined);
+    const hasPathAround = branchEnds.length === 0 || (statement.kind === 'if' && statement.else === undefined);
     const kept = (names: ReadonlySet<string>): readonly string[] => (hasPathAround ? [...names] : []);
     step.counted = isRestarted ? nothing : new Set([...kept(step.counted), ...counted, ...inside]);
     step.assigned = new Set([...(isWith ? step.assigned : kept(step.assigned)), ...assigned]);
@@ -192,17 +193,17 @@ class LabelAdder {
     const isTailCall = next?.kind === 'return' && isPartOfCall(next, statement);
     const isRecursive = statement.kind === 'call' && statement.procedure.text === this.current?.name.text;
     const countsAll = statement.kind === 'return' || isTailCall || isRecursive;
-    return countsAll && this.ofProcedures.size > 0 ? [allOfProcedures] : [];
+    return countsAll && this.procedureLocals.size > 0 ? [allProcedureLocals] : [];
   }
 
   private overlaps(names: readonly string[], others: ReadonlySet<string>): boolean {
-    const isOfProcedure = (name: string): boolean => this.ofProcedures.has(name);
+    const isProcedureLocal = (name: string): boolean => this.procedureLocals.has(name);
     return names.some(
       (name) =>
         others.has(name) ||
-        (name === allOfProcedures
-          ? [...others].some(isOfProcedure)
-          : isOfProcedure(name) && others.has(allOfProcedures)),
+        (name === allProcedureLocals
+          ? [...others].some(isProcedureLocal)
+          : isProcedureLocal(name) && others.has(allProcedureLocals)),
     );
   }
 }

@@ -105,22 +105,20 @@ class AlgorithmResolver {
     const archetypes = algorithm.archetypes.map((archetype) =>
       this.body(archetype, this.withSelf(this.withoutGlobals)),
     );
-    const procedures = algorithm.procedures.map((procedure) =>
-      this.body(
-        procedure,
-        this.isMpcal || algorithm.processes.length > 0
-          ? this.withSelf(procedureBase(procedure))
-          : procedureBase(procedure),
-      ),
-    );
+    // The procedures of a single-process PlusCal algorithm have no `self`.
+    const hasSelf = this.isMpcal || algorithm.processes.length > 0;
+    const procedures = algorithm.procedures.map((procedure) => {
+      const base = procedureBase(procedure);
+      return this.body(procedure, hasSelf ? this.withSelf(base) : base);
+    });
     const mappingMacros = [
       ...algorithm.mappingMacros.map((macro) => this.mappingMacro(macro, this.withoutGlobals)),
       ...this.usedMacros(offeredMacros),
     ];
-    const others = this.isMpcal ? sharedByProcesses : withOtherLocals;
-    const processes = algorithm.processes.map((process) => this.process(process, others));
+    const processBase = this.isMpcal ? sharedByProcesses : withOtherLocals;
+    const processes = algorithm.processes.map((process) => this.process(process, processBase));
     const instances = algorithm.instances.map((instance) => this.instance(instance));
-    const body = algorithm.body === undefined ? undefined : this.statements.all(algorithm.body, others);
+    const body = algorithm.body === undefined ? undefined : this.statements.all(algorithm.body, processBase);
 
     const resolved: Algorithm = {
       ...algorithm,

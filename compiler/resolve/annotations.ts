@@ -45,24 +45,20 @@ export class AnnotationResolver {
   add(comment: AnnotationComment, resolveSet: (set: Expression) => void): void {
     const { tag, owner, set } = comment;
     const { algorithm } = this;
-    const isForeign =
+    const hasUnknownOwner =
       owner !== undefined &&
       (algorithm?.archetypes.length ?? 0) === 0 &&
       !this.bodies.some(({ name }) => name.text === owner.text);
     const isProcess = algorithm?.processes.some(({ name }) => name.text === owner?.text) === true;
     // A module of types may be used without the module that has the archetypes.
-    if (isForeign && !isProcess && algorithm?.span.source !== comment.module.source) return;
+    if (hasUnknownOwner && !isProcess && algorithm?.span.source !== comment.module.source) return;
     const roles = rolesOfTags.get(tag.text);
     if (roles === undefined) return this.reportTag(comment);
     if (!this.isIntended(comment) || set === undefined) return;
-    if (isForeign)
-      return this.ignore(
-        owner.span,
-        isProcess ? processCause(owner) : `there is no archetype or procedure ${owner.text}`,
-        {
-          hint: processHint,
-        },
-      );
+    if (hasUnknownOwner) {
+      const cause = isProcess ? processCause(owner) : `there is no archetype or procedure ${owner.text}`;
+      return this.ignore(owner.span, cause, { hint: processHint });
+    }
     const target = owner === undefined ? this.constant(comment) : this.member(owner, comment.name);
     this.resolution.report(...set.diagnostics);
     if (target !== undefined) this.resolution.observer?.annotated(comment, target);
@@ -96,14 +92,15 @@ export class AnnotationResolver {
     if (set === undefined) {
       if (isNamed && !isProse)
         this.ignore(name.span, `no colon follows ${name.text}`, { hint: `Write ${form}.` });
-    } else if (isProse) {
-      if (isNamed)
-        this.ignore(name.span, 'no TLA+ set follows the colon', { hint: `Write ${form}, or remove the @.` });
-    } else if (!isNamed) {
-      if (!hasErrors(set.diagnostics))
-        this.ignore(name.span, `the spec has no constant ${name.text}`, this.hintFor(name));
-    } else return true;
-    return false;
+      return false;
+    }
+    if (isProse) {
+      if (isNamed) this.ignore(name.span, 'no TLA+ set follows the colon', { hint: `Write ${form}, or remove the @.` });
+      return false;
+    }
+    if (!isNamed && !hasErrors(set.diagnostics))
+      this.ignore(name.span, `the spec has no constant ${name.text}`, this.hintFor(name));
+    return isNamed;
   }
 
   private hintFor({ text }: Name): DiagnosticDetails {

@@ -37,6 +37,7 @@ export function operatorSignature(name: string, arity: number): string {
   return arity === 0 ? name : `${name}(${Array.from({ length: arity }, () => '_').join(', ')})`;
 }
 
-export function describeArity(number: number): string {
-  return number === 0 ? 'no arguments' : number === 1 ? '1 argument' : `${number} arguments`;
+export function describeArity(arity: number): string {
+  if (arity === 0) return 'no arguments';
+  return arity === 1 ? '1 argument' : `${arity} arguments`;
 }

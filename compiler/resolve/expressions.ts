@@ -30,7 +30,7 @@ export type SelectSubexpression = (
 ) => Subexpression | undefined;
 
 /** The result of looking up a name with its `!` steps. */
-interface Found {
+interface Lookup {
   readonly slot: Slot;
   /** The number of arguments passed to the enclosing instances. */
   readonly stepParams: number;
@@ -59,7 +59,7 @@ export class ExpressionResolver {
   expression(expression: Expression, scope: Scope): void {
     const { span } = expression;
     if (isLambda(expression)) {
-      this.reportOperatorMismatch(span, 'This is an operator, but a value is expected here.', applyIt);
+      this.reportNotValue(span, 'This is an operator, but a value is expected here.');
       return;
     }
     switch (expression.kind) {
@@ -197,17 +197,9 @@ export class ExpressionResolver {
     }
     if (argument.kind === 'lambda') {
       if (arity === 0) {
-        this.reportOperatorMismatch(
-          argument.span,
-          'A LAMBDA is an operator, but a value is expected here.',
-          applyIt,
-        );
+        this.reportNotValue(argument.span, 'A LAMBDA is an operator, but a value is expected here.');
       } else if (argument.params.length !== arity) {
-        this.reportOperatorMismatch(
-          argument.span,
-          `An operator with ${describeArity(arity)} is expected here, but this LAMBDA takes ${argument.params.length}.`,
-          giveOperator(arity),
-        );
+        this.reportNotOperator(argument.span, arity, `this LAMBDA takes ${argument.params.length}`);
       }
       const inner = new Scope(scope);
       for (const name of argument.params) {
@@ -229,17 +221,13 @@ export class ExpressionResolver {
       return;
     }
     if (arity > 0 && argument.kind !== 'error') {
-      this.reportOperatorMismatch(
-        argument.span,
-        `An operator with ${describeArity(arity)} is expected here, but this is a value.`,
-        giveOperator(arity),
-      );
+      this.reportNotOperator(argument.span, arity, 'this is a value');
     }
     this.expression(argument, scope);
   }
 
   /** Looks up a name through its instance steps, and reports it if it is unknown. */
-  find(application: Application, scope: Scope): Found | undefined {
+  find(application: Application, scope: Scope): Lookup | undefined {
     let members: ((name: Name) => Slot | undefined) | undefined;
     let stepParams = 0;
     for (const [index, step] of application.steps.entries()) {
@@ -295,7 +283,7 @@ export class ExpressionResolver {
     slot: Slot,
     base: DefinitionSymbol,
     stepParams: number,
-  ): Found | undefined {
+  ): Lookup | undefined {
     const named = [...steps.slice(index), { name, args }];
     const [first, ...path] = named;
     if (first === undefined) return undefined;
@@ -408,20 +396,11 @@ export class ExpressionResolver {
           symbol.span,
         );
       } else if (wantedArity > 0) {
-        this.reportOperatorMismatch(
-          application.span,
-          `An operator with ${describeArity(wantedArity)} is expected here, but this is a value.`,
-          giveOperator(wantedArity),
-        );
+        this.reportNotOperator(application.span, wantedArity, 'this is a value');
       }
     } else if (own !== wantedArity) {
-      this.reportOperatorMismatch(
-        application.span,
-        own === 0
-          ? `An operator with ${describeArity(wantedArity)} is expected here, but ${describeSymbol(symbol)} is a value.`
-          : `An operator with ${describeArity(wantedArity)} is expected here, but ${describeSymbol(symbol)} takes ${own}.`,
-        giveOperator(wantedArity),
-      );
+      const mismatch = own === 0 ? 'is a value' : `takes ${own}`;
+      this.reportNotOperator(application.span, wantedArity, `${describeSymbol(symbol)} ${mismatch}`);
     }
     if (symbol.kind === 'standard') {
       for (const step of application.steps)
@@ -442,25 +421,17 @@ export class ExpressionResolver {
   }
 
   /** Checks each step's argument count. A subexpression passed as an operator has no arguments. */
-  private partCounts({ span }: Application, parts: NonNullable<Found['parts']>, wantedArity: number): void {
+  private partCounts({ span }: Application, parts: NonNullable<Lookup['parts']>, wantedArity: number): void {
     const total = parts.reduce((sum, { count }) => sum + count, 0);
     if (wantedArity > 0 && parts.every(({ args }) => args.length === 0)) {
       if (total === wantedArity) return;
       const what = total === 0 ? 'this is a value' : `this subexpression takes ${total}`;
-      this.reportOperatorMismatch(
-        span,
-        `An operator with ${describeArity(wantedArity)} is expected here, but ${what}.`,
-        giveOperator(wantedArity),
-      );
+      this.reportNotOperator(span, wantedArity, what);
       return;
     }
     for (const { name, args, count } of parts) {
       if (name.text === '@') {
-        this.reportOperatorMismatch(
-          name.span,
-          '`!@` names an operator, but a value is expected here. Write `!(...)`.',
-          applyIt,
-        );
+        this.reportNotValue(name.span, '`!@` names an operator, but a value is expected here. Write `!(...)`.');
         return;
       }
       if (args.length === count) continue;
@@ -468,24 +439,16 @@ export class ExpressionResolver {
       this.reportArgumentCount(name, what, count, args.length, undefined);
     }
     if (wantedArity > 0) {
-      this.reportOperatorMismatch(
-        span,
-        `An operator with ${describeArity(wantedArity)} is expected here, but this is a value.`,
-        giveOperator(wantedArity),
-      );
+      this.reportNotOperator(span, wantedArity, 'this is a value');
     }
   }
 
   private argumentsOf(application: Application, scope: Scope, parameters: readonly number[]): void {
     const args = [...application.steps.flatMap((step) => step.args), ...application.args];
     args.forEach((argument, index) => {
-      if (parameters.length === 0 && argument.kind !== 'lambda' && argument.kind !== 'operatorSymbol') {
-        this.lenientArgument(argument, scope);
-      } else if (parameters.length === 0 && argument.kind === 'lambda') {
-        this.argument(argument, scope, argument.params.length);
-      } else if (parameters.length > 0) {
-        this.argument(argument, scope, parameters[index] ?? 0);
-      }
+      if (parameters.length > 0) this.argument(argument, scope, parameters[index] ?? 0);
+      else if (argument.kind === 'lambda') this.argument(argument, scope, argument.params.length);
+      else if (argument.kind !== 'operatorSymbol') this.lenientArgument(argument, scope);
     });
   }
 
@@ -531,7 +494,7 @@ export class ExpressionResolver {
 
   private operatorArgument(node: object, operator: string, span: Span, arity: number, scope: Scope): void {
     if (arity === 0) {
-      this.reportOperatorMismatch(span, `${operator} is an operator, but a value is expected here.`, applyIt);
+      this.reportNotValue(span, `${operator} is an operator, but a value is expected here.`);
       return;
     }
     let own = unaryLanguageOperators.has(operator) ? 1 : 2;
@@ -542,11 +505,7 @@ export class ExpressionResolver {
       own = arityOf(entry);
     }
     if (own !== arity) {
-      this.reportOperatorMismatch(
-        span,
-        `An operator with ${describeArity(arity)} is expected here, but ${operator} takes ${own}.`,
-        giveOperator(arity),
-      );
+      this.reportNotOperator(span, arity, `${operator} takes ${own}`);
     }
   }
 
@@ -557,29 +516,25 @@ export class ExpressionResolver {
     given: number,
     declared: Span | undefined,
   ): void {
-    this.resolution.report(
-      errorAt(
-        'MP202',
-        name.span,
-        `${what} takes ${describeArity(wanted)}, but ${given === 0 ? 'none is' : given === 1 ? '1 is' : `${given} are`} given.`,
-        {
-          related: relatedAt(declared, 'defined here'),
-          hint: countHint(wanted),
-        },
-      ),
-    );
+    const count = given === 0 ? 'none' : String(given);
+    const message = `${what} takes ${describeArity(wanted)}, but ${count} ${given > 1 ? 'are' : 'is'} given.`;
+    const related = relatedAt(declared, 'defined here');
+    this.resolution.report(errorAt('MP202', name.span, message, { related, hint: countHint(wanted) }));
   }
 
-  private reportOperatorMismatch(span: Span, message: string, hint: string): void {
+  /** Reports an operator where a value is expected. */
+  private reportNotValue(span: Span, message: string): void {
+    const hint = 'Apply it to arguments, or use an expression.';
     this.resolution.report(errorAt('MP207', span, message, { hint }));
   }
-}
 
-const applyIt = 'Apply it to arguments, or use an expression.';
-
-function giveOperator(arity: number): string {
-  const params = Array.from({ length: arity }, (_, place) => `x${arity === 1 ? '' : String(place + 1)}`);
-  return `Pass the name of an operator that takes ${describeArity(arity)}, or \`LAMBDA ${params.join(', ')} : ...\`.`;
+  /** Reports that an operator of this arity is expected. `actual` completes the sentence after "but". */
+  private reportNotOperator(span: Span, arity: number, actual: string): void {
+    const params = Array.from({ length: arity }, (_, place) => `x${arity === 1 ? '' : String(place + 1)}`);
+    const message = `An operator with ${describeArity(arity)} is expected here, but ${actual}.`;
+    const hint = `Pass the name of an operator that takes ${describeArity(arity)}, or \`LAMBDA ${params.join(', ')} : ...\`.`;
+    this.resolution.report(errorAt('MP207', span, message, { hint }));
+  }
 }
 
 /** In a parameterised instance, every bare operator name has become a LAMBDA. */

@@ -4,6 +4,7 @@ import { startsIn } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
 import { nodesIn } from '../syntax/index.ts';
 import type { Expression, Module, Name, Unit } from '../syntax/index.ts';
+import { operatorSignature } from './arity.ts';
 
 /** Reports a name that its module introduces only further down, or in the very definition that uses it. */
 export function forwardReference(text: string, use: Span, module: Module | undefined): Diagnostic | undefined {
@@ -20,9 +21,8 @@ export function forwardReference(text: string, use: Span, module: Module | undef
     const name = namesOf(unit).find((one) => one.text === text);
     if (name === undefined) continue;
     if (unit.kind === 'operatorDefinition' && startsIn(use, unit.span)) {
-      const params = unit.params.length === 0 ? '' : `(${unit.params.map(() => '_').join(', ')})`;
       return errorAt('MP201', use, `${text} is not defined inside its own definition.`, {
-        hint: `Write RECURSIVE ${text}${params} above the definition.`,
+        hint: `Write RECURSIVE ${operatorSignature(text, unit.params.length)} above the definition.`,
       });
     }
     if (name.span.start < use.start) continue;

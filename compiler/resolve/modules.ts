@@ -209,7 +209,7 @@ export class ModuleElaborator {
         derived: instance?.outer.context.derived ?? ((_, symbol) => this.operators.push(symbol)),
       },
     };
-    const around = this.current;
+    const previous = this.current;
     this.resolution.observer?.entered(module, scope);
     this.loader.during(module, () => {
       this.current = elaboration;
@@ -223,16 +223,16 @@ export class ModuleElaborator {
       if (isLibrary) markOrigin(scope, elaboration.exports, 'passedOn');
       for (const name of part?.operators ?? []) this.standardOperator(name, elaboration);
       const before = this.operators.length;
-      const own = instance === undefined ? (unit: Unit): Unit => unit : this.copier(elaboration, instance);
+      const copy = instance === undefined ? (unit: Unit): Unit => unit : this.copier(elaboration, instance);
       module.units.forEach((unit, index) => {
         const following = (declaration: RecursiveDeclaration): readonly Unit[] =>
           module.units
             .slice(index + 1)
             .filter((other) => declaration.operators.some(({ name }) => isDefinitionOf(other, name.text)))
-            .map(own);
+            .map(copy);
         const isAssumptionOrTheorem = unit.kind === 'assume' || unit.kind === 'skipped';
-        if (isAssumptionOrTheorem) this.assumptionOrTheorem(unit, own, elaboration);
-        else this.unit(own(unit), following, elaboration);
+        if (isAssumptionOrTheorem) this.assumptionOrTheorem(unit, copy, elaboration);
+        else this.unit(copy(unit), following, elaboration);
       });
       if (!isLibrary) return;
       markOrigin(scope, elaboration.exports, 'library');
@@ -242,8 +242,8 @@ export class ModuleElaborator {
       }
       for (const symbol of this.operators.slice(before)) this.outline.libraries.set(symbol, module.name.text);
     });
-    this.current = around;
-    this.resolution.module = around?.module;
+    this.current = previous;
+    this.resolution.module = previous?.module;
     if (instance === undefined) this.scopes.set(module.span, scope);
     return elaboration;
   }
@@ -329,23 +329,23 @@ export class ModuleElaborator {
         return;
       case 'assume':
       case 'skipped':
-        this.assumptionOrTheorem(unit, (own) => own, to);
+        this.assumptionOrTheorem(unit, (same) => same, to);
         return;
     }
   }
 
   /**
-   * Resolves an assumption or theorem, defining its name as an operator. `own` copies it for the current instance. As in
+   * Resolves an assumption or theorem, defining its name as an operator. `copy` copies it for the current instance. As in
    * TLC, an AXIOM is not evaluated.
    */
-  private assumptionOrTheorem(unit: AssumptionOrTheorem, own: (unit: Unit) => Unit, to: Elaboration): void {
+  private assumptionOrTheorem(unit: AssumptionOrTheorem, copy: (unit: Unit) => Unit, to: Elaboration): void {
     const definition = definitionOf(unit);
     if (unit.kind === 'skipped') this.resolution.observer?.skipped(unit.span, to.scope);
     if (definition === undefined) {
       if (unit.kind === 'skipped') this.theorems.withoutFormula(unit, to.scope);
       return;
     }
-    const copied = own(definition) as OperatorDefinition;
+    const copied = copy(definition) as OperatorDefinition;
     const symbol =
       unit.kind === 'skipped'
         ? this.theorems.define(copied, to.context)

@@ -62,10 +62,11 @@ function processLocals({ archetypes, processes, instances }: Algorithm): readonl
         : [{ start: span.start, locals: archetypeLocals(definition, given) }];
     }),
   ].sort((a, b) => a.start - b.start);
-  const seen = new Set<Declaration>();
-  return running
-    .flatMap(({ locals }) => locals)
-    .filter(({ declaration }) => !seen.has(declaration) && seen.add(declaration));
+  // Several instances may share an archetype. The first one decides the order of its locals.
+  const distinct = new Map<Declaration, Local>();
+  for (const local of running.flatMap(({ locals }) => locals))
+    if (!distinct.has(local.declaration)) distinct.set(local.declaration, local);
+  return [...distinct.values()];
 }
 
 /** The archetype parameters to which some instance passes a value. */

@@ -116,13 +116,9 @@ function clashOf(text: string, scope: Scope, hides: boolean): Entry | undefined 
 
 /** Builds an MP203 diagnostic that points to both definitions. */
 export function definedTwice(name: Name, earlier: Entry): Diagnostic {
-  const module = earlier.kind === 'standard' ? earlier.module : undefined;
-  const where =
-    module !== undefined
-      ? `: module ${module} defines it`
-      : earlier.kind === 'translation'
-        ? ': the translation of the algorithm defines it'
-        : '';
+  let where = '';
+  if (earlier.kind === 'standard') where = `: module ${earlier.module} defines it`;
+  if (earlier.kind === 'translation') where = ': the translation of the algorithm defines it';
   return errorAt('MP203', name.span, `${name.text} is already defined${where}.`, {
     related: relatedAt(earlier.span, 'defined here'),
     hint: 'Choose another name.',

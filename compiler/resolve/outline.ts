@@ -71,12 +71,10 @@ export class OutlineBuilder implements Outline {
     const imported = this.modules.get(to.name.text)?.imported;
     const theirs = this.modules.get(from)?.imported;
     // SANY does not pass on a name that a LOCAL instance has brought in first.
-    for (const name of names)
-      if (
-        imported?.has(name) === false &&
-        (by === 'named instance' || theirs?.get(name)?.by !== 'local instance')
-      )
-        imported.set(name, { from, by });
+    for (const name of names) {
+      const isLocalThere = by !== 'named instance' && theirs?.get(name)?.by === 'local instance';
+      if (imported?.has(name) === false && !isLocalThere) imported.set(name, { from, by });
+    }
     if (by === 'extends' && this.parameterised.has(from)) this.parameterised.add(to.name.text);
     if (!this.importOrder.includes(from)) this.importOrder.push(from);
   }

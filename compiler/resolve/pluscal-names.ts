@@ -1,14 +1,12 @@
 import { mapInnerStatements } from '../syntax/index.ts';
 import type { Algorithm, Name, Statement } from '../syntax/index.ts';
+import { disambiguate } from './disambiguate.ts';
+import type { Declared } from './disambiguate.ts';
 import { labelsIn } from './labels.ts';
 
-/** A name of an algorithm that the translation to TLA+ declares. */
-interface Entry {
-  readonly declaration: object;
-  readonly id: string;
-  /** The enclosing process or procedure. Empty for a process or procedure itself. */
-  readonly context: string;
-  visible: string;
+/** A label, body or local of the algorithm. The owner of a process or procedure is the empty string. */
+interface Declaration extends Declared {
+  readonly node: object;
 }
 
 /** The module-level names of a PlusCal algorithm, whose locals and labels all share one namespace. */
@@ -26,63 +24,48 @@ export interface PlusCalNames {
  */
 export function pluscalNames(algorithm: Algorithm): PlusCalNames {
   const bodies = [...algorithm.procedures, ...algorithm.processes];
-  const labels = bodies.map(
-    ({ name, body }) => [body, entries(distinct(labelsIn(body)), name.text)] as const,
-  );
-  const named = (list: readonly { readonly name: Name }[], context = ''): readonly Entry[] =>
-    list.map((declaration) => ({
-      declaration,
-      id: declaration.name.text,
-      context,
-      visible: declaration.name.text,
-    }));
-  const groups: readonly (readonly Entry[])[] = [
-    ...labels.map(([, own]) => own),
-    entries(distinct(labelsIn(algorithm.body ?? [])), ''),
-    named(algorithm.procedures),
-    named(algorithm.processes),
-    ...algorithm.processes.map(({ name, variables }) => named(variables, name.text)),
-    ...algorithm.procedures.map(({ name, variables }) => named(variables, name.text)),
-    ...algorithm.procedures.map(({ name, params }) => named(params, name.text)),
+  const labels = new Map(bodies.map(({ name, body }) => [body, labelsOf(body, name.text)]));
+  const byRisingPriority = [
+    ...[...labels.values()].flat(),
+    ...labelsOf(algorithm.body ?? [], ''),
+    ...declarationsOf(algorithm.procedures, ''),
+    ...declarationsOf(algorithm.processes, ''),
+    ...algorithm.processes.flatMap(({ name, variables }) => declarationsOf(variables, name.text)),
+    ...algorithm.procedures.flatMap(({ name, variables }) => declarationsOf(variables, name.text)),
+    ...algorithm.procedures.flatMap(({ name, params }) => declarationsOf(params, name.text)),
   ];
-  disambiguateNames(
-    groups.flat(),
-    algorithm.variables.map(({ name }) => name.text),
+  const globals = new Set(algorithm.variables.map(({ name }) => name.text));
+  const chosen = disambiguate(
+    byRisingPriority,
+    (_, name) => globals.has(name),
+    // When the letters run out, the last candidate stays, although it clashes.
+    ({ written, owner }) => `${written}_${owner}`,
   );
-  const byBody = new Map(labels);
-  const byDeclaration = new Map(groups.flat().map((entry) => [entry.declaration, entry.visible]));
+  const byNode = new Map([...chosen].map(([{ node }, name]) => [node, name]));
   return {
-    of: (declaration) => byDeclaration.get(declaration) ?? declaration.name.text,
+    of: (declaration) => byNode.get(declaration) ?? declaration.name.text,
     labelsOf: (body) => {
-      const own = byBody.get(body) ?? [];
-      return new Map(own.filter(({ id, visible }) => id !== visible).map(({ id, visible }) => [id, visible]));
+      const renamed = new Map<string, string>();
+      for (const label of labels.get(body) ?? []) {
+        const name = chosen.get(label) ?? label.written;
+        if (name !== label.written) renamed.set(label.written, name);
+      }
+      return renamed;
     },
   };
 }
 
-function entries(names: readonly Name[], context: string): readonly Entry[] {
-  return names.map((name) => ({ declaration: name, id: name.text, context, visible: name.text }));
+function declarationsOf(nodes: readonly { readonly name: Name }[], owner: string): readonly Declaration[] {
+  return nodes.map((node) => ({ node, written: node.name.text, owner }));
+}
+
+function labelsOf(body: readonly Statement[], owner: string): readonly Declaration[] {
+  return distinct(labelsIn(body)).map((node) => ({ node, written: node.text, owner }));
 }
 
 /** Removes duplicate labels, which a rule reports separately. */
 function distinct(names: readonly Name[]): readonly Name[] {
   return [...new Map([...names].reverse().map((name) => [name.text, name])).values()].reverse();
-}
-
-function disambiguateNames(all: readonly Entry[], taken: readonly string[]): void {
-  const uses = new Map<string, number>();
-  const count = (name: string, change: number): void => {
-    uses.set(name, (uses.get(name) ?? 0) + change);
-  };
-  for (const name of taken) count(name, 1);
-  for (const { visible } of all) count(visible, 1);
-  for (const entry of all) {
-    for (let letters = 0; (uses.get(entry.visible) ?? 0) > 1 && letters <= entry.context.length; letters++) {
-      count(entry.visible, -1);
-      entry.visible = `${entry.id}_${entry.context.slice(0, letters)}`;
-      count(entry.visible, 1);
-    }
-  }
 }
 
 /** Renames labels, and the gotos that target them. */

@@ -22,7 +22,7 @@ import type { ExpressionResolver, ResolveLet, Subexpression } from './expression
 import { useOfName } from './instance-copies.ts';
 import { declare } from './names.ts';
 import type { Resolution } from './resolution.ts';
-import { isSymbol, Scope } from './scope.ts';
+import { Scope } from './scope.ts';
 import type { InstanceEntry } from './scope.ts';
 import { findLabel } from './subexpression-labels.ts';
 import { boundPart, describePart, operatorPart, partCount, positionedPart, unwrapped } from './subexpression-parts.ts';
@@ -104,9 +104,7 @@ export class SubexpressionNames {
     if ('message' in reached) {
       this.resolution.report(
         errorAt('MP212', reached.span, reached.message, {
-          ...(base.span === undefined
-            ? {}
-            : { related: [{ span: base.span, message: `${base.name} is defined here` }] }),
+          related: relatedAt(base.span, `${base.name} is defined here`),
           hint: reached.hint ?? 'Select a part by its label, or by its position counting from 1.',
         }),
       );
@@ -337,7 +335,7 @@ class PathWalker {
       this.instance = entry;
       return undefined;
     }
-    if (entry === undefined || !isSymbol(entry) || (entry.kind !== 'operator' && entry.kind !== 'function'))
+    if (entry?.kind !== 'operator' && entry?.kind !== 'function')
       return { span: step.span, message: `${step.text} is not a definition.` };
     this.enter(entry, scope);
     return undefined;
@@ -349,11 +347,12 @@ class PathWalker {
       this.instance = entry;
       return undefined;
     }
-    const record = entry?.kind === 'operator' || entry?.kind === 'function' ? this.records.get(entry) : undefined;
-    if (record === undefined || (entry?.kind !== 'operator' && entry?.kind !== 'function'))
+    const symbol = entry?.kind === 'operator' || entry?.kind === 'function' ? entry : undefined;
+    const record = symbol && this.records.get(symbol);
+    if (symbol === undefined || record === undefined)
       return { span: step.span, message: `Instance ${instance.name} has no definition ${step.text}.` };
     this.instance = undefined;
-    this.enter(entry, record.context.scope);
+    this.enter(symbol, record.context.scope);
     return undefined;
   }
 

@@ -10,6 +10,8 @@ import { SectionOrder } from './section-order.ts';
 import { StatementGrammar } from './statement-grammar.ts';
 import * as t from './tokens.ts';
 
+const doNothing = (): void => undefined;
+
 /** An algorithm under construction. */
 interface Sections {
   readonly variables: StateVariable[];
@@ -81,12 +83,7 @@ export class AlgorithmGrammar extends StatementGrammar {
         if (this.RECORDING_PHASE || !this.at(t.EOF) || !this.hasErrorInSection) this.SUBRULE(this.algorithmEnd);
       };
       if (this.RECORDING_PHASE) all();
-      else
-        this.tryRule(
-          all,
-          () => undefined,
-          () => undefined,
-        );
+      else this.tryRule(all, doNothing, doNothing);
       return this.ACTION(() => {
         this.reportBodyBesideProcesses(sections);
         const hasNoErrors = !hasErrors(this.diagnostics);
@@ -146,7 +143,7 @@ export class AlgorithmGrammar extends StatementGrammar {
           this.SUBRULE1(this.section, { ARGS: [into] });
         },
         (first) => this.skipSection(first),
-        () => undefined,
+        doNothing,
       );
     }
   });
@@ -187,7 +184,7 @@ export class AlgorithmGrammar extends StatementGrammar {
       while (!this.at(t.EOF) && !this.atSection() && !isNext()) this.SKIP_TOKEN();
     };
     if (this.RECORDING_PHASE) rule();
-    else this.tryRule(rule, skip, () => undefined, false);
+    else this.tryRule(rule, skip, doNothing, false);
   }
 
   private readonly section = this.RULE('section', (into: Sections): void => {

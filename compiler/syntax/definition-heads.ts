@@ -9,20 +9,17 @@ const closersOf = new WeakMap<TokenText, ReadonlyMap<number, number>>();
 
 /** Matches parentheses and square brackets, each kind independently, once per text. */
 function closersIn(text: TokenText): ReadonlyMap<number, number> {
-  const read = closersOf.get(text);
-  if (read !== undefined) return read;
+  const cached = closersOf.get(text);
+  if (cached !== undefined) return cached;
   const closers = new Map<number, number>();
   const parentheses: number[] = [];
   const brackets: number[] = [];
   text.tokens.forEach(({ tokenType, index }) => {
     if (tokenType === t.LeftParenthesis) parentheses.push(index);
     if (tokenType === t.LeftBracket) brackets.push(index);
-    const isBracket = tokenType === t.RightBracket || tokenType === t.RightBracketSubscript;
-    const opened = isBracket
-      ? brackets.pop()
-      : tokenType === t.RightParenthesis
-        ? parentheses.pop()
-        : undefined;
+    let opened: number | undefined;
+    if (tokenType === t.RightBracket || tokenType === t.RightBracketSubscript) opened = brackets.pop();
+    else if (tokenType === t.RightParenthesis) opened = parentheses.pop();
     if (opened !== undefined) closers.set(opened, index);
   });
   closersOf.set(text, closers);

@@ -34,6 +34,12 @@ export const expressionDepthLimit = 10_000;
 
 /** Parses operands, operators by their precedence ranges, and junction lists by their columns. */
 export class ExpressionParser extends DefinitionRules {
+  /** True while parsing an algorithm. */
+  inStatement = false;
+
+  /** The factors of products that may still gain another factor. */
+  private readonly productFactors = new WeakMap<Expression, Expression[]>();
+
   /** Runs one rule from the current position. On failure, the position stays at the error. */
   read<T>(rule: Rule<T>): T {
     this.resetNesting();
@@ -189,12 +195,6 @@ export class ExpressionParser extends DefinitionRules {
     if (!this.inStatement || this.brackets.length > 0) return false;
     return token.tokenType === t.Assign || token.tokenType === t.Parallel;
   }
-
-  /** True while parsing an algorithm. */
-  inStatement = false;
-
-  /** The factors of products that may still gain another factor. */
-  private readonly productFactors = new WeakMap<Expression, Expression[]>();
 
   /** Reduces the pending operators that bind tighter than the next one. */
   private reduceBefore(operators: PendingOperator[], operands: Expression[], next: PendingOperator): void {

@@ -29,11 +29,15 @@ export function misplacedAnnotations(
     const mark = annotationHead.test(text) ? undefined : afterOtherText.exec(text)?.[1];
     if (mark !== undefined) return ignored('text precedes it', `Start a line of the comment with ${mark}`);
     if (algorithm === undefined) return [];
-    const isMeant = startsIn(line, algorithm)
-      ? /^@ ?fair|\s@fair$/i.test(text) &&
-        !(/^@fair\b/.test(text) && commentOpening.test(source.text.slice(Math.max(0, line.start - 200), line.start)))
-      : text === '@fair';
+    const isMeant = startsIn(line, algorithm) ? isMalformedFairMark(line, text) : text === '@fair';
     const hint = 'Write `\\* @fair` as a comment of its own, directly above an `either`.';
     return isMeant ? [warningAt('MP913', line, 'This comment makes nothing fair.', { hint })] : [];
   });
+}
+
+/** True if a line of comment looks like `@fair`, but is misspelt or is not the first text of its comment. */
+function isMalformedFairMark({ source, start }: Span, text: string): boolean {
+  if (!/^@ ?fair|\s@fair$/i.test(text)) return false;
+  if (!/^@fair\b/.test(text)) return true;
+  return !commentOpening.test(source.text.slice(Math.max(0, start - 200), start));
 }

@@ -201,7 +201,12 @@ export const symbolSpellings: readonly string[] = [
   ';',
   ':',
   '::',
-  ...['->', '<-', '|->', '!', '@', '.'],
+  '->',
+  '<-',
+  '|->',
+  '!',
+  '@',
+  '.',
 ].flatMap((canonical) => [canonical, ...(variants.get(canonical) ?? [])]);
 
 /** The infix operators, by canonical spelling. */

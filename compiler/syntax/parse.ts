@@ -58,8 +58,7 @@ export function parseModule(source: Source): ParsedModule {
     const hint = 'Start the module with the line `---- MODULE Name ----`.';
     const diagnostic = errorAt('MP106', span, `There is no module in ${source.name}.`, { hint });
     const name = { kind: 'name' as const, text: '', span };
-    const none = { translation: undefined, pluscalTranslation: undefined };
-    const value: Module = { kind: 'module', name, extends: [], units: [], span, ...none };
+    const value: Module = { kind: 'module', name, extends: [], units: [], span, translation: undefined, pluscalTranslation: undefined };
     return {
       value,
       diagnostics: [diagnostic],
@@ -73,8 +72,8 @@ export function parseModule(source: Source): ParsedModule {
 }
 
 /** Parses the named module that follows another in the same file. Returns undefined if there is none. */
-export function parseLaterModule(behind: Module, name: string): ParsedModule | undefined {
-  const { source, end } = behind.span;
+export function parseLaterModule(first: Module, name: string): ParsedModule | undefined {
+  const { source, end } = first.span;
   const start = laterModuleStart(source.text, name, end);
   return start === undefined ? undefined : moduleAt(source, start);
 }
@@ -90,46 +89,45 @@ function moduleAt(source: Source, start: number, translated = false): ParsedModu
   const text = readTokens(source, { text: regions.text, start, end: regions.text.length }, 'module');
   const diagnostics: Diagnostic[] = [...regions.diagnostics];
   /** Errors after the module are ignored, unless they are in its algorithm. */
-  const ofAlgorithm: Diagnostic[] = [];
+  const algorithmDiagnostics: Diagnostic[] = [];
   const moduleEnd = endOfModule(text);
-  const translation = isBefore(moduleEnd, regions.translation) ? regions.translation : undefined;
+  const translation = startsBefore(regions.translation, moduleEnd) ? regions.translation : undefined;
   let algorithm: (PlacedAlgorithm & ParsedAlgorithm) | undefined;
   if (!translated) {
     const comments = text.comments.filter((comment) => comment.start < moduleEnd);
     const inside = findAlgorithm(source, regions.text, comments, diagnostics);
-    const begin = inside ?? algorithmAround(source, { start, end: moduleEnd }, translation, ofAlgorithm);
-    const unread =
-      begin === undefined && ofAlgorithm.length === 0 ? unrecognisedAlgorithm(source, start) : undefined;
-    if (unread !== undefined) ofAlgorithm.push(unread);
+    const begin = inside ?? algorithmAround(source, { start, end: moduleEnd }, translation, algorithmDiagnostics);
+    const lookalike =
+      begin === undefined && algorithmDiagnostics.length === 0 ? unrecognisedAlgorithm(source, start) : undefined;
+    if (lookalike !== undefined) algorithmDiagnostics.push(lookalike);
     // Without an algorithm, the text between the markers is part of the spec.
     if (begin === undefined && translation !== undefined) {
       const read = moduleAt(source, start, true);
-      return { ...read, diagnostics: inSourceOrder([...read.diagnostics, ...ofAlgorithm]) };
+      return { ...read, diagnostics: inSourceOrder([...read.diagnostics, ...algorithmDiagnostics]) };
     }
     if (begin !== undefined) {
-      const read = parseAlgorithm(source, regions.text, begin, ofAlgorithm);
+      const read = parseAlgorithm(source, regions.text, begin, algorithmDiagnostics);
       // The algorithm takes effect at the markers, so it sees the definitions between itself and them.
-      const index = inside === undefined ? 0 : begin.start;
-      algorithm = { ...read, start: Math.max(index, translation?.start ?? 0) };
+      const offset = inside === undefined ? 0 : begin.start;
+      algorithm = { ...read, start: Math.max(offset, translation?.start ?? 0) };
     }
   }
-  const reader = new ModuleParser(text, diagnostics, algorithm);
-  const { closed, ...module } = reader.module();
+  const parser = new ModuleParser(text, diagnostics, algorithm);
+  const { closed, ...module } = parser.module();
   const end = closed ? module.span.end : source.text.length;
-  const own = [
+  const relevant = [
     ...[...diagnostics, ...text.diagnostics].filter(({ span }) => span.start < end),
-    ...ofAlgorithm,
+    ...algorithmDiagnostics,
   ];
   // These errors swallow or hide other text, so the rest of the module is unknown.
-  const isObscure = own.some(({ code }) => code === 'MP102' || code === 'MP107');
+  const hasHiddenText = relevant.some(({ code }) => code === 'MP102' || code === 'MP107');
   // `pluscal` has replaced `EXTENDS Resources` by a copy that TLC can read. It is skipped, and means the module again.
-  const copied = isBefore(end, regions.resources) ? regions.resources : undefined;
+  const extended = [...module.extends];
+  if (regions.resources !== undefined && startsBefore(regions.resources, end))
+    extended.push({ kind: 'name', text: 'Resources', span: regions.resources });
   const value = {
     ...module,
-    extends: [
-      ...module.extends,
-      ...(copied === undefined ? [] : [{ kind: 'name', text: 'Resources', span: copied } as const]),
-    ],
+    extends: extended,
     translation: regions.translation,
     pluscalTranslation: regions.pluscalTranslation,
   };
@@ -141,12 +139,12 @@ function moduleAt(source: Source, start: number, translated = false): ParsedModu
     annotations: annotationsIn(value.span, comments, algorithm?.algorithm.span, (range) =>
       expressionIn(source, range),
     ),
-    diagnostics: [...withoutFollowOnErrors(own), ...misplacedAnnotations(value.span, comments, algorithm?.algorithm.span)],
-    broken: isObscure ? [wholeOf(source)] : [...reader.broken, ...(algorithm?.broken ?? [])],
+    diagnostics: [...withoutFollowOnErrors(relevant), ...misplacedAnnotations(value.span, comments, algorithm?.algorithm.span)],
+    broken: hasHiddenText ? [wholeOf(source)] : [...parser.broken, ...(algorithm?.broken ?? [])],
   };
 }
 
-function isBefore(end: number, span: Span | undefined): boolean {
+function startsBefore(span: Span | undefined, end: number): boolean {
   return span !== undefined && span.start < end;
 }
 

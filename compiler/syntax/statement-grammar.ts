@@ -1,5 +1,5 @@
 import { errorAt } from '../diagnostics/index.ts';
-import type { IfStatement, Label, Statement, WithBinding } from './algorithms.ts';
+import type { Label, Statement, WithBinding } from './algorithms.ts';
 import type { IToken, TokenType } from './chevrotain.ts';
 import { SyntaxFailure } from './cursor.ts';
 import type { Expression } from './expressions.ts';
@@ -28,19 +28,19 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
     this.depth += 1;
     try {
       const label = this.OPTION({ GATE: () => this.atLabel(), DEF: () => this.SUBRULE(this.label) });
-      const at = { ARGS: [first, label] as [IToken, Label | undefined] };
+      const args = { ARGS: [first, label] as [IToken, Label | undefined] };
       const marks = [first, this.LA(1)].filter(({ startOffset }) => this.fairMarks.claim(startOffset));
       const statement = this.OR<Statement>([
-        { GATE: () => this.at(t.LeftParenthesis, 1), ALT: () => this.SUBRULE(this.macroCall, at) },
-        { ALT: () => this.assigning(() => this.SUBRULE(this.assignment, at)) },
-        { GATE: () => this.isCSyntax, ALT: () => this.SUBRULE(this.blockStatement, at) },
-        { ALT: () => this.SUBRULE(this.ifStatement, at) },
-        { ALT: () => this.SUBRULE(this.whileStatement, at) },
-        { ALT: () => this.SUBRULE(this.eitherStatement, at) },
-        { ALT: () => this.SUBRULE(this.withStatement, at) },
-        { ALT: () => this.SUBRULE(this.expressionStatement, at) },
-        { ALT: () => this.SUBRULE(this.jumpStatement, at) },
-        { ALT: () => this.SUBRULE(this.callStatement, at) },
+        { GATE: () => this.at(t.LeftParenthesis, 1), ALT: () => this.SUBRULE(this.macroCall, args) },
+        { ALT: () => this.assigning(() => this.SUBRULE(this.assignment, args)) },
+        { GATE: () => this.isCSyntax, ALT: () => this.SUBRULE(this.blockStatement, args) },
+        { ALT: () => this.SUBRULE(this.ifStatement, args) },
+        { ALT: () => this.SUBRULE(this.whileStatement, args) },
+        { ALT: () => this.SUBRULE(this.eitherStatement, args) },
+        { ALT: () => this.SUBRULE(this.withStatement, args) },
+        { ALT: () => this.SUBRULE(this.expressionStatement, args) },
+        { ALT: () => this.SUBRULE(this.jumpStatement, args) },
+        { ALT: () => this.SUBRULE(this.callStatement, args) },
       ]);
       return marks.length === 0 ? statement : { ...statement, isFair: true };
     } finally {
@@ -74,21 +74,21 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
 
   /** The body of a macro, procedure or process: `{ ... }`, or `begin ...` up to `end`. */
   protected readonly body = this.RULE('body', (): Statement[] => {
-    const whole = { ARGS: [true] as [boolean] };
+    const asBody = { ARGS: [true] as [boolean] };
     if (!this.RECORDING_PHASE && !this.at(t.LeftBrace) && !this.at(t.BeginWord)) {
       if (!this.hasErrorInSection) this.report('Expected `{` or `begin`');
-      if (this.isCSyntax) return this.SUBRULE1(this.block, whole);
+      if (this.isCSyntax) return this.SUBRULE1(this.block, asBody);
       const first = this.ahead();
       while (!this.at(t.EOF) && !this.atSection() && !this.atLabel()) this.SKIP_TOKEN();
       this.expressions.broken.push(this.spanFrom(first));
-      if (!this.at(t.BeginWord)) return this.SUBRULE1(this.sequence, whole);
+      if (!this.at(t.BeginWord)) return this.SUBRULE1(this.sequence, asBody);
     }
     return this.OR<Statement[]>([
-      { GATE: () => this.isCSyntax, ALT: () => this.SUBRULE(this.block, whole) },
+      { GATE: () => this.isCSyntax, ALT: () => this.SUBRULE(this.block, asBody) },
       {
         ALT: () => {
           this.CONSUME(t.BeginWord);
-          return this.SUBRULE(this.sequence, whole);
+          return this.SUBRULE(this.sequence, asBody);
         },
       },
     ]);
@@ -153,12 +153,12 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
     (first: IToken, label: Label | undefined): Statement => {
       const start = this.LA(1);
       this.CONSUME(t.IfStatementWord);
-      const of = { ARGS: [start, first, label] as [IToken, IToken, Label | undefined] };
+      const args = { ARGS: [start, first, label] as [IToken, IToken, Label | undefined] };
       if (!this.RECORDING_PHASE)
-        return this.isCSyntax ? this.SUBRULE1(this.cSyntaxIf, of) : this.SUBRULE2(this.pSyntaxIf, of);
+        return this.isCSyntax ? this.SUBRULE1(this.cSyntaxIf, args) : this.SUBRULE2(this.pSyntaxIf, args);
       const either = [
-        { ALT: () => this.SUBRULE3(this.pSyntaxIf, of) },
-        { ALT: () => this.SUBRULE4(this.cSyntaxIf, of) },
+        { ALT: () => this.SUBRULE3(this.pSyntaxIf, args) },
+        { ALT: () => this.SUBRULE4(this.cSyntaxIf, args) },
       ];
       return this.OR({ DEF: either, IGNORE_AMBIGUITIES: true });
     },
@@ -204,9 +204,9 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
   private readonly parenthesized = this.RULE('parenthesized', (): Expression => {
     const opened = this.reportIfMissing(t.LeftParenthesis) ? undefined : this.CONSUME(t.LeftParenthesis);
     const expression = this.SUBRULE(this.expression);
-    if (opened === undefined ? !this.at(t.RightParenthesis) : this.reportIfMissing(t.RightParenthesis, opened))
-      return expression;
-    this.CONSUME(t.RightParenthesis);
+    // If `(` is missing, that has been reported, and `)` is optional.
+    const isClosed = opened === undefined ? this.at(t.RightParenthesis) : !this.reportIfMissing(t.RightParenthesis, opened);
+    if (isClosed) this.CONSUME(t.RightParenthesis);
     return expression;
   });
 
@@ -238,11 +238,13 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
     first: IToken,
     label: Label | undefined,
   ): Statement {
-    return arms.reduceRight<IfStatement | undefined>((inner, { first: armFirst, condition, then }, index) => {
-      const span = this.spanFrom(index === 0 ? first : armFirst);
-      const rest = inner === undefined ? otherwise : [inner];
-      return { kind: 'if', condition, then, else: rest, label: index === 0 ? label : undefined, span };
-    }, undefined) as Statement;
+    let rest = otherwise;
+    for (let index = arms.length - 1; index > 0; index--) {
+      const { first: start, condition, then } = arms[index] as Arm;
+      rest = [{ kind: 'if', condition, then, else: rest, label: undefined, span: this.spanFrom(start) }];
+    }
+    const { condition, then } = arms[0] as Arm;
+    return { kind: 'if', condition, then, else: rest, label, span: this.spanFrom(first) };
   }
 
   private readonly whileStatement = this.RULE(
@@ -336,8 +338,8 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
     if (this.reportIfCloserMissing(t.EndWord)) return;
     // A statement on one line cannot have lost its start on another.
     const { firstOnLine } = this.CONSUME(t.EndWord) as Token;
-    if (this.RECORDING_PHASE || !(firstOnLine ? this.reportIfCloserMissing(word) : this.reportIfMissing(word)))
-      this.consume(0, this.RECORDING_PHASE ? t.IfStatementWord : word);
+    const isWordMissing = firstOnLine ? this.reportIfCloserMissing(word) : this.reportIfMissing(word);
+    if (!isWordMissing) this.consume(0, this.RECORDING_PHASE ? t.IfStatementWord : word);
     else if (compoundWords.has(this.ahead().tokenType)) this.SKIP_TOKEN();
   });
 

@@ -170,8 +170,8 @@ export abstract class StatementRecovery extends GrammarBase {
    */
   protected skipStrayCloser(): boolean {
     if (this.at(t.EOF) || this.atSection() || this.atWrite()) return false;
-    if (this.isCSyntax ? this.closesBody() : this.at(t.EndWord) && outerWords.has(this.ahead(1).tokenType))
-      return false;
+    const endsBody = this.isCSyntax ? this.closesBody() : this.at(t.EndWord) && outerWords.has(this.ahead(1).tokenType);
+    if (endsBody) return false;
     const first = this.ahead();
     if (!this.hasErrorInSection) this.reportStray(first);
     if (this.at(t.EndWord) && compoundWords.has(this.ahead(1).tokenType)) this.SKIP_TOKEN();
@@ -198,14 +198,10 @@ export abstract class StatementRecovery extends GrammarBase {
     const { tokenType } = this.ahead(after);
     if (tokenType === t.RightBrace) return !this.hasErrorInSection || !this.hasSpareCloser();
     if (this.at(t.EOF, after) || this.atSection(after) || this.atWrite(after)) return true;
-    const isAssignment =
+    const isLabelOrAssignment =
       this.at(t.Identifier, after) && [t.Colon, t.Assign].some((type) => this.at(type, after + 1));
-    return !(
-      isAssignment ||
-      statementWords.has(tokenType) ||
-      endWords.has(tokenType) ||
-      (this.hasErrorInSection && this.hasSpareCloser())
-    );
+    if (isLabelOrAssignment || statementWords.has(tokenType) || endWords.has(tokenType)) return false;
+    return !this.hasErrorInSection || !this.hasSpareCloser();
   }
 
   /** True if the text from the next `}` on closes more braces than the algorithm and its section have open. */

@@ -2,12 +2,11 @@ import type { TokenType } from './chevrotain.ts';
 import type { Token } from './lexer.ts';
 import { canonicalSpelling, infixOperators, postfixOperators, prefixOperators } from './operators.ts';
 import * as t from './tokens.ts';
-import { EOF, StringText } from './tokens.ts';
 
 /** The canonical spelling of an operator token, or undefined for any other token. */
 export function operatorAt(token: Token): string | undefined {
   const canonical = canonicalSpelling(token.image);
-  if (token.tokenType === StringText || token.tokenType === EOF) return undefined;
+  if (token.tokenType === t.StringText || token.tokenType === t.EOF) return undefined;
   const known =
     infixOperators.has(canonical) || prefixOperators.has(canonical) || postfixOperators.has(canonical);
   return known ? canonical : undefined;

@@ -48,11 +48,12 @@ export function translationOptions(source: Source, diagnostics: Diagnostic[]): r
   const options: string[] = [];
   for (let word = words.shift(); word !== undefined; word = words.shift()) {
     const name = word.text.replace(/^-/, '');
-    const following = argumentCounts[name];
-    if (following === undefined) {
+    const argumentCount = argumentCounts[name];
+    if (argumentCount === undefined) {
+      const meaningful = [...fairnessOptions, 'termination', 'noDoneDisjunct'].map((each) => `-${each}`);
       diagnostics.push(
         warningAt('MP908', word.span, `${word.text} is not an option of pcal.trans.`, {
-          hint: `Check the spelling. The options that affect the meaning are ${[...fairnessOptions, 'termination', 'noDoneDisjunct'].map((each) => `-${each}`).join(', ')}.`,
+          hint: `Check the spelling. The options that affect the meaning are ${meaningful.join(', ')}.`,
         }),
       );
       continue;
@@ -72,7 +73,7 @@ export function translationOptions(source: Source, diagnostics: Diagnostic[]): r
       );
       continue;
     }
-    options.push([name, ...words.splice(0, following).map(({ text }) => text)].join(' '));
+    options.push([name, ...words.splice(0, argumentCount).map(({ text }) => text)].join(' '));
   }
   return options;
 }
@@ -108,7 +109,9 @@ export function fairnessOf(algorithm: Algorithm): AlgorithmFairness {
   if (algorithm.body !== undefined)
     return { ofNext: fair || (asked !== undefined && asked !== 'nof'), ofProcess: (declared) => declared };
   if (asked === 'nof') return { ofNext: false, ofProcess: () => 'unfair' };
-  const byDefault = asked === 'sf' ? 'strong' : asked === 'wf' ? 'weak' : 'unfair';
+  let byDefault: FairnessKind = 'unfair';
+  if (asked === 'wf') byDefault = 'weak';
+  if (asked === 'sf') byDefault = 'strong';
   return {
     ofNext: fair || asked === 'wfNext',
     ofProcess: (declared) => (declared === 'unfair' ? byDefault : declared),

@@ -13,6 +13,9 @@ export interface TranslationRegions {
   readonly diagnostics: readonly Diagnostic[];
 }
 
+/** Each kind of region, keyed by the text that precedes `TRANSLATION` in its markers. */
+const regionNames = { '': 'TLA+', 'PLUSCAL ': 'PlusCal', 'RESOURCES ': 'Resources' } as const;
+
 interface Marker {
   readonly span: Span;
   readonly begin: boolean;
@@ -37,7 +40,7 @@ export function translationRegions(source: Source, start: number, keep = false):
   return { translation, pluscalTranslation, resources, text, diagnostics };
 }
 
-function region(source: Source, from: number, kind: string, diagnostics: Diagnostic[]): Span | undefined {
+function region(source: Source, from: number, kind: keyof typeof regionNames, diagnostics: Diagnostic[]): Span | undefined {
   const pattern = new RegExp(
     `^[ \\t]*(\\\\\\*+[ \\t]*(BEGIN|END) ${kind}TRANSLATION\\b)[^\\r\\n]*(?:\\r\\n|\\n|\\r|$)`,
     'gm',
@@ -71,7 +74,7 @@ function region(source: Source, from: number, kind: string, diagnostics: Diagnos
     return undefined;
   }
   if (extra !== undefined) {
-    const message = `There is a second pair of markers for the ${{ '': 'TLA+', 'PLUSCAL ': 'PlusCal' }[kind] ?? 'Resources'} translation.`;
+    const message = `There is a second pair of markers for the ${regionNames[kind]} translation.`;
     const related = [{ span: begin.span, message: 'the first one is here' }];
     diagnostics.push(errorAt('MP107', extra.span, message, { related, hint: 'Keep only one pair.' }));
   }
