@@ -8,7 +8,7 @@ import type { Diagnostic } from '../diagnostics/index.ts';
 import { resolveSpec, resourcesForTlc, yieldsToFile } from '../resolve/index.ts';
 import type { FindModule } from '../resolve/index.ts';
 import { Source, spanText } from '../source/index.ts';
-import { parseFurtherModule, parseModule } from '../syntax/index.ts';
+import { parseLaterModule, parseModule } from '../syntax/index.ts';
 import type { Module, Name } from '../syntax/index.ts';
 import { lineEndOf } from './markers.ts';
 import { extendedBy, extendedModules } from './needed-modules.ts';
@@ -21,7 +21,7 @@ const end = '\\* END RESOURCES TRANSLATION';
 export function extendsResources(module: Module, findModule: FindModule): boolean {
   return (
     module.extends.some(({ text }) => text === library) &&
-    (findModule(library) ?? parseFurtherModule(module, library)) === undefined
+    (findModule(library) ?? parseLaterModule(module, library)) === undefined
   );
 }
 

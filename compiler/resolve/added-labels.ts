@@ -1,3 +1,18 @@
+/**
+ * Adds the labels that pcal.trans would add. It does so in a single-process algorithm that has none, or when the
+ * options ask for it (PlusCal manual, section 3.7 and appendix B):
+ *
+ *     x := 1; x := 2;      becomes      Lbl_1: x := 1; Lbl_2: x := 2;
+ *
+ * A label is added only:
+ * - before the first statement, and before each loop;
+ * - after a jump, or after a branch that contains a label or jump;
+ * - before a second assignment to a variable in one step, counting returns and recursive calls.
+ *
+ * Labels decide which states exist, so we must choose the same ones as pcal.trans. This file therefore follows its
+ * `InnerAddLabels`, even where that miscounts assignments. It tracks both the true assignments and those that
+ * pcal.trans counts, and warns where a needed label is overlooked. Modular PlusCal never gets added labels.
+ */
 import { warningAt } from '../diagnostics/index.ts';
 import { byName, leavesStep, mapInnerStatements, optionValue } from '../syntax/index.ts';
 import type { Algorithm, Label, Name, ProcedureDefinition, Statement } from '../syntax/index.ts';
@@ -5,13 +20,7 @@ import { assignedByJump } from './assigned-by-jumps.ts';
 import { labelsIn } from './labels.ts';
 import type { Resolution } from './resolution.ts';
 
-/**
- * Adds labels as pcal.trans does: in a single-process algorithm that has none, or when the options ask for it (PlusCal
- * manual, section 3.7 and appendix B). They are named `Lbl_1`, `Lbl_2`, ... and are added only:
- * - before the first statement, and before each loop;
- * - after a jump, or after a branch that contains a label or jump;
- * - before a second assignment to a variable in one step, counting returns and recursive calls.
- */
+/** Returns the algorithm with added labels, or unchanged if pcal.trans would add none. Macros must be expanded. */
 export function withAddedLabels(algorithm: Algorithm, resolution: Resolution): Algorithm {
   const isWanted =
     algorithm.dialect === 'pluscal' &&
@@ -30,7 +39,7 @@ export function withAddedLabels(algorithm: Algorithm, resolution: Resolution): A
   return labelled;
 }
 
-/** The statements at which pcal.trans misses a label. */
+/** The statements that need a label and have none. */
 export function lackingLabels(algorithm: Algorithm): readonly Statement[] {
   const adder = new LabelAdder(algorithm);
   adder.labelled();
@@ -43,13 +52,18 @@ function writtenLabels({ procedures, processes, body = [] }: Algorithm): readonl
   );
 }
 
-/** The state of the current step within a sequence of statements. Blocks and macros continue the sequence around them. */
+/**
+ * The state of the current step within a sequence of statements. A block or an expanded macro shares the state of the
+ * sequence around it.
+ */
 interface StepState {
+  /** A `with` cannot contain labels, so none is added there. */
   readonly isInWith: boolean;
   /** The variables that were assigned since the last label. */
   assigned: ReadonlySet<string>;
-  /** Those that pcal.trans counts, now and at the start of the sequence. */
+  /** The variables that pcal.trans believes were assigned since the last label. */
   counted: ReadonlySet<string>;
+  /** The value of `counted` at the start of this sequence. */
   readonly countedBefore: ReadonlySet<string>;
   /** True if the next statement needs a label in any case. */
   needsLabel: boolean;
@@ -61,13 +75,15 @@ const nothing: ReadonlySet<string> = new Set();
 /** Stands for the variables of every procedure. Listing them at each return would take quadratic time. */
 const allProcedureLocals = '*';
 
-/** The labels decide which states exist, so this follows `InnerAddLabels` of pcal.trans in its oddities too. */
+/** Labels one algorithm. Each instance is used once. */
 class LabelAdder {
+  /** The statements that got a label. */
   readonly lacking: Statement[] = [];
-  /** Those of them that pcal.trans does not label. It then rejects the second assignment. */
+  /** The statements among those that pcal.trans fails to label. It then rejects their second assignment. */
   readonly overlooked: Statement[] = [];
   private readonly algorithm: Algorithm;
   private readonly procedures: ReadonlyMap<string, ProcedureDefinition>;
+  /** The labels that the user wrote. Added ones avoid these names. */
   private readonly taken: ReadonlySet<string>;
   /** A return or recursive call counts as an assignment to the variables of every procedure. */
   private readonly procedureLocals: ReadonlySet<string>;
@@ -119,6 +135,7 @@ class LabelAdder {
     );
   }
 
+  /** Labels a statement and those inside it, and advances `step` past it. */
   private statement(statement: Statement, step: StepState, next: Statement | undefined): Statement {
     let { label } = statement;
     const isFirstOfBlock = step.hasLabel;
@@ -134,6 +151,7 @@ class LabelAdder {
     const counted = this.countedFor(statement, next);
     if (step.needsLabel || statement.kind === 'while' || this.overlaps(counted, step.counted)) startStep();
 
+    // Each branch or body continues from a state of its own.
     const isWith = statement.kind === 'with';
     let before = step.counted;
     if (isWith) before = step.isInWith ? step.countedBefore : nothing;
@@ -150,11 +168,17 @@ class LabelAdder {
     // pcal.trans compares a `with` with the start of its sequence, and then forgets the statements before it.
     const isRestarted = isWith && !step.isInWith && this.overlaps(inside, step.countedBefore);
     if (isRestarted) startStep();
-    else if ((isWith || branchEnds.length === 0) && !step.isInWith && this.overlaps(assigned, step.assigned)) {
+    else if (
+      (isWith || branchEnds.length === 0) &&
+      !step.isInWith &&
+      this.overlaps(assigned, step.assigned)
+    ) {
       this.overlooked.push(statement);
       startStep();
     }
-    const hasPathAround = branchEnds.length === 0 || (statement.kind === 'if' && statement.else === undefined);
+    // Earlier assignments carry over directly if some path avoids all branches. Otherwise the branches carry them.
+    const hasPathAround =
+      branchEnds.length === 0 || (statement.kind === 'if' && statement.else === undefined);
     const kept = (names: ReadonlySet<string>): readonly string[] => (hasPathAround ? [...names] : []);
     step.counted = isRestarted ? nothing : new Set([...kept(step.counted), ...counted, ...inside]);
     step.assigned = new Set([...(isWith ? step.assigned : kept(step.assigned)), ...assigned]);
@@ -196,6 +220,7 @@ class LabelAdder {
     return countsAll && this.procedureLocals.size > 0 ? [allProcedureLocals] : [];
   }
 
+  /** True if both have a variable in common. Either may contain `allProcedureLocals`. */
   private overlaps(names: readonly string[], others: ReadonlySet<string>): boolean {
     const isProcedureLocal = (name: string): boolean => this.procedureLocals.has(name);
     return names.some(

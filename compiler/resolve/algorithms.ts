@@ -1,7 +1,37 @@
+/**
+ * Resolves an algorithm. The hard part is that each of its sections sees different names:
+ *
+ *     part                            sees, besides the module's earlier names
+ *     define                          all globals, `pc` and `stack`
+ *     a global's initial value        earlier globals, and `define`
+ *     PlusCal process or procedure    globals, `define`, and the locals of every body
+ *     MPCal process                   globals, `define`, and its own locals
+ *     archetype, MPCal procedure      `define`, and its own parameters and locals
+ *     mapping macro                   `define`, `$variable`, and `$value` in its write body
+ *     the rest of the module          the names that the TLA+ translation would declare
+ *
+ * PlusCal bodies see each other's locals because pcal.trans makes them all variables of the module. MPCal forbids
+ * globals in archetypes, so that all shared state passes through `ref` parameters. Procedures that serve only plain
+ * processes are exempt (`isPlusCalProcedure`).
+ *
+ * `AlgorithmResolver` builds a scope for each row. A name that is out of reach gets a hidden entry, which explains the
+ * rule. The targets of `goto` and `call` are not bound here. `compiler/analyze` checks them.
+ */
 import { errorAt, relatedAt, warningAt } from '../diagnostics/index.ts';
 import { spanText } from '../source/index.ts';
 import { innerStatements } from '../syntax/index.ts';
-import type { Algorithm, ArchetypeDefinition, InstanceDeclaration, MappingMacroDefinition, Name, Parameter, ProcedureDefinition, ProcessDefinition, Statement, StateVariable } from '../syntax/index.ts';
+import type {
+  Algorithm,
+  ArchetypeDefinition,
+  InstanceDeclaration,
+  MappingMacroDefinition,
+  Name,
+  Parameter,
+  ProcedureDefinition,
+  ProcessDefinition,
+  Statement,
+  StateVariable,
+} from '../syntax/index.ts';
 import { withAddedLabels } from './added-labels.ts';
 import type { ExpressionResolver } from './expressions.ts';
 import { checkMacroDefinitions } from './macro-checks.ts';
@@ -54,6 +84,7 @@ function withCalledProcedures(algorithm: Algorithm, offered: OfferedProcedures):
 
 class AlgorithmResolver {
   private readonly algorithm: Algorithm;
+  /** The module's scope at the place of the algorithm. */
   private readonly outer: Scope;
   private readonly expressions: ExpressionResolver;
   private readonly resolution: Resolution;
@@ -98,7 +129,8 @@ class AlgorithmResolver {
     this.makeLocals();
     const sharedByProcesses = this.sharedByProcesses();
     const withOtherLocals = this.withOtherBodiesLocals(sharedByProcesses);
-    for (const macro of algorithm.macros) this.resolution.observer?.deferred(macro, this.withSelf(withOtherLocals));
+    for (const macro of algorithm.macros)
+      this.resolution.observer?.deferred(macro, this.withSelf(withOtherLocals));
     const procedureBase = (procedure: ProcedureDefinition): Scope =>
       offeredProcedures.get(procedure) ??
       (this.isMpcal && !isPlusCalProcedure(procedure, algorithm) ? this.withoutGlobals : withOtherLocals);
@@ -234,6 +266,7 @@ class AlgorithmResolver {
     if (initial !== undefined) this.expressions.expression(initial.value, scope);
   }
 
+  /** Hides each variable until its declaration replaces the hidden entry. */
   private hideUntilDeclared(variables: readonly { readonly name: Name }[], scope: Scope): void {
     for (const { name } of variables) {
       if (scope.own(name.text) !== undefined) continue;
@@ -262,6 +295,7 @@ class AlgorithmResolver {
     this.resolution.report(warningAt('MP908', name.span, message, { related, hint: 'Choose another name.' }));
   }
 
+  /** Fills `withoutGlobals`: it shares the operators of `define`, and hides the variables. */
   private hideGlobals(): void {
     for (const name of this.globals.ownNames()) {
       const slot = this.globals.own(name);
@@ -333,6 +367,7 @@ class AlgorithmResolver {
       );
   }
 
+  /** A new scope with a symbol of its own for `self`. */
   private withSelf(base: Scope, name = 'self'): Scope {
     const scope = new Scope(base);
     scope.define(name, selfSymbol(name));

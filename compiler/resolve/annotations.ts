@@ -1,6 +1,13 @@
 /**
- * Binds annotations to their constants, parameters and locals. A comment that may be prose gets at most a warning,
- * because any comment is valid TLA+.
+ * Binds type annotations to their constants, parameters and locals. The parser has only collected candidates, because
+ * any text is a valid comment. The more a comment looks like an annotation, the more strictly it is judged:
+ *
+ *     \* @values ADesk.seats: Nat          an annotation
+ *     \* @values ADesk.saets: Nat          an error (MP214), if ADesk is an archetype without that name
+ *     \* @values ADesk.seats Nat           a warning (MP912): no colon
+ *     \* @values below are examples        prose, which is ignored
+ *
+ * This file resolves the names in the set. Later phases decide whether the set is a type.
  */
 import { closest, errorAt, hasErrors, nameHint, warningAt } from '../diagnostics/index.ts';
 import type { DiagnosticDetails } from '../diagnostics/index.ts';
@@ -35,13 +42,17 @@ export class AnnotationResolver {
   private readonly algorithm: Algorithm | undefined;
   private readonly constants: readonly ConstantSymbol[];
 
-  constructor(resolution: Resolution, algorithm: Algorithm | undefined, constants: readonly ConstantSymbol[]) {
+  constructor(
+    resolution: Resolution,
+    algorithm: Algorithm | undefined,
+    constants: readonly ConstantSymbol[],
+  ) {
     this.resolution = resolution;
     this.algorithm = algorithm;
     this.constants = constants;
   }
 
-  /** `resolveSet` binds the names in an expression. */
+  /** Judges one candidate, and keeps it if it is a valid annotation. `resolveSet` binds the names in its set. */
   add(comment: AnnotationComment, resolveSet: (set: Expression) => void): void {
     const { tag, owner, set } = comment;
     const { algorithm } = this;
@@ -77,6 +88,7 @@ export class AnnotationResolver {
     return this.constants.find(({ name }) => name === text);
   }
 
+  /** Warns of an unknown tag that resembles a known one. */
   private reportTag({ tag, owner, name, set, isProse }: AnnotationComment): void {
     const meant = otherSpellings.get(tag.text) ?? closest(tag.text, rolesOfTags.keys());
     if (meant === undefined || set === undefined || isProse) return;
@@ -84,7 +96,7 @@ export class AnnotationResolver {
       this.ignore(tag.span, `there is no tag @${tag.text}`, { hint: `Did you mean @${meant}?`, fix: meant });
   }
 
-  /** False for a comment that may be prose. */
+  /** False for a comment that may be prose. It warns if the comment is nearly an annotation. */
   private isIntended(comment: AnnotationComment): boolean {
     const { tag, owner, name, set, isProse } = comment;
     const isNamed = owner !== undefined || this.constantNamed(name) !== undefined;
@@ -95,7 +107,8 @@ export class AnnotationResolver {
       return false;
     }
     if (isProse) {
-      if (isNamed) this.ignore(name.span, 'no TLA+ set follows the colon', { hint: `Write ${form}, or remove the @.` });
+      if (isNamed)
+        this.ignore(name.span, 'no TLA+ set follows the colon', { hint: `Write ${form}, or remove the @.` });
       return false;
     }
     if (!isNamed && !hasErrors(set.diagnostics))
@@ -150,6 +163,7 @@ export class AnnotationResolver {
     return undefined;
   }
 
+  /** True if the tag applies to this kind of target. Otherwise it reports an error. */
   private fits({ target }: Annotation, tag: Name): boolean {
     if (tag.text === 'values') return true;
     const reference = target.kind === 'parameter' && target.symbol.ref ? target.symbol : undefined;
@@ -162,6 +176,7 @@ export class AnnotationResolver {
     return false;
   }
 
+  /** True unless the target already has a type in one of these roles, which is an error. */
   private isNew({ target, roles, span }: Annotation): boolean {
     const earlier = this.annotations.find(
       (other) => other.target.name === target.name && other.roles.some((role) => roles.includes(role)),
@@ -176,6 +191,7 @@ export class AnnotationResolver {
     return false;
   }
 
+  /** Warns that a comment is not read as an annotation. */
   private ignore(span: Span, cause: string, remedy: DiagnosticDetails): void {
     this.resolution.report(warningAt('MP912', span, `This is not read as an annotation: ${cause}.`, remedy));
   }

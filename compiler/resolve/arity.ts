@@ -1,3 +1,7 @@
+/**
+ * Computes the arity of symbols, and writes it for messages. An operator's parameters may be operators too, so each has
+ * an arity of its own: `SelectSeq(s, Test(_))` has arity 2, and parameter arities `[0, 1]`.
+ */
 import { catalogueRow, standardModule } from './standard-modules.ts';
 import type { Symbol } from './symbols.ts';
 
@@ -37,6 +41,7 @@ export function operatorSignature(name: string, arity: number): string {
   return arity === 0 ? name : `${name}(${Array.from({ length: arity }, () => '_').join(', ')})`;
 }
 
+/** "no arguments", "1 argument", "2 arguments". */
 export function describeArity(arity: number): string {
   if (arity === 0) return 'no arguments';
   return arity === 1 ? '1 argument' : `${arity} arguments`;

@@ -1,3 +1,7 @@
+/**
+ * A step may assign a variable only once, and the translation of `call` and `return` assigns variables that the
+ * statement does not mention. The rules for labels need to know which.
+ */
 import type { Parameter, ProcedureDefinition, Statement, StateVariable } from '../syntax/index.ts';
 
 /**

@@ -1,4 +1,24 @@
-import type { Bound, Choose, Definition, FunctionConstructor, FunctionDefinition, LabelledExpression, Lambda, LetExpression, Name, OperatorDefinition, Pattern, Quantifier, SetFilter, SetMap, TreeNode } from '../syntax/index.ts';
+/**
+ * Says which names each kind of node binds, and where. In `\A x \in S : P`, x is bound in P, but not in S. Passes that
+ * copy or search trees use this, so they need no case for each construct.
+ */
+import type {
+  Bound,
+  Choose,
+  Definition,
+  FunctionConstructor,
+  FunctionDefinition,
+  LabelledExpression,
+  Lambda,
+  LetExpression,
+  Name,
+  OperatorDefinition,
+  Pattern,
+  Quantifier,
+  SetFilter,
+  SetMap,
+  TreeNode,
+} from '../syntax/index.ts';
 
 /** The names that a node binds, and the fields that lie outside their scope. */
 export interface Binder {

@@ -1,13 +1,16 @@
+/**
+ * Copies a syntax tree, optionally replacing some of its nodes.
+ *
+ * Bindings are keyed by node, so text that is used twice needs two trees. Macro expansion, instances and subexpression
+ * names are all such copies. A copy keeps the original spans, so its errors point at the user's text.
+ */
 import { Source } from '../source/index.ts';
 import type { Infix, TreeNode } from '../syntax/index.ts';
 
 /** Returns a replacement for a node, or undefined to copy the node and its children. */
 export type Replace = (node: TreeNode, copy: <T>(tree: T) => T) => object | undefined;
 
-/**
- * Copies a syntax tree. Bindings are keyed by node, so text that is used twice needs two trees. Spans and the
- * identities of macro calls are shared. `replace` sees every node first.
- */
+/** Spans and the identities of macro calls are shared, and not copied. `replace` sees each node before its children. */
 export function copyTree<T>(tree: T, replace: Replace = () => undefined): T {
   const copy = (value: unknown): unknown => {
     if (Array.isArray(value)) {

@@ -1,5 +1,22 @@
+/**
+ * Binds the names in definitions, at top level and in LET. The order of events decides what a body can see:
+ *
+ *     F(n) == F(n - 1)              an error: an operator is declared after its body
+ *     f[n \in Nat] == f[n - 1]      a function is declared before its body
+ *     RECURSIVE G(_)                declares G at once
+ *
+ * RECURSIVE looks ahead for the definition and creates its symbol, so earlier and later uses share that symbol.
+ */
 import { errorAt } from '../diagnostics/index.ts';
-import type { Definition, FunctionDefinition, InstanceDefinition, LetExpression, Name, OperatorDefinition, RecursiveDeclaration } from '../syntax/index.ts';
+import type {
+  Definition,
+  FunctionDefinition,
+  InstanceDefinition,
+  LetExpression,
+  Name,
+  OperatorDefinition,
+  RecursiveDeclaration,
+} from '../syntax/index.ts';
 import { arityOf, describeArity, operatorSignature } from './arity.ts';
 import { ExpressionResolver, parameterSymbol } from './expressions.ts';
 import type { ResolveLet } from './expressions.ts';
@@ -16,6 +33,7 @@ export interface DefinitionContext {
   readonly level: 'top' | 'let';
   /** The prefix of every symbol's name: `I!` in instance I. */
   readonly prefix: string;
+  /** The number of parameters that each definition takes from the enclosing instance, or 0 outside one. */
   readonly instanceParams: number;
   /** The symbols that RECURSIVE has declared and that are not yet defined. */
   readonly pendingRecursive: Map<string, DefinitionSymbol>;
@@ -23,11 +41,10 @@ export interface DefinitionContext {
   readonly defined: (symbol: DefinitionSymbol) => void;
   /** Called for every operator derived from a subexpression of a definition in this context. */
   readonly derived: DefinitionSite['derived'];
-  /** See OperatorDefinitionSymbol. */
+  /** True while defining the substitute in `WITH v <- e` for a variable v. The symbol inherits this flag. */
   readonly isVariableOfInstance?: boolean;
 }
 
-/** Binds the names of operator and function definitions, at top level and in LET. */
 export class DefinitionResolver {
   readonly expressions: ExpressionResolver;
   /** Instantiates a module inside a LET. The module elaborator supplies this. */
@@ -112,6 +129,7 @@ export class DefinitionResolver {
     }
   }
 
+  /** Resolves the definitions of a LET, and returns the scope for its body. */
   private let(expression: LetExpression, scope: Scope): Scope {
     const inner = new Scope(scope);
     const context: DefinitionContext = {
@@ -153,6 +171,7 @@ export class DefinitionResolver {
     return inner;
   }
 
+  /** Returns the symbol that RECURSIVE created for this name, if any. It then no longer counts as pending. */
   private takeRecursive(name: Name, context: DefinitionContext): DefinitionSymbol | undefined {
     const symbol = context.pendingRecursive.get(name.text);
     context.pendingRecursive.delete(name.text);

@@ -1,12 +1,23 @@
+/**
+ * Two processes may each have a local `i`, but formulas and traces need one name for each variable. This is the
+ * renaming scheme of pcal.trans. If the processes `one`, `two` and `three` each declare `i`:
+ *
+ *     owner      one     two     three
+ *     name       i_      i_t     i
+ *
+ * pluscal-names.ts and mpcal-names.ts decide which declarations compete, and in which order.
+ */
+
 /** A declaration whose name may clash with another. */
 export interface Declared {
+  /** The name in the source. */
   readonly written: string;
   /** The process, archetype or procedure that it belongs to. */
   readonly owner: string;
 }
 
 /**
- * Disambiguates names as pcal.trans does: `x_`, then `x_` plus as many letters of the owner's name as needed.
+ * Gives each declaration the first free name among `x`, `x_`, and `x_` plus more and more letters of its owner's name.
  * `declared` is in ascending priority, so the last of several keeps its name. `isTaken` identifies reserved names, and
  * `otherwise` supplies a name when the letters run out.
  */

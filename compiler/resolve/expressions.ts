@@ -1,7 +1,29 @@
+/**
+ * Binds the names in an expression, and checks that each operator gets the right arguments.
+ *
+ * Operators are not values in TLA+, but they can be arguments. So the same name is right or wrong depending on its
+ * place, and each argument is resolved with the arity that its parameter expects:
+ *
+ *     SelectSeq(s, IsEven)      the second parameter expects an operator with one argument
+ *     IsEven + 1                MP202: here it lacks its argument
+ *
+ * This file only records bindings, and never changes the tree. LET and subexpression names create definitions, so they
+ * are delegated to callbacks. Levels are checked later, in `compiler/analyze`.
+ */
 import { countHint, errorAt, nameHint, relatedAt, warningAt } from '../diagnostics/index.ts';
 import { spanText } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
-import type { Application, Argument, Bound, Expression, Infix, Lambda, LetExpression, Name, PathStep } from '../syntax/index.ts';
+import type {
+  Application,
+  Argument,
+  Bound,
+  Expression,
+  Infix,
+  Lambda,
+  LetExpression,
+  Name,
+  PathStep,
+} from '../syntax/index.ts';
 import { arityOf, describeArity, parameterAritiesOf } from './arity.ts';
 import { boundNames, patternNames } from './binders.ts';
 import { variantFor } from './former-signatures.ts';
@@ -10,7 +32,12 @@ import type { Resolution } from './resolution.ts';
 import { isSymbol, Scope } from './scope.ts';
 import type { Slot } from './scope.ts';
 import { languageOperators, unaryLanguageOperators } from './standard-modules.ts';
-import type { DefinitionSymbol, OperatorDefinitionSymbol, OperatorParameterSymbol, Symbol } from './symbols.ts';
+import type {
+  DefinitionSymbol,
+  OperatorDefinitionSymbol,
+  OperatorParameterSymbol,
+  Symbol,
+} from './symbols.ts';
 
 /** Resolves the definitions of a LET in a new scope, and returns that scope. */
 export type ResolveLet = (expression: LetExpression, scope: Scope) => Scope;
@@ -42,7 +69,6 @@ interface Lookup {
   }[];
 }
 
-/** Binds the names in expressions. */
 export class ExpressionResolver {
   /** The scope of each active macro call, keyed by the identity that its arguments carry. */
   readonly callScopes = new Map<object, Scope>();
@@ -334,6 +360,7 @@ export class ExpressionResolver {
     return this.bind(boundNames(bounds), scope);
   }
 
+  /** Returns a new scope that declares these names. */
   private bind(names: readonly Name[], scope: Scope): Scope {
     const inner = new Scope(scope);
     for (const name of names) {
@@ -347,6 +374,7 @@ export class ExpressionResolver {
     return inner;
   }
 
+  /** `wantedArity` is 0 where a value is expected. Otherwise the name is passed as an operator of that arity. */
   private application(application: Application, scope: Scope, wantedArity: number): void {
     const found = this.find(application, scope);
     const entry = found?.slot.entry;
@@ -383,7 +411,7 @@ export class ExpressionResolver {
       this.argumentsOf(application, scope, parameters);
       return;
     }
-    // Operators of standard modules are the same in every instance.
+    // The copy of a definition takes its instance's parameters first. Standard operators are not copied.
     const leading = symbol.kind === 'standard' ? 0 : (found?.stepParams ?? 0);
     const own = arityOf(symbol) - leading;
     if (application.args.length > 0 || wantedArity === 0) {
@@ -409,6 +437,7 @@ export class ExpressionResolver {
     } else this.argumentsOf(application, scope, parameters);
   }
 
+  /** True if an argument is an operator and not a value. Reports nothing. */
   private isOperator(argument: Argument, scope: Scope): boolean {
     if (argument.kind === 'parenthesized') return this.isOperator(argument.inner, scope);
     if (argument.kind === 'macroArgument')
@@ -431,7 +460,10 @@ export class ExpressionResolver {
     }
     for (const { name, args, count } of parts) {
       if (name.text === '@') {
-        this.reportNotValue(name.span, '`!@` names an operator, but a value is expected here. Write `!(...)`.');
+        this.reportNotValue(
+          name.span,
+          '`!@` names an operator, but a value is expected here. Write `!(...)`.',
+        );
         return;
       }
       if (args.length === count) continue;
@@ -443,6 +475,7 @@ export class ExpressionResolver {
     }
   }
 
+  /** Resolves the arguments of all steps. `parameters` has their arities, or is empty if the operator is unknown. */
   private argumentsOf(application: Application, scope: Scope, parameters: readonly number[]): void {
     const args = [...application.steps.flatMap((step) => step.args), ...application.args];
     args.forEach((argument, index) => {
@@ -476,6 +509,7 @@ export class ExpressionResolver {
     }
   }
 
+  /** Binds the symbol of an infix, prefix or postfix node. */
   private operator(node: object, operator: string, span: Span, arity: number, scope: Scope): void {
     if (languageOperators.has(operator)) return;
     const entry = findForUse(operator, span, scope, this.resolution)?.entry;
@@ -492,6 +526,7 @@ export class ExpressionResolver {
     }
   }
 
+  /** Binds a symbol that is passed as an argument, such as `+` in `FoldSeq(+, 0, s)`. */
   private operatorArgument(node: object, operator: string, span: Span, arity: number, scope: Scope): void {
     if (arity === 0) {
       this.reportNotValue(span, `${operator} is an operator, but a value is expected here.`);
@@ -537,7 +572,10 @@ export class ExpressionResolver {
   }
 }
 
-/** In a parameterised instance, every bare operator name has become a LAMBDA. */
+/**
+ * The parser allows a LAMBDA only as an argument. But the copy for a parameterised instance turns each bare operator
+ * name into one, even where the user wrongly wrote that name as a value.
+ */
 function isLambda(expression: Expression | Lambda): expression is Lambda {
   return expression.kind === 'lambda';
 }
@@ -551,6 +589,7 @@ function plainName(text: string): string {
   return text.replace(/^.*!(?=\w)/, '');
 }
 
+/** Capitalises "operator F", but leaves a bare name as it is. */
 function capitalised(text: string): string {
   const [first] = text;
   return first === undefined || text.length < 2 || !text.includes(' ')

@@ -1,3 +1,12 @@
+/**
+ * Earlier releases gave a few standard operators other parameters than TLC does. Specs that were written for those
+ * releases must keep working:
+ *
+ *     Pointwise(f, g, Op)      TLC's order
+ *     Pointwise(Op, f, g)      the former order, which gets the warning MP910
+ *
+ * The places of the operator arguments show which one a call means.
+ */
 import { warningAt } from '../diagnostics/index.ts';
 import type { Application, Argument } from '../syntax/index.ts';
 import { parameterAritiesOf } from './arity.ts';

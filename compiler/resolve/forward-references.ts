@@ -1,3 +1,11 @@
+/**
+ * TLA+ reads a module from top to bottom, which surprises newcomers:
+ *
+ *     A == B + 1      B is not defined until line 2.
+ *     B == 2
+ *
+ * When a name is unknown, this file searches the rest of the text for it, to give a better error than "not defined".
+ */
 import { errorAt } from '../diagnostics/index.ts';
 import type { Diagnostic } from '../diagnostics/index.ts';
 import { startsIn } from '../source/index.ts';
@@ -7,7 +15,11 @@ import type { Expression, Module, Name, Unit } from '../syntax/index.ts';
 import { operatorSignature } from './arity.ts';
 
 /** Reports a name that its module introduces only further down, or in the very definition that uses it. */
-export function forwardReference(text: string, use: Span, module: Module | undefined): Diagnostic | undefined {
+export function forwardReference(
+  text: string,
+  use: Span,
+  module: Module | undefined,
+): Diagnostic | undefined {
   if (module === undefined) return undefined;
   if (!startsIn(use, module.span)) return belowTheEnd(text, use, module);
   const around = module.units.filter(({ span }) => startsIn(use, span));

@@ -1,4 +1,8 @@
-/** Resolves text for an observer alone. The spec's bindings and diagnostics are not affected. */
+/**
+ * The resolver never reaches text that failed to parse, or the body of a macro that nobody calls. An editor still needs
+ * the names there. These functions resolve such text for an observer alone, and do not affect the spec's bindings or
+ * diagnostics.
+ */
 import type { Expression, MacroDefinition } from '../syntax/index.ts';
 import { DefinitionResolver } from './definitions.ts';
 import { parameterSymbol } from './expressions.ts';
@@ -8,6 +12,7 @@ import { Resolution } from './resolution.ts';
 import { Scope } from './scope.ts';
 import { StatementResolver } from './statements.ts';
 
+/** Resolves an expression from `fragmentsIn`, in the scope of the text that was skipped. */
 export function observeFragment(expression: Expression, scope: Scope, observer: NameObserver): void {
   new DefinitionResolver(new Resolution(observer)).expressions.expression(expression, scope);
 }

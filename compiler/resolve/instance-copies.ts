@@ -1,5 +1,34 @@
+/**
+ * Copies the units of a module for one instance, so that later phases see only ordinary definitions.
+ *
+ * Without parameters, that is a plain copy. With `I(n) == INSTANCE M`, each definition of M takes `n` first, and each
+ * use inside M passes it on:
+ *
+ *     in M                         in the copy
+ *     Plus(x) == x + K             Plus(I!n, x) == x + K(I!n)
+ *     Two == Plus(1)               Two(I!n) == Plus(I!n, 1)
+ *     SelectSeq(s, Test)           SelectSeq(s, LAMBDA a : Test(I!n, a))
+ *
+ * Invented names contain `!`, so they cannot clash with the user's. The copy is not resolved yet. substitutions.ts
+ * defines `K`, and modules.ts gives the definitions their prefix.
+ */
 import type { Span } from '../source/index.ts';
-import type { Application, Argument, Expression, Infix, InstanceDefinition, Lambda, Name, OperatorDefinition, OperatorParameter, OperatorSymbol, Postfix, Prefix, RecursiveDeclaration, Unit } from '../syntax/index.ts';
+import type {
+  Application,
+  Argument,
+  Expression,
+  Infix,
+  InstanceDefinition,
+  Lambda,
+  Name,
+  OperatorDefinition,
+  OperatorParameter,
+  OperatorSymbol,
+  Postfix,
+  Prefix,
+  RecursiveDeclaration,
+  Unit,
+} from '../syntax/index.ts';
 import { copyTree } from './copy.ts';
 
 /** The parameters of an instance `I(x, Op(_))`, renamed so that they cannot clash with source names. */
@@ -10,7 +39,10 @@ export function instanceParameters(
   return params.map((param) => ({ ...param, name: { ...param.name, text: `${prefix}${param.name.text}` } }));
 }
 
-/** Applies an operator or LAMBDA to arguments. Without arguments, it is used as a value. */
+/**
+ * Applies an operator to arguments, or returns it as a value if there are none. A LAMBDA gives its body unchanged, so
+ * the caller must name the arguments after its parameters.
+ */
 export function applyArgument(argument: Argument, args: readonly Expression[], span: Span): Expression {
   switch (argument.kind) {
     case 'operatorSymbol': {
@@ -37,10 +69,12 @@ export function applyArgument(argument: Argument, args: readonly Expression[], s
 }
 
 /**
- * Copies a module's unit for an instance. Every definition takes the instance's parameters before its own, and every
- * use inside the module passes them on. A function definition then becomes an operator that returns the function.
- * `arityOf` returns the original arity of a name that takes such parameters, and undefined for other names.
- * `passedTo` returns those that it takes: a name from around a nested module takes those of its own instance.
+ * Copies a unit for an instance with the parameters `params`. A function definition that takes them becomes an operator
+ * that returns the function.
+ *
+ * `arityOf` returns the original arity of a name that takes instance parameters, and undefined for other names.
+ * `passedTo` returns the parameters that such a name takes. They differ from `params` if the name is defined around a
+ * nested module, and so belongs to another instance.
  */
 export function copyUnit(
   unit: Unit,
@@ -51,7 +85,8 @@ export function copyUnit(
   // Its units are copied when it is instantiated.
   if (unit.kind === 'nestedModule') return copyTree(unit);
 
-  const passed = ({ text }: Name): readonly Argument[] => passedTo(text).map((param) => useOfName(param.name));
+  const passed = ({ text }: Name): readonly Argument[] =>
+    passedTo(text).map((param) => useOfName(param.name));
 
   const apply = (name: Name, span: Span, args: readonly Argument[]): Application => ({
     kind: 'application',
@@ -194,6 +229,7 @@ function renameInside(value: Expression, name: string): Expression {
   });
 }
 
+/** A new expression that consists of just this name. */
 export function useOfName(name: Name): Application {
   return { kind: 'application', span: name.span, steps: [], name: { ...name }, args: [] };
 }

@@ -1,7 +1,8 @@
+/** Lists the labels of a body. */
 import { innerStatements } from '../syntax/index.ts';
 import type { Name, Statement } from '../syntax/index.ts';
 
-/** Several phases ask for the labels of each body. */
+/** A cache, because several phases ask for the labels of each body. */
 const found = new WeakMap<readonly Statement[], readonly Name[]>();
 
 /** The labels of some statements, including nested ones, in source order. */

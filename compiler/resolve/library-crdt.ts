@@ -1,9 +1,16 @@
 /**
  * The part of the module Resources that models CRDTs. See library-resources.ts.
  *
- * `changes` has every write so far. `seen` has the numbers of those that each process has merged, and the field `after`
- * of a change those that its writer had by the end of its step. A replica merges a change only together with these.
+ * The model keeps no replicas. It keeps the history of writes, and computes a replica's value from the part that it has
+ * seen:
+ *
+ *     changes               every write so far; a change's number is its position here
+ *     seen[id]              the numbers of the changes that a process has merged
+ *     changes[i].after      the numbers that its writer had seen by the end of its step
+ *
+ * A replica merges a change only together with those in its `after`.
  */
+
 const tla = String.raw;
 
 /** The changes that the process `id` has seen. */

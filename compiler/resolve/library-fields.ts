@@ -1,14 +1,22 @@
-/** Optional fields in the states of the module Resources. An empty one is left out, so that equal states are equal values. */
+/**
+ * TLA+ fragments for the optional fields in the states of the module Resources. An empty field is left out of its
+ * record, so that equal states are equal values.
+ */
+
 const tla = String.raw;
 
 /** The sequence or function in an optional field. */
 export const optional = (record: string, field: string): string =>
   tla`(IF "${field}" \in DOMAIN ${record} THEN ${record}.${field} ELSE <<>>)`;
 
+/** The record without that field. */
 export const without = (record: string, field: string): string =>
   tla`[field \in DOMAIN ${record} \ {"${field}"} |-> ${record}[field]]`;
 
-/** The field `arrived` is a sequence that decides the next reads. Without it, a read chooses among `any`. */
+/**
+ * The values that a read may return. The field `arrived` is a sequence that decides the next reads. Without it, a read
+ * chooses among `any`.
+ */
 export const offered = (any: string): string =>
   tla`IF "arrived" \in DOMAIN $variable THEN {Head($variable.arrived)} ELSE ${any}`;
 

@@ -1,4 +1,7 @@
-/** The part of the module Resources that plays the sections of a nested archetype. See library-resources.ts. */
+/**
+ * The part of the module Resources that models the user of a nested archetype. It sends the requests that the outer
+ * archetype's sections could cause. See library-resources.ts.
+ */
 import { taken } from './library-fields.ts';
 
 const tla = String.raw;

@@ -1,9 +1,13 @@
 /**
- * The module Resources, for library.ts: a mapping macro for each resource of the runtime, and the procedure Retry.
- * docs/resources/README.md explains them.
+ * The built-in module Resources, for library.ts. To check a spec, each of its resources needs a model. This module has
+ * a mapping macro for each resource of the runtime, and the procedure Retry. docs/resources/README.md explains them.
  *
- * The PlusCal form copies the macros, Retry, the `_Commit` operators and the public definitions into the
- * user's module. The user may have hidden any name of this module, so all of these use only standard operators.
+ * A model has three parts. For a timer, `NewTimer` is the initial state, and the mapping macro `Timer` reads and writes
+ * it. Operators such as `Timer_Commit` say what else happens to that state (see mapping-macro-operators.ts).
+ *
+ * The PlusCal form copies the macros, Retry, the `_Commit` operators and the public definitions into the user's module.
+ * The user may have hidden any name of this module, so all of these use only standard operators. That is why they share
+ * text through the TypeScript constants below, and not through TLA+ definitions.
  */
 import { crdtModel } from './library-crdt.ts';
 import { offered, optional, taken, without } from './library-fields.ts';
@@ -11,7 +15,7 @@ import { nestedModel } from './library-nested.ts';
 
 const tla = String.raw;
 
-/** Takes the oldest message of any sender. Empty queues are removed, so that equal mailboxes are equal values. */
+/** Reads the oldest message of any sender. Empty queues are removed, so that equal mailboxes are equal values. */
 const receive = tla`read {
       with (sender \in ${offered(tla`{one.from : one \in $variable.unread}`)}) {
         with (sent = (CHOOSE one \in $variable.unread : one.from = sender).messages) {
@@ -114,7 +118,10 @@ ${crdtModel.definitions}`;
 
 const mailboxes = ['unread', 'NewMailboxes(ids), and map it with [_]'] as const;
 
-/** For a macro: a field of its variable, or '' if that is a sequence, and the way to create it. */
+/**
+ * By mapping macro: a field that its variable must have, or '' if that is a sequence, and the expression that creates
+ * such a variable.
+ */
 export const resourceStates: Readonly<Record<string, readonly [field: string, initial: string]>> = {
   OutputChannel: ['', '<<>>'],
   SingleOutputChannel: ['', '<<>>'],

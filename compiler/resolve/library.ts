@@ -1,6 +1,9 @@
 /**
- * The definitions of built-in modules that are written in TLA+, without their first and last lines. They see the
- * operators and the extended modules that catalogue/index.ts lists for the same module.
+ * The built-in modules that are written in TLA+. The compiler reads no files, so their text is kept in strings. It is
+ * parsed and resolved like a user's module.
+ *
+ * Each text lacks the module's first and last lines. It sees the operators and the extended modules that
+ * catalogue/index.ts lists for the same module.
  */
 import { html, svg } from './library-drawing.ts';
 import { resources } from './library-resources.ts';

@@ -1,3 +1,7 @@
+/**
+ * Finds faulty macro calls before they are expanded: unknown macros, wrong argument counts and recursion. Expansion
+ * alone would never look at an unused macro, and would never finish a recursive one.
+ */
 import { closest, countHint, errorAt, nameHint, warningAt } from '../diagnostics/index.ts';
 import type { Diagnostic } from '../diagnostics/index.ts';
 import { innerStatements, statementSpellings } from '../syntax/index.ts';

@@ -1,14 +1,45 @@
+/**
+ * Expands one call of a PlusCal macro.
+ *
+ * Plain substitution would let the macro's bound names capture those of an argument:
+ *
+ *     macro Pick(set, out) { with (x \in set) { out := x } }
+ *     Pick({x + 1}, y)         this `x` is the caller's
+ *
+ * So each argument is wrapped in a `macroArgument` node that names its call, and the resolver binds it in the scope of
+ * that call. Nothing has to be renamed. An assignment's target is a name and not an expression, so it cannot be
+ * wrapped. A side table, `callsOfTargets`, records its call instead.
+ *
+ * Calls inside the body stay as they are. statements.ts expands them when it reaches them.
+ */
 import { errorAt, grouped } from '../diagnostics/index.ts';
 import type { Diagnostic } from '../diagnostics/index.ts';
 import { walk } from '../syntax/index.ts';
-import type { Application, AssignmentTarget, Expression, MacroArgument, MacroCallStatement, MacroDefinition, Name, PathStep, RefArgument, Statement, TreeNode, WithBinding, WithStatement } from '../syntax/index.ts';
+import type {
+  Application,
+  AssignmentTarget,
+  Expression,
+  MacroArgument,
+  MacroCallStatement,
+  MacroDefinition,
+  Name,
+  PathStep,
+  RefArgument,
+  Statement,
+  TreeNode,
+  WithBinding,
+  WithStatement,
+} from '../syntax/index.ts';
 import { binderOf } from './binders.ts';
 import { copyTree } from './copy.ts';
 
 /** A macro's body with the arguments of one call substituted. */
 export interface MacroExpansion {
   readonly body: readonly Statement[];
-  /** The targets and ref arguments named by a macro argument, each with the call in whose scope the name resolves. */
+  /**
+   * The assignment targets and `ref` arguments whose name came from a macro argument. Each maps to the call in whose
+   * scope that name resolves.
+   */
   readonly callsOfTargets: ReadonlyMap<object, object>;
   /** The targets and ref arguments whose macro argument was reported as invalid. */
   readonly broken: ReadonlySet<object>;
@@ -16,9 +47,9 @@ export interface MacroExpansion {
 }
 
 /**
- * Substitutes arguments for parameters, like pcal.trans but hygienically. An expression becomes a `macroArgument`,
- * which is resolved in the caller's scope. An assignment to a parameter assigns the argument, whose path precedes the
- * macro's own. Labels are dropped, since a rule forbids them in macros. `call` identifies this expansion.
+ * Substitutes the arguments for the parameters. An assignment to a parameter assigns the argument, whose path precedes
+ * the macro's own: with `a[1]` for `out`, `out.f := 0` becomes `a[1].f := 0`. Labels are dropped, since a rule forbids
+ * them in macros. `call` identifies this expansion.
  */
 export function expandMacro(
   macro: MacroDefinition,
@@ -30,6 +61,7 @@ export function expandMacro(
   const broken = new Set<object>();
   const diagnostics: Diagnostic[] = [];
 
+  /** `bound` has the names that the macro itself binds at this point. They shadow its parameters. */
   const argumentFor = (name: Name, bound: ReadonlySet<string>): Expression | undefined =>
     bound.has(name.text) ? undefined : byName.get(name.text);
 
@@ -143,6 +175,7 @@ export class ExpansionBudget {
   #nodes = 0;
   /** The calls that are being expanded, outermost first. */
   readonly #open: MacroCallStatement[] = [];
+  /** True once a limit has been exceeded. No further call is expanded then. */
   isSpent = false;
 
   /** Begins an expansion, which `leave` ends. Returns an error if it exceeds the budget. */

@@ -1,3 +1,13 @@
+/**
+ * A mapping macro says what reads and writes do, but not what a crash or the end of a step does to its state. A spec
+ * adds that through operators with conventional names:
+ *
+ *     mapping macro Cache { ... }
+ *     Cache_Restart(entries, crash) == SUBSET entries      a crash may lose any entries
+ *
+ * This file binds those operators, so the checker needs to know little of particular resources. All are optional, which
+ * lets a misspelt name go unnoticed, so near misses get a warning. docs/resources/your-own.md lists them.
+ */
 import { closest, errorAt, warningAt } from '../diagnostics/index.ts';
 import type { Name } from '../syntax/index.ts';
 import type { Resolution } from './resolution.ts';
@@ -60,7 +70,7 @@ export function reportMisspeltOperators(
     const macro = meant(head, macros);
     const suffix = meant(tail, suffixes);
     const name = `${macro}_${suffix}`;
-    // One slip is likely. With two, the name is probably meant as it is.
+    // One mistake, in the macro's name or in the suffix, is likely. With two, the name is probably intended.
     const isNear = macro === head || (suffix === tail && symbol.name.includes('_'));
     if (macro === undefined || suffix === undefined || !isNear || name === symbol.name) continue;
     const message = `${symbol.name} is never used. Mapping macro ${macro} looks for ${name}.`;

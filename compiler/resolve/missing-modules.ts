@@ -1,3 +1,7 @@
+/**
+ * The translation of `assert`, `print` and procedures uses operators of the modules TLC and Sequences. We do not need
+ * them, so a spec that lacks the EXTENDS would work here and fail in TLC. This file finds the modules that it needs.
+ */
 import { warningAt } from '../diagnostics/index.ts';
 import type { Diagnostic } from '../diagnostics/index.ts';
 import { anyStatement } from '../syntax/index.ts';

@@ -1,7 +1,26 @@
+/**
+ * Turns the name in an EXTENDS or INSTANCE into a parsed module. It tries these in order:
+ *
+ *     1. the user's file of that name, from `findModule`
+ *     2. a later module in the root module's file
+ *     3. a built-in module
+ *
+ * The modules that TLC implements wholly in Java, such as Naturals, are always built in. The loader does no I/O itself.
+ *
+ * It also reports cycles, and limits the work that a spec can cause. After a failure it marks the scope as incomplete,
+ * so that the missing module's names are not reported one by one.
+ */
 import { closest, errorAt, grouped, hasErrors, nameHint } from '../diagnostics/index.ts';
 import { isSamePlace, Source, spanText } from '../source/index.ts';
 import { parseLaterModule, parseModule, parseModuleOnce, parseTranslated } from '../syntax/index.ts';
-import type { MappingMacroDefinition, Module, Name, ParsedModule, ProcedureDefinition, Unit } from '../syntax/index.ts';
+import type {
+  MappingMacroDefinition,
+  Module,
+  Name,
+  ParsedModule,
+  ProcedureDefinition,
+  Unit,
+} from '../syntax/index.ts';
 import { libraryModules } from './library.ts';
 import type { Resolution } from './resolution.ts';
 import type { Scope } from './scope.ts';
@@ -10,7 +29,10 @@ import { isOverridden, standardModule, standardModuleNames, yieldsToFile } from 
 /** Returns the source of a user module, or undefined if there is none. */
 export type FindModule = (name: string) => Source | undefined;
 
-/** How a module that has the name of a built-in one relates to it. */
+/**
+ * The extras of a module that has the name of a built-in one. A user's file can have them too, because standard
+ * operators replace some of its definitions.
+ */
 export interface BuiltInPart {
   /** True for the built-in module itself, false for a project's own file. */
   readonly isBuiltIn: boolean;
@@ -31,7 +53,10 @@ const charactersPerCopy = 2000;
 
 const parsedLibraries = new Map<string, ParsedModule>();
 
-/** A built-in module can be longer than the spec, and an editor loads it after every keystroke. */
+/**
+ * Parses a built-in module once per process. It can be longer than the spec, and an editor loads it after every
+ * keystroke.
+ */
 function parsedLibrary(name: string, definitions: string): ParsedModule {
   const parsed =
     parsedLibraries.get(name) ??
@@ -45,16 +70,17 @@ export function isOfLibrary(source: Source): boolean {
   return [...parsedLibraries.values()].some(({ value }) => value.span.source === source);
 }
 
-/** Parses each module once, and detects circular dependencies. */
+/** Loads each module once. */
 export class ModuleLoader {
   private readonly resolution: Resolution;
   private readonly findModule: FindModule;
+  /** The user's modules by name. Undefined records that there is none. */
   private readonly parsed = new Map<string, Module | undefined>();
   private readonly builtIns = new Map<string, Module | undefined>();
   private readonly parts = new Map<Module, BuiltInPart>();
   /** Modules with syntax errors. */
   private readonly incomplete = new Set<string>();
-  /** Outermost first. */
+  /** The modules that are being resolved, outermost first. The first is the root module. */
   private readonly inProgress: Module[] = [];
   private readonly copies = { count: 0, characters: 0 };
 
@@ -80,7 +106,8 @@ export class ModuleLoader {
    */
   load(name: Name, scope: Scope): Module | undefined {
     const isNamed = (module: Module): boolean => module.name.text === name.text;
-    const isUserModule = yieldsToFile(name.text) && !this.inProgress.some(isNamed) && this.userModule(name) !== undefined;
+    const isUserModule =
+      yieldsToFile(name.text) && !this.inProgress.some(isNamed) && this.userModule(name) !== undefined;
     // A module that has the name of a built-in one may extend that one.
     const builtIn = isUserModule ? undefined : this.builtIn(name);
     if (builtIn !== undefined) return builtIn;
@@ -161,6 +188,7 @@ export class ModuleLoader {
     );
   }
 
+  /** Loads a module from its own file or from the root module's. Its syntax errors are reported the first time. */
   private userModule(name: Name): Module | undefined {
     if (this.parsed.has(name.text)) return this.parsed.get(name.text);
     const file = this.findModule(name.text);

@@ -16,7 +16,24 @@
 import { errorAt } from '../diagnostics/index.ts';
 import { isSamePlace, spanText } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
-import type { Algorithm, ConstantDeclaration, Definition, Expression, InstanceDefinition, InstanceUnit, MappingMacroDefinition, Module, Name, OperatorDefinition, OperatorParameter, ProcedureDefinition, RecursiveDeclaration, Substitution, Unit, VariableDeclaration } from '../syntax/index.ts';
+import type {
+  Algorithm,
+  ConstantDeclaration,
+  Definition,
+  Expression,
+  InstanceDefinition,
+  InstanceUnit,
+  MappingMacroDefinition,
+  Module,
+  Name,
+  OperatorDefinition,
+  OperatorParameter,
+  ProcedureDefinition,
+  RecursiveDeclaration,
+  Substitution,
+  Unit,
+  VariableDeclaration,
+} from '../syntax/index.ts';
 import { arityOf } from './arity.ts';
 import { isDefinitionOf } from './definitions.ts';
 import type { DefinitionContext, DefinitionResolver } from './definitions.ts';
@@ -53,6 +70,7 @@ export type OfferedProcedures = Map<ProcedureDefinition, Scope>;
 /** A module declared inside another. */
 interface NestedModule {
   readonly module: Module;
+  /** The module that contains it. */
   readonly home: Elaboration;
   /** The definitions above it. */
   readonly scope: Scope;
@@ -69,11 +87,12 @@ interface Extended {
 
 /** An instance, with its own copies of the extended modules. */
 interface ModuleInstance extends Instance {
+  /** The module or LET that has the INSTANCE statement. */
   readonly outer: Elaboration;
   readonly extended: Map<string, Extended>;
 }
 
-/** A module under elaboration. */
+/** The state of a module while its units are resolved. A module has one for each instance of it. */
 interface Elaboration {
   readonly module: Module;
   readonly scope: Scope;
@@ -84,10 +103,15 @@ interface Elaboration {
    */
   readonly substituted: Exports;
   readonly nested: NestedModules;
+  /** For a nested module, the module that contains it. */
   readonly parent: Elaboration | undefined;
+  /** Undefined for the root module, and for the modules that it extends. */
   readonly instance: ModuleInstance | undefined;
   readonly context: DefinitionContext;
-  /** Set if this is only a LET in that module. Its instances see the parameters around them, and do not take them. */
+  /**
+   * Set if this is no module, but a LET inside the module `around`. An instance in a LET sees the parameters of the
+   * enclosing instance as ordinary names, so its definitions do not take them.
+   */
   readonly around?: Elaboration;
 }
 
@@ -109,6 +133,7 @@ export class ModuleElaborator {
   private readonly loader: ModuleLoader;
   private readonly substituter: Substituter;
   private readonly standard = new StandardSymbols();
+  /** The modules that have been extended outside any instance, by name. Each is resolved only once. */
   private readonly extended = new Map<string, Extended>();
   /** The scopes of the root module and of those that it extends, by the module's span. The root comes last. */
   private readonly scopes = new Map<Span, Scope>();
@@ -132,7 +157,7 @@ export class ModuleElaborator {
     this.substituter = new Substituter(resolution, definitions);
   }
 
-  /** `implicit` lists standard modules that are in scope without EXTENDS. */
+  /** Resolves the root module, and so the whole spec. `implicit` lists modules that are in scope without EXTENDS. */
   root(module: Module, implicit: readonly string[]): void {
     const base = outermostScope();
     for (const name of implicit) {
@@ -149,7 +174,10 @@ export class ModuleElaborator {
     this.theorems.reportUsed();
   }
 
-  /** Renames the library's `Path` to `Graphs!Path` if the spec has its own, so that a configuration finds the latter. */
+  /**
+   * Renames a built-in definition that the spec redefines, such as `Path` to `Graphs!Path`. A configuration that names
+   * `Path` then finds the spec's own.
+   */
   private qualifyHidden(): void {
     const own = this.operators.filter((symbol) => !this.outline.libraries.has(symbol));
     const taken = new Set([...this.constants, ...this.variables, ...own].map(({ name }) => name));
@@ -163,7 +191,10 @@ export class ModuleElaborator {
     return this.operators.filter((symbol) => !this.assumptionsAndTheorems.has(symbol) || used.has(symbol));
   }
 
-  /** The names for a comment in a module: its own, and then the root's. Undefined if the module is only instantiated. */
+  /**
+   * The scope for a module's annotations: its own names, and then those of the root module. Undefined if the module is
+   * only instantiated.
+   */
   scopeOfComments(module: Span): Scope | undefined {
     const own = this.scopes.get(module);
     if (own === undefined) return undefined;
@@ -183,6 +214,7 @@ export class ModuleElaborator {
     return scope;
   }
 
+  /** Resolves a module's EXTENDS and units, in a new scope on top of `base`. */
   private elaborate(
     module: Module,
     base: Scope,
@@ -359,6 +391,7 @@ export class ModuleElaborator {
     this.outline.assumptionNames.push(unit.name?.text);
   }
 
+  /** Resolves the algorithm, and adds the names of its translation to the module. */
   private algorithmUnit(algorithm: Algorithm, to: Elaboration): void {
     const after = this.resolveAlgorithm(algorithm, to.scope, (definitions, scope) => {
       const inner: Elaboration = {
@@ -415,6 +448,7 @@ export class ModuleElaborator {
     }
   }
 
+  /** Binds a constant or variable of an instantiated module, and records that for later checks and overrides. */
   private substitute(
     declared: 'constant' | 'variable',
     name: Name,
@@ -425,7 +459,8 @@ export class ModuleElaborator {
     this.substituter.substitute(declared, name, arity, instance, to.scope);
     const substitute = to.scope.own(name.text);
     if (substitute === undefined) return;
-    // An override can reach a standard operator by one way and not by another, so each alias gets a symbol of its own.
+    // A configuration may override a standard operator under one alias but not under another, so each alias gets a
+    // symbol of its own.
     const outer = substitute.entry;
     const slot = {
       ...substitute,
@@ -458,7 +493,8 @@ export class ModuleElaborator {
       extended = this.elaborate(module, base, nested?.home, to.instance);
       cache.set(name.text, extended);
     }
-    // An inner module's own copy hides the one around it, which lacks the instance's substitutions.
+    // A nested module may extend a module that the enclosing one extends too. Its own copy has the instance's
+    // substitutions, so that copy hides the outer one.
     for (const [text, slot] of [...extended.exports, ...extended.substituted]) {
       const outer = to.scope.own(text) === undefined ? to.scope.find(text) : undefined;
       if (outer !== undefined && isSameDeclaration(outer, slot)) to.scope.import(text, slot);
@@ -511,7 +547,13 @@ export class ModuleElaborator {
       members.keys(),
       unit.local ? 'local instance' : 'instance',
     );
-    mergeImports(members, unit.module, to.scope, unit.local ? new Map<string, Slot>() : to.exports, this.resolution);
+    mergeImports(
+      members,
+      unit.module,
+      to.scope,
+      unit.local ? new Map<string, Slot>() : to.exports,
+      this.resolution,
+    );
   }
 
   /**
@@ -604,7 +646,10 @@ function baseScope(nested: NestedModule | undefined, instance: ModuleInstance | 
   return scope;
 }
 
-/** The instance parameters that a name takes, as a module calls them. An instance's list begins with that of the one around it. */
+/**
+ * The instance parameters that a name takes, under the names that they have in `from`. The parameters of an inner
+ * instance begin with those of the instance around it, so the result is a prefix of one such list.
+ */
 function passedTo(name: string, from: Elaboration): readonly OperatorParameter[] {
   const slot = from.scope.find(name);
   let home = from;

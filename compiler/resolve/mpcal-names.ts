@@ -1,5 +1,22 @@
+/**
+ * In Modular PlusCal, each body has its own namespace. But formulas, traces and the PlusCal form need a distinct
+ * module-level name for each local. A symbol keeps its written name, and has that one as `shown`.
+ *
+ * Among clashing locals, the first process's keeps its name, as in PGo. If the instances of `AClient` and then
+ * `AServer` each have a local `msg`, formulas call them `msg` and `msg_`. As in pcal.trans, procedure parameters win
+ * over procedure variables, and those over process variables.
+ *
+ * Archetypes without instances contribute no variables. The procedures of built-in modules come last, so they take no
+ * name from the spec.
+ */
 import { byName } from '../syntax/index.ts';
-import type { Algorithm, ArchetypeDefinition, Parameter, ProcedureDefinition, StateVariable } from '../syntax/index.ts';
+import type {
+  Algorithm,
+  ArchetypeDefinition,
+  Parameter,
+  ProcedureDefinition,
+  StateVariable,
+} from '../syntax/index.ts';
 import { disambiguate } from './disambiguate.ts';
 import type { Declared } from './disambiguate.ts';
 import type { ArchetypeParameterSymbol, VariableSymbol } from './symbols.ts';
@@ -10,14 +27,7 @@ interface Local extends Declared {
   readonly declaration: Declaration;
 }
 
-/**
- * Chooses distinct module-level names for MPCal locals. Formulas, traces and the PlusCal form use them.
- *
- * A name for which `isDefined` holds is never taken. Among clashing locals, the first process's keeps its name, as in
- * PGo. The others become `x_`, then `x_` plus as many letters of the archetype's name as needed. As in pcal.trans,
- * procedure parameters win over procedure variables, and those over process variables. Archetypes without instances
- * contribute no variables. The procedures of built-in modules come last, so they take no name from the spec.
- */
+/** Chooses the module-level names. It never takes a name for which `isDefined` holds. */
 export function mpcalNames(
   algorithm: Algorithm,
   isDefined: (name: string) => boolean,

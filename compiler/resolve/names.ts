@@ -1,3 +1,14 @@
+/**
+ * The rules for declaring a name and for using one, with their errors.
+ *
+ * Unlike most languages, TLA+ forbids shadowing:
+ *
+ *     x == 1
+ *     P == \A x \in S : x > 0      MP203: x is already defined
+ *
+ * `declare` enforces that as SANY does, with the exceptions that slots and scopes ask for. `findForUse` reports unknown
+ * names, and looks for the cause: a later definition, a missing EXTENDS, or a misspelling.
+ */
 import { errorAt, insertAfter, nameHint, relatedAt, warningAt } from '../diagnostics/index.ts';
 import type { Diagnostic, Fix } from '../diagnostics/index.ts';
 import { spanText, startsIn } from '../source/index.ts';
@@ -33,8 +44,9 @@ export function findForUse(text: string, span: Span, scope: Scope, resolution: R
 }
 
 function unknownName(text: string, span: Span, scope: Scope, resolution: Resolution): Diagnostic {
-  // The search walks the module, so only the first errors get it.
-  const early = resolution.diagnostics.length < 10 ? forwardReference(text, span, resolution.module) : undefined;
+  // This search walks the whole module, so it runs only for the first few errors.
+  const early =
+    resolution.diagnostics.length < 10 ? forwardReference(text, span, resolution.module) : undefined;
   if (early !== undefined) return early;
   const what = text === '-.' ? 'Unary minus' : text;
   const modules = modulesThatDefine(text);
@@ -60,10 +72,11 @@ function unknownName(text: string, span: Span, scope: Scope, resolution: Resolut
   return errorAt('MP201', span, `${what} is not defined.`, nameHint(near, otherwise));
 }
 
-/** Adds a module to the EXTENDS of the module that contains `use`. */
+/** The fix that adds a module to the EXTENDS of `module`. Undefined if `use` is not in that module. */
 export function extendsFix(added: string, module: Module | undefined, use: Span): Fix | undefined {
   if (module === undefined || !startsIn(use, module.span)) return undefined;
   const title = `Add ${added} to EXTENDS`;
+  // Skip an entry that the parser has made up, such as Resources for its copied definitions.
   const last = module.extends.findLast(({ text, span }) => spanText(span) === text);
   if (last !== undefined) return insertAfter(last.span, `, ${added}`, title);
   const { source, end } = module.name.span;
@@ -73,8 +86,8 @@ export function extendsFix(added: string, module: Module | undefined, use: Span)
 }
 
 /**
- * Declares a name. As in SANY, shadowing is an error (MP203), unless the outer name is shadowable or the new one is
- * fresh. A duplicate in the same scope is always an error.
+ * Declares a name, and reports a clash (MP203). A name that is not shadowable can never be declared again in the same
+ * scope. It can be shadowed only from a fresh scope, or with the option `hides`.
  */
 export function declare(
   name: Name,

@@ -1,4 +1,8 @@
-/** The resolver's report on names, for editors. Bindings are keyed by nodes of copied trees, but these events by spans. */
+/**
+ * An editor asks about a place in the text: what does this name mean, and what could stand here? The bindings cannot
+ * answer that, because they are keyed by the nodes of copied trees, and keep no scopes. So an editor listens to the
+ * resolver's events, which carry spans and scopes.
+ */
 import type { Span } from '../source/index.ts';
 import type { AnnotationComment, MacroDefinition, Module, Name } from '../syntax/index.ts';
 import type { AnnotationTarget } from './resolved-spec.ts';
@@ -9,6 +13,7 @@ import type { Entry, Scope, Slot } from './scope.ts';
  * read it during the event to get the names that are visible there.
  */
 export interface NameObserver {
+  /** The resolver begins a module, whose names will be added to `scope`. */
   entered(module: Module, scope: Scope): void;
   declared(name: Name, entry: Entry): void;
   /**

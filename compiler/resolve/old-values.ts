@@ -1,3 +1,11 @@
+/**
+ * In an assignment to an element or field, `@` means its old value:
+ *
+ *     x[i] := @ + 1                          `@` is x[i]
+ *     x[i] := [@ EXCEPT !.n = @ + 1]         only the first is x[i]; the second belongs to the EXCEPT
+ *
+ * This file finds and replaces the first kind.
+ */
 import { spanText } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
 import type { AssignmentTarget, Except, Expression, TreeNode } from '../syntax/index.ts';
@@ -33,7 +41,9 @@ export function withOldValue(value: Expression, old: (span: Span) => Expression)
   });
 }
 
-/** The expression that reads an element or field that is assigned to: `x[i].f` for `x[i].f := ...`. `variable` reads the variable itself. */
+/**
+ * The expression that reads an assignment's target: `x[i].f` for `x[i].f := e`. `variable` is the expression for `x`.
+ */
 export function readOf({ path }: AssignmentTarget, variable: Expression, span: Span): Expression {
   return path.reduce<Expression>(
     (read, step) =>

@@ -1,4 +1,7 @@
-/** Records how each module came by its names. TLC's overrides depend on that: see override-rules.ts. */
+/**
+ * Resolving flattens all modules into one list of definitions. But a configuration can override a name, and TLC's rules
+ * for that depend on how each module came by the name (`compiler/override-rules.ts`). The outline keeps that structure.
+ */
 import type { Span } from '../source/index.ts';
 import type { Module } from '../syntax/index.ts';
 import type { DefinitionSymbol, Symbol } from './symbols.ts';
@@ -42,7 +45,7 @@ export interface Outline {
   readonly importOrder: readonly string[];
   readonly rebindings: readonly Rebinding[];
   readonly aliases: readonly Alias[];
-  /** The definitions of built-in modules, with the names of these. */
+  /** The definitions of built-in modules, each with the name of its module. */
   readonly libraries: ReadonlyMap<DefinitionSymbol, string>;
   /** The name of each of the spec's assumptions, if it has one. */
   readonly assumptionNames: readonly (string | undefined)[];
@@ -66,7 +69,7 @@ export class OutlineBuilder implements Outline {
     this.modules.set(name.text, { span, imported: new Map(), skippedTranslation });
   }
 
-  /** The first import of a name counts. */
+  /** Records that a module imports these names. Only the first import of each name counts. */
   import(to: Module, from: string, names: Iterable<string>, by: Import['by']): void {
     const imported = this.modules.get(to.name.text)?.imported;
     const theirs = this.modules.get(from)?.imported;

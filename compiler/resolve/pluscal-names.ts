@@ -1,3 +1,10 @@
+/**
+ * In plain PlusCal, all labels, bodies and locals become names of one TLA+ module. pcal.trans renames those that clash,
+ * and users write the new names in their invariants. So we must choose exactly the same ones.
+ *
+ * Globals keep their names. The others are ordered by kind (labels, procedures, processes, variables, parameters) and
+ * then by position, and the last keeps its name. disambiguate.ts has an example.
+ */
 import { mapInnerStatements } from '../syntax/index.ts';
 import type { Algorithm, Name, Statement } from '../syntax/index.ts';
 import { disambiguate } from './disambiguate.ts';
@@ -17,11 +24,6 @@ export interface PlusCalNames {
   readonly labelsOf: (body: readonly Statement[]) => ReadonlyMap<string, string>;
 }
 
-/**
- * Disambiguates repeated names as pcal.trans does: `x_`, then `x_` plus as many letters of the owner's name as needed.
- * Globals keep their names. The others are ordered by kind (labels, procedures, processes, variables, parameters) and
- * then by position, and the last keeps its name.
- */
 export function pluscalNames(algorithm: Algorithm): PlusCalNames {
   const bodies = [...algorithm.procedures, ...algorithm.processes];
   const labels = new Map(bodies.map(({ name, body }) => [body, labelsOf(body, name.text)]));

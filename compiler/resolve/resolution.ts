@@ -1,3 +1,8 @@
+/**
+ * The state that all parts of the resolver share during one run: the bindings so far, and the diagnostics.
+ *
+ * The resolver never stops at an error. It reports it here, leaves that name unbound, and continues.
+ */
 import { fewSearches } from '../diagnostics/index.ts';
 import type { Diagnostic, RelatedSpan } from '../diagnostics/index.ts';
 import type { Span } from '../source/index.ts';
@@ -7,7 +12,7 @@ import type { Bindings, InstanceSubstitution, MacroOperators } from './resolved-
 import type { Scope, Slot } from './scope.ts';
 import type { DefinitionSymbol, OperatorDefinitionSymbol, Symbol } from './symbols.ts';
 
-/** Collects the resolver's bindings and diagnostics. */
+/** The first six fields become the `Bindings`, which explain them. */
 export class Resolution {
   readonly references = new Map<object, Symbol>();
   readonly declarations = new Map<Name, Symbol>();
@@ -16,10 +21,11 @@ export class Resolution {
   readonly substitutions: InstanceSubstitution[] = [];
   readonly macroOperators = new Map<Name, MacroOperators>();
   readonly diagnostics: Diagnostic[] = [];
-  /** Those of the loaded modules, without the root's. */
+  /** The `mpcal-ts-allow` comments of the loaded modules, without those of the root module. */
   readonly allowances: Allowance[] = [];
+  /** The annotation comments of the same modules. */
   readonly annotations: AnnotationComment[] = [];
-  /** The candidate that a misspelt word most likely means. */
+  /** Finds the candidate that a misspelt word most likely means. It is slow, so it gives up after many errors. */
   readonly closest = fewSearches();
   readonly observer: NameObserver | undefined;
   /** The module whose units are being resolved. */
@@ -29,7 +35,7 @@ export class Resolution {
     this.observer = observer;
   }
 
-  /** Looks up a name that the text mentions or implies at `span`. */
+  /** Looks up a name that the text mentions or implies at `span`, and tells the observer. Reports nothing. */
   find(text: string, span: Span, scope: Scope): Slot | undefined {
     const slot = scope.find(text);
     this.observer?.used(text, span, slot, () => scope.usable());

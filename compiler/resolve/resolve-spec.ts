@@ -1,3 +1,12 @@
+/**
+ * The resolver's entry points, which connect its parts.
+ *
+ * The language is recursive at every level: a module holds an algorithm, which holds definitions, whose LET may
+ * instantiate another module. So each part gets the others as callbacks, and their files need not import each other.
+ *
+ * Modules are resolved from top to bottom, and the algorithm at its place among the units. Two things wait until the
+ * end, because they may name later definitions: the operators of mapping macros, and annotations.
+ */
 import { errorAt, inSourceOrder } from '../diagnostics/index.ts';
 import type { PhaseResult } from '../diagnostics/index.ts';
 import type { Algorithm, Allowance, AnnotationComment, Expression, Module, Name } from '../syntax/index.ts';
@@ -24,7 +33,7 @@ export function resolveSpec(
     readonly findModule: FindModule;
     /** Standard modules that are in scope without EXTENDS. Definitions may shadow their operators. */
     readonly implicitModules?: readonly string[];
-    /** Those of the root module. */
+    /** The root module's annotations. Those of other modules are found as they load. */
     readonly annotations?: readonly AnnotationComment[];
     readonly observer?: NameObserver;
   },

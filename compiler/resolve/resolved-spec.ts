@@ -1,7 +1,23 @@
+/**
+ * The resolver's result, which all later phases read.
+ *
+ * The resolver does not write into syntax trees, because parsed modules are cached and shared. It returns `Bindings`
+ * instead: tables from nodes to symbols. To learn what `x` means, look up its node in `references`.
+ *
+ * A node can have only one meaning. Text that has several, such as the body of a macro, is therefore copied for each.
+ */
 import type { Span } from '../source/index.ts';
 import type { Algorithm, Expression, InstanceDefinition, Name } from '../syntax/index.ts';
 import type { Outline } from './outline.ts';
-import type { ArchetypeParameterSymbol, ConstantSymbol, DefinitionSymbol, FunctionDefinitionSymbol, OperatorDefinitionSymbol, Symbol, VariableSymbol } from './symbols.ts';
+import type {
+  ArchetypeParameterSymbol,
+  ConstantSymbol,
+  DefinitionSymbol,
+  FunctionDefinitionSymbol,
+  OperatorDefinitionSymbol,
+  Symbol,
+  VariableSymbol,
+} from './symbols.ts';
 
 /** The substitute for a constant or variable of an instantiated module. */
 export interface InstanceSubstitution {
@@ -77,10 +93,11 @@ export interface ResolvedSpec {
   /** The variables that the spec and its user modules declare outside the algorithm. */
   readonly variables: readonly VariableSymbol[];
   /**
-   * Top-level operator and function definitions of the spec and its user modules, `define` included, in definition order (a definition
-   * uses only earlier or RECURSIVE ones).
+   * The top-level definitions of the spec and its user modules, including those of `define`. They are in definition
+   * order, so each uses only earlier or RECURSIVE ones.
    */
   readonly operators: readonly (OperatorDefinitionSymbol | FunctionDefinitionSymbol)[];
+  /** The formulas of ASSUME. Those of AXIOM and of instantiated modules are left out. */
   readonly assumptions: readonly Expression[];
   readonly annotations: readonly Annotation[];
   readonly bindings: Bindings;
@@ -88,8 +105,8 @@ export interface ResolvedSpec {
   /** The names of the mapping macros that built-in modules offer. The algorithm has those that it uses. */
   readonly offeredMacros: readonly string[];
   /**
-   * The algorithm with every macro call expanded (it has become a `block` that carries the call's label, and arguments are wrapped in
-   * `MacroArgument`); undefined for a module without an algorithm.
+   * Undefined for a spec without an algorithm. Each macro call has become a `block` with the call's label, in which
+   * each argument is wrapped in a `MacroArgument`.
    */
   readonly algorithm: Algorithm | undefined;
 }

@@ -1,3 +1,13 @@
+/**
+ * Says which modules need no file, and which operators they have. A built-in module draws on up to three sources:
+ *
+ *     catalogue/index.ts            operators that the runtime implements, such as `Len`
+ *     library.ts                    definitions in TLA+, such as those of Graphs
+ *     unimplemented-modules.ts      operators that resolve, but cannot be evaluated
+ *
+ * This file also has TLC's rules for a user's file with the name of such a module, and the operators that belong to the
+ * language itself.
+ */
 import { builtInModules } from '../../catalogue/index.ts';
 import type { StandardOperator } from '../../catalogue/index.ts';
 import { libraryModules } from './library.ts';
@@ -38,11 +48,15 @@ export function standardModule(name: string): StandardModule | undefined {
   return knownModules.get(name);
 }
 
+/** The catalogue's entry for an operator, if the runtime implements it. */
 export function catalogueRow(module: string, operator: string): StandardOperator | undefined {
   return builtInModules[module]?.operators.find(({ name }) => name === operator);
 }
 
-/** False for the modules that TLC implements wholly in Java. A file of that name could not change their operators. */
+/**
+ * True if a user's file of this name replaces the built-in module. That is false for the modules that TLC implements
+ * wholly in Java, because a file could not change their operators there either.
+ */
 export function yieldsToFile(name: string): boolean {
   return !['Naturals', 'Integers', 'Sequences', 'FiniteSets', 'TLC'].includes(name);
 }

@@ -1,8 +1,11 @@
+/**
+ * Symbols are compared by identity, and a spec may reach `Len` through several modules. So this cache creates one
+ * symbol for each standard operator, however often its module is extended.
+ */
 import type { Slot } from './scope.ts';
 import { catalogueRow, isCoreModule, standardModule } from './standard-modules.ts';
 import type { StandardOperatorSymbol } from './symbols.ts';
 
-/** The symbols of standard operators: one for each, however often its module is extended. */
 export class StandardSymbols {
   private readonly slots = new Map<string, Slot>();
 

@@ -1,6 +1,27 @@
+/**
+ * Binds the names in statements, and expands macro calls on the way.
+ *
+ * Expansion cannot be a separate, earlier pass, because a macro's free names mean whatever they mean at each call:
+ *
+ *     macro Bump() { n := n + 1 }      `n` is the local of whichever process calls it
+ *
+ * So each call is replaced by a copy of the body (macros.ts), which is resolved in the scope of the call. A call that
+ * cannot be expanded becomes an error statement.
+ */
 import { errorAt, warningAt } from '../diagnostics/index.ts';
 import { listsIn, mapInnerStatements } from '../syntax/index.ts';
-import type { AssignmentTarget, AssignStatement, BlockStatement, CallArgument, Expression, MacroCallStatement, MacroDefinition, SingleAssignment, Statement, WithStatement } from '../syntax/index.ts';
+import type {
+  AssignmentTarget,
+  AssignStatement,
+  BlockStatement,
+  CallArgument,
+  Expression,
+  MacroCallStatement,
+  MacroDefinition,
+  SingleAssignment,
+  Statement,
+  WithStatement,
+} from '../syntax/index.ts';
 import { isPartOfCall } from './added-labels.ts';
 import type { ExpressionResolver } from './expressions.ts';
 import { checkMacroCall, endlessMacros } from './macro-checks.ts';
@@ -10,16 +31,17 @@ import { oldValueIn, readOf, withOldValue } from './old-values.ts';
 import type { Resolution } from './resolution.ts';
 import { isSymbol, Scope } from './scope.ts';
 
-/** Binds the names of statements and expands macro calls. */
+/** Its methods return new statements, and leave the given ones unchanged. */
 export class StatementResolver {
   private readonly expressions: ExpressionResolver;
   private readonly resolution: Resolution;
   private readonly macros: ReadonlyMap<string, MacroDefinition>;
+  /** The macros whose expansion would never end. `checkMacroDefinitions` reports the recursion. */
   private readonly endless: ReadonlySet<string>;
   private readonly budget = new ExpansionBudget();
   /** True in MPCal, where `with` may shadow names. In PlusCal, the rules of the translated module apply. */
   private readonly isMpcal: boolean;
-  /** The targets and ref arguments named by a macro argument, each with the call in whose scope the name resolves. */
+  /** The union of this table over all expansions so far. See `MacroExpansion`. */
   private readonly callsOfTargets = new Map<object, object>();
   /** Targets and ref arguments whose name is known to be wrong. */
   private readonly broken = new Set<object>();
@@ -154,9 +176,15 @@ export class StatementResolver {
     this.expressions.path(target.path, scope);
   }
 
+  /** Binds the variable of an assignment or of a `ref` argument. */
   private named(node: AssignmentTarget | Extract<CallArgument, { kind: 'refArgument' }>, scope: Scope): void {
     if (this.broken.has(node)) return;
-    const entry = findForUse(node.name.text, node.name.span, this.scopeOf(node, scope), this.resolution)?.entry;
+    const entry = findForUse(
+      node.name.text,
+      node.name.span,
+      this.scopeOf(node, scope),
+      this.resolution,
+    )?.entry;
     if (entry === undefined) return;
     if (isSymbol(entry)) {
       this.resolution.references.set(node, entry);
@@ -169,6 +197,7 @@ export class StatementResolver {
     );
   }
 
+  /** The scope for a target's name: that of the macro call if the name came from an argument, or else `scope`. */
   private scopeOf(node: object, scope: Scope): Scope {
     const call = this.callsOfTargets.get(node);
     return call === undefined ? scope : this.expressions.scopeOfCall(call);
@@ -192,7 +221,7 @@ export class StatementResolver {
       return { kind: 'errorStatement', span: call.span, label: call.label };
     }
     this.expressions.callScopes.set(call, scope);
-    // The expansion lacks the arguments that the macro does not use.
+    // The expansion lacks any argument that the macro ignores, so an editor must read the arguments itself.
     for (const { span } of call.args) this.resolution.observer?.skipped(span, scope);
     const expansion = expandMacro(macro, call.args, call);
     for (const [node, foreign] of expansion.callsOfTargets) this.callsOfTargets.set(node, foreign);

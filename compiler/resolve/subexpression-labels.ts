@@ -1,3 +1,11 @@
+/**
+ * A subexpression name may select by a TLA+ label, which is unrelated to PlusCal's labels:
+ *
+ *     Op == \A x \in S : positive(x) :: x > 0      `Op!positive(5)` is `5 > 0`
+ *
+ * The selected part may use names that are bound around it. So the search also returns the binders and LETs on the way
+ * to the label.
+ */
 import type { LabelledExpression, LetExpression, Name, TreeNode } from '../syntax/index.ts';
 import { binderOf } from './binders.ts';
 
@@ -13,8 +21,9 @@ interface FrameChain {
 
 export interface LabelSearch {
   readonly found: { readonly labelled: LabelledExpression; readonly frames: readonly Frame[] } | undefined;
-  /** All labels that were found. */
+  /** All labels that could have been selected, for a hint. */
   readonly labels: readonly string[];
+  /** True if the wanted label occurs more than once. */
   readonly isTwice: boolean;
 }
 

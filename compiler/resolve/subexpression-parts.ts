@@ -1,3 +1,12 @@
+/**
+ * A subexpression name such as `Op!2` selects by position. This file says what the positions mean for each kind of node
+ * (TLA+2, section 6.2):
+ *
+ *     IF p THEN a ELSE b       !1 is p, !2 is a, and !3 is b
+ *     \A x \in S : P           !1 is S, and !(e) is P with e for x
+ *
+ * Parentheses and labels do not count. subexpressions.ts follows whole paths.
+ */
 import type { Span } from '../source/index.ts';
 import type { Application, Argument, CaseArm, Except, Expression, Name } from '../syntax/index.ts';
 import { boundNames, patternNames } from './binders.ts';

@@ -25,7 +25,14 @@ import type { Resolution } from './resolution.ts';
 import { Scope } from './scope.ts';
 import type { InstanceEntry } from './scope.ts';
 import { findLabel } from './subexpression-labels.ts';
-import { boundPart, describePart, operatorPart, partCount, positionedPart, unwrapped } from './subexpression-parts.ts';
+import {
+  boundPart,
+  describePart,
+  operatorPart,
+  partCount,
+  positionedPart,
+  unwrapped,
+} from './subexpression-parts.ts';
 import type { Part } from './subexpression-parts.ts';
 import type { DefinitionSymbol, OperatorDefinitionSymbol, OperatorParameterSymbol } from './symbols.ts';
 
@@ -37,7 +44,7 @@ export interface DefinitionSite {
   readonly derived: (base: DefinitionSymbol, symbol: OperatorDefinitionSymbol) => void;
 }
 
-/** The context and derived operators of a fully resolved definition. */
+/** The context of a fully resolved definition, and the operators derived from it so far, by path. */
 interface DefinitionRecord {
   readonly context: DefinitionSite;
   readonly found: Map<string, Subexpression>;
@@ -90,6 +97,7 @@ export class SubexpressionNames {
     return found;
   }
 
+  /** Follows a path for the first time, and defines its operator. */
   private derive(
     base: DefinitionSymbol,
     record: DefinitionRecord,
@@ -98,7 +106,13 @@ export class SubexpressionNames {
     key: string,
   ): Subexpression | undefined {
     const { walker, reached } = this.resolution.silently(() => {
-      const walker = new PathWalker(this.resolution, this.resolveLet, this.records, base, record.context.scope);
+      const walker = new PathWalker(
+        this.resolution,
+        this.resolveLet,
+        this.records,
+        base,
+        record.context.scope,
+      );
       return { walker, reached: walker.along(at, path) };
     });
     if ('message' in reached) {
@@ -161,10 +175,12 @@ class PathWalker {
   readonly symbols: OperatorParameterSymbol[] = [];
   /** Resolved copies of the LET definitions along the path, outermost first. */
   readonly lets: (readonly Definition[])[] = [];
+  /** The number of parameters that each step of the path adds, starting with the definition's own. */
   readonly counts: number[] = [];
   private readonly resolution: Resolution;
   private readonly resolveLet: ResolveLet;
   private readonly records: ReadonlyMap<DefinitionSymbol, DefinitionRecord>;
+  /** The current part. Undefined while the path is at an `instance` that a LET defines. */
   private part: Part | undefined;
   private instance: InstanceEntry | undefined;
   /** True if the current part is the whole body of a definition. */
@@ -236,6 +252,7 @@ class PathWalker {
     return this.named(part, this.part ?? part, step);
   }
 
+  /** `!(a, b)` or `!@`: selects the body of a construct that binds names. */
   private bound(part: Part, step: Name): InvalidPath | undefined {
     const found = boundPart(part);
     if (found === undefined) {
@@ -249,6 +266,7 @@ class PathWalker {
     return undefined;
   }
 
+  /** `!2`, `!<<` or `!>>`: selects a part by its position. */
   private position(part: Part, step: Name): InvalidPath | undefined {
     const count = partCount(part);
     const { text } = step;
@@ -382,6 +400,7 @@ class PathWalker {
     }
   }
 
+  /** Adds a parameter to the derived operator. */
   private parameter(name: Name, arity = 0): OperatorParameterSymbol {
     const symbol = parameterSymbol(name, arity);
     this.resolution.declarations.set(name, symbol);

@@ -1,5 +1,21 @@
+/**
+ * Gives a meaning to each constant and variable of an instantiated module. There are two ways:
+ *
+ *     WITH K <- Max          an alias: inside the module, `K` is the symbol of `Max`
+ *     WITH K <- Max + 1      a new definition `I!K == Max + 1`
+ *
+ * Without a WITH clause, the substitute is the same name in the outer scope. Aliases are preferred, because a variable
+ * then stays a variable for later phases. Either way, the substitute is resolved outside the module.
+ */
 import { errorAt } from '../diagnostics/index.ts';
-import type { Argument, Expression, Name, OperatorDefinition, OperatorParameter, Substitution } from '../syntax/index.ts';
+import type {
+  Argument,
+  Expression,
+  Name,
+  OperatorDefinition,
+  OperatorParameter,
+  Substitution,
+} from '../syntax/index.ts';
 import { arityOf } from './arity.ts';
 import type { DefinitionContext, DefinitionResolver } from './definitions.ts';
 import { applyArgument, useOfName } from './instance-copies.ts';
@@ -12,6 +28,7 @@ import { languageOperators } from './standard-modules.ts';
 export interface Instance {
   /** The module's name in the INSTANCE statement. */
   readonly moduleName: Name;
+  /** The start of the names of its definitions, such as `I!`. */
   readonly prefix: string;
   /** The parameters as written, for the substitutions. The module's own definitions use `privateParams`. */
   readonly params: readonly OperatorParameter[];
@@ -25,10 +42,6 @@ export interface Instance {
   passedOutside(name: string): readonly OperatorParameter[];
 }
 
-/**
- * Binds each constant and variable of an instantiated module to its WITH clause, or else to the same name in the outer
- * scope.
- */
 export class Substituter {
   private readonly resolution: Resolution;
   private readonly definitions: DefinitionResolver;
@@ -71,7 +84,8 @@ export class Substituter {
       this.define(declared, name, arity, value, instance, scope);
     else if (!this.isSharedSubstitute(declared, name, slot, instance)) scope.import(name.text, slot);
     else {
-      // An expression is no alias, so ENABLED gives this variable a next value of its own.
+      // In `WITH a <- v, b <- v`, ENABLED must be able to give a and b different next values. So the second is defined
+      // as `IF TRUE THEN v ELSE v`, which later phases do not take for an alias.
       const { span } = value;
       const condition: Expression = { kind: 'boolean', value: true, span };
       const then = applyArgument(value, [], span);
@@ -87,7 +101,10 @@ export class Substituter {
     }
   }
 
-  /** True if another variable of the instance has the same substitute, in a module where that matters. */
+  /**
+   * True if another variable of the instance has the same substitute. That matters only under ENABLED or fairness, so
+   * this is false if the module's text has neither.
+   */
   private isSharedSubstitute(
     declared: 'constant' | 'variable',
     name: Name,
@@ -136,7 +153,10 @@ export class Substituter {
     return slot;
   }
 
-  /** `WITH a <- e` becomes a definition `I!a == e` in the scope of the instance, with the parameters of the instance before those of `a`. */
+  /**
+   * Turns `WITH a <- e` into the definition `I!a == e`, in the scope of the instance. It takes the instance's
+   * parameters before those of `a`.
+   */
   private define(
     declared: 'constant' | 'variable',
     name: Name,

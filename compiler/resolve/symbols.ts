@@ -1,10 +1,14 @@
+/**
+ * A *symbol* is the meaning of a name. One text can have many meanings:
+ *
+ *     (\A x \in S : x > 0) /\ (\E x \in T : x < 0)
+ *
+ * Each `x` before `\in` creates a symbol of its own, and each use is bound to one of them. Symbols are compared by
+ * identity, so later phases can move an expression anywhere without capturing a name. A symbol's `name` is not unique.
+ */
 import type { Span } from '../source/index.ts';
 import type { FunctionDefinition, OperatorDefinition, Parameter, StateVariable } from '../syntax/index.ts';
 
-/**
- * The meaning of a name. Symbols are compared by identity, and every binding creates its own, so later phases never
- * have to think about capture.
- */
 interface SymbolBase<K extends string> {
   readonly kind: K;
   readonly name: string;
@@ -16,22 +20,26 @@ interface SymbolBase<K extends string> {
 export interface ConstantSymbol extends SymbolBase<'constant'> {
   readonly arity: number;
 }
-/** An operator the spec (or a user module) defines, at top level, in `define`, or in a LET. */
+/** An operator that a module defines in TLA+: at top level, in `define`, or in a LET. */
 export interface OperatorDefinitionSymbol extends SymbolBase<'operator'> {
   readonly definition: OperatorDefinition;
   readonly params: readonly OperatorParameterSymbol[];
   readonly level: 'top' | 'let';
+  /** True if RECURSIVE declares it. */
   readonly recursive: boolean;
   /** True if the operator represents an instance variable that was substituted by an expression: `WITH v <- e`. */
   readonly isVariableOfInstance?: boolean;
 }
-/** `f[x \in S] == e`, at top level or in a LET; the name denotes the function, also inside its own body. */
+/** `f[x \in S] == e`, at top level or in a LET. The name denotes the function, also inside its own body. */
 export interface FunctionDefinitionSymbol extends SymbolBase<'function'> {
   readonly definition: FunctionDefinition;
   readonly level: 'top' | 'let';
 }
 export type DefinitionSymbol = OperatorDefinitionSymbol | FunctionDefinitionSymbol;
-/** An operator of a standard or community module, by TLA+ name; infix symbols have their canonical spelling as name. */
+/**
+ * An operator of a built-in module that has no definition in TLA+. The name of an infix operator is its canonical
+ * spelling.
+ */
 export interface StandardOperatorSymbol extends SymbolBase<'standard'> {
   readonly module: string;
   readonly arity: number;
@@ -45,7 +53,10 @@ export interface StandardOperatorSymbol extends SymbolBase<'standard'> {
 export interface OperatorParameterSymbol extends SymbolBase<'parameter'> {
   readonly arity: number;
 }
-/** A name bound by a quantifier, CHOOSE, set or function constructor, function definition, or by `with` of a statement. */
+/**
+ * A name that is bound by a quantifier, CHOOSE, a set or function constructor, a function definition, or a `with`
+ * statement.
+ */
 export interface BoundNameSymbol extends SymbolBase<'bound'> {
   readonly binder: 'expression' | 'with';
 }
@@ -54,9 +65,13 @@ export interface VariableSymbol extends SymbolBase<'variable'> {
   /** The module-level name, if the variable was renamed to avoid a clash. */
   readonly shown?: string;
   readonly scope: 'module' | 'global' | 'archetype' | 'process' | 'procedure';
+  /** Undefined for a VARIABLE of the module. */
   readonly declaration: StateVariable | undefined;
 }
-/** A parameter of an archetype or procedure. By value: a variable of that body. By reference: a resource of mapping arity `arity`. */
+/**
+ * A parameter of an archetype or procedure. A value parameter is a variable of that body. A `ref` parameter stands for
+ * a resource, and `arity` is its mapping arity.
+ */
 export interface ArchetypeParameterSymbol extends SymbolBase<'archetypeParameter'> {
   /** See `VariableSymbol.shown`. */
   readonly shown?: string;

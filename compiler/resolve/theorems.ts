@@ -1,3 +1,9 @@
+/**
+ * Assumptions and theorems can have names, and expressions may use those. So each becomes an ordinary definition.
+ *
+ * Provers accept more than this compiler does, and a spec should not fail because of a theorem that nothing checks. So
+ * a theorem's errors are set aside, and reported only if a formula uses it.
+ */
 import type { Diagnostic } from '../diagnostics/index.ts';
 import { plainDefinition } from '../syntax/index.ts';
 import type { OperatorDefinition, Unit } from '../syntax/index.ts';
@@ -6,7 +12,7 @@ import type { Resolution } from './resolution.ts';
 import type { Scope } from './scope.ts';
 import type { OperatorDefinitionSymbol } from './symbols.ts';
 
-/** An assumption or a named theorem. */
+/** An assumption, or a theorem or other unit whose proof the parser skipped. */
 export type AssumptionOrTheorem = Extract<Unit, { readonly kind: 'assume' | 'skipped' }>;
 
 /**
@@ -29,13 +35,11 @@ export function definitionOf(unit: Unit): OperatorDefinition | undefined {
 interface UsableTheorem {
   readonly symbol: OperatorDefinitionSymbol;
   readonly problems: readonly Diagnostic[];
+  /** The operators that were derived from its subexpressions, as by `Thm!1`. Each counts as a use. */
   readonly usedParts: readonly unknown[];
 }
 
-/**
- * Resolves named theorems. Their errors are reported only if a formula uses them, because provers accept more than this
- * compiler does.
- */
+/** The named theorems of a spec, with the errors that were set aside. */
 export class Theorems {
   private readonly resolution: Resolution;
   private readonly definitions: DefinitionResolver;
@@ -66,7 +70,10 @@ export class Theorems {
   }
 
   /** Declares a theorem that is not a plain formula, so that using its name reports why it cannot be used. */
-  withoutFormula({ theorem }: Extract<AssumptionOrTheorem, { readonly kind: 'skipped' }>, scope: Scope): void {
+  withoutFormula(
+    { theorem }: Extract<AssumptionOrTheorem, { readonly kind: 'skipped' }>,
+    scope: Scope,
+  ): void {
     if (theorem === undefined || isTaken(theorem.name.text, scope)) return;
     const { text, span } = theorem.name;
     scope.define(text, {
@@ -78,6 +85,7 @@ export class Theorems {
     });
   }
 
+  /** Reports the errors of the theorems that are used. Call it after the whole spec is resolved. */
   reportUsed(): void {
     const references = new Set<unknown>(this.resolution.references.values());
     for (const { symbol, problems, usedParts } of this.defined)

@@ -1,3 +1,13 @@
+/**
+ * Declares the names of the TLA+ translation (translation-table.ts) where pcal.trans would. They appear in three
+ * stages:
+ *
+ *     defineControlVariables     `pc` and `stack`, before the `define` section
+ *     defineForBodies            `vars` and `ProcSet`, after it
+ *     defineForModule            `Init`, `Next`, `Spec` and the actions, after the algorithm
+ *
+ * A name that the spec has already defined keeps its meaning.
+ */
 import { relatedAt, warningAt } from '../diagnostics/index.ts';
 import type { Algorithm, Name } from '../syntax/index.ts';
 import { labelsIn } from './labels.ts';
@@ -49,6 +59,7 @@ export function defineForModule(algorithm: Algorithm, scope: Scope, resolution: 
       translates: isReusable && isPlain && !isOmitted ? algorithm.name.span : undefined,
     });
   }
+  /** Defines the action of a label or body. `isThere` is false if pcal.trans omits it, so that no clash is reported. */
   const action = (name: Name, arity: number, isThere = true): void => {
     const known = scope.find(name.text)?.entry;
     const translates = isPlain && isThere ? name.span : undefined;

@@ -1,3 +1,12 @@
+/**
+ * pcal.trans simplifies the translation of algorithms that never end. For this one it defines neither `pc` nor
+ * `Termination`, nor an action `a`:
+ *
+ *     process (P \in S) { a: while (TRUE) { x := 1 - x } }
+ *
+ * A spec may then use those names for something else, so we must predict when they are omitted. Like those of
+ * pcal.trans, the tests here look only at syntax.
+ */
 import { anyStatement, listsIn, optionValue } from '../syntax/index.ts';
 import type { Algorithm, Statement } from '../syntax/index.ts';
 import { isPartOfCall } from './added-labels.ts';
@@ -20,6 +29,7 @@ export function endsInLoop(algorithm: Algorithm): boolean {
   return hasProcessThatLoops(algorithm, isLast);
 }
 
+/** True if some process's body satisfies `isLoop`, and there is no `goto Done` anywhere. */
 function hasProcessThatLoops(algorithm: Algorithm, isLoop: (body: readonly Statement[]) => boolean): boolean {
   const bodies = bodiesOf(algorithm);
   const others = [...algorithm.procedures, ...algorithm.macros].map(({ body }) => body);
@@ -49,6 +59,7 @@ function isOldVersion(algorithm: Algorithm): boolean {
   return Number(optionValue(algorithm, 'version')) < 1.5;
 }
 
+/** The bodies that run as processes. */
 function bodiesOf({ archetypes, instances, processes, body }: Algorithm): readonly (readonly Statement[])[] {
   const instantiated = new Set(instances.map(({ archetype }) => archetype.text));
   return [
@@ -64,7 +75,7 @@ function isEndlessLoop([first, ...others]: readonly Statement[]): boolean {
   return first?.kind === 'while' && first.condition.kind === 'boolean' && first.condition.value;
 }
 
-/** pcal.trans overlooks the one in `call P(); goto Done`. */
+/** True if the statements contain `goto Done`. Like pcal.trans, this overlooks the one in `call P(); goto Done`. */
 function goesToDone(statements: readonly Statement[]): boolean {
   return statements.some((statement, index) =>
     statement.kind === 'goto'

@@ -1,4 +1,10 @@
-/** The fixed names that pcal.trans defines. It also defines an action for each label, process and procedure. */
+/**
+ * We never translate an algorithm to TLA+, but the formulas after it use names from that translation, such as `pc`,
+ * `Init` and `Spec`. This table lists the fixed ones, and says when pcal.trans defines each. It also defines an action
+ * for each label, process and procedure.
+ *
+ * The table gives no meanings. The checker's model supplies those.
+ */
 import type { Algorithm } from '../syntax/index.ts';
 import { levelOf } from './levels.ts';
 import type { FormulaLevel } from './levels.ts';

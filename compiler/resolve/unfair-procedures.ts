@@ -1,10 +1,14 @@
+/**
+ * A fair process is also fair inside the procedures that it calls. But pcal.trans collects those calls before it
+ * expands macros, so it misses a `call` in a macro. We must miss the same ones to give TLC's verdicts.
+ */
 import { startsIn } from '../source/index.ts';
 import { byName, innerStatements } from '../syntax/index.ts';
 import type { Algorithm, CallStatement, ProcessDefinition, Statement } from '../syntax/index.ts';
 
 /**
- * The procedures that a process reaches only through a `call` in a macro. pcal.trans collects the calls before it
- * expands macros, so the fairness of the process does not cover them. Macros must have been expanded.
+ * The procedures that a process of plain PlusCal reaches only through a `call` in a macro. Macros must have been
+ * expanded. An expanded call is recognised by its span, which lies outside the body that contains it.
  */
 export function unfairProcedures(process: ProcessDefinition, algorithm: Algorithm): readonly string[] {
   if (algorithm.dialect !== 'pluscal') return [];

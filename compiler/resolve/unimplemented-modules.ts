@@ -1,6 +1,8 @@
 /**
- * Modules and operators that resolve but have no implementation: those of the proof system and of other tools.
- * Evaluating one reports an error. When you implement an operator, move it to catalogue/index.ts.
+ * Many specs extend modules of the proof system or of other tools, such as TLAPS and Apalache, although a check never
+ * evaluates their operators. This file lists their names and arities, so that such specs resolve.
+ *
+ * Evaluating one of these operators reports an error. When you implement one, move it to catalogue/index.ts.
  */
 import type { StandardModule } from './standard-modules.ts';
 

@@ -1,7 +1,17 @@
+/**
+ * Every diagnostic, source map and editor request points at a place in a spec.
+ *
+ * A place is a `Span`: two offsets into a `Source`. Offsets are cheap to store in each token and node, and lines and
+ * columns are computed only on request. In `"a\nbc"`, offset 3 is line 2, column 2.
+ *
+ * Sources are compared by identity. Two `Source` objects with the same name and text are different sources.
+ */
+
 /** A text the compiler reads, with the name diagnostics show for it. Lines and columns count from 1. */
 export class Source {
   readonly name: string;
   readonly text: string;
+  /** Computed at first use. It ascends, and begins with 0. */
   private lineStarts: readonly number[] | undefined = undefined;
 
   constructor(name: string, text: string) {
@@ -43,6 +53,7 @@ export class Source {
   }
 }
 
+/** A line and a column. Both count from 1. */
 export interface Position {
   readonly line: number;
   readonly column: number;
@@ -73,6 +84,7 @@ export function isSamePlace(one: Span | undefined, other: Span | undefined): boo
   return one !== undefined && one.source === other?.source && one.start === other.start;
 }
 
+/** True if a span begins inside `outer`, wherever it ends. */
 export function startsIn({ source, start }: Span, outer: Span): boolean {
   return outer.source === source && outer.start <= start && start < outer.end;
 }

@@ -1,3 +1,12 @@
+/**
+ * Converts between a file's bytes and its text.
+ *
+ * Some editors save UTF-16, or add a byte-order mark. The compiler should read such a spec, and a command that rewrites
+ * the file should keep its encoding. So `decodeText` returns the encoding, and `encodeText` takes it back.
+ *
+ * Only UTF-8 and UTF-16 are supported.
+ */
+
 /** The encoding of a text file. */
 export interface TextEncoding {
   readonly name: 'utf-8' | 'utf-16le' | 'utf-16be';
@@ -49,6 +58,7 @@ function encodingOf(bytes: Uint8Array): TextEncoding {
   return { name: 'utf-8', hasMark: false };
 }
 
+/** Describes the first invalid byte. A lenient decoding replaces it, so encoding the result again reveals its place. */
 function notUtf8(bytes: Uint8Array): string {
   const read = new TextEncoder().encode(new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes));
   const wrong = bytes.findIndex((byte, index) => byte !== read[index]);

@@ -1,7 +1,31 @@
+/**
+ * The grammar of a whole algorithm, in PlusCal (its manual, appendix A) and in Modular PlusCal. grammar-base.ts
+ * explains chevrotain's conventions.
+ *
+ * An algorithm is a list of *sections*: variables, `define`, macros, procedures, archetypes, mapping macros, processes
+ * and the main body. A section is also the largest unit of recovery. After an error that no inner rule handles, parsing
+ * resumes at the next line that begins one.
+ *
+ * The grammar is more lenient than pcal.trans. It takes the sections in any order, for example. In plain PlusCal each
+ * such liberty gets the warning MP908, because the file would not translate.
+ */
 import { errorAt, hasErrors } from '../diagnostics/index.ts';
 import type { Diagnostic } from '../diagnostics/index.ts';
 import type { Span } from '../source/index.ts';
-import type { Algorithm, ArchetypeDefinition, FairnessKind, InstanceDeclaration, MacroDefinition, MappingClause, MappingMacroDefinition, Parameter, ProcedureDefinition, ProcessDefinition, Statement, StateVariable } from './algorithms.ts';
+import type {
+  Algorithm,
+  ArchetypeDefinition,
+  FairnessKind,
+  InstanceDeclaration,
+  MacroDefinition,
+  MappingClause,
+  MappingMacroDefinition,
+  Parameter,
+  ProcedureDefinition,
+  ProcessDefinition,
+  Statement,
+  StateVariable,
+} from './algorithms.ts';
 import type { IToken, TokenType } from './chevrotain.ts';
 import type { Definition, Expression, Name } from './expressions.ts';
 import type { Token, TokenText } from './lexer.ts';
@@ -33,7 +57,7 @@ interface ProcessHead {
   readonly id: Expression;
 }
 
-/** PlusCal algorithms in both syntaxes (PlusCal manual, appendix A) and Modular PlusCal blocks. */
+/** One instance can parse any number of algorithms, one at a time. */
 export class AlgorithmGrammar extends StatementGrammar {
   constructor(validate = false) {
     super(validate);
@@ -51,6 +75,7 @@ export class AlgorithmGrammar extends StatementGrammar {
     };
     const hasBeginOrEnd = count(t.BeginWord) + count(t.EndWord) > 0;
     this.lacksOpeningBrace = count(t.RightBrace) > count(t.LeftBrace);
+    // The `{` after the name may be the very mistake, so P syntax also needs a `begin` or an `end`.
     this.isCSyntax = this.at(t.LeftBrace, 1) || start.dialect === 'mpcal' || !hasBeginOrEnd;
     this.isPlainPlusCal = start.dialect === 'pluscal';
     return this.algorithm(start, options);
@@ -80,14 +105,20 @@ export class AlgorithmGrammar extends StatementGrammar {
         const needsBrace = this.isCSyntax && this.isPlainPlusCal;
         if (!needsBrace || !this.reportIfMissing(t.LeftBrace)) this.OPTION(() => this.CONSUME(t.LeftBrace));
         this.SUBRULE(this.sections, { ARGS: [sections, options] });
-        if (this.RECORDING_PHASE || !this.at(t.EOF) || !this.hasErrorInSection) this.SUBRULE(this.algorithmEnd);
+        if (this.RECORDING_PHASE || !this.at(t.EOF) || !this.hasErrorInSection)
+          this.SUBRULE(this.algorithmEnd);
       };
       if (this.RECORDING_PHASE) all();
       else this.tryRule(all, doNothing, doNothing);
       return this.ACTION(() => {
         this.reportBodyBesideProcesses(sections);
         const hasNoErrors = !hasErrors(this.diagnostics);
-        if (hasNoErrors && name !== undefined && sections.body === undefined && sections.processes.length === 0)
+        if (
+          hasNoErrors &&
+          name !== undefined &&
+          sections.body === undefined &&
+          sections.processes.length === 0
+        )
           this.warnOfTranslator(
             name.span,
             'pcal.trans requires an algorithm to have a body or a process.',
@@ -163,13 +194,14 @@ export class AlgorithmGrammar extends StatementGrammar {
     return false;
   }
 
-  /** Moves to the next section. Variables that a body follows belong to the section that failed. */
+  /** Moves to the next section. The locals and the body of the faulty section are skipped with it. */
   private skipSection(first: Token): void {
     if (this.position === first.index) this.SKIP_TOKEN();
     for (; !this.at(t.EOF); this.SKIP_TOKEN())
       if (this.atSection() && this.ahead().firstOnLine && !this.atLocals()) return;
   }
 
+  /** True at a `begin`, or at a `variables` that a body follows. Neither starts a section after an error. */
   private atLocals(): boolean {
     if (!this.at(t.VariablesWord)) return this.at(t.BeginWord);
     let distance = 1;
@@ -201,7 +233,7 @@ export class AlgorithmGrammar extends StatementGrammar {
     this.OPTION(() => this.CONSUME(t.Semicolon));
   });
 
-  /** `fair {`, which could start the body of a single-process algorithm in PlusCal 1.5. */
+  /** Skips the `fair` of `fair {`, which could start the body of a single-process algorithm in PlusCal 1.5. */
   private fairBody(into: Sections, options: readonly string[]): void {
     const length = this.at(t.Plus, 1) ? 2 : 1;
     if (!this.at(t.FairWord) || this.at(t.ProcessWord, length)) return;
@@ -243,7 +275,8 @@ export class AlgorithmGrammar extends StatementGrammar {
         const variable = this.SUBRULE(this.stateVariable);
         list.push(variable);
         // To pcal.trans, `{` and `macro` continue an expression.
-        const continuesExpression = variable.initial !== undefined && (this.at(t.LeftBrace) || this.at(t.MacroWord));
+        const continuesExpression =
+          variable.initial !== undefined && (this.at(t.LeftBrace) || this.at(t.MacroWord));
         const isJoined = continuesExpression || (this.at(t.Identifier) && !this.atLabel());
         if (!this.RECORDING_PHASE && isJoined) this.warnOfMissingSemicolon('variable');
         this.OPTION(() =>
@@ -255,7 +288,7 @@ export class AlgorithmGrammar extends StatementGrammar {
     return list;
   });
 
-  /** One comma or semicolon follows each variable. */
+  /** Warns of a second separator after the last variable, as in `x = 1;;`. */
   private checkSeparators(): void {
     const last = this.ahead(-1);
     if (this.at(t.Semicolon))
@@ -464,7 +497,8 @@ export class AlgorithmGrammar extends StatementGrammar {
     const name = this.SUBRULE(this.identifier);
     const relation = this.SUBRULE(this.relation);
     const id = this.SUBRULE(this.expression);
-    if (bracket !== undefined && !this.reportIfMissing(t.RightParenthesis, bracket)) this.CONSUME(t.RightParenthesis);
+    if (bracket !== undefined && !this.reportIfMissing(t.RightParenthesis, bracket))
+      this.CONSUME(t.RightParenthesis);
     this.checkParentheses('process', bracket, [name, id]);
     return { name, relation, id };
   });
@@ -518,8 +552,8 @@ export class AlgorithmGrammar extends StatementGrammar {
 }
 
 /**
- * Appends a rule's results, except while chevrotain records the grammar. The rule is called in the arguments, so it is
- * recorded even though there is no list yet.
+ * Appends a rule's results. While chevrotain records the grammar there is no list, and `list?.push(rule())` would skip
+ * the rule. As an argument of this function, the rule always runs.
  */
 function addAll<T>(list: T[] | undefined, items: readonly T[]): void {
   list?.push(...arrayOrEmpty(items));

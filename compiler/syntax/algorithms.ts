@@ -1,3 +1,14 @@
+/**
+ * The syntax tree of PlusCal and Modular PlusCal algorithms. Both dialects, and both of PlusCal's syntaxes, share it:
+ *
+ *     a: if (x > 0) { x := 0 }              C syntax
+ *     a: if x > 0 then x := 0 end if        P syntax
+ *
+ * Each gives one `if` node with the label `a`. A label is a field of its statement, and not a node around it.
+ *
+ * The types allow more than the language does, such as `yield` in a process. The rules in `compiler/analyze` report
+ * that. `parse --json` prints these nodes, so their kinds and fields are a released format.
+ */
 import type { Span } from '../source/index.ts';
 import type { Definition, Expression, Name, PathStep } from './expressions.ts';
 import type { Node } from './node.ts';
@@ -109,6 +120,7 @@ export interface YieldStatement extends StatementNode<'yield'> {
 export interface BlockStatement extends StatementNode<'block'> {
   readonly body: readonly Statement[];
 }
+/** A placeholder for a statement that failed to parse or to expand. The error has been reported. */
 export type ErrorStatement = StatementNode<'errorStatement'>;
 export type Statement =
   | AssignStatement
@@ -148,6 +160,7 @@ export interface ArchetypeDefinition extends Node<'archetype'> {
 export interface MappingMacroDefinition extends Node<'mappingMacro'> {
   readonly name: Name;
   readonly read: readonly Statement[];
+  /** From the keyword `read` to its closing brace. `writeSpan` is alike. */
   readonly readSpan: Span;
   readonly write: readonly Statement[];
   readonly writeSpan: Span;
@@ -183,6 +196,7 @@ export interface InstanceDeclaration extends Node<'archetypeInstance'> {
 
 export interface Algorithm extends Node<'algorithm'> {
   readonly dialect: 'mpcal' | 'pluscal';
+  /** C syntax has braces, and P syntax has `begin` and `end`. */
   readonly syntax: 'c' | 'p';
   /** `--fair algorithm`, or a body that begins with `fair`. */
   readonly fair: boolean;

@@ -1,4 +1,13 @@
-/** Finds comments such as `\* @values ADesk.seats: Nat`. The resolver decides which of them are annotations, and which prose. */
+/**
+ * Finds the comments that give types to a spec's names (docs/hosting/types.md):
+ *
+ *     \* @values ADesk.seats: Nat
+ *        tag     owner name   set
+ *
+ * They are comments so that other TLA+ tools ignore them. But any text is a valid comment, so
+ * `@reads net: the next message` may just be prose. This file therefore only collects candidates, and parses their
+ * sets. The resolver knows the names, and decides which candidates are annotations.
+ */
 import type { PhaseResult } from '../diagnostics/index.ts';
 import { spanText } from '../source/index.ts';
 import type { Source, Span } from '../source/index.ts';
@@ -19,11 +28,17 @@ export interface AnnotationComment {
   readonly isProse: boolean;
 }
 
+/** Captures the tag, the owner, the name and the colon. */
 export const annotationHead = /^@(\w+)[ \t]+(?:(\w+)\.)?(\w+)(?:\[_\])*[ \t]*(:)?[ \t]*/d;
+/** Two words, of which the second begins in lower case. The first must not be a keyword that can start a set. */
 export const sentenceStart = /^(?!SUBSET|UNION|DOMAIN|CHOOSE|CASE|LET|IF)[A-Za-z][\w'-]*,?[ \t]+[a-z]/;
+/** An operator on sets at the start of a line. */
 const continuation = /^\\(?:cup|union|cap|intersect|X|times)?[ \t]/;
 
-/** `comments` may include the one that holds the algorithm. Only its text outside `algorithm` counts. */
+/**
+ * The candidates in a module, in source order. `comments` may include the one that holds the algorithm, of which only
+ * the text outside `algorithm` counts.
+ */
 export function annotationsIn(
   module: Span,
   comments: readonly Comment[],
@@ -69,7 +84,7 @@ export function commentLines(
 
 type Range = Pick<Span, 'start' | 'end'>;
 
-/** The text between a comment's delimiters. */
+/** The text between a comment's delimiters, without the algorithm. */
 function partsOf(comment: Comment, algorithm: Span | undefined): readonly Range[] {
   const start = comment.start + 2;
   const end = comment.end - (comment.block && comment.closed ? 2 : 0);
@@ -90,7 +105,11 @@ function linesOf(source: Source, { start, end }: Range): readonly Span[] {
   });
 }
 
-/** A set goes on in the next line of comment if it is unfinished, or if that line starts with an operator on sets. */
+/**
+ * The text of a set that begins with `first`, for the lexer. The set continues in `lines[position]` if it is
+ * unfinished, or if that line starts with an operator on sets. Comment delimiters in between become spaces, so that all
+ * offsets stay valid.
+ */
 function rangeOfSet(first: Span, lines: readonly Span[], position: number): TextRange {
   const { source, start } = first;
   let text = spanText(first);
@@ -105,6 +124,7 @@ function rangeOfSet(first: Span, lines: readonly Span[], position: number): Text
   return { text: ' '.repeat(start) + text, start, end };
 }
 
+/** True if the text is empty, has an open bracket, or ends with a backslash operator. */
 function isUnfinished(text: string): boolean {
   const code = text.replace(/"(?:[^"\\\n]|\\.)*"/g, '""').replace(/\\\*.*/g, '');
   const depth = code.split(/[([{]/).length - code.split(/[)\]}]/).length;

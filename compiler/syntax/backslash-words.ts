@@ -1,3 +1,14 @@
+/**
+ * A backslash before a letter is ambiguous in TLA+. It may begin an operator, or be a set difference:
+ *
+ *     x \in S     the operator `\in`
+ *     S\T         `S \ T`
+ *     a \ob       `a \o b`
+ *
+ * As in SANY, the longest operator wins, and a name may follow it without a space. But that rule would read the
+ * misspelt `\foral x` as `\ foral x`, and give a baffling error. So a word stays whole if it resembles an operator and
+ * another operand follows it. The lexer then reports it.
+ */
 import { closest } from '../diagnostics/index.ts';
 import { symbolSpellings } from './operators.ts';
 
@@ -8,9 +19,8 @@ const wordOperators = symbolSpellings
 const known: ReadonlySet<string> = new Set(wordOperators);
 
 /**
- * Lexes a backslash followed by a letter. As in SANY, the longest operator wins and a name may follow without a space:
- * `a \ob` is `a \o b`, and `S\T` is a set difference. A misspelt operator before an operand, as in `\foral x`, is
- * returned whole for the caller to report. `isOperand` tests whether a word can be an operand.
+ * The operator or misspelt word at an offset. Undefined unless a backslash and a letter are there. `isOperand` tests
+ * whether a word can start an operand.
  */
 export function backslashWordAt(
   text: string,
@@ -27,6 +37,7 @@ export function backslashWordAt(
   return isMisspelt ? word : operator;
 }
 
+/** True if spaces and then the start of an operand follow the offset. */
 function leadsToOperand(
   text: string,
   offset: number,

@@ -1,6 +1,23 @@
+/**
+ * Expressions that start with a keyword or a quantifier: `\A`, `\E`, CHOOSE, IF, CASE, LET, `WF_` and `SF_`.
+ *
+ * All but the last two have no closing token, and extend as far to the right as possible. `\A x \in S : P /\ Q`
+ * quantifies over both conjuncts. They need no precedence, because each simply ends with a whole expression.
+ */
 import { BracketRules } from './bracket-rules.ts';
 import { startsDefinition } from './definition-heads.ts';
-import type { CaseArm, CaseExpression, Choose, Definition, Fairness, IfExpression, LetExpression, Name, Pattern, Quantifier } from './expressions.ts';
+import type {
+  CaseArm,
+  CaseExpression,
+  Choose,
+  Definition,
+  Fairness,
+  IfExpression,
+  LetExpression,
+  Name,
+  Pattern,
+  Quantifier,
+} from './expressions.ts';
 import { tokenSpan } from './lexer.ts';
 import { canonicalSpelling } from './operators.ts';
 import * as t from './tokens.ts';
@@ -9,7 +26,6 @@ import type { Rule } from './trampoline.ts';
 
 const otherAlone = 'A CASE needs at least one arm before OTHER.';
 
-/** Expressions that start with a keyword or quantifier and extend as far right as possible. */
 export abstract class BinderRules extends BracketRules {
   *quantifier(): Rule<Quantifier> {
     const token = this.advance();

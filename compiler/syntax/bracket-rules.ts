@@ -1,19 +1,38 @@
+/**
+ * Expressions in brackets (Specifying Systems, sections 16.1.6 to 16.1.10).
+ *
+ * The opening bracket does not tell which construct follows:
+ *
+ *     {x \in S}          a set with one Boolean element
+ *     {x \in S : P}      a filter, which binds x
+ *
+ * Backtracking would take exponential time in nested brackets. So the rules parse the first part as an expression, and
+ * the next token decides. If the part turns out to be a bound, `asBound` reinterprets it.
+ */
 import { errorAt } from '../diagnostics/index.ts';
 import { spanning } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
 import { ExpressionRules } from './expression-rules.ts';
-import type { ActionExpression, Bound, ExceptUpdate, Expression, Infix, PathStep, Pattern, RecordField } from './expressions.ts';
+import type {
+  ActionExpression,
+  Bound,
+  ExceptUpdate,
+  Expression,
+  Infix,
+  PathStep,
+  Pattern,
+  RecordField,
+} from './expressions.ts';
 import * as t from './tokens.ts';
 import { call } from './trampoline.ts';
 import type { Rule } from './trampoline.ts';
 
-/** An expression read as `x \in S` that turns out to be a bound. */
+/** An expression `x \in S` that turns out to be a bound. */
 interface ParsedBound {
   readonly pattern: Pattern;
   readonly set: Expression;
 }
 
-/** Expressions in brackets (Specifying Systems, sections 16.1.6 to 16.1.10). */
 export abstract class BracketRules extends ExpressionRules {
   /** The number of enclosing EXCEPT values, inside which `@` is allowed. */
   protected exceptDepth = 0;
@@ -90,6 +109,7 @@ export abstract class BracketRules extends ExpressionRules {
     return { kind: 'setEnumeration', elements, span: this.spanFrom(start) };
   }
 
+  /** The rest of `{first : ...}`. It is a filter if `first` can be a bound, and otherwise a map. */
   private *comprehension(first: Expression, start: number): Rule<Expression> {
     const read = this.asBound(first);
     if (read !== undefined) {

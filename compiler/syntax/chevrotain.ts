@@ -1,4 +1,4 @@
-/** The only import of chevrotain. */
+/** The only file that loads chevrotain, so replacing the library is a local change. */
 export {
   createToken,
   EmbeddedActionsParser,

@@ -1,3 +1,8 @@
+/**
+ * Comments are not in the syntax tree, but some tools need them. The formatter must put them back, `mpcal-ts-allow`
+ * acknowledges a warning, and the comment above a definition documents it. This file serves those three uses.
+ * annotations.ts and fair-marks.ts read the comments that affect a spec's meaning.
+ */
 import { firstWhere } from '../source/index.ts';
 import type { Source, Span } from '../source/index.ts';
 import { readTokens } from './lexer.ts';
@@ -10,7 +15,10 @@ export interface AlgorithmText {
   readonly comments: readonly Comment[];
 }
 
-/** `start` and `end` must be outside any comment except the one that holds the algorithm. */
+/**
+ * Lexes an algorithm for printing. `start` and `end` must be outside any comment except the one that holds the
+ * algorithm.
+ */
 export function algorithmText(source: Source, start: number, end: number): AlgorithmText {
   const { tokens, comments } = readTokens(source, { text: source.text, start, end }, 'mpcal');
   return {
@@ -67,6 +75,7 @@ export function commentBefore(
   return joined === '' ? undefined : joined;
 }
 
+/** True if the text is blank, and has at most one line break. */
 function isOneLineEnd(between: string): boolean {
   return /^[ \t]*(?:\r\n|\n|\r)?[ \t]*$/.test(between);
 }
@@ -85,6 +94,7 @@ function linesWithoutDelimiters(comment: string, block: boolean): readonly strin
   return inner.split(/\r\n|\n|\r/).map((line) => line.trim());
 }
 
+/** The index of the last comment that starts before the offset, or -1. */
 function lastBefore(comments: readonly Comment[], offset: number): number {
   return firstWhere(0, comments.length, (index) => (comments[index]?.start ?? Infinity) >= offset) - 1;
 }

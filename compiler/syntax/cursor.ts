@@ -1,3 +1,16 @@
+/**
+ * The base class of the expression parser: a position in the tokens, and the messages for unexpected ones.
+ *
+ * It also implements the *column rule* of TLA+. An item of a junction list ends at the first token that is not to the
+ * right of its bullet:
+ *
+ *     /\ a
+ *        \/ b      right of the bullet, so the first item is `a \/ b`
+ *     /\ c         not right of it, so the first item ends here
+ *
+ * `peek` hides such a token behind the end token. Every rule then stops there by itself, and none has to know about
+ * columns.
+ */
 import { errorAt } from '../diagnostics/index.ts';
 import type { Diagnostic, DiagnosticCode, RelatedSpan } from '../diagnostics/index.ts';
 import type { Source, Span } from '../source/index.ts';
@@ -8,7 +21,20 @@ import type { Name } from './expressions.ts';
 import { expressionHint, reservedHint } from './hints.ts';
 import { tokenSpan } from './lexer.ts';
 import type { Token, TokenText } from './lexer.ts';
-import { Assume, Constant, Dashes, Identifier, InstanceWord, keywordType, Local, ModuleEnd, Recursive, Theorem, UseOrHide, VariableWord } from './tokens.ts';
+import {
+  Assume,
+  Constant,
+  Dashes,
+  Identifier,
+  InstanceWord,
+  keywordType,
+  Local,
+  ModuleEnd,
+  Recursive,
+  Theorem,
+  UseOrHide,
+  VariableWord,
+} from './tokens.ts';
 
 /** Unwinds to a rule that can recover. It never escapes this folder. */
 export class SyntaxFailure extends Error {
@@ -20,6 +46,7 @@ export class SyntaxFailure extends Error {
   }
 }
 
+/** The tokens that begin a unit of a module, or end the module. */
 const unitStarts: ReadonlySet<TokenType> = new Set([
   Constant,
   VariableWord,
@@ -48,9 +75,11 @@ export class Cursor {
   readonly broken: Span[] = [];
   /** Index of the next token. */
   position = 0;
-  /** The number of tokens consumed and operators reduced, as a measure of work. */
+  /** The number of tokens consumed and operators reduced. Tests use it to check that parsing takes linear time. */
   steps = 0;
+  /** The bullets of the open junction lists, outermost first. Their columns increase. */
   protected bullets: Bullet[] = [];
+  /** The open brackets, outermost first. */
   protected brackets: Token[] = [];
 
   constructor(text: TokenText, diagnostics: Diagnostic[]) {
@@ -93,12 +122,14 @@ export class Cursor {
     return this.fail(`Expected ${type.LABEL ?? type.name}${purpose === undefined ? '' : ` ${purpose}`}`);
   }
 
+  /** Consumes an opening bracket, and remembers it for the message of `close`. */
   open(type: TokenType): Token {
     const token = this.expect(type);
     this.brackets.push(token);
     return token;
   }
 
+  /** Consumes the closing bracket. If it is missing, the error also points at the opening one. */
   close(type: TokenType, purpose?: string): Token {
     const opened = this.brackets[this.brackets.length - 1];
     if (!this.at(type) && opened !== undefined) {
@@ -149,6 +180,7 @@ export class Cursor {
     throw new SyntaxFailure(this.unexpected(expected, related));
   }
 
+  /** Builds the diagnostic for the next token, which does not fit. It sees tokens that the column rule hides. */
   unexpected(expected: string, related: readonly RelatedSpan[] = []): Diagnostic {
     const actual = this.text.tokens[this.position];
     if (actual === undefined) return this.atEnd(`${expected}, but the text ends here.`, related);
@@ -167,7 +199,7 @@ export class Cursor {
       );
     }
     const before = this.text.tokens[this.position - 1];
-    // Report something missing at the end of its line, not at the start of the next unit.
+    // If the next unit begins here, the previous line is incomplete. Point at the end of that line.
     if (before !== undefined && actual.firstOnLine && this.startsUnit(actual)) {
       const place = tokenSpan(this.source, before);
       return errorAt('MP103', place, `${expected} after this.`, {
@@ -183,7 +215,7 @@ export class Cursor {
     });
   }
 
-  /** True if a token starts something new, and cannot continue an expression. */
+  /** True if a token starts another unit or definition, and so cannot continue an expression. */
   protected startsUnit(token: Token): boolean {
     return unitStarts.has(token.tokenType) || startsDefinition(this.text, token.index);
   }

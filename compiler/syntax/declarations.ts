@@ -1,3 +1,4 @@
+/** Small helpers that look up or build declarations, for the later phases. */
 import type { Span } from '../source/index.ts';
 import type { InstanceDeclaration, MappingClause } from './algorithms.ts';
 import type { Expression, Name, OperatorDefinition } from './expressions.ts';

@@ -1,3 +1,12 @@
+/**
+ * TLA+ has no terminator after a definition. Only lookahead can tell where the next one begins:
+ *
+ *     A == x +
+ *     F(a, b) == 1      `F(a, b)` is no operand, because `==` follows its parentheses
+ *
+ * The parsers use this test to end a LET's list, to place an error, and to resume after one. The brackets of a text are
+ * matched once, so each test takes constant time.
+ */
 import { tokenMatcher } from './chevrotain.ts';
 import type { TokenType } from './chevrotain.ts';
 import type { TokenText } from './lexer.ts';

@@ -1,6 +1,21 @@
+/**
+ * Definitions and instances (Specifying Systems, section 17.3). Modules, LET and an algorithm's `define` section all
+ * use these rules.
+ *
+ * A syntax error in a body must not lose the definition's name, or each use would be reported as unknown too. So the
+ * caller may pass a `BodyRecovery`, and the definition survives with an error node as its body.
+ */
 import { BinderRules } from './binder-rules.ts';
 import { commentBefore } from './comments.ts';
-import type { Definition, Expression, Name, OperatorDefinition, OperatorParameter, RecursiveDeclaration, Substitution } from './expressions.ts';
+import type {
+  Definition,
+  Expression,
+  Name,
+  OperatorDefinition,
+  OperatorParameter,
+  RecursiveDeclaration,
+  Substitution,
+} from './expressions.ts';
 import { tokenSpan } from './lexer.ts';
 import type { InstanceUnit } from './modules.ts';
 import { infixOperators, postfixOperators } from './operators.ts';
@@ -19,10 +34,9 @@ interface Head {
   readonly comment: string | undefined;
 }
 
-/** `start` is the offset of the body. */
+/** Reports the failure, skips the rest of the body and returns a placeholder. `start` is the offset of the body. */
 export type BodyRecovery = (failure: unknown, start: number) => Expression;
 
-/** Definitions, in modules and in LET (Specifying Systems, section 17.3). */
 export abstract class DefinitionRules extends BinderRules {
   atDefinition(): boolean {
     return this.atName() || this.at(t.Recursive) || this.peek().image === '-.';

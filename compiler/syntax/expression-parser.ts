@@ -1,3 +1,18 @@
+/**
+ * Parses operators by their precedence ranges, and junction lists by their columns. Neither fits an LL(k) grammar, so
+ * this parser is written by hand. expression-rules.ts shows the classes that it extends.
+ *
+ * `expression` is the shunting-yard algorithm, with one stack of operands and one of pending operators. Before an
+ * operator is pushed, those that bind tighter are reduced. For `a * b + c`:
+ *
+ *     read       operands       operators
+ *     a * b      a, b           *
+ *     +          (a * b)        +
+ *     c          (a * b), c     +
+ *
+ * If two ranges overlap, it reports MP104, groups to the left and continues. After any other error in a junction list,
+ * it tries to resume at the next bullet. Otherwise it throws a `SyntaxFailure`, and the caller recovers.
+ */
 import { errorAt } from '../diagnostics/index.ts';
 import { spanning, spanText } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
@@ -22,7 +37,7 @@ interface PendingOperator extends PrecedenceRange {
   readonly prefix: boolean;
   readonly associative: boolean;
   readonly span: Span;
-  /** The instance an operator comes from: `M!` of `a M!+ b`. */
+  /** The instance that the operator belongs to: `M!` in `a M!+ b`. */
   readonly steps?: Application['steps'] | undefined;
 }
 
@@ -32,12 +47,11 @@ interface PendingOperator extends PrecedenceRange {
  */
 export const expressionDepthLimit = 10_000;
 
-/** Parses operands, operators by their precedence ranges, and junction lists by their columns. */
 export class ExpressionParser extends DefinitionRules {
-  /** True while parsing an algorithm. */
+  /** True in an algorithm, where `:=` and `||` end an expression. */
   inStatement = false;
 
-  /** The factors of products that may still gain another factor. */
+  /** The factors of each product `A \X B`, as a list that a further factor can be appended to. */
   private readonly productFactors = new WeakMap<Expression, Expression[]>();
 
   /** Runs one rule from the current position. On failure, the position stays at the error. */
@@ -51,12 +65,17 @@ export class ExpressionParser extends DefinitionRules {
     this.depth += 1;
     const operators: PendingOperator[] = [];
     const operands: Expression[] = [];
+    // An upper bound for the height of the tree that this call builds.
     let height = 0;
     let steps: PendingOperator['steps'];
     do {
       height = this.prefixes(operators, height);
       let operand = this.leaf() ?? (yield* call(this.operand()));
-      for (let minus = this.instanceMinusOf(operand); minus !== undefined; minus = this.instanceMinusOf(operand)) {
+      for (
+        let minus = this.instanceMinusOf(operand);
+        minus !== undefined;
+        minus = this.instanceMinusOf(operand)
+      ) {
         this.pushPrefix(operators, minus.pending);
         height = this.deepen(height);
         if (minus.operand === undefined) height = this.prefixes(operators, height);
@@ -103,7 +122,7 @@ export class ExpressionParser extends DefinitionRules {
 
   private pushPrefix(operators: PendingOperator[], pending: PendingOperator): void {
     const before = operators.at(-1);
-    // Minus could be infix as well, so an infix operator before it that only binds tighter would take its left operand: `2 ^ -1`.
+    // Minus is also an infix operator. After a tighter infix operator, as in `2 ^ -1`, it needs parentheses.
     const minusAfterInfix = pending.operator === '-.' && before !== undefined && !before.prefix;
     if (minusAfterInfix && before.low > pending.high) this.reportConflict(before, pending);
     operators.push(pending);
@@ -131,6 +150,7 @@ export class ExpressionParser extends DefinitionRules {
     };
   }
 
+  /** A cheap test that saves starting the generator `suffixes` after most operands. */
   private mayBeAtSuffix(): boolean {
     const { tokenType, image } = this.peek();
     if (tokenType === t.OperatorToken) return postfixOperators.has(canonicalSpelling(image));
@@ -176,7 +196,11 @@ export class ExpressionParser extends DefinitionRules {
   }
 
   /** Consumes an infix operator, if one continues this expression. */
-  private infix(operators: PendingOperator[], operands: Expression[], steps: PendingOperator['steps']): boolean {
+  private infix(
+    operators: PendingOperator[],
+    operands: Expression[],
+    steps: PendingOperator['steps'],
+  ): boolean {
     const token = this.peek();
     const operator = infixOperators.get(canonicalSpelling(token.image));
     if (operator === undefined || token.tokenType === t.StringText) return false;
@@ -223,6 +247,7 @@ export class ExpressionParser extends DefinitionRules {
     );
   }
 
+  /** Applies the topmost operator to the topmost operands. */
   private reduce(operators: PendingOperator[], operands: Expression[]): void {
     const pending = operators.pop();
     const right = operands.pop();
@@ -255,7 +280,7 @@ export class ExpressionParser extends DefinitionRules {
     }
   }
 
-  /** Parses an operand of one token, if one follows. Most operands are such, and need no generator. */
+  /** Parses an operand of one token, if one follows. Most operands are that simple, and need no generator. */
   private leaf(): Expression | undefined {
     const token = this.peek();
     switch (token.tokenType) {
@@ -334,6 +359,7 @@ export class ExpressionParser extends DefinitionRules {
     }
   }
 
+  /** The lenient parser in fragments.ts overrides this. */
   protected missingOperand(): Expression {
     return this.fail('Expected an expression');
   }

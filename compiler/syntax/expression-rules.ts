@@ -1,7 +1,26 @@
+/**
+ * The rules for names, bounds, arguments and parameters, which many kinds of expression share.
+ *
+ * The expression parser is one object, because its rules call each other and share one position. It is split into a
+ * chain of classes only to keep the files short:
+ *
+ *     Cursor <- ExpressionRules <- BracketRules <- BinderRules <- DefinitionRules <- ExpressionParser
+ *
+ * A rule that is defined further down the chain is declared abstract here.
+ */
 import { spanning } from '../source/index.ts';
 import type { TokenType } from './chevrotain.ts';
 import { Cursor } from './cursor.ts';
-import type { Argument, Bound, Definition, Expression, InstanceStep, Name, OperatorParameter, Pattern } from './expressions.ts';
+import type {
+  Argument,
+  Bound,
+  Definition,
+  Expression,
+  InstanceStep,
+  Name,
+  OperatorParameter,
+  Pattern,
+} from './expressions.ts';
 import { tokenSpan } from './lexer.ts';
 import { canonicalSpelling, prefixOperators } from './operators.ts';
 import { closers, openers, operatorAt } from './token-classes.ts';
@@ -24,7 +43,6 @@ export function asBareName(expression: Argument): Name | undefined {
   return expression.steps.length === 0 && expression.args.length === 0 ? expression.name : undefined;
 }
 
-/** Rules for names, bounds and arguments, which all kinds of expression share. */
 export abstract class ExpressionRules extends Cursor {
   abstract expression(): Rule<Expression>;
   abstract definition(): Rule<Definition>;
@@ -35,7 +53,7 @@ export abstract class ExpressionRules extends Cursor {
     return list;
   }
 
-  /** `x, y \in S, <<a, b>> \in T`; `first` are patterns that have been read already. */
+  /** `x, y \in S, <<a, b>> \in T`. `first` has the patterns that the caller has already parsed. */
   *bounds(first: Pattern[] = []): Rule<Bound[]> {
     const bounds: Bound[] = [];
     let patterns = first.length > 0 ? first : [this.pattern()];
@@ -150,6 +168,7 @@ export abstract class ExpressionRules extends Cursor {
     }
   }
 
+  /** Looks ahead over `M!` or `M(a)!N!`, and tests whether one of the operators follows. */
   private leadsToOperator(operators: ReadonlyMap<string, unknown>): boolean {
     let ahead = 0;
     let steps = 0;
@@ -183,6 +202,7 @@ export abstract class ExpressionRules extends Cursor {
     return { ...this.nameOf(this.advance()), text: canonicalSpelling(token.image) };
   }
 
+  /** Builds the application, unless `::` shows that the name was a label. */
   private *finishNamed(
     start: number,
     steps: readonly InstanceStep[],

@@ -1,3 +1,15 @@
+/**
+ * The syntax tree of TLA+ expressions and definitions. They share a file because each contains the other: a definition
+ * has a body, and a LET has definitions.
+ *
+ *     f[x] + 1    infix `+`
+ *                   left:  functionApplication(function: application `f`, args: [application `x`])
+ *                   right: number 1
+ *
+ * A name is an `application`, even without arguments. Only the resolver knows what it denotes.
+ *
+ * `parse --json` prints these nodes, so their kinds and fields are a released format.
+ */
 import type { Span } from '../source/index.ts';
 import type { Node } from './node.ts';
 
@@ -42,8 +54,10 @@ export interface BuiltinSet extends Node<'builtinSet'> {
 }
 
 /**
- * One step `M!` or `M(a, b)!` before a name. In the name of a subexpression (TLA+2, section 6) a step or the name at the end may also be a
- * selector: its text is then a numeral, `<<`, `>>`, `:`, `@`, or empty with the arguments of `!(a, b)`.
+ * One step `M!` or `M(a, b)!` before a name.
+ *
+ * In the name of a subexpression (TLA+2, section 6), a step or the final name may also be a selector. Its text is then
+ * a numeral, `<<`, `>>`, `:` or `@`. For `!(a, b)`, the text is empty and the step has those arguments.
  */
 export interface InstanceStep extends Node<'instanceStep'> {
   readonly name: Name;
@@ -60,7 +74,10 @@ export interface Application extends Node<'application'> {
   /** Set when an instance's operator is written in operator position, as in `a M!+ b`. Absent for `M!+(a, b)`. */
   readonly fixity?: 'infix' | 'prefix' | 'postfix';
 }
-/** An operator symbol given as an argument, such as `+` in `FoldSeq(+, 0, s)`; canonical spelling. May have instance steps (`M!+`). */
+/**
+ * An operator symbol that is passed as an argument, such as `+` in `FoldSeq(+, 0, s)`. `operator` is its canonical
+ * spelling. An instance's symbol, such as `M!+`, is an `Application` instead.
+ */
 export interface OperatorSymbol extends Node<'operatorSymbol'> {
   readonly operator: string;
 }
@@ -150,6 +167,7 @@ export interface RecordExpression extends Node<'record'> {
 export interface RecordSet extends Node<'recordSet'> {
   readonly fields: readonly RecordField[];
 }
+/** `.name` or `[a, b]`, in an EXCEPT or in the target of an assignment. */
 export type PathStep =
   | (Node<'fieldStep'> & { readonly name: Name })
   | (Node<'indexStep'> & { readonly args: readonly Expression[] });
@@ -169,7 +187,10 @@ export interface FieldAccess extends Node<'fieldAccess'> {
   readonly record: Expression;
   readonly field: Name;
 }
-/** `\A x \in S : P`, `\E`, and unbounded `\A x, y : P` (then `bounds` is empty and `names` is not), temporal `\AA`, `\EE`. */
+/**
+ * `\A x \in S : P`, `\E`, or their temporal forms `\AA` and `\EE`. Exactly one of `bounds` and `names` is empty: the
+ * unbounded `\A x, y : P` has `names`.
+ */
 export interface Quantifier extends Node<'quantifier'> {
   readonly quantifier: '\\A' | '\\E' | '\\AA' | '\\EE';
   readonly bounds: readonly Bound[];
@@ -269,12 +290,18 @@ export type Expression =
   | MacroArgument
   | ErrorExpression;
 
-/** A formal parameter of an operator: `x` (arity 0) or `Op(_, _)` (arity 2); a symbol parameter `_+_` has its canonical spelling as name. */
+/**
+ * A formal parameter of an operator: `x` has arity 0, and `Op(_, _)` has arity 2. The name of a symbol parameter such
+ * as `_+_` is its canonical spelling.
+ */
 export interface OperatorParameter extends Node<'operatorParameter'> {
   readonly name: Name;
   readonly arity: number;
 }
-/** `Op(a, b) == e`; infix, prefix and postfix definitions have the canonical operator symbol as name (`a (+) b == ...`: name `(+)`, prefix minus `-.`). */
+/**
+ * `Op(a, b) == e`. The name of an infix, prefix or postfix definition is the canonical symbol: `(+)` for
+ * `a (+) b == e`, and `-.` for prefix minus.
+ */
 export interface OperatorDefinition extends Node<'operatorDefinition'> {
   readonly local: boolean;
   readonly name: Name;
@@ -292,6 +319,7 @@ export interface FunctionDefinition extends Node<'functionDefinition'> {
   readonly body: Expression;
   readonly comment: string | undefined;
 }
+/** `a <- b` in the WITH of an instance. */
 export interface Substitution extends Node<'substitution'> {
   readonly name: Name;
   readonly value: Argument;

@@ -1,4 +1,13 @@
-/** The comment `\* @fair` above a statement. docs/language/fairness.md explains it. */
+/**
+ * Attaches the comment `\* @fair` to its statement. docs/language/fairness.md explains what it means.
+ *
+ *     \* @fair
+ *     either { ticks := 1 - ticks; } or { served := TRUE; }
+ *
+ * The grammar never sees comments. So each mark is filed under the token that follows it, and a statement *claims* the
+ * mark of its first token. A mark that nobody claims gets a warning. So does one at the end of a line of code, because
+ * its author probably meant that line and not the next.
+ */
 import { warningAt } from '../diagnostics/index.ts';
 import type { Diagnostic } from '../diagnostics/index.ts';
 import { firstWhere } from '../source/index.ts';
@@ -14,10 +23,11 @@ const mayPrecedeMark = /^(?!.*\b(?:either|or|with)\b)(?:.*(?:[:{]|:\s*[+-]|\b(?:
 
 /** The marks in the text of an algorithm that no statement has claimed yet. */
 export class FairMarks {
-  /** By the offset of the next token. */
+  /** The unclaimed marks, by the offset of the next token. */
   private readonly pending = new Map<number, Span>();
   /** The offsets of the tokens whose mark ends the line of other code. */
   private readonly trailing = new Set<number>();
+  /** The marks that were claimed although they end the line of other code. */
   private readonly misplaced = new Set<Span>();
 
   constructor({ source, comments, tokens }: TokenText) {
@@ -35,7 +45,7 @@ export class FairMarks {
     }
   }
 
-  /** True if a mark precedes the token at this offset. */
+  /** Returns true, and uses up the mark, if one precedes the token at this offset. */
   claim(offset: number): boolean {
     const span = this.pending.get(offset);
     if (span !== undefined && this.trailing.has(offset)) this.misplaced.add(span);

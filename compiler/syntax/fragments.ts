@@ -1,3 +1,10 @@
+/**
+ * An editor needs names and completions in the very text that the user is typing, which rarely parses. This file reads
+ * the text that the parsers skipped as unfinished expressions. `\A x \in S : f[x` becomes a quantifier, so the editor
+ * knows that x is bound.
+ *
+ * The fragments never reach a spec's tree, and cause no diagnostics.
+ */
 import type { Span } from '../source/index.ts';
 import type { TokenType } from './chevrotain.ts';
 import { SyntaxFailure } from './cursor.ts';
@@ -8,7 +15,7 @@ import type { Token } from './lexer.ts';
 import * as t from './tokens.ts';
 import type { Vocabulary } from './tokens.ts';
 
-/** Supposes that missing syntax is there. `\A x \in S : f[x` becomes a quantifier, which binds x. */
+/** Pretends that missing tokens, names and operands are there. */
 class LenientParser extends ExpressionParser {
   override expect(type: TokenType): Token {
     return this.accept(type) ?? this.peek();
@@ -59,7 +66,8 @@ export function fragmentsIn({ source, start, end }: Span, vocabulary: Vocabulary
       if (parser.position > first) fragments.push(fragment);
     } catch (failure) {
       if (!(failure instanceof SyntaxFailure)) throw failure;
-      // No supposition helps, as in `[x`. The inner parts may still be expressions.
+      // No missing token explains the text, as in `[x`. Its inner parts may still be expressions, so retry from the
+      // next token. Text that is nested too deeply is not retried.
       if (failure.diagnostic.code !== 'MP109') parser.position = first;
     }
   }

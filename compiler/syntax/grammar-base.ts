@@ -1,8 +1,27 @@
+/**
+ * Connects chevrotain, which parses algorithms, with the hand-written parser of the expressions inside them. Both read
+ * the same tokens, and `read` passes the position back and forth.
+ *
+ * The grammar is one object, split into a chain of classes:
+ *
+ *     GrammarBase <- StatementRecovery <- SimpleStatementGrammar <- StatementGrammar <- AlgorithmGrammar
+ *
+ * chevrotain learns a grammar by running each rule once with dummy tokens, while `RECORDING_PHASE` is true. A rule must
+ * then do nothing but call chevrotain's own methods. So a hand-written part declares only its first tokens in that
+ * phase. Within one rule, repeated calls need distinct numbers, as in `SUBRULE` and `SUBRULE2`.
+ *
+ * chevrotain's own error recovery is off. A rule fails by throwing, and a caller that can resume uses `tryRule`.
+ */
 import { errorAt, warningAt } from '../diagnostics/index.ts';
 import type { Diagnostic, DiagnosticDetails, Fix, RelatedSpan } from '../diagnostics/index.ts';
 import { Source } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
-import { EmbeddedActionsParser, isRecognitionException, LLkLookaheadStrategy, tokenMatcher } from './chevrotain.ts';
+import {
+  EmbeddedActionsParser,
+  isRecognitionException,
+  LLkLookaheadStrategy,
+  tokenMatcher,
+} from './chevrotain.ts';
 import type { ILookaheadStrategy, IParserErrorMessageProvider, IToken, TokenType } from './chevrotain.ts';
 import { SyntaxFailure } from './cursor.ts';
 import { ExpressionParser } from './expression-parser.ts';
@@ -20,7 +39,7 @@ const messages: IParserErrorMessageProvider = {
   buildEarlyExitMessage: ({ ruleName }) => `Expected ${choices[ruleName] ?? ruleName}`,
 };
 
-/** A user-facing description of each rule that has alternatives. */
+/** By rule name, the text for "Expected ..." when no alternative of that rule fits. */
 const choices: Readonly<Record<string, string>> = {
   label: '`+` or `-`',
   statement: 'a statement',
@@ -52,10 +71,6 @@ function onDemand<A extends unknown[], R>(build: () => (...args: A) => R): (...a
   };
 }
 
-/**
- * The base of the grammars. It delegates to the expression parser and recovers from errors. A rule fails by throwing,
- * and a caller that can recover catches that with `attempt`.
- */
 export abstract class GrammarBase extends EmbeddedActionsParser {
   protected text: TokenText;
   protected expressions: ExpressionParser;
@@ -63,7 +78,7 @@ export abstract class GrammarBase extends EmbeddedActionsParser {
   protected fairMarks = new FairMarks(emptyText);
   /** True for plain PlusCal, where pcal.trans is stricter than this parser. */
   protected isPlainPlusCal = false;
-  /** A failure at this token follows from an earlier one and is not reported. */
+  /** The index of the token at the last error. Another failure there is a consequence, and is not reported. */
   private lastErrorPosition = -1;
   /** The offset at which the current section starts. */
   protected sectionStart = 0;
@@ -104,10 +119,12 @@ export abstract class GrammarBase extends EmbeddedActionsParser {
     return this.text.tokens[this.position + distance] ?? this.text.endToken;
   }
 
+  /** True if the token `distance` positions after the next one has this type or category. */
   protected at(type: TokenType, distance = 0): boolean {
     return tokenMatcher(this.LA(1 + distance), type);
   }
 
+  /** Skips forward to the token with this index. */
   protected moveTo(position: number): void {
     while (this.position < position && !this.at(EOF)) this.SKIP_TOKEN();
   }
@@ -170,8 +187,8 @@ export abstract class GrammarBase extends EmbeddedActionsParser {
   protected abstract skipDefinition(column: number): void;
 
   /**
-   * Runs a rule. On failure it reports the error, calls `resync` and returns the result of `otherwise`. In a loop, it
-   * must advance.
+   * Runs a rule. If it fails, this reports the error, calls `resync` to skip the faulty text, and returns the result of
+   * `otherwise`. With `mustAdvance`, it skips at least one token, so that a loop around it ends.
    */
   protected tryRule<T>(
     rule: () => T,
@@ -204,7 +221,7 @@ export abstract class GrammarBase extends EmbeddedActionsParser {
     this.reportHere(() => this.unexpected(expected, related));
   }
 
-  /** Warns about syntax that this parser accepts and pcal.trans rejects. */
+  /** Warns about syntax that this parser accepts and pcal.trans rejects. It does nothing in Modular PlusCal. */
   protected warnOfTranslator(at: Token | Span, message: string, hint: string, fix?: Fix): void {
     const span = 'image' in at ? this.name(at).span : at;
     if (this.isPlainPlusCal) this.diagnostics.push(warningAt('MP908', span, message, { hint, fix }));
@@ -226,14 +243,18 @@ export abstract class GrammarBase extends EmbeddedActionsParser {
     return this.diagnostics.some(isHere) || this.text.diagnostics.some(isHere);
   }
 
-  /** Like `lacks`, for a token that closes a block. */
+  /** Like `reportIfMissing`, for a token that closes a block. After an earlier error in the section it is silent. */
   protected reportIfCloserMissing(type: TokenType, opened?: IToken): boolean {
-    return !this.RECORDING_PHASE && !this.at(type) && (this.hasErrorInSection || this.reportIfMissing(type, opened));
+    return (
+      !this.RECORDING_PHASE &&
+      !this.at(type) &&
+      (this.hasErrorInSection || this.reportIfMissing(type, opened))
+    );
   }
 
   /**
-   * True if a required token is missing. It reports that, so the rule can continue as if the token were there. `opened`
-   * is the bracket that it would close.
+   * Reports a missing token and returns true, so that the rule can continue as if the token were there. `opened` is the
+   * bracket that it would close.
    */
   protected reportIfMissing(type: TokenType, opened?: IToken): boolean {
     if (this.RECORDING_PHASE || this.at(type)) return false;
@@ -271,6 +292,7 @@ export abstract class GrammarBase extends EmbeddedActionsParser {
 /** A definition begins with a name, with RECURSIVE or with `-.`. */
 const definitionStarts = [Identifier, Recursive, OperatorToken];
 
+/** The parser is built before it has a text, and records its grammar with this one. */
 const noSource = new Source('', '');
 const emptyText: TokenText = {
   source: noSource,

@@ -1,3 +1,8 @@
+/**
+ * "Expected X, but found Y" rarely tells a beginner what to do. These functions guess the mistake from the tokens
+ * around the error, such as a keyword in lower case, or a reserved word that is used as a name. Both parsers use them.
+ * A wrong guess affects only the hint and its fix.
+ */
 import { changeTo, closest } from '../diagnostics/index.ts';
 import type { DiagnosticDetails } from '../diagnostics/index.ts';
 import type { Source, Span } from '../source/index.ts';
@@ -7,7 +12,11 @@ import type { Token } from './lexer.ts';
 import { Identifier, keywordType, moduleSpellings } from './tokens.ts';
 
 /** Guesses the user's intent from an unexpected token and the one before it. */
-export function expressionHint(source: Source, before: Token | undefined, actual: Token | undefined): DiagnosticDetails {
+export function expressionHint(
+  source: Source,
+  before: Token | undefined,
+  actual: Token | undefined,
+): DiagnosticDetails {
   const foreign = actual === undefined ? undefined : foreignSyntaxHints[actual.image];
   if (foreign !== undefined) return { hint: foreign };
   const joined = joinedSymbolHint(before, actual);
@@ -24,6 +33,7 @@ export function expressionHint(source: Source, before: Token | undefined, actual
   return {};
 }
 
+/** Suggests the keyword `meant`, with a fix. */
 export function keywordHint(meant: string, misspelt: Span): DiagnosticDetails {
   return { hint: `Did you mean \`${meant}\`?`, fix: changeTo(meant, misspelt) };
 }

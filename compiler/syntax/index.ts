@@ -1,7 +1,6 @@
 /**
- * Parses TLA+ modules, PlusCal and Modular PlusCal into syntax trees. It never resolves names. The node types are in
- * expressions.ts, modules.ts and algorithms.ts. Add tokens to tokens.ts, operators to operators.ts, expression syntax
- * to a *-rules.ts file, and statements to a *-grammar.ts file.
+ * Parses TLA+ modules, PlusCal and Modular PlusCal into syntax trees. It never resolves names. README.md has the
+ * reading order, and says where to add syntax.
  */
 export type * from './algorithms.ts';
 export type * from './expressions.ts';
@@ -29,8 +28,13 @@ export {
 } from './inner-statements.ts';
 export { numberLiteral } from './literals.ts';
 export { byName, mappingAt, plainDefinition } from './declarations.ts';
-export { canonicalSpelling, infixOperators, postfixOperators, prefixOperators } from './operators.ts';
-export { symbolSpellings } from './operators.ts';
+export {
+  canonicalSpelling,
+  infixOperators,
+  postfixOperators,
+  prefixOperators,
+  symbolSpellings,
+} from './operators.ts';
 export { fragmentsIn } from './fragments.ts';
 export { keywordType, moduleSpellings, statementSpellings } from './tokens.ts';
 export { fairnessOf, optionValue } from './translation-options.ts';

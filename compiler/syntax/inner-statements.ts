@@ -1,3 +1,7 @@
+/**
+ * Reads and rebuilds the statements inside a statement. With these helpers, a pass need not know which kinds of
+ * statement have branches or a body.
+ */
 import type { Statement } from './algorithms.ts';
 
 /** The statements directly inside a statement, in source order. */

@@ -1,3 +1,12 @@
+/**
+ * The second half of lexing: turns the scanner's pieces into tokens that both parsers can read.
+ *
+ * TLA+ is sensitive to layout, so each token records its column and whether it begins its line. Comments are kept in a
+ * list of their own, because algorithms, annotations and `@fair` live in them.
+ *
+ * The lexer never stops at an error. It reports it and, if possible, continues with the token that was probably meant.
+ * `\foral` becomes `\forall`, for example, so the parser adds no second error.
+ */
 import type { IToken, TokenType } from '@chevrotain/types';
 import { closest, errorAt } from '../diagnostics/index.ts';
 import type { Diagnostic } from '../diagnostics/index.ts';
@@ -6,26 +15,47 @@ import { tokenMatcher } from './chevrotain.ts';
 import { symbolSpellings } from './operators.ts';
 import { Scanner } from './scanner.ts';
 import type { TextKind } from './scanner.ts';
-import { Dashes, DecimalNumber, EOF, FairnessPrefix, Identifier, InvalidText, keywordType, ModuleEnd, moduleSpellings, OperatorToken, SpecialVariable, statementSpellings, StringText, symbolType, Underscore, WholeNumber } from './tokens.ts';
+import {
+  Dashes,
+  DecimalNumber,
+  EOF,
+  FairnessPrefix,
+  Identifier,
+  InvalidText,
+  keywordType,
+  ModuleEnd,
+  moduleSpellings,
+  OperatorToken,
+  SpecialVariable,
+  statementSpellings,
+  StringText,
+  symbolType,
+  Underscore,
+  WholeNumber,
+} from './tokens.ts';
 import type { Vocabulary } from './tokens.ts';
 
-/** A token with its position. `column` delimits junction lists, and assumes tab stops of eight. */
+/** A token with its position. */
 export interface Token extends IToken {
   /** Its index in the token stream. */
   index: number;
   endOffset: number;
-  /** Counts from 1. The end token has 0, which is left of every bullet. */
+  /** Delimits junction lists. Counts from 1, with tab stops of eight. The end token has 0, left of every bullet. */
   column: number;
   firstOnLine: boolean;
 }
 
+/** A comment's offsets, including its delimiters. */
 export interface Comment {
   readonly start: number;
   readonly end: number;
+  /** True for `(* ... *)`, and false for `\*`. */
   readonly block: boolean;
+  /** False for a block comment that runs to the end of the text. */
   readonly closed: boolean;
 }
 
+/** The result of lexing. `tokens[i].index` is `i`, and both lists are in source order. */
 export interface TokenText {
   readonly source: Source;
   readonly tokens: readonly Token[];
@@ -74,7 +104,10 @@ export function readTokens(source: Source, range: TextRange, vocabulary: Vocabul
   return { source, tokens, comments, endToken: newToken('', range.end, tokens.length), diagnostics };
 }
 
-/** All tokens have one shape, which keeps the parser's loads fast. They begin with the fields of the end token. */
+/**
+ * All tokens have the same fields in the same order, so V8 gives them one hidden class and reads them quickly. A new
+ * token has the type and column of the end token, until the caller sets them.
+ */
 function newToken(image: string, startOffset: number, index: number): Token {
   const endOffset = startOffset + image.length;
   const tokenTypeIdx = EOF.tokenTypeIdx ?? 0;
@@ -201,6 +234,7 @@ class LineReader {
     this.line = source.positionAt(start).line - 1;
   }
 
+  /** Sets the token's `column` and `firstOnLine`. */
   place(token: Token): void {
     const offset = token.startOffset;
     while ((this.starts[this.line + 1] ?? Infinity) <= offset) this.line += 1;

@@ -1,3 +1,4 @@
+/** Computes the values of number and string literals from their text. */
 import type { Span } from '../source/index.ts';
 import type { NumberLiteral } from './expressions.ts';
 

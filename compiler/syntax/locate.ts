@@ -1,3 +1,15 @@
+/**
+ * Finds where modules and algorithms begin, before anything is parsed.
+ *
+ * TLA+ ignores the text around a module, and an algorithm hides in a comment. Comments also hold prose, so the keyword
+ * alone proves nothing:
+ *
+ *     (* --algorithm Lock { ... } *)          an algorithm
+ *     (* The --algorithm below is fair. *)    prose
+ *
+ * A start is *certain* if a name follows, and then something that can begin an algorithm. Failing that, a start is
+ * *possible* if a body seems to follow later. Parsing it then gives the user a syntax error instead of silence.
+ */
 import { errorAt, warningAt } from '../diagnostics/index.ts';
 import type { Diagnostic } from '../diagnostics/index.ts';
 import type { Source, Span } from '../source/index.ts';
@@ -18,6 +30,7 @@ export function laterModuleStart(text: string, name: string, offset: number): nu
   return undefined;
 }
 
+/** The place of an algorithm that has not been parsed yet. */
 export interface AlgorithmStart {
   readonly dialect: 'mpcal' | 'pluscal';
   readonly fair: boolean;
@@ -27,6 +40,7 @@ export interface AlgorithmStart {
   readonly bodyStart: number;
   /** The end of the comment's text. */
   readonly end: number;
+  /** From `--` to the end of the keyword. */
   readonly head: Span;
 }
 

@@ -1,4 +1,13 @@
-/** Finds comments that are meant as `@fair` or as an annotation, but stand where nothing reads them. */
+/**
+ * A slightly wrong annotation is an ordinary comment, so the user would believe in a type or in fairness that nothing
+ * checks. This file warns of the likely cases:
+ *
+ *     \* @values: Nat                names nothing
+ *     \* seats @values A.x: Nat      does not start its line
+ *     \* @Fair                       is misspelt
+ *
+ * The patterns are cautious, because prose may mention these tags too.
+ */
 import { warningAt } from '../diagnostics/index.ts';
 import type { Diagnostic } from '../diagnostics/index.ts';
 import { spanText, startsIn } from '../source/index.ts';

@@ -1,3 +1,12 @@
+/**
+ * Parses the units of a module (Specifying Systems, section 17.5). Expressions and definitions are left to the
+ * expression parser.
+ *
+ * One mistake should cost one unit, and not the rest of the file. After an error, the parser skips to the next line
+ * that starts like a unit and is indented no further than the faulty one.
+ *
+ * Proofs are skipped in the same way, without an error. Only the statement of a named theorem is kept.
+ */
 import type { Diagnostic } from '../diagnostics/index.ts';
 import type { Span } from '../source/index.ts';
 import type { Algorithm } from './algorithms.ts';
@@ -31,13 +40,15 @@ export interface PlacedAlgorithm {
 }
 
 /** A parsed module without its translation spans. `closed` is true if its `====` was found. */
-export type ModuleWithoutRegions = Omit<Module, 'translation' | 'pluscalTranslation'> & { readonly closed: boolean };
+export type ModuleWithoutRegions = Omit<Module, 'translation' | 'pluscalTranslation'> & {
+  readonly closed: boolean;
+};
 
-/** Reads the units of a module (Specifying Systems, section 17.5). */
 export class ModuleParser {
   private readonly text: TokenText;
   private readonly parser: ExpressionParser;
   private readonly diagnostics: Diagnostic[];
+  /** Undefined once it has been placed among the units. */
   private algorithm: PlacedAlgorithm | undefined;
 
   constructor(text: TokenText, diagnostics: Diagnostic[], algorithm: PlacedAlgorithm | undefined) {
@@ -94,6 +105,7 @@ export class ModuleParser {
     return this.parser.at(t.ModuleEnd) || this.text.tokens[this.parser.position] === undefined;
   }
 
+  /** Adds the algorithm to the units, if it belongs before this offset. */
   private placeAlgorithm(units: Unit[], offset: number): void {
     if (this.algorithm === undefined || this.algorithm.start >= offset) return;
     const { algorithm } = this.algorithm;
@@ -194,7 +206,9 @@ export class ModuleParser {
     const start = parser.position + 1;
     this.skipUnit(first);
     const theorem =
-      name === undefined ? undefined : { name, body: parseTheoremStatement(this.text, start, parser.position) };
+      name === undefined
+        ? undefined
+        : { name, body: parseTheoremStatement(this.text, start, parser.position) };
     units.push({ kind: 'skipped', theorem, span: parser.spanFrom(first.startOffset) });
   }
 

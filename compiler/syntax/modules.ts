@@ -1,3 +1,7 @@
+/**
+ * The syntax tree of a TLA+ module: a list of *units*, such as declarations, definitions and the algorithm. Definitions
+ * are in expressions.ts. `parse --json` prints these nodes, so their kinds and fields are a released format.
+ */
 import type { Span } from '../source/index.ts';
 import type { Algorithm } from './algorithms.ts';
 import type { Definition, Expression, Name, OperatorParameter, Substitution } from './expressions.ts';
@@ -56,5 +60,6 @@ export interface Module extends Node<'module'> {
   readonly units: readonly Unit[];
   /** The text between the translation markers, if present, excluding the marker lines. */
   readonly translation: Span | undefined;
+  /** The same for the markers BEGIN and END PLUSCAL TRANSLATION, which hold the PlusCal form of an MPCal block. */
   readonly pluscalTranslation: Span | undefined;
 }

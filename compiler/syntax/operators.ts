@@ -1,7 +1,16 @@
 /**
- * A precedence range from Specifying Systems, table 6. DOMAIN, SUBSET and UNION follow SANY. The tables below list each
- * operator under its canonical spelling.
+ * The spellings and precedence of TLA+'s operators.
+ *
+ * Many operators have several spellings, such as `<=`, `=<`, `\leq` and `≤`. Syntax trees hold only the *canonical*
+ * one, so later phases compare operators as strings.
+ *
+ * Precedence is a range, not a number. One operator binds tighter than another only if its whole range is higher:
+ *
+ *     a + b * c      `+` is 10-10 and `*` is 13-13, so this is a + (b * c)
+ *     a + b % c      `%` is 10-11, which overlaps, so this needs parentheses (MP104)
  */
+
+/** A range from Specifying Systems, table 6. Those of DOMAIN, SUBSET and UNION follow SANY. */
 export interface PrecedenceRange {
   readonly low: number;
   readonly high: number;
@@ -167,6 +176,7 @@ export function canonicalSpelling(image: string): string {
   return otherSpellings.get(image) ?? image;
 }
 
+/** The other spellings, by canonical spelling. */
 const variants = new Map<string, readonly string[]>();
 for (const [other, canonical] of otherSpellings)
   variants.set(canonical, [...(variants.get(canonical) ?? []), other]);

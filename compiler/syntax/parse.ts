@@ -1,3 +1,19 @@
+/**
+ * The parser's entry points. A `.tla` file holds up to three languages, which one pass cannot read:
+ *
+ *     ---- MODULE M ----
+ *     (* --algorithm A { ... } *)      to TLA+, a comment
+ *     \* BEGIN TRANSLATION
+ *     ...                              generated, and possibly stale
+ *     \* END TRANSLATION
+ *     ====
+ *
+ * So `moduleAt` blanks out the translation, and lexes the rest as TLA+. It finds the algorithm among the comments, and
+ * lexes that again with PlusCal's keywords. The algorithm then becomes a unit of the module, in place of its
+ * translation.
+ *
+ * Bad input never throws. Each function returns a tree, with error nodes where necessary, and diagnostics.
+ */
 import { errorAt, inSourceOrder } from '../diagnostics/index.ts';
 import type { Diagnostic, PhaseResult } from '../diagnostics/index.ts';
 import type { Source, Span } from '../source/index.ts';
@@ -58,7 +74,15 @@ export function parseModule(source: Source): ParsedModule {
     const hint = 'Start the module with the line `---- MODULE Name ----`.';
     const diagnostic = errorAt('MP106', span, `There is no module in ${source.name}.`, { hint });
     const name = { kind: 'name' as const, text: '', span };
-    const value: Module = { kind: 'module', name, extends: [], units: [], span, translation: undefined, pluscalTranslation: undefined };
+    const value: Module = {
+      kind: 'module',
+      name,
+      extends: [],
+      units: [],
+      span,
+      translation: undefined,
+      pluscalTranslation: undefined,
+    };
     return {
       value,
       diagnostics: [diagnostic],
@@ -88,7 +112,7 @@ function moduleAt(source: Source, start: number, translated = false): ParsedModu
   const regions = translationRegions(source, start, translated);
   const text = readTokens(source, { text: regions.text, start, end: regions.text.length }, 'module');
   const diagnostics: Diagnostic[] = [...regions.diagnostics];
-  /** Errors after the module are ignored, unless they are in its algorithm. */
+  /** Kept apart, because errors after the module's `====` are dropped, and the algorithm may stand there. */
   const algorithmDiagnostics: Diagnostic[] = [];
   const moduleEnd = endOfModule(text);
   const translation = startsBefore(regions.translation, moduleEnd) ? regions.translation : undefined;
@@ -96,9 +120,12 @@ function moduleAt(source: Source, start: number, translated = false): ParsedModu
   if (!translated) {
     const comments = text.comments.filter((comment) => comment.start < moduleEnd);
     const inside = findAlgorithm(source, regions.text, comments, diagnostics);
-    const begin = inside ?? algorithmAround(source, { start, end: moduleEnd }, translation, algorithmDiagnostics);
+    const begin =
+      inside ?? algorithmAround(source, { start, end: moduleEnd }, translation, algorithmDiagnostics);
     const lookalike =
-      begin === undefined && algorithmDiagnostics.length === 0 ? unrecognisedAlgorithm(source, start) : undefined;
+      begin === undefined && algorithmDiagnostics.length === 0
+        ? unrecognisedAlgorithm(source, start)
+        : undefined;
     if (lookalike !== undefined) algorithmDiagnostics.push(lookalike);
     // Without an algorithm, the text between the markers is part of the spec.
     if (begin === undefined && translation !== undefined) {
@@ -119,9 +146,10 @@ function moduleAt(source: Source, start: number, translated = false): ParsedModu
     ...[...diagnostics, ...text.diagnostics].filter(({ span }) => span.start < end),
     ...algorithmDiagnostics,
   ];
-  // These errors swallow or hide other text, so the rest of the module is unknown.
+  // An unclosed comment or string (MP102) or a faulty marker (MP107) hides other text, so nothing is certain.
   const hasHiddenText = relevant.some(({ code }) => code === 'MP102' || code === 'MP107');
-  // `pluscal` has replaced `EXTENDS Resources` by a copy that TLC can read. It is skipped, and means the module again.
+  // TLC has no module Resources, so `mpcal-ts pluscal` replaces `EXTENDS Resources` by a copy between markers. That
+  // copy is blanked out, and stands for the module again.
   const extended = [...module.extends];
   if (regions.resources !== undefined && startsBefore(regions.resources, end))
     extended.push({ kind: 'name', text: 'Resources', span: regions.resources });
@@ -139,11 +167,15 @@ function moduleAt(source: Source, start: number, translated = false): ParsedModu
     annotations: annotationsIn(value.span, comments, algorithm?.algorithm.span, (range) =>
       expressionIn(source, range),
     ),
-    diagnostics: [...withoutFollowOnErrors(relevant), ...misplacedAnnotations(value.span, comments, algorithm?.algorithm.span)],
+    diagnostics: [
+      ...withoutFollowOnErrors(relevant),
+      ...misplacedAnnotations(value.span, comments, algorithm?.algorithm.span),
+    ],
     broken: hasHiddenText ? [wholeOf(source)] : [...parser.broken, ...(algorithm?.broken ?? [])],
   };
 }
 
+/** False if there is no span. */
 function startsBefore(span: Span | undefined, end: number): boolean {
   return span !== undefined && span.start < end;
 }

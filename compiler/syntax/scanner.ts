@@ -1,3 +1,13 @@
+/**
+ * The first half of lexing: cuts text into pieces, such as words, symbols, comments and spaces. lexer.ts makes tokens
+ * of them.
+ *
+ * A table lists the patterns in order of priority. The scanner tries only those that can begin with the current
+ * character, and finds them when it first meets that character. It is therefore ready sooner than chevrotain's lexer,
+ * which analyses all patterns at start-up.
+ *
+ * The scanner knows no keywords, and reports no errors.
+ */
 import { backslashWordAt } from './backslash-words.ts';
 import { symbolSpellings } from './operators.ts';
 import { ExpressionStart, keywordType } from './tokens.ts';
@@ -9,12 +19,13 @@ interface Lexeme<Kind extends string = string> {
   readonly pattern: RegExp | ((text: string, start: number) => number);
 }
 
+/** The symbols as escaped patterns, longest first. Words and backslash words have lexemes of their own. */
 const symbols = symbolSpellings
   .filter((spelling) => !/^(?:\\[A-Za-z]+|[A-Z]+)$/.test(spelling))
   .sort((a, b) => b.length - a.length)
   .map((spelling) => spelling.replace(/[\\^$.*+?()[\]{}|/-]/g, '\\$&'));
 
-/** The first that matches wins. */
+/** In order of priority: the first that matches wins. */
 const lexemes = [
   { kind: 'space', first: /\s/, pattern: /\s+/y },
   { kind: 'fairness', first: /[WS]/, pattern: /[WS]F_/y },
@@ -42,7 +53,7 @@ const lexemes = [
 
 export type TextKind = (typeof lexemes)[number]['kind'] | 'invalid';
 
-/** The lexemes that can begin with each character that has been met. */
+/** By character code, the lexemes that can begin with that character. It is filled on demand. */
 const candidates = new Map<number, readonly Lexeme<TextKind>[]>();
 
 /** Splits text into tokens, comments and spaces. */
@@ -68,6 +79,7 @@ export class Scanner {
     return 'invalid';
   }
 
+  /** Returns the kind of the piece at `start` and sets `end`, or returns undefined if no lexeme matches. */
   private match(start: number): TextKind | undefined {
     const { text } = this;
     const code = text.charCodeAt(start);

@@ -1,10 +1,16 @@
+/**
+ * Our grammar takes an algorithm's sections in any order, but pcal.trans does not (PlusCal manual, appendix A). This
+ * file finds the sections that it would reject, so that the parser can warn of them.
+ */
 import type { TokenType } from './chevrotain.ts';
 import type { Token } from './lexer.ts';
 import * as t from './tokens.ts';
 
 interface Section {
+  /** Its place in the required order. */
   readonly index: number;
   readonly name: string;
+  /** True if the section may not be repeated. */
   readonly isSingle: boolean;
 }
 
@@ -23,7 +29,7 @@ const sections: ReadonlyMap<TokenType, Section> = new Map([
   [t.LeftBrace, body],
 ]);
 
-/** Checks the section order that pcal.trans requires (PlusCal manual, appendix A). */
+/** Follows the sections of one algorithm. */
 export class SectionOrder {
   private last: Section | undefined;
 

@@ -1,3 +1,10 @@
+/**
+ * The grammar of labels, and of statements that contain no others (PlusCal manual, sections 3.2 and 3.8). They are the
+ * same in both syntaxes. `ref` and `yield` belong to Modular PlusCal.
+ *
+ * The rule `statement` has already read any label. It passes that on, with the statement's `first` token for the span.
+ * grammar-base.ts explains chevrotain's conventions.
+ */
 import type { AssignmentTarget, CallArgument, Label, SingleAssignment, Statement } from './algorithms.ts';
 import type { IToken } from './chevrotain.ts';
 import type { Expression, Name, PathStep } from './expressions.ts';
@@ -5,7 +12,6 @@ import { recorded } from './grammar-base.ts';
 import { StatementRecovery } from './statement-recovery.ts';
 import * as t from './tokens.ts';
 
-/** Labels and simple statements (PlusCal manual, sections 3.2 and 3.8). `ref` and `yield` are Modular PlusCal. */
 export abstract class SimpleStatementGrammar extends StatementRecovery {
   /** `l:`, `l:+` or `l:-` */
   protected readonly label = this.RULE('label', (): Label => {
@@ -59,6 +65,7 @@ export abstract class SimpleStatementGrammar extends StatementRecovery {
     return { kind: 'singleAssignment', target, value, span: this.spanFrom(first) };
   });
 
+  /** `[i].f` after the variable of an assignment. */
   private readonly path = this.RULE('path', (): PathStep[] => {
     if (!this.RECORDING_PHASE) return this.read((parser) => parser.path());
     this.OPTION(() =>

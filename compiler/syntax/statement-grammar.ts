@@ -1,3 +1,15 @@
+/**
+ * The grammar of compound statements and sequences (PlusCal manual, appendix A), in both syntaxes:
+ *
+ *     while (x > 0) { x := x - 1 }              C syntax
+ *     while x > 0 do x := x - 1; end while      P syntax
+ *
+ * One token of lookahead cannot tell these apart, because a condition in P syntax may begin with a parenthesis too. But
+ * an algorithm has only one syntax, which is known at its start. So the rules branch on `isCSyntax`, and show
+ * chevrotain their alternatives only while it records the grammar (see grammar-base.ts).
+ *
+ * These rules use the call stack, so their nesting is limited.
+ */
 import { errorAt } from '../diagnostics/index.ts';
 import type { Label, Statement, WithBinding } from './algorithms.ts';
 import type { IToken, TokenType } from './chevrotain.ts';
@@ -18,7 +30,6 @@ interface Arm {
   readonly then: readonly Statement[];
 }
 
-/** PlusCal statements in both syntaxes (PlusCal manual, appendix A), with the Modular PlusCal additions. */
 export abstract class StatementGrammar extends SimpleStatementGrammar {
   private depth = 0;
 
@@ -29,6 +40,7 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
     try {
       const label = this.OPTION({ GATE: () => this.atLabel(), DEF: () => this.SUBRULE(this.label) });
       const args = { ARGS: [first, label] as [IToken, Label | undefined] };
+      // `@fair` may stand above the label, or between the label and its statement.
       const marks = [first, this.LA(1)].filter(({ startOffset }) => this.fairMarks.claim(startOffset));
       const statement = this.OR<Statement>([
         { GATE: () => this.at(t.LeftParenthesis, 1), ALT: () => this.SUBRULE(this.macroCall, args) },
@@ -65,7 +77,8 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
 
   /** `{ ... }` */
   protected readonly block = this.RULE('block', (isBody?: boolean): Statement[] => {
-    const opened = isBody === true && this.reportIfCloserMissing(t.LeftBrace) ? undefined : this.CONSUME(t.LeftBrace);
+    const opened =
+      isBody === true && this.reportIfCloserMissing(t.LeftBrace) ? undefined : this.CONSUME(t.LeftBrace);
     const body = this.SUBRULE(this.sequence, { ARGS: [isBody] });
     if (this.reportIfCloserMissing(t.RightBrace, opened)) return body;
     this.CONSUME(t.RightBrace);
@@ -109,7 +122,7 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
         if (isBody === true && this.skipStrayCloser()) continue;
         break;
       }
-      // In C syntax, these follow the `}` of a block whose `{` is lost.
+      // In C syntax, `else` and `or` appear here only after the `}` of a block whose `{` is missing.
       const isContinuation = this.at(t.ElseStatement) || this.at(t.OrWord);
       if (isContinuation && this.lacksOpeningBrace && this.hasErrorInSection) {
         this.SKIP_TOKEN();
@@ -205,7 +218,8 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
     const opened = this.reportIfMissing(t.LeftParenthesis) ? undefined : this.CONSUME(t.LeftParenthesis);
     const expression = this.SUBRULE(this.expression);
     // If `(` is missing, that has been reported, and `)` is optional.
-    const isClosed = opened === undefined ? this.at(t.RightParenthesis) : !this.reportIfMissing(t.RightParenthesis, opened);
+    const isClosed =
+      opened === undefined ? this.at(t.RightParenthesis) : !this.reportIfMissing(t.RightParenthesis, opened);
     if (isClosed) this.CONSUME(t.RightParenthesis);
     return expression;
   });
@@ -231,7 +245,7 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
     return { first, condition, then };
   });
 
-  /** `elsif` and `else if` are an `if` inside `else`. */
+  /** Nests the arms, of which there is at least one. `elsif` and `else if` become an `if` inside `else`. */
   private ifOf(
     arms: readonly Arm[],
     otherwise: readonly Statement[] | undefined,
@@ -303,7 +317,8 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
       this.CONSUME(t.WithStatementWord);
       const opened = this.OPTION(() => this.CONSUME(t.LeftParenthesis));
       const bindings = this.SUBRULE(this.bindings);
-      if (opened !== undefined && !this.reportIfMissing(t.RightParenthesis, opened)) this.CONSUME(t.RightParenthesis);
+      if (opened !== undefined && !this.reportIfMissing(t.RightParenthesis, opened))
+        this.CONSUME(t.RightParenthesis);
       this.checkParentheses('with', opened, bindings);
       const body = this.SUBRULE(this.withBody);
       return { kind: 'with', bindings, body, label, span: this.spanFrom(first) };
@@ -332,11 +347,12 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
   private readonly endOf = this.RULE('endOf', (word: TokenType): void => {
     // `end algorithm` and the like close an outer construct.
     if (!this.RECORDING_PHASE && this.at(t.EndWord) && outerWords.has(this.ahead(1).tokenType)) {
-      if (!this.hasErrorInSection) this.report(`Expected \`end ${(word.LABEL ?? word.name).replaceAll('`', '')}\``);
+      if (!this.hasErrorInSection)
+        this.report(`Expected \`end ${(word.LABEL ?? word.name).replaceAll('`', '')}\``);
       return;
     }
     if (this.reportIfCloserMissing(t.EndWord)) return;
-    // A statement on one line cannot have lost its start on another.
+    // If `end` shares a line with its statement, no earlier error explains a wrong keyword, so it is always reported.
     const { firstOnLine } = this.CONSUME(t.EndWord) as Token;
     const isWordMissing = firstOnLine ? this.reportIfCloserMissing(word) : this.reportIfMissing(word);
     if (!isWordMissing) this.consume(0, this.RECORDING_PHASE ? t.IfStatementWord : word);

@@ -1,3 +1,20 @@
+/**
+ * Lets the grammar of algorithms continue after a syntax error, so that one mistake gives one diagnostic.
+ *
+ * A faulty expression, statement or definition is skipped up to a token that must begin something else. Lost braces are
+ * harder, because the error shows far from its cause:
+ *
+ *     if (x > 0)        the `{` is missing
+ *       x := 0;
+ *     }                 this seems to close the body
+ *     y := 1;           but a statement follows, so the `}` is reported and skipped
+ *
+ * After an error, a body therefore extends to the next section, whatever its braces say. Further mismatches in that
+ * section are not reported.
+ *
+ * These are heuristics. They decide which errors are reported, but never make a faulty algorithm valid. The rules for
+ * semicolons are here too, because a missing one is the most common thing to recover from.
+ */
 import { closest, errorAt, insertAfter } from '../diagnostics/index.ts';
 import type { DiagnosticDetails } from '../diagnostics/index.ts';
 import { spanText } from '../source/index.ts';
@@ -55,13 +72,13 @@ export const outerWords: ReadonlySet<TokenType> = new Set([
   t.MacroWord,
   t.DefineWord,
 ]);
+/** The statements that may end in `}`. */
 const compound: ReadonlySet<Statement['kind']> = new Set(['block', 'if', 'while', 'with', 'either']);
 
-/** Error recovery in algorithms, and the rules for statement separators. */
 export abstract class StatementRecovery extends GrammarBase {
   /** C syntax (braces) or P syntax (`begin` and `end`). */
   protected isCSyntax = true;
-  /** The braces that are open in a body: its own, the algorithm's, and that of a mapping macro. */
+  /** The number of braces that are open in a body: its own, the algorithm's, and that of a mapping macro. */
   protected openBraces = 2;
   /** True if the text has more `}` than `{`. */
   protected lacksOpeningBrace = false;
@@ -99,12 +116,13 @@ export abstract class StatementRecovery extends GrammarBase {
     }
   }
 
-  /** A reference is to a whole variable: `ref x[_]`, not `ref x[1]`. */
+  /** The hint for `ref x[1]`. A reference is always to a whole variable, as in `ref x[_]`. */
   private wholeVariableHint({ index }: Token): string {
     const name = this.text.tokens[index - 2]?.image ?? 'x';
     return `Write \`${name}[_]\` to pass the whole variable, and select the element where it is used, as in \`${name}[self]\`.`;
   }
 
+  /** Replaces a faulty expression by an error node, so that the statement around it survives. */
   protected override readExpression(): Expression {
     if (!this.expressions.inStatement) return super.readExpression();
     const first = this.ahead();
@@ -170,7 +188,9 @@ export abstract class StatementRecovery extends GrammarBase {
    */
   protected skipStrayCloser(): boolean {
     if (this.at(t.EOF) || this.atSection() || this.atWrite()) return false;
-    const endsBody = this.isCSyntax ? this.closesBody() : this.at(t.EndWord) && outerWords.has(this.ahead(1).tokenType);
+    const endsBody = this.isCSyntax
+      ? this.closesBody()
+      : this.at(t.EndWord) && outerWords.has(this.ahead(1).tokenType);
     if (endsBody) return false;
     const first = this.ahead();
     if (!this.hasErrorInSection) this.reportStray(first);
@@ -224,7 +244,7 @@ export abstract class StatementRecovery extends GrammarBase {
     return type === t.MappingWord && this.at(t.MacroWord, distance + 1);
   }
 
-  /** `;` after a statement; it may be left out before the end of a sequence and, in C syntax, after `}`. */
+  /** Consumes the `;` after a statement. It is optional at the end of a sequence and, in C syntax, after `}`. */
   protected separator(statement: Statement): void {
     if (this.at(t.Semicolon)) {
       this.SKIP_TOKEN();
@@ -237,6 +257,7 @@ export abstract class StatementRecovery extends GrammarBase {
     else if (!this.at(t.LeftBrace)) this.warnOfMissingSemicolon('block');
   }
 
+  /** Warns of a semicolon that only pcal.trans needs. */
   protected warnOfMissingSemicolon(what: string): void {
     if (this.hasErrorInSection) return;
     const { span } = this.name(this.ahead(-1));

@@ -1,3 +1,12 @@
+/**
+ * A formula may use a theorem's name, so the parser needs the theorem's statement, although it skips proofs. The
+ * statement ends at the first keyword or step of its proof:
+ *
+ *     THEOREM Safe == Spec => []Inv
+ *       BY DEF Spec
+ *
+ * Provers accept more than this parser does, so a statement that fails to parse is dropped silently.
+ */
 import type { Diagnostic } from '../diagnostics/index.ts';
 import { SyntaxFailure } from './cursor.ts';
 import { ExpressionParser } from './expression-parser.ts';

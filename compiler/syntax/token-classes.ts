@@ -1,3 +1,4 @@
+/** The classes of tokens that several parsers test for: operators and brackets. */
 import type { TokenType } from './chevrotain.ts';
 import type { Token } from './lexer.ts';
 import { canonicalSpelling, infixOperators, postfixOperators, prefixOperators } from './operators.ts';
@@ -19,6 +20,7 @@ export const openers: ReadonlySet<TokenType> = new Set([
   t.LeftBracket,
   t.LeftTuple,
 ]);
+/** The closing brackets, including those that a subscript follows. */
 export const closers: ReadonlySet<TokenType> = new Set([
   t.RightParenthesis,
   t.RightBrace,

@@ -1,3 +1,12 @@
+/**
+ * The token types, and the keywords of each language.
+ *
+ * The same word can be a keyword in one place and a name in another. `end` is reserved in an algorithm, but a module
+ * may define it. So keywords are grouped by `Vocabulary`, and the lexer is told which one applies.
+ *
+ * Only the symbols that a grammar mentions have a type of their own. All others are an `OperatorToken`, which the
+ * expression parser looks up in operators.ts.
+ */
 import type { TokenType } from '@chevrotain/types';
 import { createToken, EOF as endOfFile } from './chevrotain.ts';
 import { canonicalSpelling, symbolSpellings } from './operators.ts';

@@ -1,9 +1,19 @@
 /**
- * A parsing rule. Rules are generators, so deeply nested brackets do not overflow the call stack. `yield* call(rule)`
- * runs another rule and returns its result.
+ * Lets a recursive-descent parser recurse without using the call stack.
+ *
+ * Generated specs can nest thousands of brackets, and plain recursion would overflow the stack. So each rule is a
+ * generator. It yields the rule that it wants to call, and `run` keeps the suspended callers in an array:
+ *
+ *     const inner = this.expression();                  with the call stack
+ *     const inner = yield* call(this.expression());     with the trampoline
+ *
+ * A plain `yield*`, without `call`, still nests on the call stack. It is safe only if each cycle of rules has a `call`.
  */
+
+/** A parsing rule that returns a T. */
 export type Rule<T> = Generator<unknown, T, unknown>;
 
+/** `yield* call(rule)` runs another rule, and returns its result. */
 export function* call<T>(rule: Rule<T>): Rule<T> {
   return (yield rule) as T;
 }

@@ -1,3 +1,9 @@
+/**
+ * Reads the options that a file gives to pcal.trans, such as `PlusCal options (-wf, -label)`.
+ *
+ * Some change the meaning of the algorithm: they add fairness or labels. We must honour those to check the same spec as
+ * TLC does. The others are accepted and ignored. A faulty option is only a warning.
+ */
 import { warningAt } from '../diagnostics/index.ts';
 import type { Diagnostic } from '../diagnostics/index.ts';
 import type { Source } from '../source/index.ts';

@@ -1,3 +1,12 @@
+/**
+ * Finds the generated parts of a file, so that the parser can skip them.
+ *
+ * pcal.trans writes TLA+ between `\* BEGIN TRANSLATION` and `\* END TRANSLATION`. `mpcal-ts pluscal` writes between
+ * similar PLUSCAL and RESOURCES markers. That text may be stale or broken, and the algorithm is the truth. So it is
+ * replaced by spaces, which keeps every offset valid.
+ *
+ * The search is by line and ignores comments, because the text between the markers may be anything.
+ */
 import { errorAt } from '../diagnostics/index.ts';
 import type { Diagnostic } from '../diagnostics/index.ts';
 import type { Source, Span } from '../source/index.ts';
@@ -16,6 +25,7 @@ export interface TranslationRegions {
 /** Each kind of region, keyed by the text that precedes `TRANSLATION` in its markers. */
 const regionNames = { '': 'TLA+', 'PLUSCAL ': 'PlusCal', 'RESOURCES ': 'Resources' } as const;
 
+/** A line that begins or ends a region. */
 interface Marker {
   readonly span: Span;
   readonly begin: boolean;
@@ -24,11 +34,7 @@ interface Marker {
   readonly lineStart: number;
 }
 
-/**
- * Finds the lines `\* BEGIN TRANSLATION` and `\* END TRANSLATION`, and their PLUSCAL and RESOURCES forms, from `start` on. The search
- * is by line and ignores comments, because the text between the markers may be anything. With `keep`, the TLA+
- * translation is not blanked out.
- */
+/** Finds the regions from the offset `start` on. With `keep`, the TLA+ translation is not blanked out. */
 export function translationRegions(source: Source, start: number, keep = false): TranslationRegions {
   const diagnostics: Diagnostic[] = [];
   const translation = region(source, start, '', diagnostics);
@@ -40,7 +46,13 @@ export function translationRegions(source: Source, start: number, keep = false):
   return { translation, pluscalTranslation, resources, text, diagnostics };
 }
 
-function region(source: Source, from: number, kind: keyof typeof regionNames, diagnostics: Diagnostic[]): Span | undefined {
+/** The text between the first pair of markers of one kind. Reports markers that are unpaired or repeated. */
+function region(
+  source: Source,
+  from: number,
+  kind: keyof typeof regionNames,
+  diagnostics: Diagnostic[],
+): Span | undefined {
   const pattern = new RegExp(
     `^[ \\t]*(\\\\\\*+[ \\t]*(BEGIN|END) ${kind}TRANSLATION\\b)[^\\r\\n]*(?:\\r\\n|\\n|\\r|$)`,
     'gm',

@@ -1,3 +1,8 @@
+/**
+ * An algorithm with a faulty first word is just a comment, so its module would compile without a word about it. Editors
+ * often turn the two hyphens into a long dash, as in `(* —algorithm A { ... } *)`. This file looks for such near
+ * misses, and only warns, because the text may be prose.
+ */
 import { closest, warningAt } from '../diagnostics/index.ts';
 import type { Diagnostic } from '../diagnostics/index.ts';
 import type { Source } from '../source/index.ts';
@@ -10,10 +15,7 @@ const lookalike =
 const misspelt =
   /(--(?:fair[ \t]+)?(\w+))[ \t]+\w+\s*(?:\{|variables?\b|define\b|macro\b|process\b|begin\b|archetype\b|mapping\b)/giu;
 
-/**
- * In a module without an algorithm, reports a comment that looks like one. Editors often turn the two hyphens into a
- * long dash. Other modules of the file are ignored.
- */
+/** In a module without an algorithm, reports a comment that looks like one. Ignores the file's other modules. */
 export function unrecognisedAlgorithm(source: Source, moduleStart: number): Diagnostic | undefined {
   // The first module's algorithm may stand before its header.
   const offset = source.text.lastIndexOf('\n====', moduleStart) < 0 ? 0 : moduleStart;

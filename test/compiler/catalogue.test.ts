@@ -1,7 +1,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { builtInModules } from '../../catalogue/index.ts';
-import { unimplementedModules, unimplementedOperators } from '../../compiler/resolve/unimplemented-modules.ts';
+import {
+  unimplementedModules,
+  unimplementedOperators,
+} from '../../compiler/resolve/unimplemented-modules.ts';
 import { libraryModules } from '../../compiler/resolve/library.ts';
 import * as runtime from '../../runtime/tla/index.ts';
 
@@ -30,7 +33,10 @@ describe('the catalogue of standard operators', () => {
   });
 
   it.each(modules)('no operator of %s is listed twice, or also as unimplemented', (module, { operators }) => {
-    const names = [...operators.map(({ name }) => name), ...Object.keys(unimplementedOperators[module] ?? {})];
+    const names = [
+      ...operators.map(({ name }) => name),
+      ...Object.keys(unimplementedOperators[module] ?? {}),
+    ];
     expect(names).toEqual([...new Set(names)]);
     expect(unimplementedModules).not.toHaveProperty(module);
   });

@@ -1,4 +1,4 @@
-import { operatorSignature, arityOf, isSamePlace, spanText } from '../../../compiler/internals.ts';
+import { arityOf, isSamePlace, operatorSignature, spanText } from '../../../compiler/internals.ts';
 import type { Entry, Slot, Span } from '../../../compiler/internals.ts';
 import { keyOf } from '../positions.ts';
 import { declaredBy } from './outline.ts';

@@ -24,7 +24,7 @@ import type {
   Name,
   NameObserver,
 } from '../../../compiler/internals.ts';
-import type { ParsedModule, Scope, Slot, NamedSlot, Span } from '../../../compiler/internals.ts';
+import type { NamedSlot, ParsedModule, Scope, Slot, Span } from '../../../compiler/internals.ts';
 import { keyOf, touches } from '../positions.ts';
 import type { Document, Workspace } from '../workspace.ts';
 import { addAlgorithmNames } from './algorithm-names.ts';
