@@ -3,7 +3,7 @@
  * any text is a valid comment. The more a comment looks like an annotation, the more strictly it is judged:
  *
  *     \* @values ADesk.seats: Nat          an annotation
- *     \* @values ADesk.saets: Nat          an error (MP214), if ADesk is an archetype without that name
+ *     \* @values ADesk.rooms: Nat          an error (MP214), if ADesk is an archetype without that name
  *     \* @values ADesk.seats Nat           a warning (MP912): no colon
  *     \* @values below are examples        prose, which is ignored
  *
