@@ -18,7 +18,7 @@ export { oldValueIn } from './old-values.ts';
 export { isOfLibrary } from './module-loader.ts';
 export type { FindModule } from './module-loader.ts';
 export { libraryModuleWith, standardModuleNames, standardModules, yieldsToFile } from './standard-modules.ts';
-export type { StandardModule } from './standard-modules.ts';
+export type { StandardModule } from './module-signature.ts';
 export { anyTaskError, resourcesForTlc, resourceStates } from './library-resources.ts';
 export { extendsFix } from './names.ts';
 

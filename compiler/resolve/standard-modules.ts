@@ -11,13 +11,8 @@
 import { builtInModules } from '../../catalogue/index.ts';
 import type { StandardOperator } from '../../catalogue/index.ts';
 import { libraryModules } from './library.ts';
+import type { StandardModule } from './module-signature.ts';
 import { unimplementedModules, unimplementedOperators } from './unimplemented-modules.ts';
-
-/** A module that needs no file. Each operator maps to the arities of its parameters: `[0, 1]` for `SelectSeq(s, Test(_))`. */
-export interface StandardModule {
-  readonly extends: readonly string[];
-  readonly operators: Readonly<Record<string, readonly number[]>>;
-}
 
 const implementedModules: readonly (readonly [string, StandardModule])[] = Object.entries(builtInModules).map(
   ([moduleName, module]) => [

@@ -4,7 +4,7 @@
  *
  * Evaluating one of these operators reports an error. When you implement one, move it to catalogue/index.ts.
  */
-import type { StandardModule } from './standard-modules.ts';
+import type { StandardModule } from './module-signature.ts';
 
 type Operators = StandardModule['operators'];
 
