@@ -1,6 +1,7 @@
 /**
  * Resolving flattens all modules into one list of definitions. But a configuration can override a name, and TLC's rules
- * for that depend on how each module came by the name (`compiler/override-rules.ts`). The outline keeps that structure.
+ * for that depend on how each module came by the name (`compiler/configure/override-rules.ts`). The outline keeps
+ * that structure.
  */
 import type { Span } from '../source/index.ts';
 import type { Module } from '../syntax/index.ts';

@@ -3,7 +3,7 @@
  *
  * `walk` finds a node's children by enumerating its fields, so a new kind of node needs no code here. The most common
  * kinds have a faster path. Chains of infix operators are walked in a loop, but other nesting uses the call stack.
- * `compiler/depth.ts` guards against trees that are too deep for it.
+ * `compiler/recovery/depth.ts` guards against trees that are too deep for it.
  */
 import type { Application, Expression, FieldAccess, FunctionApplication, Infix } from './expressions.ts';
 
