@@ -312,6 +312,42 @@ describe('a fair branch', () => {
     await pass(1_000);
     expect(ticks.value).toBe(91);
   });
+
+  it('leaves the others half the time if its slow answer is always no', async () => {
+    const { startBody, pass, sleep, slowVariable } = setUp();
+    /** Each answer takes 50 ms, and serves one read. */
+    class SlowRefusal extends rt.Resource {
+      private work: Promise<void> | undefined = undefined;
+      private hasAnswer = false;
+
+      protected override readValue(attempt: rt.Attempt): rt.Value | undefined {
+        if (this.hasAnswer) {
+          this.hasAnswer = false;
+          return false;
+        }
+        this.work ??= sleep(50).then(() => {
+          this.work = undefined;
+          this.hasAnswer = true;
+          this.wake();
+        });
+        attempt.delay = { resource: this, work: this.work };
+        return undefined;
+      }
+
+      commit(): void {}
+      abort(): void {}
+    }
+    const answer = new SlowRefusal();
+    // On its own, the second branch would commit 100 times in a second.
+    const ticks = Object.assign(slowVariable(10), { value: 0 });
+    startBody((iface) => {
+      if (iface.choose(0, 2, true) === 0) return iface.read(answer) === true ? DONE : BLOCKED;
+      return iface.write(ticks, ticks.value + 1) ? 0 : BLOCKED;
+    });
+    await pass(1_000);
+    expect(ticks.value).toBeGreaterThanOrEqual(45);
+    expect(ticks.value).toBeLessThan(90);
+  });
 });
 
 it.each(['through a ref', 'on return', 'after a tail call'])(
