@@ -1,4 +1,10 @@
-/** Reads and writes frames by the spec's names, for code that does not know their generated classes. */
+/**
+ * Reads and writes frames by the spec's names.
+ *
+ * Each archetype and procedure has a generated class of frames, and its fields need not have the names of the
+ * variables. Inspection, dry runs and stored states must handle any of them. `Routines` gives them the names and the
+ * call stack, and the functions below it change the stack for `call` and `return`.
+ */
 import { recordMaker } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import type { Frame, MPCalArchetype } from './archetype.ts';
@@ -25,7 +31,8 @@ export interface Activation {
   readonly label: number;
 }
 
-const known = new WeakMap<MPCalArchetype, Routines>();
+/** The cache of `Routines.of`. */
+const routinesOfArchetypes = new WeakMap<MPCalArchetype, Routines>();
 
 /** An archetype and the procedures that it may call. */
 export class Routines {
@@ -33,12 +40,16 @@ export class Routines {
   readonly procedures: readonly Routine[];
   /** Makes a record of all variables of the archetype. */
   readonly variablesRecord: (values: Value[]) => Value;
+  /** The procedure for each class of frames. */
   private readonly byClass: ReadonlyMap<unknown, Routine>;
 
-  /** Each of a node's instances asks for them. */
+  /** Cached, because a node may run thousands of instances of one archetype. */
   static of(archetype: MPCalArchetype): Routines {
-    let routines = known.get(archetype);
-    if (routines === undefined) known.set(archetype, (routines = new Routines(archetype)));
+    let routines = routinesOfArchetypes.get(archetype);
+    if (routines === undefined) {
+      routines = new Routines(archetype);
+      routinesOfArchetypes.set(archetype, routines);
+    }
     return routines;
   }
 
@@ -80,10 +91,12 @@ function routineOf(
   return { name, valueParameters, variables: [...valueParameters, ...locals], references, newFrame, fieldOf };
 }
 
+/** A view of the frame's variables, by field. */
 export function valuesIn(frame: Frame): Record<string, Value> {
   return frame as unknown as Record<string, Value>;
 }
 
+/** A view of the frame's `ref` parameters, by field. */
 export function referencesIn(frame: Frame): Record<string, Resource> {
   return frame as unknown as Record<string, Resource>;
 }
@@ -107,7 +120,7 @@ export function inPlaceOf(top: Frame, callee: Frame): Frame {
   return callee;
 }
 
-/** The archetype's own frame stays when it ends. */
+/** The top of the stack after a `return`. The archetype's own frame has no caller, and stays. */
 export function afterReturnFrom(top: Frame): Frame {
   return top.caller ?? top;
 }

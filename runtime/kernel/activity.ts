@@ -1,3 +1,9 @@
+/**
+ * Counts commits and waits for a node's metrics.
+ *
+ * These numbers change at every section, where a call of a metrics library would cost too much. So they are plain
+ * fields, which a context looks up once and updates in place. The node reads them when it is scraped.
+ */
 import type { MPCalCriticalSection } from './archetype.ts';
 import type { Scheduler } from './scheduler.ts';
 
@@ -29,7 +35,10 @@ export function activityOfSections(
   const labels = activityOf(scheduler);
   return sections.map(({ name }) => {
     let activity = labels.get(name);
-    if (activity === undefined) labels.set(name, (activity = new LabelActivity()));
+    if (activity === undefined) {
+      activity = new LabelActivity();
+      labels.set(name, activity);
+    }
     return activity;
   });
 }

@@ -1,3 +1,22 @@
+/**
+ * The contract between the kernel and generated code.
+ *
+ * Generated code must run on the kernel, in the checker and in validation, so it knows none of them. It describes each
+ * archetype as data, an `MPCalArchetype` with one function for each label. Those functions reach the world only through
+ * an `ArchetypeInterface`. In outline, `take: request := inbox; goto reply;` becomes:
+ *
+ *     function AServer_take(iface, frame) {
+ *       const request = iface.read(frame.inbox);
+ *       if (request === undefined) return BLOCKED;
+ *       frame.request = request;
+ *       return label$AServer_reply;
+ *     }
+ *
+ * The function changes its frame only at its end, so a blocked attempt has no variable to restore.
+ *
+ * Modules compiled by earlier releases must keep running. So a new field of a description must be optional, and no
+ * member of `ArchetypeInterface` may change.
+ */
 import type { Assumption, Mapping } from '../../catalogue/resource-models.ts';
 import type { Schema } from '../schema/index.ts';
 import type { Value } from '../tla/index.ts';
@@ -9,15 +28,18 @@ export const BLOCKED = -1;
 export const DONE = -2;
 
 /**
- * The variables of one activation of an archetype or procedure. Generated code derives one class per archetype and per procedure, with
- * a field per parameter and variable, so that all frames of a kind have one shape.
+ * The variables of one activation of an archetype or procedure. Generated code derives one class per archetype and per
+ * procedure, with a field per parameter and variable, so that all frames of a kind have one shape.
  */
 export abstract class Frame {
   /** The frame that `return` resumes. Undefined in an archetype's frame. */
   caller: Frame | undefined = undefined;
   /** The jump table index at which `return` resumes. */
   returnLabel = DONE;
-  /** The index of the section that has called it, if `return` ends the caller. No other line then says where that stands. */
+  /**
+   * The index of the calling section. It is set only if `returnLabel` is DONE, because messages then have no other line
+   * to show for the caller.
+   */
   declare calledFrom?: number;
   /** Only in a durable archetype. See `StoredCall.sites`. */
   declare $sites?: readonly string[] | undefined;
@@ -37,7 +59,7 @@ export interface ArchetypeInterface {
   readonly memo: (Value | undefined)[];
   /** Generated code says `recall() ?? keep(e)`, so that the set of a `with` is not built again for each element. */
   readonly choices: { recall(): Value | undefined; keep(value: Value): Value };
-  /** Hears of the comparisons that depend on the time, while a section with `timed` is evaluated. */
+  /** Comparisons that depend on the time report to it, while a section with `timed` is evaluated. */
   readonly forecast?: Forecast | undefined;
 
   read(resource: Resource): Value | undefined;
@@ -67,6 +89,7 @@ export interface ArchetypeInterface {
   print(value: Value): void;
 }
 
+/** The mark of a label: `l:+` is strong, and `l:-` is unfair. */
 export type LabelFairness = 'none' | 'strong' | 'unfair';
 
 /** One entry of the jump table: the atomic step from one label to the next. */
@@ -76,7 +99,10 @@ export interface MPCalCriticalSection {
   readonly fairness: LabelFairness;
   /** `locksvc.tla:41`. Modules compiled by earlier versions lack it. */
   readonly place?: string;
-  /** The fields of the parameters that the section need not poll if they are clocks. */
+  /**
+   * The fields of the parameters whose effect on blocking a `Forecast` can follow. If one of them is a clock, the
+   * section sleeps until its deadline instead of polling.
+   */
   readonly timed?: readonly string[];
   /**
    * Returns the jump table index of the next label, BLOCKED or DONE. `frame` belongs to the section's archetype or
@@ -99,6 +125,7 @@ export interface MPCalCallSite {
   readonly strings?: Readonly<Record<string, string>>;
 }
 
+/** The description of a procedure. Its sections are in the jump table of the archetype. */
 export interface MPCalProc {
   readonly name: string;
   /** Modules compiled by earlier versions lack it. */
@@ -130,7 +157,7 @@ export interface MPCalModule {
   readonly defaultOperators?: Readonly<Record<string, (...args: Value[]) => Value>>;
   /** The number of slots in `memo`. */
   readonly memoSize: number;
-  /** Modules compiled by earlier versions lack it. */
+  /** The assumptions and processes of the spec. Modules compiled by earlier versions lack it. */
   readonly system?: () => MPCalSystem;
 }
 
@@ -140,10 +167,11 @@ export type BindingSchemas = (iface: ArchetypeInterface) => Readonly<Record<stri
 export type MPCalJumpTable = readonly MPCalCriticalSection[];
 export type MPCalProcTable = readonly MPCalProc[];
 
+/** The description of an archetype. All contexts that run it share this object. */
 export interface MPCalArchetype {
   /** `AServer` */
   readonly name: string;
-  /** `AServer.serverLoop` */
+  /** The first label, such as `AServer.serverLoop`. */
   readonly label: string;
   /** `AServer.net`, in the order of the parameters. */
   readonly requiredRefParams: readonly string[];
@@ -165,9 +193,10 @@ export interface MPCalArchetype {
 
 // --- what the check assumed ---
 
-/** It reads only `self`, the constants and `memo`. It throws if a constant is missing. */
+/** An expression of the spec. It reads only `self`, the constants and `memo`, and throws if a constant is missing. */
 type Computed<Result = Value> = (iface: ArchetypeInterface) => Result;
 
+/** One argument of an `instance` line, with its mapping macro. */
 export interface CompiledMapping extends Mapping {
   /** The variable's initial value. With `isOwnElement`, that of the element. */
   readonly initial?: Computed;
@@ -195,10 +224,12 @@ export interface ProcessDeclaration {
   readonly mappings: Readonly<Record<string, CompiledMapping>>;
 }
 
+/** One conjunct of an ASSUME. */
 export interface CompiledAssumption extends Assumption {
   readonly value?: Computed;
 }
 
+/** The assumptions under which the spec was checked. assumptions/audit.ts compares each new context with them. */
 export interface MPCalSystem {
   readonly assumptions: readonly CompiledAssumption[];
   readonly processes: readonly ProcessDeclaration[];

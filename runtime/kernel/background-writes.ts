@@ -1,9 +1,19 @@
+/**
+ * Writes large amounts of data, such as the pages of a snapshot, without delaying replies.
+ *
+ * Every effect waits for its batch, so a batch with a whole snapshot would stall the process's output. But a recovery
+ * ignores such records until a later batch refers to them, so they need not be atomic, and no effect need wait for
+ * them. A *job* computes them in short slices, and each ordinary batch takes a few along.
+ *
+ * The pace is a compromise. A burst of background work makes requests queue, so jobs rest while sections write. But a
+ * job must also finish, so it gets more room, and stops resting, as the sections get ahead.
+ */
 import type { Environment, StorageOperation, Timer } from './environment.ts';
 
-/** Each step takes little time, and may give an operation. */
+/** A job. Each step takes little time, and may yield an operation. */
 export type Writing = Generator<StorageOperation | undefined, void>;
 
-/** What a batch takes along. The sections' own changes wait for it. */
+/** The bounds on the background bytes in one batch. The sections' own changes wait while those are written. */
 const leastRoomBytes = 1 << 18;
 const mostRoomBytes = 1 << 24;
 /** The background must outrun the sections, whose changes it may have to write several times. */
@@ -28,36 +38,40 @@ function bytesOf(operation: StorageOperation): number {
   return operationBytes + (operation.kind === 'put' ? operation.value.length : 0);
 }
 
-interface Owner {
+interface StoreHooks {
   /** True while a batch is being collected. Jobs pause until it is written. */
   isCollecting(): boolean;
-  /** The operations fill a batch. */
+  /** Called when the waiting operations fill a batch. */
   flush(): void;
   fail(cause: unknown): void;
 }
 
-/**
- * The operations of a store that no effect waits for, because a recovery ignores them until a later batch refers to them.
- * They are computed in slices, and reach the disk in order, a few with each batch.
- */
+/** The background jobs of one store. Their operations reach the disk in order, a few with each batch. */
 export class BackgroundWrites {
   private readonly environment: Environment;
-  private readonly owner: Owner;
+  private readonly store: StoreHooks;
+  /** The unfinished jobs. Only the first one runs. */
   private readonly jobs: Writing[] = [];
+  /** The operations that wait for a batch. */
   private operations: StorageOperation[] = [];
+  /** The sum of `bytesOf` over `operations`. */
   private bytes = 0;
+  /** Jobs pause once `bytes` reaches this. It lies between `leastRoomBytes` and `mostRoomBytes`. */
   private roomBytes = leastRoomBytes;
+  /** True while a call of `work` is scheduled. */
   private isDue = false;
   private isStopped = false;
+  /** The end of the last slice, or the start of the last job. */
   private pausedAtMilliseconds = 0;
+  /** The time of the last batch with changes of sections. */
   private changedAtMilliseconds = -Infinity;
   /** The size of the sections' changes since there was last no job. */
   private bytesBehind = 0;
   private rest: Timer | undefined = undefined;
 
-  constructor(environment: Environment, owner: Owner) {
+  constructor(environment: Environment, store: StoreHooks) {
     this.environment = environment;
-    this.owner = owner;
+    this.store = store;
   }
 
   get isEmpty(): boolean {
@@ -109,14 +123,16 @@ export class BackgroundWrites {
     else this.environment.defer(() => this.work());
   }
 
+  /** True if jobs should rest between slices: sections are writing, and the jobs are not far behind. */
   private isPaced(): boolean {
     const quietMilliseconds = this.environment.clock.nowMilliseconds() - this.changedAtMilliseconds;
     return quietMilliseconds < busyMilliseconds && this.bytesBehind < mostBytesBehind;
   }
 
+  /** Runs one slice of the jobs. */
   private work(): void {
     this.isDue = false;
-    if (this.owner.isCollecting()) return;
+    if (this.store.isCollecting()) return;
     const { clock } = this.environment;
     const start = clock.nowMilliseconds();
     const share = this.isPaced() ? 0 : Math.min(start - this.pausedAtMilliseconds, longestSliceMilliseconds);
@@ -129,10 +145,10 @@ export class BackgroundWrites {
         if (clock.nowMilliseconds() >= end) break;
       }
     } catch (cause) {
-      return this.owner.fail(cause);
+      return this.store.fail(cause);
     }
     this.pausedAtMilliseconds = clock.nowMilliseconds();
-    if (this.isFull) this.owner.flush();
+    if (this.isFull) this.store.flush();
     this.resume();
   }
 }

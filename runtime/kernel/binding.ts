@@ -1,3 +1,10 @@
+/**
+ * Binds a host's constants and parameters to a new context.
+ *
+ * A host gives them by name, as plain data. Generated code expects TLA+ values, at fixed positions and in the fields of
+ * a frame, and checks nothing. So this file converts them, and reports missing and unknown names before any section
+ * runs.
+ */
 import { lenient } from '../option-faults.ts';
 import type { Schema } from '../schema/index.ts';
 import { isValue } from '../tla/host/refusal.ts';
@@ -15,10 +22,11 @@ export function shortName(qualified: string): string {
   return qualified.slice(qualified.indexOf('.') + 1);
 }
 
-function listed(names: readonly string[]): string {
+function namesOrNone(names: readonly string[]): string {
   return names.length === 0 ? 'none' : names.join(', ');
 }
 
+/** Calls `bind` for each required parameter that is given. Adds the missing and the unknown ones to `problems`. */
 function bindAll<T>(
   archetype: MPCalArchetype,
   what: string,
@@ -35,7 +43,7 @@ function bindAll<T>(
   }
   for (const name of given.keys()) {
     if (!names.includes(name)) {
-      problems.push(`${archetype.name} has no ${what} ${name} (it has: ${listed(names)})`);
+      problems.push(`${archetype.name} has no ${what} ${name} (it has: ${namesOrNone(names)})`);
     }
   }
 }
@@ -67,8 +75,9 @@ export function bindParameters(archetype: MPCalArchetype, settings: ContextSetti
   };
   bindAll(archetype, 'reference parameter', archetype.requiredRefParams, settings.refParams, bind, problems);
   const home = settings.durableState;
-  const required =
-    home?.instance !== undefined && home.variable.value !== false ? [] : archetype.requiredValParams;
+  // An instance that resumes takes its value parameters from its stored state.
+  const isResumingInstance = home?.instance !== undefined && home.variable.value !== false;
+  const required = isResumingInstance ? [] : archetype.requiredValParams;
   bindAll(archetype, 'value parameter', required, settings.valueParams, bind, problems);
   if (problems.length > 0) throw new ContextConfigError(`${archetype.name}: ${problems.join('; ')}`);
   for (const [name, value] of settings.valueParams)
@@ -95,23 +104,21 @@ export function bindConstants(
   ].filter((name) => optionalConstantNames?.includes(name) !== true);
   checkSpelling(archetype, settings, missing);
   if (missing.length > 0) throw missingConstants(archetype, missing);
-  return {
-    constants: module.constantNames.map(
-      (name) =>
-        (settings.constants.has(name)
-          ? boundValue(archetype, `the constant ${name}`, settings.constants.get(name) as Plain)
-          : undefined) as Value,
-    ),
-    constantOperators: module.constantOperatorNames.map(
-      (name) =>
-        (operators.has(name)
-          ? bindOperator(archetype, name, operators.get(name))
-          : undefined) as ConstantOperator,
-    ),
-  };
+  // An optional constant that is not given leaves a hole, which this archetype never reads.
+  const constants = module.constantNames.map((name) => {
+    if (!settings.constants.has(name)) return undefined;
+    return boundValue(archetype, `the constant ${name}`, settings.constants.get(name) as Plain);
+  });
+  const constantOperators = module.constantOperatorNames.map((name) =>
+    operators.has(name) ? bindOperator(archetype, name, operators.get(name)) : undefined,
+  );
+  return { constants: constants as Value[], constantOperators: constantOperators as ConstantOperator[] };
 }
 
-/** A misspelt constant is refused if the archetype needs the right one, or would take its default. Any other gets a warning. */
+/**
+ * Looks for unknown names that resemble a constant without a value. Such a name is an error if the archetype needs that
+ * constant, or would silently take its default. Otherwise it gets a warning.
+ */
 function checkSpelling(
   { name, module }: MPCalArchetype,
   settings: ContextSettings,
@@ -120,7 +127,8 @@ function checkSpelling(
   const { constants, constantOperators, scheduler } = settings;
   const declared = [...module.constantNames, ...module.constantOperatorNames];
   const open = declared.filter((one) => !constants.has(one) && !constantOperators.has(one));
-  if (open.length === 0 || declared.length - open.length === constants.size + constantOperators.size) return;
+  const hasUnknownNames = declared.length - open.length !== constants.size + constantOperators.size;
+  if (open.length === 0 || !hasUnknownNames) return;
   const unknown = [...constants, ...constantOperators].filter(([one]) => !declared.includes(one));
   const isVital = (one: string): boolean =>
     missing.includes(one) || module.defaultOperators?.[one] !== undefined;
@@ -137,7 +145,7 @@ export function missingConstants(
   );
 }
 
-/** Checks each result, and converts it if it is plain data. */
+/** Wraps a host's function for a constant operator. The wrapper checks each result, and converts plain data. */
 export function bindOperator(
   archetype: Pick<MPCalArchetype, 'name'>,
   name: string,
@@ -182,6 +190,7 @@ export function bindStore(
   return store;
 }
 
+/** The resource and its inner resources, as far as they are durable. */
 export function* durableResources(resource: Resource): Generator<Resource> {
   if (resource.durableStorage !== undefined) yield resource;
   for (const inner of resource.innerResources()) yield* durableResources(inner);

@@ -1,3 +1,19 @@
+/**
+ * Picks the branches of `either` and the elements of `with`.
+ *
+ * A section is blocked only if every combination of its choices blocks, so an evaluation must be able to try them all.
+ * And a loop that always began with the same combination would starve the others. The choices are not known in advance,
+ * since a later one may depend on an earlier one. So the chooser treats those of an attempt as digits of an odometer:
+ *
+ *     either { with (x \in {"a", "b", "c"}) { ... } } or { ... }
+ *
+ *     attempt   1       2       3       4
+ *     digits    0, 0    0, 1    0, 2    1       then `advance` returns false
+ *
+ * That is the order if the label's counter stands at 0, 0. If attempt 2 commits, the next evaluation starts at 0, 2,
+ * and wraps around. `FairChooser` says how much fairness this gives.
+ */
+
 /** Resolves the choices (`either`, `with x \in S`) in a section's attempts. */
 export interface Chooser {
   /** Called before a section's first attempt. */
@@ -24,8 +40,8 @@ export interface Chooser {
   wasFair?(): boolean;
 }
 
-/** A branch of a fair `either`, with the digits of the choices that follow it. */
-interface Turn {
+/** A branch of a fair `either`. It has a counter of its own for the choices that follow it. */
+interface FairBranch {
   readonly branch: number;
   readonly starts: number[];
 }
@@ -34,15 +50,20 @@ interface Turn {
 interface Digit {
   /** The counter that it belongs to. */
   starts: number[];
-  /** The alternative that is being tried. For a fair `either`, this is an index into `turns`. */
+  /** The alternative that is being tried, below `ceiling`. For a fair `either`, it is an index into `branches`. */
   chosen: number;
   site: number;
   ceiling: number;
+  /** The number of alternatives that this evaluation has tried, including `chosen`. From 1 to `ceiling`. */
   tried: number;
-  turns: Turn[] | undefined;
+  /** Set only for a fair `either`: its branches, the one that has waited longest first. */
+  branches: FairBranch[] | undefined;
 }
 
-/** A choice that differs at each attempt must not keep an evaluation from ending. */
+/**
+ * The number of times that an evaluation starts a changed choice afresh. Without a limit, a set that differs at each
+ * attempt would keep the evaluation from ending.
+ */
 const mostRevisions = 8;
 
 /**
@@ -60,13 +81,15 @@ export class FairChooser implements Chooser {
   /** For each label and depth, the digit that the next evaluation starts with. Unset until a choice is made there. */
   private readonly startsByLabel: number[][] = [];
   /** For each label and site, the branches of a fair `either`. The one that was taken last is at the end. */
-  private readonly turnsByLabel: Turn[][][] = [];
+  private readonly branchesByLabel: FairBranch[][][] = [];
   private label = 0;
   /** The counter of the next choice. */
   private starts: number[] = [];
+  /** The choices of the current attempt, up to `depth`. The objects are reused, so that choosing allocates nothing. */
   private readonly digits: Digit[] = [];
-  /** The number of leading digits that are fixed for the current attempt. */
+  /** The number of leading digits that the current attempt must keep. Deeper ones start from the counter. */
   private fixedDepth = 0;
+  /** The number of choices that the current attempt has made. */
   private depth = 0;
   private revisions = 0;
 
@@ -76,7 +99,8 @@ export class FairChooser implements Chooser {
 
   beginEvaluation(label: number): void {
     this.label = label;
-    this.fixedDepth = this.revisions = 0;
+    this.fixedDepth = 0;
+    this.revisions = 0;
   }
 
   beginAttempt(): void {
@@ -87,7 +111,7 @@ export class FairChooser implements Chooser {
   choose(site: number, ceiling: number, isFair = false): number {
     const { depth, starts } = this;
     this.depth = depth + 1;
-    const digit = (this.digits[depth] ??= { starts, chosen: 0, site, ceiling, tried: 1, turns: undefined });
+    const digit = (this.digits[depth] ??= { starts, chosen: 0, site, ceiling, tried: 1, branches: undefined });
     if (depth >= this.fixedDepth) {
       const start = (starts[depth] ??= Math.floor(this.random() * ceiling)) % ceiling;
       digit.starts = starts;
@@ -95,39 +119,44 @@ export class FairChooser implements Chooser {
       digit.site = site;
       digit.ceiling = ceiling;
       digit.tried = 1;
-      digit.turns = isFair ? this.turnsAt(site, ceiling) : undefined;
+      digit.branches = isFair ? this.branchesAt(site, ceiling) : undefined;
       this.fixedDepth = depth + 1;
     } else if (digit.ceiling !== ceiling || digit.site !== site) this.revise(digit, site, ceiling, isFair);
-    if (digit.turns === undefined) return digit.chosen;
-    const turn = digit.turns[digit.chosen] as Turn;
-    this.starts = turn.starts;
-    return turn.branch;
+    if (digit.branches === undefined) return digit.chosen;
+    const taken = digit.branches[digit.chosen] as FairBranch;
+    this.starts = taken.starts;
+    return taken.branch;
   }
 
   skip(count: number): number {
     const digit = this.digits[this.depth - 1] as Digit;
     const steps = Math.min(count, digit.ceiling - digit.tried);
     digit.tried += steps;
-    return (digit.chosen = (digit.chosen + steps) % digit.ceiling);
+    digit.chosen = (digit.chosen + steps) % digit.ceiling;
+    return digit.chosen;
   }
 
   wasFair(): boolean {
-    return this.digits.some(({ turns }, depth) => depth < this.depth && turns !== undefined);
+    return this.digits.some(({ branches }, depth) => depth < this.depth && branches !== undefined);
   }
 
-  /** A read has given another value than in the last attempt, as a timer may. The choice is therefore a new one. */
+  /**
+   * Handles a choice whose site or size differs from the last attempt's. A read has given another value, as a timer
+   * may, so the choice counts as a new one.
+   */
   private revise(digit: Digit, site: number, ceiling: number, isFair: boolean): void {
-    const isAfresh = (this.revisions += 1) <= mostRevisions;
+    this.revisions += 1;
+    const isAfresh = this.revisions <= mostRevisions;
     digit.tried = isAfresh ? 1 : Math.max(1, ceiling - (digit.ceiling - digit.tried));
     digit.chosen = isAfresh && isFair ? 0 : digit.chosen % ceiling;
     digit.site = site;
     digit.ceiling = ceiling;
-    digit.turns = isFair ? this.turnsAt(site, ceiling) : undefined;
+    digit.branches = isFair ? this.branchesAt(site, ceiling) : undefined;
     if (isAfresh) this.fixedDepth = this.depth;
   }
 
-  private turnsAt(site: number, ceiling: number): Turn[] {
-    const sites = (this.turnsByLabel[this.label] ??= []);
+  private branchesAt(site: number, ceiling: number): FairBranch[] {
+    const sites = (this.branchesByLabel[this.label] ??= []);
     return (sites[site] ??= Array.from({ length: ceiling }, (_, branch) => ({ branch, starts: [] })));
   }
 
@@ -148,16 +177,18 @@ export class FairChooser implements Chooser {
     this.committed();
   }
 
+  /** Sets the label's counter to the combination after the one that was taken. */
   committed(): void {
     let carry = true;
     for (let depth = this.depth - 1; depth >= 0; depth -= 1) {
-      const { starts, chosen, ceiling, turns } = this.digits[depth] as Digit;
+      const { starts, chosen, ceiling, branches } = this.digits[depth] as Digit;
       const start = (starts[depth] as number) % ceiling;
-      turns?.push(...turns.splice(chosen, 1));
+      // The branch that was taken goes to the end of the queue.
+      branches?.push(...branches.splice(chosen, 1));
       // The digit of a fair `either` only counts commits, so that the choices before it advance too.
-      const digit: number = turns === undefined ? chosen + (carry ? 1 : 0) : start + 1;
+      const digit: number = branches === undefined ? chosen + (carry ? 1 : 0) : start + 1;
       // An inner digit also overflows if its last alternatives were blocked. Otherwise they would stop the outer ones.
-      const hasWrapped = depth > 0 && turns === undefined && chosen < start;
+      const hasWrapped = depth > 0 && branches === undefined && chosen < start;
       if (hasWrapped) starts.fill(0, depth);
       else starts[depth] = digit % ceiling;
       carry = hasWrapped || digit === ceiling;

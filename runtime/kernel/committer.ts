@@ -1,3 +1,24 @@
+/**
+ * Commits an attempt on all the resources that it has touched, or on none.
+ *
+ * A section such as `count := count + 1; net[2] := count;` is one atomic step of the spec. Its resources know nothing
+ * of each other, and some can refuse a change or need time to accept it. So they follow a two-phase commit:
+ *
+ *     vote            each touched resource gets preCommit; a Decider votes last
+ *      ├─ all agree   each gets commit, and registers its durable changes and its effects
+ *      ├─ a veto      each gets abort, the frame is restored, and the section runs again
+ *      └─ an error    each gets abort, and the context fails
+ *     leave           unlocks the resources, and releases or loses each effect
+ *
+ * Usually every answer is synchronous, so the whole commit is one call and needs no lock. If a resource returns a
+ * promise, all touched resources are locked at once until `leave`. A commit never holds one lock while it waits for
+ * another, so commits cannot deadlock.
+ *
+ * A commit changes only memory. The store writes the durable changes later, and holds back the effects until then.
+ *
+ * A resource that has agreed must be able to commit. If it throws then, the context fails, and the commits of the other
+ * resources are not taken back.
+ */
 import { toTlaString } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import { copyOf } from './activations.ts';
@@ -10,16 +31,19 @@ import { DurabilityError } from './durable-store.ts';
 import type { DurableStore } from './durable-store.ts';
 import { ArchetypeError, ContextConfigError } from './errors.ts';
 import type { Phase } from './inspection.ts';
+import { invariant } from './invariant.ts';
 import type { InputScreen } from './look-ahead.ts';
 import { PendingEffects } from './pending-effects.ts';
-import type { Attempt, CommitScope, DurableParticipant, Outlet, Resource, Verdict } from './resource.ts';
+import type { Outlet } from './contract/outlet.ts';
+import type { DurableParticipant } from './durability/write-batch.ts';
+import type { Attempt, CommitScope, Resource, Verdict } from './resource.ts';
 import type { Run } from './run.ts';
 import type { Runnable, Scheduler } from './scheduler.ts';
 
-/** Touch marks are unique across all contexts in the process. */
+/** The last mark that was given to an attempt. Contexts share resources, so marks are unique in the whole process. */
 let lastTouchMark = 0;
 
-/** After this many vetoes in a row a section waits before it tries again. */
+/** After this many vetoes in a row, a section waits for a random time, so that two rivals do not collide for ever. */
 const vetoesBeforeBackoff = 2;
 const longestBackoffMilliseconds = 64;
 /** A resource may need a few vetoes to correct a section's reads. After this many, other choices go first. */
@@ -32,11 +56,10 @@ interface Effect {
 }
 
 /** The end of a commit: the next label, a failure, or undefined after a veto. */
-type Outcome = number | ArchetypeError | undefined;
+type CommitResult = number | ArchetypeError | undefined;
 
 /**
- * The commit protocol of a context: the resources that an attempt has touched vote, and then all commit or all abort.
- * Every path from `commitAttempt` and `failAttempt` ends in `leave`.
+ * The half of a context that commits. Every path from `commitAttempt` and `failAttempt` ends in `leave`.
  *
  * It is a base class and not a member, so that a commit costs no object and no further calls.
  */
@@ -50,31 +73,47 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
   protected phase: Phase = 'new';
   /** True from `run` until the initial values have committed. A resource that votes late or vetoes can delay that. */
   protected isStarting = false;
+  /**
+   * Once set, it stays set. The context then ends after the current section, instead of parking or starting another.
+   */
   protected stopRequested = false;
+  /** The promise of `run()` and its state. Undefined before `run`. */
   protected underWay: Run | undefined = undefined;
   /** The store of the context's durable changes. */
   protected store: DurableStore | undefined = undefined;
   /** Set when a resource registers a durable change. */
   protected hasStoredChange = false;
+  /** The syncs and outlets that the context's output waits for. Their failure fails the context. */
   protected readonly pending = new PendingEffects((error) => {
-    if (!this.isDeciding || error instanceof DurabilityError) this.failOutside(error);
-    else {
-      this.postponed ??= error;
+    if (this.isDeciding && !(error instanceof DurabilityError)) {
+      this.postponedFailure ??= error;
       this.requestStop();
-    }
+    } else this.failOutside(error);
   });
+  /** Set if the context runs inside a resource, which follows its commits. */
   protected observer: StepObserver | undefined = undefined;
+  /** The resources that the current attempt has touched, each once. Every attempt empties the list when it ends. */
   protected readonly touched: Resource[] = [];
-  /** Set during an asynchronous commit. */
+  /** Set exactly during an asynchronous commit. This context is the `owner` of each of these resources. */
   private locked: readonly Resource[] | undefined = undefined;
+  /** The mark of the current attempt. A resource with this mark is in `touched` already. */
   private touchMark = 0;
-  /** The frame before the current attempt, if a resource may veto it. */
-  private saved: Frame | undefined = undefined;
+  /** A copy of the frame from before the current attempt. It is set if the attempt may have to be undone. */
+  private savedFrame: Frame | undefined = undefined;
+  /**
+   * The prints and messages of the current attempt, in order. None is passed on before all resources have committed.
+   */
   private readonly effects: Effect[] = [];
-  /** A decider's approval is final, so the other resources must follow it before the context may fail. */
+  /**
+   * True from the call of `Decider.decide` until `leave`. A decider's approval is final, so the other resources must
+   * commit with it before the context may fail.
+   */
   private isDeciding = false;
-  private postponed: Error | undefined = undefined;
+  /** A failure of an outlet that arrived while `isDeciding`. `leave` fails the context with it. */
+  private postponedFailure: Error | undefined = undefined;
+  /** The vetoes in a row that count towards a backoff. A decider's vetoes and refused inputs reset it. */
   private vetoes = 0;
+  /** All vetoes since the last commit. */
   private vetoesOfChoice = 0;
 
   abstract get currentLabel(): string | undefined;
@@ -85,6 +124,7 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
   protected abstract advanceTo(next: number): void;
   /** Gives the section's other choices their turn. */
   protected abstract passOver(): void;
+  /** Ends the context, with a failure unless `error` is undefined. */
   protected abstract end(error: unknown): void;
 
   protected isEnded(): boolean {
@@ -101,7 +141,10 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     if (this.phase === 'committing') for (const resource of this.touched) resource.onStopping();
   }
 
-  /** Handles the failure of a store or outlet outside any section. */
+  /**
+   * Fails the context for a store or an outlet, which may happen at any time, even after the archetype has ended.
+   * @param explained Replaces the error, if the caller can name the cause better.
+   */
   protected failOutside(error: Error, explained?: Error): void {
     const failure = explained ?? (error instanceof DurabilityError ? error : this.failureFrom(error));
     this.requestStop();
@@ -130,19 +173,23 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
 
   /** @param savesFrame False if the frame can wait until the attempt touches a resource that may veto. */
   protected beginAttempt(savesFrame: boolean): void {
+    invariant(this.locked === undefined, 'no attempt begins while its context is committing');
     this.touchMark = this.takeMark();
-    this.saved = savesFrame ? copyOf(this.frame) : undefined;
+    this.savedFrame = savesFrame ? copyOf(this.frame) : undefined;
   }
 
   touch(resource: Resource): void {
     if (resource.touchMark === this.touchMark) return;
     resource.touchMark = this.touchMark;
     this.touched.push(resource);
-    // Unless `savesFrame` is set, a body stores its variables after its last access.
-    if (resource.mayVeto || this.screen !== undefined) this.saved ??= copyOf(this.frame);
+    // It is not too late for a copy. Unless `savesFrame` is set, a body stores its variables after its last access.
+    if (resource.mayVeto || this.screen !== undefined) this.savedFrame ??= copyOf(this.frame);
   }
 
-  /** Undoes a blocked attempt. Its only effects are prints. */
+  /**
+   * Undoes a blocked attempt. A locked resource has refused the access, and its buffer belongs to its owner. The only
+   * effects so far are prints.
+   */
   protected abortTouched(): void {
     for (let i = 0; i < this.touched.length; i++) {
       const resource = this.touched[i] as Resource;
@@ -154,7 +201,10 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
 
   // --- commit ---
 
-  /** Takes the deciders out of an attempt that has only read them, so that it needs no majority. Its reads may be stale. */
+  /**
+   * Takes the deciders out of the attempt that computes the initial values, so that a start needs no majority. That
+   * attempt has only read them, and accepts that its reads may be stale.
+   */
   protected excuseDeciders(): void {
     for (const resource of this.touched.splice(0)) {
       if (!(resource instanceof Decider)) this.touched.push(resource);
@@ -162,13 +212,16 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     }
   }
 
+  /** Begins to commit an attempt whose body has returned the label `next`. */
   protected commitAttempt(next: number): void {
     this.vote(this.touched, next);
   }
 
   /**
-   * An attempt may fail where the spec does not, after a stale read or a write that will be refused. So the resources in
-   * doubt vote on the failure, while all others keep what it has read.
+   * Ends an attempt that has thrown. It may fail where the spec does not: an assertion may be false only because a
+   * replica was behind, or because of a write that will be refused. So the resources that doubt their reads vote on the
+   * failure, and a veto runs the section again. The others stay touched during that vote, so that what the attempt has
+   * read from them does not change.
    */
   protected failAttempt(failure: ArchetypeError): void {
     const held = this.touched.filter((resource) => this.holds(resource));
@@ -184,12 +237,18 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     this.leave(undefined);
   }
 
-  /** An attempt may go on after a locked resource has blocked a read, if a wrapper has a default. */
+  /**
+   * False if another context has locked the resource. A finished attempt can have touched such a resource, because a
+   * wrapper may answer a blocked read with a default.
+   */
   private holds({ owner }: Resource): boolean {
     return owner === undefined || owner === this;
   }
 
-  /** @param proposal The outcome if all agree. */
+  /**
+   * The first phase. It stays synchronous unless a resource returns a promise, or a decider must be asked.
+   * @param proposal The result if all agree: the next label, or the failure of the attempt.
+   */
   private vote(voters: readonly Resource[], proposal: number | ArchetypeError): void {
     let agreed = true;
     let pending: Promise<boolean>[] | undefined;
@@ -203,13 +262,15 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
           continue;
         }
         const stores = resource.dependsOnStores;
-        if (stores !== undefined && stores !== this.pending.stores) this.meet(resource, stores);
+        if (stores !== undefined && stores !== this.pending.stores) this.inheritStores(resource, stores);
         const verdict = resource.preCommit(this);
         if (verdict === false) agreed = false;
         else if (verdict !== true) (pending ??= []).push(verdict);
       }
-      if (this.saved !== undefined) decider = deciderAmong(voters);
+      // A decider may veto, so an attempt without a saved frame has touched none.
+      if (this.savedFrame !== undefined) decider = deciderAmong(voters);
     } catch (error) {
+      // The votes that are still open no longer matter, but a rejection must not go unhandled.
       void Promise.allSettled(pending ?? []);
       return this.failVote(error, proposal);
     }
@@ -217,6 +278,7 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     else this.whileLocked(this.finishVote([agreed, ...(pending ?? [])], decider, proposal));
   }
 
+  /** Waits for the asynchronous votes, and then asks the decider. */
   private async finishVote(
     verdicts: readonly Verdict[],
     decider: Decider | undefined,
@@ -229,8 +291,9 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
       return this.failVote(error, proposal);
     }
     if (agreed && decider !== undefined) {
+      // The decider tells other processes of the section, so earlier changes must be on disk first.
       await this.pending.released();
-      // A decider paces its vetoes, and keeps the turn for the next attempt. A pause would give that turn to others.
+      // A decider paces its own vetoes, and reserves the next attempt for us. A backoff would give that turn to others.
       this.vetoes = 0;
       this.isDeciding = !this.stopRequested;
       agreed = this.isDeciding && (await this.decide(decider));
@@ -242,23 +305,28 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     return decider.decide();
   }
 
-  /** A value that `preCommit` rejects may stem from a stale read too. */
+  /**
+   * Handles an exception of `preCommit`. The value that it rejects may stem from a stale read, so this failure is voted
+   * on too. An exception during that second vote is final.
+   */
   private failVote(error: unknown, proposal: number | ArchetypeError): void {
     if (typeof proposal === 'number') this.failAttempt(this.failureFrom(error));
     else this.breakOff(error);
   }
 
+  /** Acts on the result of the vote. */
   private conclude(agreed: boolean, proposal: number | ArchetypeError): void {
     if (this.isEnded()) this.leave(undefined);
     else if (typeof proposal !== 'number') this.leave(agreed ? proposal : undefined);
     else if (agreed) this.commitTouched(proposal);
-    else if (this.saved !== undefined) this.leave(undefined);
+    else if (this.savedFrame !== undefined) this.leave(undefined);
     else {
       const problem = 'a resource has vetoed although its mayVeto is false, so the section cannot be undone';
       this.breakOff(new ContextConfigError(`${problem}. Make that getter return true.`));
     }
   }
 
+  /** The second phase. Only memory changes here, so the section's durable changes all join the same batch. */
   protected commitTouched(next: number): void {
     let pending: Promise<void>[] | undefined;
     const observer = this.isStarting ? undefined : this.observer;
@@ -284,7 +352,9 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     this.leave(next);
   }
 
-  /** Locks all touched resources at once, so commits cannot deadlock. */
+  /**
+   * Locks all touched resources until `rest` has reached `leave`. They stay locked if the vote has locked them already.
+   */
   private whileLocked(rest: Promise<void>): void {
     rest.catch((error: unknown) => this.breakOff(error));
     if (this.locked !== undefined) return;
@@ -303,20 +373,24 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     this.leave(this.failureFrom(error));
   }
 
-  /** The one exit. Afterwards nothing is locked, and each effect is released or lost, even if the context has ended. */
-  private leave(given: Outcome): void {
+  /**
+   * The one exit of every commit. Afterwards nothing is locked, and each effect is released or lost, even if the
+   * context has ended meanwhile.
+   */
+  private leave(given: CommitResult): void {
     const { locked } = this;
     if (locked !== undefined) this.unlock(locked);
     const outcome = typeof given === 'number' ? given : this.undo(given);
     clear(this.touched);
-    // A vetoed section runs before those that waited for it, and a committed one after them. So none is overtaken for ever.
+    // A vetoed section is queued before those that waited for its locks, and a committed one after them. So no section
+    // is overtaken for ever.
     if (outcome === undefined && !this.isEnded()) this.retry();
     if (locked !== undefined) for (const resource of locked) resource.wake();
     if (this.effects.length > 0) this.releaseEffects();
     if (this.touched.length + this.effects.length > 0)
-      throw broken('a resource has used a commit after its end');
+      throw misusedCommit('a resource has used a commit after its end');
     if (typeof outcome === 'object') this.end(outcome);
-    else if (this.postponed !== undefined) this.failOutside(this.postponed);
+    else if (this.postponedFailure !== undefined) this.failOutside(this.postponedFailure);
     else if (outcome !== undefined && !this.isEnded()) this.finishCommit(outcome);
   }
 
@@ -325,7 +399,7 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     for (const resource of own) resource.owner = undefined;
     this.locked = undefined;
     this.isDeciding = false;
-    if (own.length < locked.length) throw broken('a resource has lost its lock during a commit');
+    if (own.length < locked.length) throw misusedCommit('a resource has lost its lock during a commit');
   }
 
   /** Aborts every resource, even if one throws. Returns the failure of the section, if it has one by then. */
@@ -361,15 +435,17 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
   }
 
   protected finishCommit(next: number): void {
-    this.vetoes = this.vetoesOfChoice = 0;
+    invariant(this.locked === undefined, 'a context holds no lock when it moves to the next label');
+    this.vetoes = 0;
+    this.vetoesOfChoice = 0;
     this.advanceTo(next);
   }
 
-  /** Runs a vetoed section again. */
+  /** Restores the variables of a vetoed section, and runs it again. Repeated vetoes back off exponentially. */
   protected retry(): void {
-    Object.assign(this.frame, this.saved);
+    Object.assign(this.frame, this.savedFrame);
     if (this.stopRequested) {
-      if (this.postponed === undefined) this.end(undefined);
+      if (this.postponedFailure === undefined) this.end(undefined);
       return;
     }
     this.vetoesOfChoice += 1;
@@ -387,7 +463,7 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
   }
 
   /** Takes on the store dependencies of a touched resource, which another context may have written. */
-  private meet(resource: Resource, stores: readonly DurableStore[]): void {
+  private inheritStores(resource: Resource, stores: readonly DurableStore[]): void {
     this.joinStore([['a resource', resource]]);
     this.pending.dependOn(stores);
   }
@@ -421,8 +497,9 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
   }
 }
 
-function broken(invariant: string): ContextConfigError {
+/** Unlike a failed `invariant`, this error blames a user's resource. */
+function misusedCommit(problem: string): ContextConfigError {
   return new ContextConfigError(
-    `${invariant}. A resource must not keep an attempt or a scope, or set its owner.`,
+    `${problem}. A resource must not keep an attempt or a scope, or set its owner.`,
   );
 }

@@ -1,3 +1,13 @@
+/**
+ * The options of a context.
+ *
+ * A context's constants, resources and services come from several places: a generated factory, a node and the host. So
+ * each option is a function that fills in its part of one `ContextSettings`, and options combine as a list:
+ *
+ *     newMPCalContext(1, AServer, defineConstantValue('N', 3), ensureArchetypeRefParam('net', net), withScheduler(s))
+ *
+ * Nothing here compares the names with the archetype. setup/binding.ts does that when the context is created.
+ */
 import { closedFault, isNames, rule } from '../option-faults.ts';
 import type { Plain, Value } from '../tla/index.ts';
 import type { TracingOptions } from '../tracing/index.ts';
@@ -32,6 +42,7 @@ export interface ContextSettings {
   readonly valueParams: Map<string, Plain>;
   scheduler: Scheduler | undefined;
   durableStore: DurableStore | undefined;
+  /** Set for a durable archetype. */
   durableState: StateHome | undefined;
   chooser: Chooser | undefined;
   tracing: TracingOptions | undefined;
@@ -143,6 +154,7 @@ export function withAssumptions(options: AssumptionOptions): MPCalContextConfig 
   };
 }
 
+/** Applies the options in order to empty settings. */
 export function settingsOf(
   configs: readonly MPCalContextConfig[],
   archetype?: MPCalArchetype,

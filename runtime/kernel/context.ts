@@ -1,3 +1,24 @@
+/**
+ * Runs the sections of one archetype, and decides when a section is blocked.
+ *
+ * In the spec, a step with `either`, `with` and `await` can be taken if some combination of its choices passes every
+ * condition. A program cannot know that combination beforehand, so the context tries them:
+ *
+ *     serve: either { request := inbox; } or { await timeout; };
+ *
+ * 1. An *attempt* runs the section's body with the first branch. The read *touches* `inbox`, and blocks, because it is
+ *    empty.
+ * 2. The context aborts that attempt, and makes another with the second branch. It touches `timeout`, and blocks too.
+ * 3. No choice is left, so this *evaluation* is over. The context *parks* on both resources, and uses no CPU.
+ * 4. A message arrives, and `inbox` calls `wake()`. The scheduler starts a new evaluation, and one attempt reaches its
+ *    end.
+ * 5. committer.ts commits that attempt, and the context moves to the next label.
+ *
+ * An aborted attempt leaves no trace, because a body stores its variables only at its end, and resources buffer their
+ * writes. An evaluation and its parking are one synchronous call, so no wake-up can fall between them.
+ *
+ * The context never polls. If a resource forgets to call `wake()`, the section sleeps for ever.
+ */
 import { afterReturnFrom, calledBy, inPlaceOf } from './activations.ts';
 import { isValue, problemWith, stepTo } from '../tla/host/refusal.ts';
 import { TlaCodecError, TlaValueError } from '../tla/index.ts';
@@ -18,6 +39,7 @@ import type { ConstantOperator, ContextSettings } from './config.ts';
 import { StateKeeper } from './durable-state/keeper.ts';
 import { ArchetypeError, ContextConfigError, DeadlockError, RefusedValueWarning } from './errors.ts';
 import { Forecast } from './forecast.ts';
+import { invariant } from './invariant.ts';
 import { inspectionOf } from './inspection.ts';
 import type { Inspection } from './inspection.ts';
 import { KeptValues } from './kept-values.ts';
@@ -25,10 +47,12 @@ import { failureAfter } from './look-ahead.ts';
 import type { InputScreen } from './look-ahead.ts';
 import { frameVariable } from './variable-resource.ts';
 import { nodeEnvironment } from './node-environment.ts';
-import { Patience } from './patience.ts';
+import { StarvationGuard } from './patience.ts';
 import type { Delay } from './patience.ts';
 import { mayReadStale } from './resource.ts';
-import type { Resource, Supervisor, Waiter } from './resource.ts';
+import type { Waiter } from './contract/bookkeeping.ts';
+import type { Supervisor } from './contract/supervisor.ts';
+import type { Resource } from './resource.ts';
 import { Run } from './run.ts';
 import { Scheduler } from './scheduler.ts';
 import { blockedRead } from './undone-attempt.ts';
@@ -36,6 +60,7 @@ import { blockedRead } from './undone-attempt.ts';
 const initialValueWaits =
   'an initial value reads a resource that has nothing to give yet, and only a step can wait. Read it in the first step.';
 
+/** Shared by all contexts that are given no scheduler. */
 let processScheduler: Scheduler | undefined;
 
 function defaultScheduler(): Scheduler {
@@ -44,64 +69,76 @@ function defaultScheduler(): Scheduler {
 }
 
 /**
- * Runs one instance of an archetype. Each scheduler turn evaluates one critical section. The context tries one
- * combination of choices after another until an attempt commits. If all of them block, it parks on the resources they
- * touched.
+ * One running archetype, with its `self`, label and variables. A host calls `run`, `stop`, `close` and `inspect`.
  *
- * `Committer` commits the attempt. An aborted one leaves no trace, because bodies store their variables only at the end and resources buffer writes.
+ * The same object is the `iface` of generated code, and the `Attempt`, `CommitScope` and `Waiter` of resources. So the
+ * kernel need not allocate one of those for each section.
  */
 export class MPCalContext extends Committer implements ArchetypeInterface, Waiter {
   readonly self: Value;
   readonly archetype: MPCalArchetype;
   readonly constants: readonly Value[];
   readonly constantOperators: readonly ConstantOperator[];
+  /** See `ArchetypeInterface.memo`. */
   readonly memo: (Value | undefined)[];
+  /** The sets of `with` statements that this evaluation has built. Empty between evaluations. */
   readonly choices = new KeptValues();
-  /** Kernel only: set while a section that may wait for a deadline is evaluated. */
+  /** Kernel only: set while a section that may wait for a deadline is evaluated, and undefined otherwise. */
   forecast: Forecast | undefined = undefined;
-  /** Kernel only. */
+  /** Kernel only: identifies the current evaluation. A clock gives one reading to all attempts with this number. */
   evaluation = 0;
-  /** Kernel only. */
+  /** Kernel only: set if the current attempt is blocked only until some work ends. Each attempt begins without it. */
   delay: Delay | undefined = undefined;
-  /** Kernel only. */
+  /** Kernel only: true if a read has blocked the current attempt, and not a condition. */
   hasBlockedRead = false;
-  /** Node only. */
+  /** Node only: set if the context is one of a node's instances. */
   supervisor: Supervisor | undefined = undefined;
   /** Launcher only: set it before `run` to refuse the inputs that the archetype would fail on. */
   screen: InputScreen | undefined = undefined;
-  private patience: Patience | undefined = undefined;
+  /** Created at the first delayed attempt. Most contexts never have one. */
+  private starvationGuard: StarvationGuard | undefined = undefined;
   protected readonly scheduler: Scheduler;
-  /** Stores the label and the frames of a durable archetype. */
+  /** Stores the label and the frames of a durable archetype. Undefined for any other archetype. */
   protected readonly keeper: StateKeeper | undefined;
+  /** The comparison of the constants and resources with the assumptions of the check. */
   protected readonly audit: Audit;
   private readonly chooser: Chooser;
   protected readonly sections: readonly MPCalCriticalSection[];
-  /** The counts of each section, for metrics. */
+  /** The counters of each section, by its index in `sections`. They serve only for metrics. */
   private readonly activity: readonly LabelActivity[];
   /**
-   * A bound resource may veto, perhaps through parts that do not say so. Or the initial values of a procedure may read one,
-   * which happens after the caller has stored its variables.
+   * True if every attempt must begin by saving the frame, because saving at the first touch could be too late or never
+   * happen. A bound resource may veto through parts that do not say so. And the initial values of a procedure may read
+   * a resource after the caller has stored its variables.
    */
   private readonly savesFrame: boolean;
 
+  /** The index in `sections` of the section that runs next, or DONE. Only `start` and a commit change it. */
   private label: number;
+  /** The top of the call stack. */
   protected frame: Frame;
   /** The frame to switch to if the current attempt calls or returns. */
   private nextFrame: Frame | undefined = undefined;
+  /** The listeners of `afterSection`. Undefined if there are none. */
   private sectionListeners: (() => void)[] | undefined = undefined;
 
   /** Launcher only: the resources that a failed section had touched. Undefined if its body did not throw. */
   declare touchedByFailure?: readonly Resource[];
-  /** The resources touched by this evaluation's blocked attempts. The context parks on them. */
+  /**
+   * The resources that this evaluation's blocked attempts have touched. The context parks on them. The list is empty
+   * when an evaluation begins.
+   */
   private readonly parkedOn: Resource[] = [];
 
-  /** The time at which the current section first parked, or NaN. */
+  /** The time at which the current section first parked, or NaN. While it is set, the label counts us as `waiting`. */
   private blockedSinceMilliseconds = NaN;
   /** Set if the host has supplied a wrong value since the last commit. */
   private refusal: ArchetypeError | undefined = undefined;
+  /** The text of the last warning of a wrong value, so that further attempts do not repeat it. */
   private lastWarning = '';
   /** Node only: the resources that the host has bound, by parameter. */
   readonly refParams: ReadonlyMap<string, Resource>;
+  /** The resources that `close` closes, unless another context uses them. */
   private readonly owned: OwnedResources;
   private closing: Promise<void> | undefined = undefined;
 
@@ -197,7 +234,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     return this.keeper && this.archetype.name;
   }
 
-  /** Says where the context stands and what it waits for. It changes nothing. */
+  /** Describes the context's label and variables, and the accesses that it waits for. It changes nothing. */
   inspect(): Inspection {
     const { phase, frame, label, refParams } = this;
     const now = this.scheduler.environment.clock.nowMilliseconds();
@@ -215,6 +252,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     return this.keeper?.abandonPosition(label) ?? false;
   }
 
+  /** Resumes from the stored state if there is one, and computes the initial values otherwise. */
   private start(): void {
     try {
       if (this.keeper !== undefined) this.joinStore([['the state of the archetype', this.keeper.variable]]);
@@ -244,7 +282,10 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     this.computeInitialValues();
   }
 
-  /** The initial values are an attempt of their own. So a read takes its input for good, or is undone. */
+  /**
+   * Computes the initial values in an attempt of their own, because they may read resources. Such a read must commit or
+   * abort like any other.
+   */
   protected computeInitialValues(): void {
     // A clock gives one reading to each evaluation, so the initial values need their own.
     this.evaluation = this.takeMark();
@@ -255,7 +296,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
       this.scheduler.evaluateOutside(this, () => this.archetype.preAmble(this, this.frame as never));
       this.keeper?.requireStorable(this.frame);
     } catch (error) {
-      if (error === blockedRead && this.isHeldUp()) return this.postponeInitialValues();
+      if (error === blockedRead && this.isDelayed()) return this.postponeInitialValues();
       const cause = error === blockedRead ? new ContextConfigError(initialValueWaits) : error;
       failure = new ArchetypeError(`${this.archetype.name} (initial values)`, this.self, cause);
     }
@@ -264,8 +305,8 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     else this.failAttempt(failure);
   }
 
-  /** True if the attempt blocks only for a while: a resource is still loading, or another section's commit holds it. */
-  private isHeldUp(): boolean {
+  /** True if the attempt is blocked only for a while: a resource is still loading, or another commit has locked it. */
+  private isDelayed(): boolean {
     return this.delay !== undefined || this.touched.some(({ owner }) => owner !== undefined);
   }
 
@@ -275,10 +316,11 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     this.park();
   }
 
+  /** Ends the context, with a failure unless `error` is undefined. Only the first call counts. */
   protected end(error: unknown): void {
     if (this.phase === 'ended') return;
     this.unparkAll();
-    this.patience?.release();
+    this.starvationGuard?.release();
     this.endWait();
     this.phase = 'ended';
     this.owned.giveUp();
@@ -287,7 +329,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     else this.underWay?.fail(error);
   }
 
-  /** The store knows only that some value has no encoding. */
+  /** A store can report only that some value has no encoding. The keeper finds the variable, for a better message. */
   protected override failOutside(error: Error): void {
     const found = error.cause instanceof TlaCodecError && this.keeper?.variableWithoutEncoding(this.frame);
     super.failOutside(error, found ? new ArchetypeError(found.label, this.self, found.problem) : undefined);
@@ -295,6 +337,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
 
   // --- evaluation of a section ---
 
+  /** The scheduler calls this for one evaluation. It does nothing if the context has ended while it was queued. */
   runSection(): void {
     if (this.phase !== 'ready') return;
     if (this.stopRequested) {
@@ -312,18 +355,21 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     this.forecast = undefined;
   }
 
+  /** Makes attempts until one reaches its end, one must wait for a slow access, or all choices have blocked. */
   private evaluate(): void {
+    invariant(this.parkedOn.length === 0, 'a context is parked on nothing when an evaluation begins');
     const section = this.sections[this.label] as MPCalCriticalSection;
     this.chooser.beginEvaluation(this.label);
+    // The mark of the first attempt also identifies the evaluation.
     const parkMark = this.nextMark;
-    if (this.patience?.keepsTime !== true) this.evaluation = parkMark;
-    this.patience?.release();
+    if (this.starvationGuard?.keepsTime !== true) this.evaluation = parkMark;
+    this.starvationGuard?.release();
     if (section.timed !== undefined) this.forecast = new Forecast(section.timed, this.frame, this.evaluation);
     for (let position = 0; ; position += 1) {
       const next = this.attempt(section);
       if (next !== BLOCKED) {
         clear(this.parkedOn);
-        this.patience?.evaluated(this.label, position);
+        this.starvationGuard?.evaluated(this.label, position);
         if (next !== undefined) this.commitAttempt(next);
         return;
       }
@@ -335,37 +381,47 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
       if (this.delay === undefined) this.abortTouched();
       else if (this.waitsFor(this.delay, position)) return;
       if (!this.chooser.advance()) {
-        this.patience?.evaluated(this.label, undefined);
+        this.starvationGuard?.evaluated(this.label, undefined);
         this.park();
         return;
       }
     }
   }
 
-  /** A fair branch waits for another section's commit, unless it is nested: that commit may need its answer. */
+  /**
+   * Treats a lock as a slow access, so that a fair branch waits for the other section's commit. A context inside a
+   * resource must not wait, because that commit may need its answer.
+   */
   private noteLock(resource: Resource): void {
     if (this.observer === undefined && this.chooser.wasFair?.() === true)
       this.delay ??= { resource, work: resource.owner?.evaluation };
   }
 
-  /** Aborts a delayed attempt. True if the other choices must wait. */
+  /**
+   * Aborts a delayed attempt. Returns true if the evaluation ends here, to wait for the access before other choices.
+   */
   private waitsFor(delay: Delay, position: number): boolean {
     const touched = [...this.touched];
     this.abortTouched();
     if (this.stopRequested) return false;
-    this.patience ??= new Patience(this, this.scheduler.environment.clock, () => this.endBackoff());
+    this.starvationGuard ??= new StarvationGuard(this, this.scheduler.environment.clock, () => this.endBackoff());
+    // The guard may resume the context before it returns, and only a context in this phase can be resumed.
     const choice = { label: this.label, position, isFair: this.chooser.wasFair?.() === true };
     this.phase = 'backoff';
-    const waits = this.patience.waitsFor(delay, choice, touched);
+    const waits = this.starvationGuard.waitsFor(delay, choice, touched);
     if (waits) clear(this.parkedOn);
     else this.phase = 'running';
     return waits;
   }
 
-  /** Runs the body once. Returns the next label, BLOCKED, or undefined if it threw or its input was refused. */
+  /**
+   * Runs the body once. Returns the next label if the attempt is ready to commit, or BLOCKED. Returns undefined if the
+   * body threw or its input was refused. The committer has then taken over the attempt already.
+   */
   protected attempt(section: MPCalCriticalSection): number | undefined {
     this.beginAttempt(this.savesFrame);
-    this.nextFrame = this.delay = undefined;
+    this.nextFrame = undefined;
+    this.delay = undefined;
     this.hasBlockedRead = false;
     this.chooser.beginAttempt();
     this.choices.beginAttempt();
@@ -394,7 +450,10 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     return failure !== undefined && this.blameInput(failure) ? undefined : nextLabel;
   }
 
-  /** Refuses the inputs that the attempt has taken, and repeats it without them. False if they are not to blame. */
+  /**
+   * Refuses the inputs that the attempt has taken, and repeats it without them. Returns false if they cannot be blamed
+   * for the failure, for example because a read may have been stale.
+   */
   private blameInput(failure: ArchetypeError): boolean {
     if (this.screen?.hasTakenInput() !== true) return false;
     if (this.touched.some(mayReadStale)) return false;
@@ -403,7 +462,10 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     return true;
   }
 
-  /** Blocks an attempt that was given a wrong value, because another choice or a later read may work. Warns once. */
+  /**
+   * Blocks an attempt to which the host gave a wrong value, and warns once. The section does not fail, because another
+   * choice or a later read may work.
+   */
   protected refuse(section: MPCalCriticalSection, error: TlaValueError): typeof BLOCKED {
     this.refusal = new ArchetypeError(section.name, this.self, error);
     this.forecast = undefined;
@@ -417,6 +479,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     this.chooser.passOver?.();
   }
 
+  /** Sleeps until one of the resources in `parkedOn` calls `wake()`. */
   private park(): void {
     if (this.stopRequested) {
       this.end(undefined);
@@ -427,6 +490,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
       this.end(this.refusal);
       return;
     }
+    invariant(this.phase === 'running' || this.phase === 'new', 'only a running or starting context parks');
     this.phase = 'parked';
     if (Number.isNaN(this.blockedSinceMilliseconds)) this.beginWait();
     for (const resource of this.parkedOn) {
@@ -447,12 +511,16 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   private endWait(): void {
     if (Number.isNaN(this.blockedSinceMilliseconds)) return;
     const activity = this.activity[this.label] as LabelActivity;
+    invariant(activity.waiting > 0, 'a wait ends at the label at which it began');
     activity.waiting -= 1;
     activity.waitedMilliseconds +=
       this.scheduler.environment.clock.nowMilliseconds() - this.blockedSinceMilliseconds;
     this.blockedSinceMilliseconds = NaN;
   }
 
+  /**
+   * A resource calls this when the blocked section may be able to continue. A needless call only costs an evaluation.
+   */
   wake(): void {
     if (this.phase !== 'parked') return;
     this.unparkAll();
@@ -467,10 +535,11 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   protected saveState(next: number): void {
     const { keeper } = this;
     if (keeper === undefined) return;
-    // A restart before the first step computes the initial values again, unless their reads have changed the disk.
-    if (this.isStarting && keeper.instance === undefined && !keeper.isMigrated && !this.hasStoredChange)
-      return;
-    keeper.save(this.nextFrame ?? this.frame, next, this);
+    // A restart before the first step can compute the initial values again, unless their reads have changed the disk.
+    // An instance and a migrated archetype always store them.
+    const canBeComputedAgain =
+      this.isStarting && keeper.instance === undefined && !keeper.isMigrated && !this.hasStoredChange;
+    if (!canBeComputedAgain) keeper.save(this.nextFrame ?? this.frame, next, this);
   }
 
   protected advanceTo(next: number): void {
@@ -497,7 +566,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     for (const listener of listeners) listener();
   }
 
-  // --- called by section bodies ---
+  // --- called by resources ---
 
   afterSection(listener: () => void): void {
     (this.sectionListeners ??= []).push(listener);
@@ -506,6 +575,8 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   noteSetting(): void {
     this.keeper?.instance?.onSetting();
   }
+
+  // --- called by section bodies: see `ArchetypeInterface` ---
 
   read(resource: Resource): Value | undefined {
     const value = this.forecast === undefined ? resource.read(this) : this.forecast.read(this, resource);
@@ -530,6 +601,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     this.hasBlockedRead = true;
   }
 
+  /** Throws for a result that is no TLA+ value. The touch lets the section park on the resource for a better one. */
   private refuseRead(resource: Resource, indices: readonly Value[], given: unknown): never {
     this.touch(resource);
     const name =
@@ -552,12 +624,10 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   }
 
   readNested(resource: Resource, indices: readonly Value[]): Value {
-    const value =
-      indices.length === 0
-        ? resource.read(this)
-        : indices.length === 1
-          ? resource.readAt(this, indices[0] as Value)
-          : resource.readPath(this, indices);
+    let value: Value | undefined;
+    if (indices.length === 0) value = resource.read(this);
+    else if (indices.length === 1) value = resource.readAt(this, indices[0] as Value);
+    else value = resource.readPath(this, indices);
     if (value === undefined) {
       this.blockRead();
       throw blockedRead;
@@ -567,6 +637,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
 
   choose(site: number, ceiling: number, isFair?: boolean): number {
     const chosen = this.chooser.choose(site, ceiling, isFair);
+    // The forecast may know that some elements of a `with` would block. The chooser then skips them.
     const blocked = this.forecast?.blockedFrom(chosen, this) ?? 0;
     return this.choices.note(blocked === 0 ? chosen : (this.chooser.skip?.(blocked) ?? chosen));
   }
@@ -587,7 +658,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     this.nextFrame = inPlaceOf(this.frame, callee);
     if (this.frame.calledFrom !== undefined) callee.calledFrom = this.frame.calledFrom;
     const { $sites: sites } = this.frame;
-    // The origin of a call stays unknown if it was.
+    // An empty list means that the origin of the call is unknown, and a tail call leaves it unknown.
     if (sites !== undefined)
       callee.$sites = sites.length === 0 ? sites : this.keeper?.sitesOf(this.label, entry, undefined, sites);
     return entry;

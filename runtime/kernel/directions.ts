@@ -1,9 +1,12 @@
 /**
- * Types that say how a spec uses a parameter. They exist only for the compiler: no resource has these properties at run
- * time. A resource that declares none of them fits every parameter.
+ * Lets tsc reject a resource that does not suit its parameter, such as a clock for a parameter that the spec writes.
  *
- * A resource rules out a use with a type such as `['a clock cannot be written']`, which tsc quotes in its error. Without
- * the brackets, it may print just `string`.
+ * All resources have the same methods, so their classes say nothing about that. A generated factory therefore declares
+ * each parameter with the types below, and a resource declares matching *phantom* properties. They exist only for the
+ * type checker, and never at run time. A resource that declares none of them fits every parameter.
+ *
+ * A resource rules out a use with a type such as `['a clock cannot be written']`, which tsc quotes in its error.
+ * Without the brackets, it may print just `string`.
  */
 import type { Value } from '../tla/index.ts';
 import type { Resource } from './resource.ts';

@@ -1,3 +1,21 @@
+/**
+ * Keeps a process from revealing state that a crash could undo, without making its sections wait for the disk.
+ *
+ * A server that answers "stored" and then loses the value has left its spec. But a sync for each section would limit it
+ * to the disk's rate of syncs. So sections commit in memory at once, and only their *effects*, such as messages, wait:
+ *
+ *     section A commits, and replies       batch 1 is open; reply A waits for it
+ *     the slice ends                       batch 1 is written; batch 2 is open
+ *     sections B and C commit, and reply   both join batch 2; their replies wait for it
+ *     batch 1 is synced                    batch 2 is written; reply A leaves
+ *     batch 2 is synced                    replies B and C leave
+ *
+ * This is group commit: the slower the disk, the more sections share a sync. Batches are cut between sections, and
+ * written one at a time. So the disk always has the state after some whole section, and a crash loses only changes that
+ * nobody outside has seen ("external synchrony", Nightingale et al., OSDI 2006).
+ *
+ * After a failed write, the state of the disk is unknown. The store then fails for good, and releases nothing more.
+ */
 import { nameNode } from '../tracing/index.ts';
 import { TlaCodecError } from '../tla/index.ts';
 import { Durations } from './activity.ts';
@@ -5,7 +23,8 @@ import { BackgroundWrites } from './background-writes.ts';
 import type { Writing } from './background-writes.ts';
 import { errorOf, reasonOf } from './errors.ts';
 import { FailureSignal } from './failure-signal.ts';
-import type { DurableParticipant, WriteBatch } from './resource.ts';
+import { invariant } from './invariant.ts';
+import type { DurableParticipant, WriteBatch } from './durability/write-batch.ts';
 import type { Scheduler } from './scheduler.ts';
 import type { Storage, StorageOperation } from './environment.ts';
 
@@ -24,6 +43,7 @@ const collectingMilliseconds = 4;
 
 let lastSerial = 0;
 
+/** Forces a write that has no changes. */
 const noChange: DurableParticipant = { collect() {} };
 
 interface PendingEffect {
@@ -63,10 +83,8 @@ class CollectedBatch implements WriteBatch {
  * A durability domain. It holds the durable state of one process or simulated node, and delays output until the state
  * behind it is on disk.
  *
- * Sections commit in memory immediately. Their durable changes join the next atomic batch (group commit). Batches are
- * cut between sections and written one at a time. Effects are released in registration order, each after the batches
- * that were open at its registration are synced. So a crash loses only changes that nobody outside has seen ("external
- * synchrony", Nightingale et al., OSDI 2006).
+ * Sections commit in memory immediately, and their durable changes join the next atomic batch. Effects are released in
+ * registration order, each after all changes that were registered before it are synced.
  */
 export class DurableStore {
   readonly storage: Storage;
@@ -78,19 +96,28 @@ export class DurableStore {
   readonly syncs = new Durations();
   private readonly scheduler: Scheduler;
   private readonly background: BackgroundWrites;
+  /** The participants with changes for the open batch. */
   private readonly dirty = new Set<DurableParticipant>();
-  private readonly signal = new FailureSignal<DurabilityError>((callback) => this.tell(callback));
+  private readonly signal = new FailureSignal<DurabilityError>((callback) => this.runCallback(callback));
   private readonly idleListeners: (() => void)[] = [];
+  /** The effects from `firstEffect` on are waiting. Their batch numbers never decrease. */
   private effects: PendingEffect[] = [];
   private firstEffect = 0;
-  /** Batches are numbered from 1; `openBatch` collects changes, `syncedBatch` is the last that is durable. */
+  /**
+   * The number of the batch that collects changes now, from 1. Invariant: `syncedBatch < openBatch <= syncedBatch + 2`.
+   */
   private openBatch = 1;
+  /** The last batch that is on disk. Unless the store is `writing` or has failed, it is `openBatch - 1`. */
   private syncedBatch = 0;
+  /** True from the start of a batch until its sync. No second batch starts meanwhile. */
   private writing = false;
+  /** True during the first part of `writing`, until the participants have added all their operations. */
   private isCollecting = false;
   private writingSinceMilliseconds = 0;
-  private flushIsDue = false;
+  /** True while the scheduler is due to start a batch at the end of its slice. */
+  private batchIsDue = false;
   private closing: Promise<void> | undefined = undefined;
+  /** True once `close` has stopped waiting for writes. A later change fails the store. */
   private isClosed = false;
 
   constructor(storage: Storage, scheduler: Scheduler) {
@@ -99,12 +126,12 @@ export class DurableStore {
     this.background = new BackgroundWrites(scheduler.environment, {
       isCollecting: () => this.isCollecting,
       flush: () => this.startBatch(),
-      fail: (cause) => this.lose(cause),
+      fail: (cause) => this.failWith(cause),
     });
     lastSerial += 1;
     this.serial = lastSerial;
     if ('incarnation' in storage) nameNode(scheduler, `disk ${String(storage.incarnation)}`);
-    storage.onFailure?.((error) => this.lose(error));
+    storage.onFailure?.((error) => this.failWith(error));
   }
 
   /** The error that made the store fail, if any. */
@@ -126,10 +153,11 @@ export class DurableStore {
   /** Registers a participant's changes for the open batch. */
   markDirty(participant: DurableParticipant): void {
     this.dirty.add(participant);
-    if (this.writing || this.flushIsDue) return;
-    this.flushIsDue = true;
+    // If a batch is being written, `finishBatch` starts the next one.
+    if (this.writing || this.batchIsDue) return;
+    this.batchIsDue = true;
     this.scheduler.onceAtSliceEnd(() => {
-      this.flushIsDue = false;
+      this.batchIsDue = false;
       this.startBatch();
     });
   }
@@ -143,13 +171,18 @@ export class DurableStore {
       lost?.(this.failure);
       return;
     }
+    // Another process may have taken over the data. A write, even an empty one, finds out before the effect leaves.
     if (this.storage.isLeased?.() === false && !this.isClosed) this.markDirty(noChange);
     const batch = this.dirty.size > 0 ? this.openBatch : this.openBatch - 1;
-    if (batch <= this.syncedBatch && this.firstEffect === this.effects.length) this.tell(effect);
+    // Even if its batch is synced, an effect must not overtake those that are still queued.
+    if (batch <= this.syncedBatch && this.firstEffect === this.effects.length) this.runCallback(effect);
     else this.effects.push({ batch, effect, lost });
   }
 
-  /** For the runtime's resources: writes records that only a later batch makes count. Closing abandons the job. */
+  /**
+   * For the runtime's resources: writes records that count only once a later batch refers to them. Closing the store
+   * abandons the job.
+   */
   writeInBackground(job: Writing): void {
     this.release(() => this.background.start(job));
   }
@@ -186,6 +219,7 @@ export class DurableStore {
     }
   }
 
+  /** Cuts the open batch, unless one is being written or there is nothing to write. */
   private startBatch(): void {
     if (this.writing || this.failure !== undefined) return;
     if (this.dirty.size === 0 && !this.background.isFull) return;
@@ -193,12 +227,14 @@ export class DurableStore {
       this.end(new DurabilityError('a context writes to a store that is closed; stop it first', undefined));
       return;
     }
+    invariant(this.syncedBatch === this.openBatch - 1, 'a batch starts only when all earlier ones are synced');
     const batch = new CollectedBatch(this.background);
     const participants = [...this.dirty];
     this.dirty.clear();
     // No effect waits for a batch that has only background writes.
     if (participants.length > 0) this.openBatch += 1;
-    this.writing = this.isCollecting = true;
+    this.writing = true;
+    this.isCollecting = true;
     this.writingSinceMilliseconds = this.scheduler.environment.clock.nowMilliseconds();
     const unfinished: Iterator<void, void>[] = [];
     try {
@@ -208,7 +244,7 @@ export class DurableStore {
       }
     } catch (cause) {
       // A value that cannot be encoded is as fatal as a failed disk.
-      this.lose(cause);
+      this.failWith(cause);
       return;
     }
     this.completeBatch(batch, unfinished);
@@ -232,12 +268,12 @@ export class DurableStore {
       this.isCollecting = false;
       written = this.storage.write(this.background.before(batch.operations), batch.attached);
     } catch (cause) {
-      this.lose(cause);
+      this.failWith(cause);
       return;
     }
     written.then(
       () => this.finishBatch(),
-      (cause: unknown) => this.lose(cause),
+      (cause: unknown) => this.failWith(cause),
     );
   }
 
@@ -248,12 +284,13 @@ export class DurableStore {
         this.writingSinceMilliseconds = this.scheduler.environment.clock.nowMilliseconds();
         this.scheduler.environment.defer(proceed);
       },
-      (cause: unknown) => this.lose(cause),
+      (cause: unknown) => this.failWith(cause),
     );
   }
 
   private finishBatch(): void {
     if (this.failure !== undefined) return;
+    invariant(this.writing && !this.isCollecting, 'only a batch that was collected and written is synced');
     this.syncs.add(this.writingMilliseconds);
     this.writing = false;
     this.syncedBatch = this.openBatch - 1;
@@ -261,27 +298,31 @@ export class DurableStore {
     this.startBatch();
     this.releaseEffects();
     if (this.dirty.size === 0 && !this.writing) {
+      invariant(this.firstEffect === this.effects.length, 'an idle store holds back no effect');
       for (const listener of this.idleListeners.splice(0)) listener();
     }
   }
 
+  /** Runs the effects whose batches are synced. An effect may register further ones. */
   private releaseEffects(): void {
     while (this.firstEffect < this.effects.length) {
       const pending = this.effects[this.firstEffect] as PendingEffect;
       if (pending.batch > this.syncedBatch) break;
       this.firstEffect += 1;
-      this.tell(pending.effect);
+      this.runCallback(pending.effect);
     }
     if (this.firstEffect === this.effects.length) {
       this.effects = [];
       this.firstEffect = 0;
     } else if (this.firstEffect >= 4096) {
+      // A busy store never empties its queue, so the released part must be dropped now and then.
       this.effects = this.effects.slice(this.firstEffect);
       this.firstEffect = 0;
     }
   }
 
-  private lose(cause: unknown): void {
+  /** Fails the store, because a change cannot reach the disk. */
+  private failWith(cause: unknown): void {
     this.writing = false;
     if (this.failure !== undefined) return;
     const message =
@@ -291,17 +332,18 @@ export class DurableStore {
     this.end(new DurabilityError(message, cause));
   }
 
+  /** Ends all contexts of the store, and reports each waiting effect as lost. */
   private end(failure: DurabilityError): void {
     const effects = this.effects.slice(this.firstEffect);
     this.effects = [];
     this.firstEffect = 0;
     this.background.stop();
     this.signal.fail(failure);
-    for (const effect of effects) this.tell(() => effect.lost?.(failure));
+    for (const effect of effects) this.runCallback(() => effect.lost?.(failure));
   }
 
   /** Runs a callback that may belong to the host. If it throws, the other callbacks must still run. */
-  private tell(callback: () => void): void {
+  private runCallback(callback: () => void): void {
     try {
       callback();
     } catch (error) {

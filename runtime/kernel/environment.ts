@@ -1,6 +1,9 @@
 /**
- * Interfaces to the outside world, used by the kernel and the resources. Production uses Node's implementations.
- * Simulation supplies virtual time, seeded randomness, and storage with injected faults.
+ * Interfaces to the outside world: time, randomness, the event loop and the disk.
+ *
+ * A test can only repeat a run if it controls everything that the run observes. So the kernel and the resources reach
+ * the outside only through these interfaces. Production uses Node's implementations. Simulation supplies virtual time,
+ * seeded randomness, and storage with injected faults.
  */
 
 import type { RecordingTarget } from '../tracing/index.ts';
@@ -50,7 +53,7 @@ export interface Environment {
 
 /** The runtime's hooks into a simulated process, other than time, randomness and the network. */
 export interface SimulationHooks extends RecordingTarget {
-  /** For contexts that are given none. */
+  /** The scheduler of the contexts that are given none. */
   readonly scheduler: Scheduler;
   openStorage(
     directory: string,
@@ -59,15 +62,15 @@ export interface SimulationHooks extends RecordingTarget {
   claimDatabase(key: string): void;
   /** The milliseconds that the context waits before its next section; mostly 0. */
   delayBefore(context: MPCalContext): number;
-  /** A section waits this long for the time, unless the result is cancelled. */
+  /** Tells the simulation that a section will wait this long for a clock. Cancel the result if it stops waiting. */
   expectWait(milliseconds: number): Timer | undefined;
   /** Calls `listener` after each jump of the time of day. */
   onClockJump(listener: () => void): void;
-  /** An assumption of the check is not known to hold. */
+  /** Reports an assumption of the check that is not known to hold. */
   doubt(finding: Finding): void;
-  /** A context has failed. */
+  /** Reports that a context has failed. */
   died(error: unknown): void;
-  /** Each gives the outcome of a call that a fault hits, before its function or after it. */
+  /** Injects faults into the calls of tasks, before or after the host's function. Undefined means no fault. */
   readonly tasks: {
     beforeCall<Output>(call: SimulatedCall<Output>): Promise<Output> | undefined;
     afterCall(call: SimulatedCall<unknown>): Promise<never> | undefined;

@@ -1,3 +1,9 @@
+/**
+ * The errors and warnings of the kernel, and helpers that describe whatever a host's code throws.
+ *
+ * A host must be able to tell failures apart without reading their text. So each class has a `code` that never changes,
+ * and docs/reference/errors.md lists them. JavaScript can throw any value, so the helpers assume nothing about it.
+ */
 import { toTlaString } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 
@@ -11,7 +17,10 @@ export class ContextConfigError extends Error {
   }
 }
 
-/** A constant or a resource is not what the check assumed, or that cannot be told. Only a strict node throws it. */
+/**
+ * A constant or a resource is not what the check assumed, or cannot be compared with it. A strict node throws it for a
+ * broken assumption, and any other node warns.
+ */
 export class AssumptionError extends Error {
   readonly code: 'ASSUMPTION_BROKEN' | 'ASSUMPTION_UNCHECKED';
 
@@ -35,7 +44,7 @@ export class StoredStateError extends Error {
   }
 }
 
-/** The result of a host's function that cannot be awaited. Throws a TypeError for a promise. */
+/** Returns the result of a host's function that the caller cannot await. Throws a TypeError if it is a promise. */
 export function synchronous<Result>(result: Result): Result {
   const promise = result as Partial<PromiseLike<unknown>> | null | undefined;
   if (typeof promise?.then !== 'function') return result;
@@ -72,7 +81,8 @@ export function reasonWithCauses(thrown: unknown, outer: readonly unknown[] = []
     .filter((one) => one !== undefined && one !== null && !chain.includes(one))
     .map((one) => reasonWithCauses(one, chain))
     .filter((text) => !own.includes(text));
-  return [own, [...new Set(causes)].join('; ')].filter((text) => text !== '').join(': ') || String(name);
+  const parts = [own, [...new Set(causes)].join('; ')].filter((text) => text !== '');
+  return parts.join(': ') || String(name);
 }
 
 /** Wraps a thrown value in an Error, unless it already is one. */

@@ -9,11 +9,12 @@ import { EvaluationWarning } from './errors.ts';
 
 /** Passes the warnings of one scheduler's contexts to its environment, once for each place in the spec. */
 export class EvaluationWarnings implements WarningListener {
-  /** The context that is being evaluated. Its label stands in for the place of a warning that has none. */
+  /** The context that is being evaluated. A warning without a place of its own gets this context's label. */
   evaluated:
     { readonly currentLabel?: string | undefined; readonly currentPlace?: string | undefined } | undefined =
     undefined;
   private readonly environment: Environment;
+  /** The places that have had their warning. */
   private readonly reported = new Set<string>();
 
   constructor(environment: Environment) {

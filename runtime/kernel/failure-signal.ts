@@ -1,12 +1,17 @@
-/** Records a permanent failure and notifies listeners. */
+/**
+ * Records a permanent failure and notifies listeners. Unlike a rejected promise it does so synchronously, and a
+ * listener can unsubscribe, so a long-lived store does not keep every context that has used it.
+ */
 export class FailureSignal<Failure extends Error = Error> {
+  /** Empty once `reason` is set. */
   private readonly listeners = new Set<(failure: Failure) => void>();
-  private readonly tell: (callback: () => void) => void;
+  private readonly runListener: (callback: () => void) => void;
+  /** The first failure. It never changes afterwards. */
   private reason: Failure | undefined = undefined;
 
-  /** @param tell Invokes each waiting listener, and may catch its exceptions. */
-  constructor(tell: (callback: () => void) => void = (callback) => callback()) {
-    this.tell = tell;
+  /** @param runListener Invokes each waiting listener, and may catch its exceptions. */
+  constructor(runListener: (callback: () => void) => void = (callback) => callback()) {
+    this.runListener = runListener;
   }
 
   get failure(): Failure | undefined {
@@ -26,7 +31,7 @@ export class FailureSignal<Failure extends Error = Error> {
     this.reason = failure;
     const listeners = [...this.listeners];
     this.listeners.clear();
-    for (const listener of listeners) this.tell(() => listener(failure));
+    for (const listener of listeners) this.runListener(() => listener(failure));
     return failure;
   }
 }

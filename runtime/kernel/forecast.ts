@@ -1,3 +1,18 @@
+/**
+ * Lets a section that waits for a clock sleep until its deadline.
+ *
+ *     wait: await clock >= deadline;
+ *
+ * A clock changes all the time, so a section that is parked on it would have to run at every tick. Instead, the
+ * compiler works out how fast each operand of a comparison grows with the clock, and emits `timedComparison` with that
+ * *rate*. If `clock` reads 1000 and `deadline` is 1500, the difference is -500 and grows by 1 per millisecond. So the
+ * result holds until 1500. The forecast keeps the earliest such time of all attempts, and the clock sets one timer for
+ * it.
+ *
+ * This is sound if the clock affects blocking only through operators that report here. Until one of them changes its
+ * result, each attempt takes the same path. The compiler lists the parameters for which that holds as `timed`. After
+ * any other use of a clock, or with a second clock, the deadline is unknown and the section polls.
+ */
 import { equals } from '../tla/equality.ts';
 import { modulo } from '../tla/integers.ts';
 import type { Site, Value } from '../tla/index.ts';
@@ -13,9 +28,12 @@ export interface TimeSource {
 }
 
 /**
- * The least and the most that an integer grows per millisecond. If it comes from a quotient, such as `clock \div 1000`,
- * the growth is per step of the quotient with the number `per`. 0 stands for any, as does `step` in older modules.
- * A quotient `gives` its steps to its own number. If it is `held`, each step may unblock the section.
+ * The least and the most that an integer grows per millisecond.
+ *
+ * A quotient such as `clock \div 1000` grows in steps, and the compiler numbers such quotients. If an integer comes
+ * from one, its growth is per step of the quotient with the number `per`. 0 stands for any quotient, as does `step` in
+ * older modules. In the rate of a division, `gives` is the number of the resulting quotient. It is `held` if each step
+ * of that quotient may unblock the section.
  */
 type Rate = readonly [
   least: number,
@@ -24,25 +42,26 @@ type Rate = readonly [
   gives?: number | 'held',
 ];
 
-/** In milliseconds, the shortest time until a step, and between two steps. */
+/** The timing of a quotient's steps, in milliseconds: the shortest time until the next, and between two later ones. */
 type Pace = readonly [first: number, later: number];
 
+/** The clock itself steps every millisecond. */
 const ofClock: Pace = [1, 1];
 
 /** The rate of an expression for each parameter that may be a clock, by its field in the frame. */
 export type Rates = Readonly<Record<string, Rate>>;
 
-/** The elements that a `with` need try. */
+/** The elements of a `with` that may pass its condition. The chooser skips the others. */
 export interface Candidates {
   /** The number of positions from this one to the next candidate, going round at the end. `Infinity` if there is none. */
   distanceFrom(position: number): number;
 }
 
-/** How long some results hold. */
+/** The time for which some results of comparisons stay as they are. */
 export interface Outlook {
   /** The earliest reading at which one of them may change. */
   readonly until: number;
-  /** The reading at which a blocked section looks again. It is later by less than a tick. */
+  /** The reading at which a blocked section runs again. It is `until`, or later by less than a tick. */
   readonly deadline: number;
 }
 
@@ -54,31 +73,30 @@ export function earlier(a: Outlook, b: Outlook): Outlook {
 }
 
 /**
- * Finds out how long a blocked section stays blocked while only time passes. It lasts for all attempts of one
- * evaluation, and they share one reading.
- *
- * The compiler lists a parameter as `timed` if its value can affect blocking only through operators that report here.
- * Until one of those changes its result, each attempt takes the same path. Any other use of a clock leaves it unknown.
+ * Finds out how long a blocked section stays blocked while only time passes. One forecast lasts for all attempts of an
+ * evaluation, and they share one reading of the clock.
  */
 export class Forecast {
   /** The field of the parameter through which the clock was read. */
   source: string | undefined = undefined;
+  /** The time of this evaluation, or NaN until a clock is known. */
   reading = NaN;
-  /** Of the results that were reported. */
+  /** Covers all results that were reported so far. */
   outlook = forever;
   /** True if an equality holds only for a millisecond, which the section may miss. */
   isFleeting = false;
-  /** Limits the next choice. */
+  /** Set by `narrowChoice` for the next choice, which consumes it. */
   candidates: Candidates | undefined = undefined;
   private readonly timed: readonly string[];
   private readonly frame: Frame;
   private readonly evaluation: number;
+  /** The first clock that the evaluation has met. The forecast follows no other. */
   private clock: TimeSource | undefined = undefined;
   /** The resource of `source`: the clock, or a map that contains it. */
   private reference: Resource | undefined = undefined;
-  /** The number of reads of any clock that did not come from `source`. */
+  /** The number of reads of any clock that did not come through `source`. The deadline is known only if it is 0. */
   private strayReads = 0;
-  /** Of the quotients so far, by number. */
+  /** The pace of each quotient that was evaluated so far, by its number. */
   private paces: Pace[] | undefined = undefined;
 
   constructor(timed: readonly string[], frame: Frame, evaluation: number) {
@@ -92,7 +110,10 @@ export class Forecast {
     return clock === this.clock && this.strayReads === 0 ? this.outlook.deadline : undefined;
   }
 
-  /** A clock calls this at each read. It gets undefined if another one came first. */
+  /**
+   * A clock calls this at each read. Returns undefined if the forecast follows another clock. The read counts as stray
+   * until `read` finds that it came through a timed parameter.
+   */
   readingOf(clock: TimeSource): number | undefined {
     this.strayReads += 1;
     return this.follow(clock) ? this.reading : undefined;
@@ -107,7 +128,7 @@ export class Forecast {
     return value;
   }
 
-  /** True if the parameter is the clock. One that the section has yet to read is looked at without a trace. */
+  /** True if the parameter is the clock. If the section has not read it yet, this looks at it without touching it. */
   isClock(field: string): boolean {
     if (this.source !== undefined) return this.source === field;
     const resource = resourceBehind(referencesIn(this.frame)[field] as Resource);
@@ -123,7 +144,7 @@ export class Forecast {
     const { candidates } = this;
     if (candidates === undefined) return 0;
     this.candidates = undefined;
-    // Those that are tried may block before they read the clock, but the others wait for it.
+    // The section must park on the clock for the skipped elements, even if those that it tries block before a read.
     attempt.touch(this.clock as Resource & TimeSource);
     return candidates.distanceFrom(chosen);
   }
@@ -133,12 +154,14 @@ export class Forecast {
     const pace = this.paceOf(per);
     if (pace === undefined) return;
     if (holds === equals && pace === ofClock && least === most && difference !== 0) this.isFleeting = true;
+    // The difference may fall or rise. Only a movement towards zero, or away from exactly zero, can change the result.
     for (let direction = -1; direction <= 1; direction += 2) {
       const speed = direction < 0 ? -least : most;
       if (speed <= 0 || difference * direction > 0) continue;
-      const turn = holds(0, 0) === holds(difference, 0) ? direction : 0;
-      if (holds(turn, 0) === holds(difference, 0)) continue;
-      const count = Math.ceil(Math.abs(turn - difference) / speed);
+      // The result flips when the difference reaches zero, as for `>=`, or one step beyond it, as for `>`.
+      const flipsAt = holds(0, 0) === holds(difference, 0) ? direction : 0;
+      if (holds(flipsAt, 0) === holds(difference, 0)) continue;
+      const count = Math.ceil(Math.abs(flipsAt - difference) / speed);
       this.changesAfter(pace[0] + (count - 1) * pace[1], least === most);
     }
   }
@@ -166,12 +189,15 @@ export class Forecast {
       }
   }
 
-  /** Undefined if the quotient was not evaluated, or has asked for a new look itself. */
+  /** Undefined if the quotient was not evaluated, or has already limited the outlook to its own next step. */
   private paceOf(per: Rate[2]): Pace | undefined {
     return per === undefined ? ofClock : this.paces?.[per === 'step' ? 0 : per];
   }
 
-  /** A time that is not exact could ask for a new look every millisecond, so the section sleeps for at least a tick. */
+  /**
+   * Limits the outlook. An estimate that is not exact could wake the section every millisecond, so the section then
+   * sleeps for at least a tick.
+   */
   private changesAfter(milliseconds: number, isExact: boolean): void {
     const until = this.reading + milliseconds;
     const deadline = Math.max(
@@ -182,6 +208,7 @@ export class Forecast {
       this.outlook = earlier(this.outlook, { until, deadline });
   }
 
+  /** Follows the clock if it is the first. Returns false if the forecast follows another. */
   private follow(clock: TimeSource): boolean {
     if (this.clock === undefined) {
       this.clock = clock;
@@ -190,7 +217,10 @@ export class Forecast {
     return this.clock === clock;
   }
 
-  /** The compiler takes all other parameters to stand still, so only one may lead to a clock. */
+  /**
+   * Makes `resource` the source of the time, if exactly one parameter holds it and that one is timed. The compiler's
+   * rates assume that all other parameters stand still, so a second way to a clock would make them wrong.
+   */
   private adopt(resource: Resource): boolean {
     if (this.reference !== undefined) return this.reference === resource;
     const references = referencesIn(this.frame);

@@ -1,5 +1,5 @@
 /**
- * The kernel runs archetypes against resources. See ARCHITECTURE.md, "The kernel".
+ * The kernel runs archetypes against resources. README.md explains how, and gives a reading order.
  *
  * Start with context.ts, which evaluates sections, and committer.ts, which commits them. archetype.ts is the contract
  * with generated code, and resource.ts the contract with resources. A new context option goes in config.ts, and a new
@@ -53,9 +53,12 @@ export { Interruptible } from './durable-state/tasks.ts';
 export { VariableResource } from './variable-resource.ts';
 export { nodeEnvironment } from './node-environment.ts';
 export { Resource, UnsupportedOperation } from './resource.ts';
-export type { Attempt, Carrier, CommitScope, DurableParticipant, Verdict, WriteBatch } from './resource.ts';
+export type { Carrier } from './contract/carrier.ts';
+export type { DurableParticipant, WriteBatch } from './durability/write-batch.ts';
+export type { Attempt, CommitScope, Verdict } from './resource.ts';
 export { Scheduler } from './scheduler.ts';
 export type { Runnable, SchedulerOptions } from './scheduler.ts';
 export type { Clock, Environment, Storage, StorageOperation, Timer } from './environment.ts';
-export type { Outlet, Waiter } from './resource.ts';
+export type { Waiter } from './contract/bookkeeping.ts';
+export type { Outlet } from './contract/outlet.ts';
 export { nameNode } from '../tracing/index.ts';

@@ -1,3 +1,12 @@
+/**
+ * Describes a context for an operator who asks why nothing happens.
+ *
+ * The useful answer names accesses as the spec does: "waits for `net[2]` and `clock`". But a parked context knows only
+ * the innermost resources, such as one mailbox, and noting their names at every access would slow down all sections. So
+ * inspection runs the blocked section again as a dry run, notes the names then, and aborts each attempt.
+ *
+ * It tries a limited number of choices, so the list may be incomplete for a large `with`.
+ */
 import { fromValue, toTlaString } from '../tla/index.ts';
 import type { Plain, Value } from '../tla/index.ts';
 import { copyOf, referencesIn, Routines, valuesIn } from './activations.ts';
@@ -12,8 +21,9 @@ import type {
 } from './archetype.ts';
 import { Decider } from './decider.ts';
 import { resourceBehind } from './named-resource.ts';
-import type { Attempt, Resource, Waiter } from './resource.ts';
-import { UndoneAttempt } from './undone-attempt.ts';
+import type { Waiter } from './contract/bookkeeping.ts';
+import type { Attempt, Resource } from './resource.ts';
+import { DryRun } from './undone-attempt.ts';
 
 /** The label and the variables of an archetype or a procedure. */
 export interface InspectedFrame {
@@ -25,7 +35,7 @@ export interface InspectedFrame {
   readonly variables: Readonly<Record<string, Plain>>;
 }
 
-/** A picture of a context between two sections. The inherited fields describe the code that runs next. */
+/** A snapshot of a context between two sections. The inherited fields describe the code that runs next. */
 export interface Inspection extends InspectedFrame {
   readonly self: Plain;
   readonly status: 'new' | 'running' | 'waiting' | 'ended';
@@ -43,10 +53,20 @@ export interface Inspection extends InspectedFrame {
   readonly callers: readonly InspectedFrame[];
 }
 
+/**
+ * The state of a context.
+ * - `new`: `run` has not been called, or is computing the initial values.
+ * - `ready`: it is in the scheduler's queue.
+ * - `running`: it is evaluating a section, or committing it synchronously.
+ * - `parked`: all choices have blocked, and it waits for a resource's `wake()`.
+ * - `committing`: it holds locks, and waits for an asynchronous vote or commit.
+ * - `backoff`: it pauses after repeated vetoes, or waits for a slow access.
+ * - `ended`: it has finished, stopped or failed. Its output may still be pending.
+ */
 export type Phase = 'new' | 'ready' | 'running' | 'parked' | 'committing' | 'backoff' | 'ended';
 
-/** The private state of a context. */
-interface Standing {
+/** The private fields of a context that inspection needs. */
+interface ContextState {
   readonly phase: Phase;
   readonly frame: Frame;
   readonly label: number;
@@ -57,7 +77,7 @@ interface Standing {
 
 export function inspectionOf(
   context: ArchetypeInterface & Attempt & Waiter & { readonly archetype: MPCalArchetype },
-  { phase, frame, label, refParams, blockedMilliseconds }: Standing,
+  { phase, frame, label, refParams, blockedMilliseconds }: ContextState,
 ): Inspection {
   const { archetype, self } = context;
   const sections = archetype.jumpTable;
@@ -79,6 +99,7 @@ export function inspectionOf(
   };
 }
 
+/** True if the attempt has locked a decider in `resource`, and so waits for replicas or a database. */
 function isDeciding(resource: Resource, attempt: Attempt): boolean {
   if (resource instanceof Decider) return resource.owner === attempt;
   return [...resource.innerResources()].some((inner) => isDeciding(inner, attempt));
@@ -99,10 +120,7 @@ function inspectFrame(
 
 const mostAttempts = 1000;
 
-/**
- * Runs a blocked section again, and undoes each attempt. A parked context knows only the innermost resources, such as
- * one mailbox. Noting their names at every access would slow down all sections.
- */
+/** Runs a blocked section again, and lists its accesses and its deadline. */
 function awaitedBy(
   context: ArchetypeInterface & Waiter,
   section: MPCalCriticalSection,
@@ -111,21 +129,23 @@ function awaitedBy(
 ): Pick<Inspection, 'waitsFor' | 'blockedWrites' | 'deadline' | 'polls'> {
   const probe = new Probe(context, top);
   probe.chooser.beginEvaluation(0);
-  let attempts = 0;
-  do probe.attempt(section);
-  while (++attempts < mostAttempts && probe.chooser.advance());
+  for (let attempts = 1; ; attempts += 1) {
+    probe.attempt(section);
+    if (attempts === mostAttempts || !probe.chooser.advance()) break;
+  }
   const accesses = {
     waitsFor: [...probe.accesses],
     ...(probe.blockedWrites.size > 0 && { blockedWrites: [...probe.blockedWrites] }),
   };
-  // A clock knows only the sections that are parked on it.
+  // A clock knows the deadlines only of the sections that are parked on it.
   if (phase !== 'parked' && section.timed !== undefined) return accesses;
   const deadline = Math.min(...Array.from(probe.clocks, (clock) => clock.deadlineOf?.(context) ?? NaN));
   if (Number.isNaN(deadline)) return { ...accesses, polls: true };
   return deadline < Infinity ? { ...accesses, deadline } : accesses;
 }
 
-class Probe extends UndoneAttempt {
+/** A dry run that notes the spec's name for each access. */
+class Probe extends DryRun {
   /** All reads, and the writes that blocked. */
   readonly accesses = new Set<string>();
   readonly blockedWrites = new Set<string>();
@@ -161,12 +181,10 @@ class Probe extends UndoneAttempt {
   writePath(reference: Resource, indices: readonly Value[], value: Value): boolean {
     const resource = resourceBehind(reference);
     const [first] = indices;
-    const isWritten =
-      first === undefined
-        ? resource.write(this, value)
-        : indices.length === 1
-          ? resource.writeAt(this, first, value)
-          : resource.writePath(this, indices, value);
+    let isWritten: boolean;
+    if (first === undefined) isWritten = resource.write(this, value);
+    else if (indices.length === 1) isWritten = resource.writeAt(this, first, value);
+    else isWritten = resource.writePath(this, indices, value);
     if (!isWritten) this.note(reference, indices, this.accesses, this.blockedWrites);
     return isWritten;
   }

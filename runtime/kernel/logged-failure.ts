@@ -1,4 +1,9 @@
-/** Describes the end of a failed context for its log, so that validation need not read the error's sentence. */
+/**
+ * Describes the failure of a context for its log.
+ *
+ * Validation must tell a failure of the spec, such as a false assertion, from one of a resource or a disk. It should
+ * not have to parse the error's message for that, so the log gets the kind and the place as data.
+ */
 import { TlaAssertionError, TlaEvaluationError } from '../tla/index.ts';
 import type { LoggedFailure } from '../tracing/index.ts';
 import { DurabilityError } from './durable-store.ts';
@@ -20,7 +25,7 @@ export function loggedFailureOf(error: unknown): LoggedFailure {
   };
 }
 
-/** The failure of a nested archetype lies several causes deep. */
+/** Searches the chain of causes, because the failure of a nested archetype lies several deep. The set ends a cycle. */
 function evaluationErrorBehind(error: Error): TlaEvaluationError | undefined {
   const chain = new Set([error]);
   for (const link of chain) {

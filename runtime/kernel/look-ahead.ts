@@ -1,16 +1,18 @@
 /**
+ * Keeps an archetype from taking an input that it would fail on. The launcher uses this for the lines that it reads.
+ *
  * An archetype may take an input in one step, and fail on it in a later one:
  *
  *     take: c := api;
  *     add:  total := total + c.request.amount;
  *
- * Once `take` has committed, nothing can give the input back, and a durable archetype fails at `add` after every restart.
- * So before `take` commits, the context runs the following steps on a copy of its variables. If one fails, `take` is undone
- * and the input is refused.
+ * Once `take` has committed, nothing can give the input back, and a durable archetype fails at `add` after every
+ * restart. So before `take` commits, the context runs the following steps on a copy of its variables. If one fails,
+ * `take` is undone like a vetoed section, and the input is refused. No log or store ever has it.
  *
- * It must invent no failure. So these steps are a behaviour of the spec in which no other process moves. They end where that
- * would take a guess: at a read of a message, and at a write that may wait, such as one to a full channel. They also take
- * only one choice of several. A failure can therefore be missed.
+ * The look-ahead must never invent a failure. So its steps are a behaviour of the spec in which no other process moves.
+ * It stops where it would have to guess: at a read of a message, and at a write that may wait, such as one to a full
+ * channel. It also takes only one choice of several. It can therefore miss a failure.
  */
 import { withoutOutput, withoutWarnings } from '../tla/hooks.ts';
 import { toTlaString } from '../tla/index.ts';
@@ -21,22 +23,23 @@ import type { ArchetypeInterface, Frame, MPCalArchetype, MPCalCriticalSection } 
 import { ArchetypeError } from './errors.ts';
 import { resourceBehind } from './named-resource.ts';
 import type { Resource } from './resource.ts';
-import { blockedRead, UndoneAttempt } from './undone-attempt.ts';
+import { blockedRead, DryRun } from './undone-attempt.ts';
 import { FrameVariable, frameVariable } from './variable-resource.ts';
 
 /** A resource as the look-ahead sees it. The look-ahead writes to none. */
 export interface ResourceView {
-  /** The variable behind it. Two parameters with the same name here see each other's writes. */
+  /** The name of the variable behind the resource. Two parameters with the same name see each other's writes. */
   readonly name: string;
   /**
-   * A `variable` takes any write at once, and gives back what was written. A `state`, such as a clock, can only be read. A
-   * `sink`, such as an output channel, can only be written, and never makes the spec wait. Of an `opaque` resource, such as
-   * a mailbox, nothing is known.
+   * - A `variable` takes any write at once, and gives back what was written.
+   * - A `state`, such as a clock, can only be read.
+   * - A `sink`, such as an output channel, can only be written, and never makes the spec wait.
+   * - An `opaque` resource, such as a mailbox, ends the look-ahead, because nothing is known of it.
    */
   readonly kind: 'variable' | 'state' | 'sink' | 'opaque';
 }
 
-/** Keeps the inputs that an archetype would fail on away from it. */
+/** The launcher's side of the look-ahead. It knows which resources deliver inputs, and can discard those. */
 export interface InputScreen {
   /** True if the current attempt has taken an input. */
   hasTakenInput(): boolean;
@@ -55,7 +58,7 @@ export interface FinishedAttempt {
   readonly evaluation: number;
 }
 
-/** It ends a loop that spins until another process or the clock has moved. */
+/** Ends a loop that spins until another process or the clock has moved. */
 const mostAttempts = 1000;
 
 /** The failure that follows the attempt, if the look-ahead finds one. */
@@ -80,17 +83,22 @@ interface Writes {
   readonly values: Map<string, Value>;
 }
 
-class LookAhead extends UndoneAttempt {
-  /** A clock gives it the time of the context's attempt, and so keeps that time. */
+class LookAhead extends DryRun {
+  /** That of the context's attempt. A clock therefore gives the same reading, and does not forget it. */
   readonly evaluation: number;
   private readonly start: FinishedAttempt;
   private readonly screen: InputScreen;
-  /** The copy of each of the context's frames, which must not change. Each frame of the look-ahead stands for itself. */
+  /**
+   * Maps each of the context's frames, which must not change, to its copy. A frame that the look-ahead has created maps
+   * to itself.
+   */
   private readonly copies = new Map<Frame, Frame>();
+  /** The writes so far, by the name of their variable. They never reach a resource. */
   private readonly writes = new Map<string, Writes>();
   private frame: Frame;
   private nextFrame: Frame;
   private attempts = 0;
+  /** True if an attempt at the current section has written. */
   private hasWritten = false;
 
   constructor(context: ArchetypeInterface, start: FinishedAttempt, screen: InputScreen) {
@@ -104,7 +112,10 @@ class LookAhead extends UndoneAttempt {
       if (resource instanceof FrameVariable) this.variablesOf(resource)[resource.field] = resource.current;
   }
 
-  /** A server may only queue the input at first, so it goes round its loop once more. */
+  /**
+   * Runs until the label that took the input comes up for the second time. A server may only queue the input in its
+   * first round, and use it in the next.
+   */
   run(sections: readonly MPCalCriticalSection[]): ArchetypeError | undefined {
     let label = this.start.nextLabel;
     let rounds = 0;
@@ -121,7 +132,7 @@ class LookAhead extends UndoneAttempt {
     return undefined;
   }
 
-  /** Ends the reads. The context's own attempt still needs the resources that it has touched. */
+  /** Aborts the look-ahead's reads, except on resources that the context's own attempt has touched and still needs. */
   release(): void {
     for (const resource of this.touched)
       if (resource.owner === undefined && !this.start.touched.includes(resource)) resource.abort();
@@ -185,7 +196,7 @@ class LookAhead extends UndoneAttempt {
         this.frame = this.nextFrame;
         return next;
       }
-      // The writes of a blocked attempt would have to be undone.
+      // Another choice would need the writes of the blocked attempt undone, and there is no record for that.
       if ((this.hasWritten as boolean) || !this.chooser.advance()) break;
       Object.assign(this.frame, saved);
     }
@@ -222,7 +233,7 @@ class LookAhead extends UndoneAttempt {
     return valuesIn(this.ownFrameFor(frame));
   }
 
-  /** A write to a missing element changes nothing. */
+  /** False if the variable has no such element. In TLA+, a write to it then changes nothing. */
   private hasElement(resource: Resource, indices: readonly Value[]): boolean {
     try {
       this.readFrom(resource, indices);

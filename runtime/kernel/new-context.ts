@@ -1,3 +1,10 @@
+/**
+ * Creates contexts.
+ *
+ * Recording is a subclass, so something must choose the class: from the options, the environment variables and the
+ * simulation. And a context that a host's factory creates inside a nested archetype must get settings that the factory
+ * knows nothing about. Every context that runs is therefore created here.
+ */
 import { fieldOf } from '../tla/index.ts';
 import type { Plain, Value } from '../tla/index.ts';
 import { Recorder, tracingOfEnvironment } from '../tracing/index.ts';
@@ -48,10 +55,10 @@ export function newMPCalContext(
     : new RecordedContext(id, archetype, settings, tracing);
 }
 
-/** Unwinds a factory as soon as it has named its archetype. */
+/** Thrown to unwind a factory as soon as it has named its archetype. */
 const found = Symbol('found');
 
-/** The archetype of a generated factory. No context is created. */
+/** Finds the archetype of a generated factory, by calling it with an option that throws. No context is created. */
 export function archetypeOf(
   factory: (bindings: never, config: MPCalContextConfig) => unknown,
 ): MPCalArchetype {
@@ -69,7 +76,10 @@ export function archetypeOf(
   throw new ContextConfigError('instances need a generated factory, such as newAOrder');
 }
 
-/** Tells a recording that an instance is about to be deleted. Its id could otherwise start again only by a loss. */
+/**
+ * Records that an instance is about to be deleted. Validation would otherwise take a later start of the same id for a
+ * loss of its state.
+ */
 export function recordDeletion(
   { name, owner }: { readonly name: string; readonly owner?: string | undefined },
   archetype: string,

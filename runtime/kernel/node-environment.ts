@@ -1,7 +1,13 @@
+/**
+ * The `Environment` of production: Node's clock, timers and event loop.
+ *
+ * A simulated host program calls `nodeEnvironment()` like a real one, so the function returns the simulated node's
+ * environment there. Browsers load this file too, so it imports nothing from Node.
+ */
 import { simulated } from '../simulated.ts';
 import { setLongTimer } from '../timers.ts';
 import type { Clock, Environment, Timer } from './environment.ts';
-import { Turns } from './turns.ts';
+import { EventLoopTurns } from './turns.ts';
 
 const nodeTimers = {
   setTimer(delayMilliseconds: number, action: () => void): Timer {
@@ -27,13 +33,13 @@ function onStandstill(listener: () => void): () => void {
   };
 }
 
-/** Browsers load this file too, so it imports nothing from Node. */
+/** Only `node:vm` can interrupt a synchronous computation. It is loaded here, because browsers cannot import it. */
 function withinTime<Result>(timeout: number, compute: () => Result): Result {
   return process.getBuiltinModule('node:vm').runInNewContext('compute()', { compute }, { timeout }) as Result;
 }
 
 /** Shared by all environments, because the process has only one event loop. */
-const turns = new Turns();
+const turns = new EventLoopTurns();
 
 const clock: Clock = {
   nowMilliseconds: () => performance.now(),

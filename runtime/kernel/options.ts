@@ -1,19 +1,20 @@
+/** The kernel's checks of options, which report a wrong or misspelt one as a ContextConfigError. */
 import { optionCheck, rule } from '../option-faults.ts';
 import type { OptionCheck } from '../option-faults.ts';
 import { ContextConfigError } from './errors.ts';
 import { nodeEnvironment } from './node-environment.ts';
 
-const errorOf = (message: string): Error => new ContextConfigError(message);
+const configError = (message: string): Error => new ContextConfigError(message);
 
-export const checkContextOptions: OptionCheck = optionCheck(errorOf, nodeEnvironment);
+export const checkContextOptions: OptionCheck = optionCheck(configError, nodeEnvironment);
 
 export const checkConstantNames: OptionCheck = optionCheck(
-  errorOf,
+  configError,
   nodeEnvironment,
   ({ name, meant }, owner) => `${owner}: the spec has no constant ${name}. Did you mean ${meant}?`,
 );
 
-/** The first argument of a generated factory. */
+/** The rules for the first argument of a generated factory. */
 export const bindingRules = {
   self: true,
   constants: rule.object('an object such as { N: 3 }', 'const'),

@@ -1,6 +1,16 @@
+/**
+ * Closes each resource with its last user.
+ *
+ * Closing a context should close its resources. But two contexts may share a variable, and many mailboxes share one
+ * hub. So each resource and carrier has a count of its live users, and `close` skips those that are still in use.
+ *
+ * The counts cover the inner resources that exist when a context is created, but not the elements that a map adds
+ * later.
+ */
 import { DurableStore } from './durable-store.ts';
 import { reasonOf } from './errors.ts';
-import type { Carrier, Resource } from './resource.ts';
+import type { Carrier } from './contract/carrier.ts';
+import type { Resource } from './resource.ts';
 
 /** The number of live contexts and nodes that use each resource or carrier, unless it is 0. */
 const users = new WeakMap<object, number>();
@@ -20,13 +30,13 @@ export function removeUser(thing: object): void {
 }
 
 /**
- * Everything that closes with a context or a node: first its resources, then the stores, then the hubs. Anything that another
- * live context uses stays open, and closes with its last user.
+ * Everything that closes with a context or a node: first its resources, then the stores, then the hubs. Anything that
+ * another live context uses stays open, and closes with its last user.
  */
 export class OwnedResources {
   private readonly resources: Resource[] = [];
   private readonly carriers: readonly Carrier[];
-  /** The resources, their inner resources and their carriers, each with its share in `users`. */
+  /** The resources, their inner resources and their carriers. Each has 1 while it counts in `users`, and then 0. */
   private readonly used = new Map<object, 0 | 1>();
 
   /** @param carriers Those that it owns even if no resource uses them. */
@@ -36,7 +46,7 @@ export class OwnedResources {
     for (const resource of resources) this.add(resource);
   }
 
-  /** Drops the claims of a context that has ended. */
+  /** Stops counting as a user, because the context has ended. It closes nothing, and may be called more than once. */
   giveUp(): void {
     this.used.forEach((share, thing) => {
       if (share === 0) return;
@@ -94,7 +104,10 @@ function isUsed(thing: object): boolean {
   return users.has(thing);
 }
 
-/** Returns false if any part of the resource is in use. In that case only its unused parts are collected. */
+/**
+ * Collects the parts and carriers of a resource that nobody uses. Returns false if any part is in use. The resource
+ * itself then stays open, because closing it would close that part.
+ */
 function collectUnused(resource: Resource, resources: Set<Resource>, carriers: Set<Carrier>): boolean {
   if (isUsed(resource)) return false;
   let isUnused = true;

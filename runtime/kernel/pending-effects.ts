@@ -1,26 +1,34 @@
+/**
+ * Tracks the output of one context that has been committed, but has not yet left the process.
+ *
+ * A context's output must wait for its own store, but that is not enough. Suppose that a durable context A writes a
+ * shared variable, and a context B without a store reads it and sends it on. B's message would reveal a change that a
+ * crash can still undo. So a context also inherits the stores of the last writer of each resource that it touches.
+ *
+ * A dependency is never dropped. From then on, all effects of B pass through A's store, which also keeps them in order.
+ */
 import type { DurableStore } from './durable-store.ts';
 import { errorOf } from './errors.ts';
-import type { Outlet } from './resource.ts';
+import type { Outlet } from './contract/outlet.ts';
 
 /**
  * The work that must finish before a context's `run()` resolves: syncs that its effects wait for, and outlets that are
  * still processing its output.
- *
- * A context depends on its own database. It also inherits the dependencies of the last writer of any variable it
- * touches, because its messages could reveal that writer's unsynced changes.
  */
 export class PendingEffects {
+  /** Sorted by `serial`, and without repetitions. It is replaced and never changed, because resources share it. */
   private dependencies: readonly DurableStore[] | undefined = undefined;
   private readonly outlets = new Set<Outlet>();
+  /** The functions that unsubscribe from the failures of the stores and outlets. */
   private readonly listening: (() => void)[] = [];
   private readonly onFailure: (error: Error) => void;
 
-  /** @param onFailure Called when a database is lost, or an outlet fails; possibly more than once. */
+  /** @param onFailure Called when a store, an outlet or an effect fails, possibly more than once. */
   constructor(onFailure: (error: Error) => void) {
     this.onFailure = onFailure;
   }
 
-  /** The databases that effects wait for, or undefined if there are none. A single database always uses the same array. */
+  /** The stores that effects wait for, or undefined if there are none. A single store always uses the same array. */
   get stores(): readonly DurableStore[] | undefined {
     return this.dependencies;
   }
@@ -34,7 +42,7 @@ export class PendingEffects {
     const known = this.dependencies ?? [];
     const added = stores.filter((store) => !known.includes(store));
     if (added.length === 0) return;
-    // All contexts use the same order, so effects that wait for the same databases are not reordered.
+    // All contexts use the same order, so effects that wait for the same stores are not reordered.
     this.dependencies =
       known.length === 0 ? stores : [...known, ...added].sort((a, b) => a.serial - b.serial);
     for (const store of added) this.listening.push(store.onFailure(this.onFailure));
@@ -78,6 +86,7 @@ export class PendingEffects {
   }
 }
 
+/** Passes an effect through the queue of each store from `position` on, and runs it after the last. */
 function releaseThrough(
   stores: readonly DurableStore[],
   position: number,

@@ -1,4 +1,9 @@
-/** Gives a host the operators of a compiled spec on plain data. */
+/**
+ * Lets a host call the operators of a compiled spec with plain data.
+ *
+ * Generated operators take TLA+ values and an `iface`. A module's `model` passes a table of them to `plainOperators`,
+ * which wraps each so that it converts its arguments and its result. The types below derive the wrappers' signatures.
+ */
 import type { Schema } from '../schema/index.ts';
 import { fromValue, toValue } from '../tla/index.ts';
 import type { Plain, Value } from '../tla/index.ts';
@@ -26,7 +31,10 @@ type PlainFunction<R extends Row> = R[0] extends (iface: ArchetypeInterface, ...
   ? (...args: PlainArguments<Args>) => R[2] extends Schema<infer Result> ? Result : Plain
   : never;
 
-/** Generated code passes an argument as a closure if the operator may not need it. */
+/**
+ * Converts one argument. For an operator parameter, the host gives a function on plain data. Generated code may pass
+ * that function's own arguments as closures, if it may not need them.
+ */
 function argumentOf(input: unknown, parameter: string, owner: string): unknown {
   const place = `${parameter.replace('()', '')} of ${owner}`;
   if (!parameter.endsWith('()')) return toValue(input as Plain, place);

@@ -1,3 +1,13 @@
+/**
+ * Logs what a context does, so that validation can compare the run with the spec.
+ *
+ * Validation needs each step with its reads, writes and choices, and the order between the steps of different contexts.
+ * A test for recording at every access would slow down all programs. So recording is a subclass, which overrides each
+ * access and each stage of a commit, tells its `Recorder`, and then calls the ordinary code.
+ *
+ * A message or shared resource carries only the id of its last event. Readers of the logs rebuild the vector clocks.
+ * runtime/tracing has the format and the files.
+ */
 import type { TlaValueError, Value } from '../tla/index.ts';
 import { toTlaString } from '../tla/index.ts';
 import { Disruption, Recorder, tracingFault, VariableText } from '../tracing/index.ts';
@@ -18,7 +28,8 @@ import { loggedFailureOf } from './logged-failure.ts';
 import { NamedResource } from './named-resource.ts';
 import { partsOf } from './owned-resources.ts';
 import { mayReadStale } from './resource.ts';
-import type { Outlet, Resource } from './resource.ts';
+import type { Outlet } from './contract/outlet.ts';
+import type { Resource } from './resource.ts';
 import type { QueueLog } from '../tracing/recorder.ts';
 
 /** A map with a fixed set of elements has this method. */
@@ -26,33 +37,40 @@ interface MapOfResources {
   existing?(index: Value): Resource | undefined;
 }
 
-/** The resources that any recording context has been given. */
-const bound = new WeakSet<Resource>();
+/** The resources that any recording context has been given. An instance that gets one again shares it. */
+const everBound = new WeakSet<Resource>();
 /** The resources whose stored values are in a log. */
-const found = new WeakSet<Resource>();
+const loggedStored = new WeakSet<Resource>();
 
-/** A context that records its attempts. Recording lives in a subclass so that ordinary contexts do not pay for it. */
+/** A context that records its attempts. Its frames hold a `NamedResource` in place of each resource. */
 export class RecordedContext extends MPCalContext implements Listener, Witness {
   private readonly recorder: Recorder;
   private readonly home: StateHome | undefined;
+  /** The wrappers of local variables that were passed by reference. Each variable has one. */
   private readonly names = new WeakMap<Resource, NamedResource>();
+  /** Set if the recording should provoke unusual orders, with seeded choices and delays. */
   private readonly disruption: Disruption | undefined;
   /** The clock of the committing section, for its messages. */
   clock: Clock | undefined = undefined;
   /** The label of the attempt whose body is running. */
-  private running: string | undefined = undefined;
-  /** A resource has blocked the current attempt. */
-  private wasRefused = false;
+  private runningLabel: string | undefined = undefined;
+  /** True if a resource or a wrong value has blocked the current attempt, and not a condition of the spec. */
+  private wasBlockedByResource = false;
+  /** True while the next section has had its injected delay, so that it gets no second. */
   private wasDelayed = false;
   /** Set while `run` restores a stored state, until the log has begun. */
   private isResuming = false;
   /** The operator has dropped the stored state, so the archetype computes its initial values again. */
   private startsAnew = false;
+  /** True once the context follows an outlet. */
   private hasConsumer = false;
-  /** Effects may wait for a disk, or for a slow commit such as that of a nested archetype. */
+  /**
+   * True once effects may have to wait for a disk, or for a slow commit such as that of a nested archetype. From then
+   * on, the log notes their release.
+   */
   private holdsEffects = false;
   /** A resource that the current access has touched, and whose stored value is in no log yet. */
-  private opened: readonly [resource: Resource, value: Value] | undefined = undefined;
+  private unloggedStored: readonly [resource: Resource, value: Value] | undefined = undefined;
 
   constructor(self: Value, archetype: MPCalArchetype, settings: ContextSettings, options: TracingOptions) {
     const fault = tracingFault(options);
@@ -106,7 +124,7 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
           name: home.instance.name,
           owner: home.instance.owner,
           after: stampOf(home.variable.value),
-          shared: parametersWith((resource) => partsOf(resource).some((part) => bound.has(part))),
+          shared: parametersWith((resource) => partsOf(resource).some((part) => everBound.has(part))),
         },
       },
       options,
@@ -115,7 +133,7 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
     const fields = referencesIn(this.frame);
     for (const [name, resource] of settings.refParams) {
       fields[archetype.fieldNames?.[name] ?? name] = new NamedResource(resource, `${archetype.name}.${name}`);
-      for (const part of partsOf(resource)) bound.add(part);
+      for (const part of partsOf(resource)) everBound.add(part);
     }
   }
 
@@ -165,17 +183,18 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
   }
 
   /**
-   * An invariant may read a stored variable that no step of this run touches. So a variable, or the process's own element
-   * of one, is logged at once. Other elements, and the many variables of instances, wait for their first access.
+   * Logs the stored value of each variable, or of the process's own element of it. An invariant may read such a
+   * variable although no step of this run touches it. Other elements, and the many variables of instances, are logged
+   * at their first access.
    */
   private logStoredValues(): void {
     for (const [parameter, whole] of this.refParams) {
       const own = (whole as MapOfResources).existing?.(this.self);
       const resource = own ?? whole;
       const value =
-        resource.wasOnDisk === true && !found.has(resource) ? resource.storedValue?.() : undefined;
+        resource.wasOnDisk === true && !loggedStored.has(resource) ? resource.storedValue?.() : undefined;
       if (value === undefined) continue;
-      found.add(resource);
+      loggedStored.add(resource);
       const name = new VariableText(`${this.archetype.name}.${parameter}`);
       this.recorder.found(name, own === undefined ? [] : [this.self], value);
     }
@@ -190,6 +209,7 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
     return new Map(names.map((name) => [`${owner}.${name}`, fields[fieldNames?.[name] ?? name] as Value]));
   }
 
+  /** A simulation or a disruption may delay the section, to provoke another order of steps. */
   override runSection(): void {
     const { clock, simulation } = this.scheduler.environment;
     const delay = this.wasDelayed
@@ -203,17 +223,17 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
   // --- attempts ---
 
   protected override attempt(section: MPCalCriticalSection): number | undefined {
-    this.running = section.name;
-    this.wasRefused = false;
+    this.runningLabel = section.name;
+    this.wasBlockedByResource = false;
     this.recorder.beginAttempt(section.name);
     const next = super.attempt(section);
-    this.running = undefined;
-    if (next === BLOCKED) this.recorder.abort(!this.wasRefused);
+    this.runningLabel = undefined;
+    if (next === BLOCKED) this.recorder.abort(!this.wasBlockedByResource);
     return next;
   }
 
   protected override refuse(section: MPCalCriticalSection, error: TlaValueError): typeof BLOCKED {
-    this.wasRefused = true;
+    this.wasBlockedByResource = true;
     return super.refuse(section, error);
   }
 
@@ -251,12 +271,12 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
     // An archetype that had finished takes no step, but its log shows the restart.
     if (this.isResuming && error === undefined && this.home?.instance === undefined) this.beginLog();
     // The reads of a failed attempt often show why it failed.
-    if (this.running !== undefined) this.recorder.abort();
+    if (this.runningLabel !== undefined) this.recorder.abort();
     const fail = (cause: unknown): void => this.recorder.fail(String(cause), loggedFailureOf(cause));
-    // An orderly end says that nothing was lost, so it waits for the disk.
+    // An orderly end in the log claims that nothing was lost, so it must wait for the disk.
     if (error === undefined) this.pending.release(() => this.recorder.end(), fail);
     else fail(error);
-    // A failed instance is parked, and its process goes on.
+    // The node sets a failed instance aside and continues, so only other failures count as the death of a process.
     if (error !== undefined && this.home?.instance === undefined)
       this.scheduler.environment.simulation?.died(error);
     super.end(error);
@@ -273,8 +293,8 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
   }
 
   override release(effect: () => void, lost?: (cause: Error) => void): void {
-    // A section prints before it is logged.
-    const count = this.recorder.count + (this.running === undefined ? 0 : 1);
+    // A print happens inside the body, before the recorder has counted its section.
+    const count = this.recorder.count + (this.runningLabel === undefined ? 0 : 1);
     super.release(() => {
       if (this.holdsEffects) this.recorder.released(count, this.hasConsumer);
       effect();
@@ -293,9 +313,9 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
   override touch(resource: Resource): void {
     this.recorder.touch(resource);
     if (mayReadStale(resource)) this.recorder.isDoubtful = true;
-    if (resource.wasOnDisk === true && !found.has(resource)) {
+    if (resource.wasOnDisk === true && !loggedStored.has(resource)) {
       const value = resource.storedValue?.();
-      this.opened = value === undefined ? undefined : [resource, value];
+      this.unloggedStored = value === undefined ? undefined : [resource, value];
     }
     super.touch(resource);
   }
@@ -304,44 +324,44 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
 
   override read(resource: Resource): Value | undefined {
     const named = resource as NamedResource;
-    return this.noted(named, [], super.read(named.resource));
+    return this.logRead(named, [], super.read(named.resource));
   }
 
   override readAt(resource: Resource, index: Value): Value | undefined {
     const named = resource as NamedResource;
-    return this.noted(named, [index], super.readAt(named.resource, index));
+    return this.logRead(named, [index], super.readAt(named.resource, index));
   }
 
   override readPath(resource: Resource, indices: readonly Value[]): Value | undefined {
     const named = resource as NamedResource;
-    return this.noted(named, indices, super.readPath(named.resource, indices));
+    return this.logRead(named, indices, super.readPath(named.resource, indices));
   }
 
   override readNested(resource: Resource, indices: readonly Value[]): Value {
     const named = resource as NamedResource;
     // A blocked nested read throws.
-    this.wasRefused = true;
+    this.wasBlockedByResource = true;
     const value = super.readNested(named.resource, indices);
-    this.wasRefused = false;
-    this.noted(named, indices, value);
+    this.wasBlockedByResource = false;
+    this.logRead(named, indices, value);
     return value;
   }
 
   override write(resource: Resource, value: Value): boolean {
     const named = resource as NamedResource;
-    return this.wrote(named, [], value, named.resource.write(this, value));
+    return this.logWrite(named, [], value, named.resource.write(this, value));
   }
 
   override writeAt(resource: Resource, index: Value, value: Value): boolean {
     const named = resource as NamedResource;
     this.keeper?.tasks.noteWrite(named.resource, [index]);
-    return this.wrote(named, [index], value, named.resource.writeAt(this, index, value));
+    return this.logWrite(named, [index], value, named.resource.writeAt(this, index, value));
   }
 
   override writePath(resource: Resource, indices: readonly Value[], value: Value): boolean {
     const named = resource as NamedResource;
     this.keeper?.tasks.noteWrite(named.resource, indices);
-    return this.wrote(named, indices, value, named.resource.writePath(this, indices, value));
+    return this.logWrite(named, indices, value, named.resource.writePath(this, indices, value));
   }
 
   override choose(site: number, ceiling: number, isFair?: boolean): number {
@@ -353,44 +373,41 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
   override localRef(frame: Frame, name: string, owner?: string): Resource {
     const variable = super.localRef(frame, name);
     let named = this.names.get(variable);
-    if (named === undefined)
-      this.names.set(
-        variable,
-        (named = new NamedResource(
-          variable,
-          `${owner ?? this.running?.split('.')[0] ?? this.archetype.name}.${name}`,
-        )),
-      );
+    if (named === undefined) {
+      const routine = owner ?? this.runningLabel?.split('.')[0] ?? this.archetype.name;
+      named = new NamedResource(variable, `${routine}.${name}`);
+      this.names.set(variable, named);
+    }
     return named;
   }
 
   /** Logs the stored value of the resource that an access has reached, under the indices that lead to it. */
-  private noteOpened({ resource: whole, name }: NamedResource, indices: readonly Value[]): void {
-    const [resource, value] = this.opened as readonly [Resource, Value];
-    this.opened = undefined;
+  private logStored({ resource: whole, name }: NamedResource, indices: readonly Value[]): void {
+    const [resource, value] = this.unloggedStored as readonly [Resource, Value];
+    this.unloggedStored = undefined;
     let part = whole as Resource | undefined;
     let depth = 0;
     for (; part !== undefined && part !== resource && depth < indices.length; depth += 1)
       part = hasElements(part) ? part.index(indices[depth] as Value, this) : undefined;
-    found.add(resource);
+    loggedStored.add(resource);
     if (part === resource) this.recorder.found(name, indices.slice(0, depth), value);
   }
 
-  private noted(
+  private logRead(
     named: NamedResource,
     indices: readonly Value[],
     value: Value | undefined,
   ): Value | undefined {
-    if (this.opened !== undefined) this.noteOpened(named, indices);
-    if (value === undefined) this.wasRefused = true;
+    if (this.unloggedStored !== undefined) this.logStored(named, indices);
+    if (value === undefined) this.wasBlockedByResource = true;
     else this.recorder.read(named.name, indices, value);
     return value;
   }
 
-  private wrote(named: NamedResource, indices: readonly Value[], value: Value, isWritten: boolean): boolean {
-    if (this.opened !== undefined) this.noteOpened(named, indices);
+  private logWrite(named: NamedResource, indices: readonly Value[], value: Value, isWritten: boolean): boolean {
+    if (this.unloggedStored !== undefined) this.logStored(named, indices);
     if (isWritten) this.recorder.write(named.name, indices, value);
-    else this.wasRefused = true;
+    else this.wasBlockedByResource = true;
     return isWritten;
   }
 }

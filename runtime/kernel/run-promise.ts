@@ -9,7 +9,8 @@ export class RunPromise<Result> extends Promise<Result> {
   }
 
   private endIsAwaited = false;
-  private errorsAreHeard = false;
+  /** True once any handler is attached. It is true whenever `endIsAwaited` is. */
+  private hasHandler = false;
 
   /** True if a completion handler is attached. */
   get isAwaited(): boolean {
@@ -18,7 +19,7 @@ export class RunPromise<Result> extends Promise<Result> {
 
   /** True if any handler is attached. */
   get isHeard(): boolean {
-    return this.errorsAreHeard;
+    return this.hasHandler;
   }
 
   /** Prevents an unhandled rejection from ending the process. */
@@ -30,7 +31,7 @@ export class RunPromise<Result> extends Promise<Result> {
     onFulfilled?: ((value: Result) => Fulfilled | PromiseLike<Fulfilled>) | null,
     onRejected?: ((reason: unknown) => Rejected | PromiseLike<Rejected>) | null,
   ): Promise<Fulfilled | Rejected> {
-    this.errorsAreHeard = true;
+    this.hasHandler = true;
     if (typeof onFulfilled === 'function') this.endIsAwaited = true;
     return super.then(onFulfilled, onRejected);
   }

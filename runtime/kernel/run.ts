@@ -1,3 +1,13 @@
+/**
+ * Decides when the promise of `run()` settles.
+ *
+ * The end of the archetype is too early: its last changes may not be on disk, and its last output may not have been
+ * consumed. A host that exited then would lose them. So the promise resolves in three stages: the archetype ends, its
+ * effects are released, and its outlets become idle. A failure at any stage rejects it.
+ *
+ * If the process runs out of work while the host still awaits the promise, Node would exit in silence. The run rejects
+ * with a DeadlockError instead.
+ */
 import { errorOf } from './errors.ts';
 import type { PendingEffects } from './pending-effects.ts';
 import { RunPromise } from './run-promise.ts';
@@ -12,7 +22,7 @@ export interface RunOptions {
   readonly deadlock: () => Error;
 }
 
-/** One run of a context. Decides when its promise settles. */
+/** One run of a context. Its promise settles once, and later calls of `finish` and `fail` change nothing. */
 export class Run {
   readonly promise: RunPromise<void>;
   /** Resolves when the archetype has ended and its output has been released, or when it has failed. */
@@ -61,6 +71,7 @@ export class Run {
     });
   }
 
+  /** Turns a rejection that the host does not handle into a warning. */
   private tolerate(error: unknown): void {
     const { environment } = this.options;
     this.promise.tolerate();

@@ -1,3 +1,17 @@
+/**
+ * Shares one thread among many contexts and the process's I/O.
+ *
+ * A section is a short synchronous call. A task of the event loop for each would cost more than the section itself, but
+ * running sections for as long as any is ready would starve the sockets and timers. So the scheduler runs *slices*:
+ *
+ *     event loop:  input │ slice: A B C A B ... end-of-slice actions │ input │ slice: ...
+ *
+ * Within a slice, ready contexts take *turns* in the order in which they became ready. The slice ends when none is
+ * ready, or after a few milliseconds. Its last actions handle the work of all its sections at once, such as one write
+ * to disk.
+ *
+ * Nothing interrupts a section. A slow one delays every other context of the process.
+ */
 import { currentAsyncContext } from '../async-context.ts';
 import { lenient, numberFault } from '../option-faults.ts';
 import type { Rules } from '../option-faults.ts';
@@ -6,11 +20,12 @@ import { clear } from './clear.ts';
 import { ContextConfigError } from './errors.ts';
 import type { Environment } from './environment.ts';
 import { EvaluationWarnings } from './evaluation-warnings.ts';
+import { invariant } from './invariant.ts';
 import { checkContextOptions } from './options.ts';
 
 export const schedulerRules: Rules<SchedulerOptions> = { sliceMilliseconds: true, sectionsPerTurn: true };
 
-/** Something the scheduler runs: one call is one critical section. */
+/** Something that the scheduler runs. One call of `runSection` evaluates one critical section. */
 export interface Runnable {
   readonly currentLabel?: string | undefined;
   readonly currentPlace?: string | undefined;
@@ -28,8 +43,9 @@ export interface SchedulerOptions {
 }
 
 /**
- * Reading the clock after every section would slow down a stream of quick ones. So the passing time earns the readings,
- * at a rate that keeps their cost under half a percent. When none is left, several sections share one.
+ * Reading the clock after every section would slow down a stream of quick ones. So readings have a budget, a token
+ * bucket that refills at a rate that keeps their cost under half a percent. When it is empty, several sections share a
+ * reading.
  */
 const readingsPerMillisecond = 64;
 const mostReadings = 4_096;
@@ -45,21 +61,28 @@ export class Scheduler {
   readonly environment: Environment;
   private readonly warnings: EvaluationWarnings;
   private readonly sliceMilliseconds: number;
-  /** A ring of runnables; `head` is the next to run. */
+  /** The queue of runnables, from `head` on. Each is in it at most once. `head` is a valid index unless it is empty. */
   private ready: Runnable[] = [];
   private head = 0;
   private readonly sectionsPerTurn: number;
-  /** The runnable whose section is running, if it may run another. `continues` is set when it asks to. */
+  /** The runnable whose section is running, if its turn allows another. Undefined between turns. */
   private current: Runnable | undefined = undefined;
+  /** True if `current` has become ready again during its section. */
   private continues = false;
+  /**
+   * True from the request for a slice until that slice has ended. So slices never nest, and at most one is deferred.
+   */
   private sliceIsDue = false;
   private sliceEndMilliseconds = 0;
   /** The clock's last reading. */
   private nowMilliseconds = -Infinity;
+  /** The budget of clock readings, from 0 to `mostReadings`. */
   private readingsLeft = 0;
   private sectionsUntilReading = 1;
   private readonly atSliceEnd: (() => void)[] = [];
+  /** True while the actions of `atSliceEnd` run. */
   private sliceEndIsDue = false;
+  /** Runs each slice in the asynchronous context of the scheduler's creator, whoever has woken the section. */
   private readonly inHostContext = currentAsyncContext();
   /** A closure inside `requestSlice` would make V8 allocate at each call, even one that returns early. */
   private readonly slice = (): void => this.inHostContext(() => this.runSlice());
@@ -115,6 +138,7 @@ export class Scheduler {
   }
 
   private runSlice(): void {
+    invariant(this.sliceIsDue && this.current === undefined, 'a slice was requested, and runs inside no other');
     try {
       withWarningListener(this.warnings, this.sections);
       this.runSliceEnd();
@@ -130,6 +154,7 @@ export class Scheduler {
     this.readClock();
     this.sliceEndMilliseconds = this.nowMilliseconds + this.sliceMilliseconds;
     while (this.head < this.ready.length) {
+      // `shift` would move the whole queue at each turn, so its used part is dropped only now and then.
       const runnable = this.ready[this.head] as Runnable;
       this.head += 1;
       if (this.head === this.ready.length) {
@@ -143,8 +168,9 @@ export class Scheduler {
     }
   }
 
-  /** Returns false if the slice is over. */
+  /** Runs up to `sectionsPerTurn` sections of one runnable. Returns false if the slice is over. */
   private runTurn(runnable: Runnable): boolean {
+    invariant(this.head <= this.ready.length, 'the head of the queue lies within it');
     let count = 0;
     let hasTimeLeft = true;
     this.warnings.evaluated = runnable;
@@ -162,7 +188,7 @@ export class Scheduler {
       } while (this.continues);
     } finally {
       this.current = undefined;
-      // It has asked to continue, but its time is up or the section threw.
+      // The runnable is ready again, but its time is up or its section threw.
       if (this.continues) this.ready.push(runnable);
     }
     return hasTimeLeft;
@@ -171,7 +197,7 @@ export class Scheduler {
   private readClock(): void {
     const now = this.environment.clock.nowMilliseconds();
     const left = this.readingsLeft + (now - this.nowMilliseconds) * readingsPerMillisecond - 1;
-    this.readingsLeft = left > mostReadings ? mostReadings : left > 0 ? left : 0;
+    this.readingsLeft = left > 0 ? Math.min(left, mostReadings) : 0;
     this.sectionsUntilReading = left >= 1 ? 1 : sectionsPerSharedReading;
     this.nowMilliseconds = now;
   }

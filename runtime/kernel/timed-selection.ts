@@ -1,6 +1,14 @@
 /**
- * Selects the elements of a large set by a condition on the time, such as the leases that have ended. Each node of the
- * set's tree remembers its result, and until when that holds. So a new look costs only as much as has changed.
+ * Selects the elements of a large set by a condition on the time, without testing every element at each evaluation.
+ *
+ *     with (id \in DOMAIN leases) { await leases[id] <= clock; ... }
+ *
+ * With 100,000 leases, each change to one of them would cost 100,000 comparisons, to learn that none has ended. But
+ * sets and functions are persistent trees, and a change replaces only the nodes on one path. So each node caches its
+ * selected elements, and the time until which they stay the same (see forecast.ts). An evaluation then visits only the
+ * nodes that are new or have expired.
+ *
+ * The cache is dropped when another input of the condition changes. Small sets use the plain operators.
  */
 import { domain } from '../tla/functions/operators.ts';
 import { TlaFunction } from '../tla/functions/function.ts';
@@ -29,7 +37,7 @@ export interface TimedLoop {
 type Inputs = () => readonly Value[];
 type Condition = (element: Value) => Value;
 
-/** Smaller sets are not worth remembering. */
+/** Smaller sets are not worth a cache. */
 const leastSize = 33;
 const leafSize = 32;
 
@@ -48,6 +56,7 @@ class Selection implements Candidates {
     this.count = parts.reduce<number>((sum, part) => sum + (typeof part === 'number' ? 1 : part.count), 0);
   }
 
+  /** The position under `node` of the selected element with this rank. Both count from 0. */
   positionOf(rank: number): number {
     if (this.node.height === 0) return this.parts[rank] as number;
     let rest = rank;
@@ -87,7 +96,11 @@ class Selection implements Candidates {
 }
 
 /** The selections of one loop in one context. They hold while the inputs stay the same and time does not go back. */
-interface Memory {
+interface SelectionCache {
+  /**
+   * The inputs of the condition. One that grows with the time is stored as its value at time 0, so that it compares
+   * equal.
+   */
   readonly inputs: readonly Value[];
   reading: number;
   readonly selections: WeakMap<TreeNode, Selection>;
@@ -95,34 +108,38 @@ interface Memory {
   leaves: readonly TreeNode[];
 }
 
-const memories = new WeakMap<ArchetypeInterface, Map<TimedLoop, Memory>>();
+const caches = new WeakMap<ArchetypeInterface, Map<TimedLoop, SelectionCache>>();
 
-function memoryOf(iface: ArchetypeInterface, loop: TimedLoop, given: Inputs, reading: number): Memory {
+function cacheOf(iface: ArchetypeInterface, loop: TimedLoop, given: Inputs, reading: number): SelectionCache {
   const inputs = given().map((value, position) => {
     const rate = loop.rates[position] as number;
     return rate === 0 ? value : (value as number) - rate * reading;
   });
-  const ofContext = memories.get(iface) ?? new Map<TimedLoop, Memory>();
-  let memory = ofContext.get(loop);
-  if (!memory || reading < memory.reading || memory.inputs.some((value, at) => value !== inputs[at])) {
-    memory = { inputs, reading, selections: new WeakMap(), leaves: [] };
-    memories.set(iface, ofContext.set(loop, memory));
+  const ofContext = caches.get(iface) ?? new Map<TimedLoop, SelectionCache>();
+  let cache = ofContext.get(loop);
+  if (!cache || reading < cache.reading || cache.inputs.some((value, at) => value !== inputs[at])) {
+    cache = { inputs, reading, selections: new WeakMap(), leaves: [] };
+    caches.set(iface, ofContext.set(loop, cache));
   }
-  memory.reading = reading;
-  return memory;
+  cache.reading = reading;
+  return cache;
 }
 
-function selectionIn(node: TreeNode, condition: Condition, memory: Memory, forecast: Forecast): Selection {
+/**
+ * The cached or new selection of a node. The node's own outlook is computed apart, and then merged into the forecast.
+ */
+function selectionIn(node: TreeNode, condition: Condition, cache: SelectionCache, forecast: Forecast): Selection {
   const { outlook } = forecast;
-  let selection = memory.selections.get(node);
+  let selection = cache.selections.get(node);
   try {
     if (selection === undefined || selection.outlook.until <= forecast.reading) {
       forecast.outlook = forever;
       const parts =
         node.height === 0
           ? node.keys.flatMap((key, position) => (isTrue(condition(key), FILTER) ? position : []))
-          : node.items.map((child) => selectionIn(child as TreeNode, condition, memory, forecast));
-      memory.selections.set(node, (selection = new Selection(node, parts, forecast.outlook)));
+          : node.items.map((child) => selectionIn(child as TreeNode, condition, cache, forecast));
+      selection = new Selection(node, parts, forecast.outlook);
+      cache.selections.set(node, selection);
     }
     forecast.outlook = selection.outlook;
     return selection;
@@ -131,22 +148,28 @@ function selectionIn(node: TreeNode, condition: Condition, memory: Memory, forec
   }
 }
 
-/** A function on 1..n has no tree. This one keeps the leaves of the last, where comparing shows no change. */
-function treeOfSequence(sequence: TlaTuple, memory: Memory): TreeNode {
+/**
+ * Builds a tree for a function on 1..n, which has none of its own. It reuses the leaves of the previous tree that are
+ * unchanged, so that their selections stay cached.
+ */
+function treeOfSequence(sequence: TlaTuple, cache: SelectionCache): TreeNode {
   const values = sequence.toArray();
   const leaves = Array.from({ length: Math.ceil(values.length / leafSize) }, (_, index): TreeNode => {
-    const old = memory.leaves[index];
+    const old = cache.leaves[index];
     const start = index * leafSize;
     const size = Math.min(leafSize, values.length - start);
     if (old?.size === size && old.items.every((item, at) => item === values[start + at])) return old;
     const items = values.slice(start, start + size);
     return { keys: items.map((_item, at) => start + at + 1), items, size, height: 0 };
   });
-  memory.leaves = leaves;
+  cache.leaves = leaves;
   return { keys: leaves.map(({ keys }) => keys[0] as Value), items: leaves, size: values.length, height: 1 };
 }
 
-/** Undefined if the plain operator has to do the work. It also reports errors, if it reaches them. */
+/**
+ * Returns undefined if the plain operator has to do the work. That includes a condition that fails for some element,
+ * because the plain operator may stop before it reaches that element.
+ */
 function select(
   iface: ArchetypeInterface,
   loop: TimedLoop,
@@ -164,9 +187,9 @@ function select(
   )
     return undefined;
   try {
-    const memory = memoryOf(iface, loop, inputs, forecast.reading);
-    const tree = holder instanceof TlaTuple ? treeOfSequence(holder, memory) : holder.tree;
-    return selectionIn(tree, condition, memory, forecast);
+    const cache = cacheOf(iface, loop, inputs, forecast.reading);
+    const tree = holder instanceof TlaTuple ? treeOfSequence(holder, cache) : holder.tree;
+    return selectionIn(tree, condition, cache, forecast);
   } catch (error) {
     if (error instanceof TlaEvaluationError) return undefined;
     throw error;

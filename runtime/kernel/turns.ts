@@ -1,3 +1,13 @@
+/**
+ * Implements `Environment.defer` and `Environment.respond` on Node's event loop.
+ *
+ * If sections ran as soon as one socket had delivered a message, each message would get its own slice, sync and reply
+ * packet. So deferred actions wait until the event loop has delivered all the input of its current turn.
+ *
+ * With a single peer there is nothing else to wait for, and the delay only adds to each round trip. So after a few
+ * inputs in a row from one source, the actions run right after the input.
+ */
+
 /** An event loop turn that has run longer than this yields to I/O. */
 const longTurnMilliseconds = 0.5;
 
@@ -5,13 +15,15 @@ const longTurnMilliseconds = 0.5;
 const inputsOfConversation = 4;
 
 /**
- * Defers actions to the end of the current event loop turn, so that all its input is handled together. Actions that
- * those defer in turn, such as sending replies, run right afterwards unless the turn is already long.
+ * The queue of actions for the end of the current event loop turn. Actions that those defer in turn, such as sending
+ * replies, run right afterwards unless the turn is already long.
  */
-export class Turns {
+export class EventLoopTurns {
   private queue: (() => void)[] = [];
+  /** True while `turn` is due or running. It is true whenever `queue` has an action. */
   private isScheduled = false;
   private lastSource: object | undefined = undefined;
+  /** The inputs in a row from `lastSource`, up to `inputsOfConversation`. */
   private inputsInARow = 0;
 
   readonly defer = (action: () => void): void => {
@@ -19,7 +31,7 @@ export class Turns {
     if (!this.isScheduled) this.schedule();
   };
 
-  /** See `Environment.respond`. In a conversation with one peer, waiting for the end of the turn only adds to the round trip. */
+  /** See `Environment.respond`. */
   readonly respond = (source: object, take: () => void): void => {
     this.inputsInARow =
       source === this.lastSource ? Math.min(this.inputsInARow + 1, inputsOfConversation) : 1;

@@ -1,4 +1,10 @@
-/** Checks the plain data that a host gives to a generated factory, or to `model`, against the spec's annotations. */
+/**
+ * The run-time half of a module's typed factories and of its `model`.
+ *
+ * A spec may annotate its constants and parameters with types, but tsc cannot check data from a file or from
+ * JavaScript. So this file checks the host's plain data against the annotations, and converts it, before a context is
+ * created. An error then names the constant, instead of surfacing in some later section.
+ */
 import { guarded } from '../option-faults.ts';
 import type { Schema } from '../schema/index.ts';
 import { lazy } from '../tla/index.ts';
@@ -14,16 +20,20 @@ import { newMPCalContext } from './new-context.ts';
 import { bindingRules, checkContextOptions } from './options.ts';
 import type { Resource } from './resource.ts';
 
-/** The type of one constant may mention another, so each is converted at its first use. */
+/**
+ * Converts the constants of a module. The type of one may mention another, as in `Leader \in Servers`, so each is
+ * converted at its first use.
+ */
 class ConstantScope {
-  /** It has only the members that operators use. */
+  /** Has only the members that constant-level operators use. */
   readonly iface: ArchetypeInterface;
   readonly schemas: ReadonlyMap<string, Schema<unknown>>;
   private readonly owner: { readonly name: string };
 
   /** Checks the constants, and replaces them in `settings` by their values. */
   constructor(name: string, module: MPCalModule, settings: ContextSettings, schemas?: BindingSchemas) {
-    const owner = (this.owner = { name });
+    const owner = { name };
+    this.owner = owner;
     const lazily = <T>(
       names: readonly string[],
       given: ReadonlyMap<string, T>,
@@ -62,10 +72,11 @@ class ConstantScope {
     let isChecking = false;
     return () => {
       if (value !== undefined) return value;
-      // Its own type has led back to it.
+      // The constant's own type refers to it, so that use gets the value unchecked.
       if (isChecking) return boundValue(this.owner, place, input);
       isChecking = true;
-      return (value = boundValue(this.owner, place, input, this.schemas.get(name)));
+      value = boundValue(this.owner, place, input, this.schemas.get(name));
+      return value;
     };
   }
 }
@@ -92,7 +103,10 @@ export function withConstants(
   return new ConstantScope(owner, module, settingsOf(constantConfigs(constants)), schemas).iface;
 }
 
-/** A node must know the archetype before it calls the factory, which may be the host's own. */
+/**
+ * The archetype of each generated factory. A node must know it before it calls the factory, which may be the host's
+ * own.
+ */
 export const linkedArchetypes = new WeakMap<object, MPCalArchetype>();
 
 export function linkFactory(factory: object, archetype: MPCalArchetype): void {
@@ -104,7 +118,7 @@ export function newBoundContext(
   archetype: MPCalArchetype,
   bindings: { readonly self: Plain; readonly constants?: object; readonly params?: object },
   configs: readonly MPCalContextConfig[],
-  // Modules compiled earlier pass it.
+  // Modules compiled by earlier releases pass this argument.
   schemas = archetype.schemas,
 ): MPCalContext {
   const { name: owner, module, requiredRefParams } = archetype;

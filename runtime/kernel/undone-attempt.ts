@@ -1,6 +1,9 @@
 /**
- * The kernel sometimes runs a section only to see what it would do: to say what it waits for, or whether it would fail.
- * Such an attempt stands beside the context, prints nothing, and never commits.
+ * The base of a *dry run*: an attempt that only finds out what a section would do.
+ *
+ * The kernel sometimes needs to know what a section waits for, or whether it would fail. Generated code cannot be
+ * asked, only run. So a dry run stands in for the context, with a chooser of its own. It prints nothing and never
+ * commits. Its subclass must give the body a copy of the frame, and abort the resources in `touched`.
  */
 import type { Value } from '../tla/index.ts';
 import type { ArchetypeInterface, Frame } from './archetype.ts';
@@ -10,11 +13,12 @@ import type { Attempt, Resource } from './resource.ts';
 /** Thrown when a read inside a closure blocks. A symbol has no stack trace to capture. It never leaves the kernel. */
 export const blockedRead = Symbol('blocked');
 
-export abstract class UndoneAttempt implements ArchetypeInterface, Attempt {
+export abstract class DryRun implements ArchetypeInterface, Attempt {
   readonly self: Value;
   readonly constants: ArchetypeInterface['constants'];
   readonly constantOperators: ArchetypeInterface['constantOperators'];
   readonly memo: ArchetypeInterface['memo'];
+  /** A dry run keeps no sets between its attempts. */
   readonly choices = { recall: (): undefined => undefined, keep: (value: Value): Value => value };
   readonly chooser = new FairChooser(() => 0);
   protected readonly touched = new Set<Resource>();
@@ -26,9 +30,9 @@ export abstract class UndoneAttempt implements ArchetypeInterface, Attempt {
     this.memo = context.memo;
   }
 
-  /** Every read ends here, also one without indices. */
+  /** Handles every read, also one without indices. */
   abstract readPath(reference: Resource, indices: readonly Value[]): Value | undefined;
-  /** Every write ends here. */
+  /** Handles every write, also one without indices. */
   abstract writePath(reference: Resource, indices: readonly Value[], value: Value): boolean;
   abstract localRef(frame: Frame, name: string): Resource;
   abstract call(callee: Frame, entry: number, returnLabel: number): number;
@@ -69,7 +73,7 @@ export abstract class UndoneAttempt implements ArchetypeInterface, Attempt {
     // Only a committed section prints.
   }
 
-  /** Reads the resource itself. */
+  /** Reads the real resource, through the entry point that suits the number of indices. */
   protected readFrom(resource: Resource, indices: readonly Value[]): Value | undefined {
     const [first] = indices;
     if (first === undefined) return resource.read(this);

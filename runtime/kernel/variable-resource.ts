@@ -1,3 +1,10 @@
+/**
+ * The resources that just hold a value.
+ *
+ * Every variable needs the same things: a buffer for the section's write, indices into the value, a wake-up after a
+ * change, and the stores that its readers must wait for. `VariableResource` has them, so a subclass only says where the
+ * committed value lives. Any write conflicts with, and wakes, all users of the variable, whatever their indices.
+ */
 import { admit } from '../tla/host/refusal.ts';
 import { applyFunction, exceptPath } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
@@ -11,6 +18,7 @@ import { Resource } from './resource.ts';
  * are not separate resources.
  */
 export abstract class VariableResource extends Resource {
+  /** The value that the current attempt has written, or undefined if it has written none. */
   private pending: Value | undefined = undefined;
 
   /** The committed value. */
@@ -47,12 +55,9 @@ export abstract class VariableResource extends Resource {
 
   override writePath(attempt: Attempt, indices: readonly Value[], value: Value): boolean {
     const old = this.read(attempt);
-    return old === undefined
-      ? false
-      : this.write(
-          attempt,
-          exceptPath(old, indices, () => value),
-        );
+    if (old === undefined) return false;
+    const updated = exceptPath(old, indices, () => value);
+    return this.write(attempt, updated);
   }
 
   override commit(scope: CommitScope): void {
@@ -99,8 +104,14 @@ const references = new WeakMap<Frame, Map<string, Resource>>();
 /** Returns the unique reference to a frame's variable, so that two parameters bound to it see each other's writes. */
 export function frameVariable(frame: Frame, field: string): Resource {
   let ofFrame = references.get(frame);
-  if (ofFrame === undefined) references.set(frame, (ofFrame = new Map<string, Resource>()));
+  if (ofFrame === undefined) {
+    ofFrame = new Map<string, Resource>();
+    references.set(frame, ofFrame);
+  }
   let reference = ofFrame.get(field);
-  if (reference === undefined) ofFrame.set(field, (reference = new FrameVariable(frame, field)));
+  if (reference === undefined) {
+    reference = new FrameVariable(frame, field);
+    ofFrame.set(field, reference);
+  }
   return reference;
 }

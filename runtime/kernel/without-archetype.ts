@@ -1,3 +1,9 @@
+/**
+ * Lets a host evaluate the operators of a module without running an archetype.
+ *
+ * A generated operator takes an `ArchetypeInterface`, from which it reads the constants. So this file creates a context
+ * for an empty archetype, which never runs.
+ */
 import { defaultInitValue } from '../tla/index.ts';
 import { DONE, Frame } from './archetype.ts';
 import type { ArchetypeInterface, MPCalArchetype, MPCalModule } from './archetype.ts';

@@ -26,7 +26,7 @@ import type {
 import type { AssumptionOptions, Carrier, Scheduler } from '../kernel/index.ts';
 import { FailureSignal } from '../kernel/failure-signal.ts';
 import { partsOf } from '../kernel/owned-resources.ts';
-import { isCreating } from '../kernel/resource.ts';
+import { isCreating } from '../kernel/contract/created-resources.ts';
 import { linkedArchetypes } from '../kernel/typed-bindings.ts';
 import type { Hub, Transport } from '../net/index.ts';
 import { lenient } from '../option-faults.ts';

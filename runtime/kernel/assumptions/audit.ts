@@ -1,4 +1,14 @@
-/** Compares a new context with what the check assumed, and warns or refuses. */
+/**
+ * Compares a new context with what the check assumed, and warns or refuses.
+ *
+ * A check proves a spec only under its ASSUMEs and its mapping macros. A host can break both without an error: it may
+ * pass `N = 0` despite `ASSUME N > 0`, or bind a lossy mailbox where the spec has a reliable one. A compiled module
+ * lists those assumptions, so each new context evaluates the ASSUMEs with its constants, and asks its resources for
+ * their models.
+ *
+ * A broken assumption is a warning, or an error on a strict node, unless the host has waived it. The audit trusts a
+ * resource's `satisfiedModels`. findings.ts has the rules, which validation shares.
+ */
 import { isNames, nearestWord } from '../../option-faults.ts';
 import { sameValue } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
@@ -26,13 +36,17 @@ import type { Finding, ResourceDescription } from './findings.ts';
 import { declarationsOf } from './declarations.ts';
 import { volatileVariableWarning } from './volatile-variables.ts';
 
-/** The schedulers of the nodes with the option `strict`. So it reaches their instances and nested archetypes too. */
+/**
+ * The schedulers of the nodes with the option `strict`. Instances and nested archetypes inherit the option this way.
+ */
 export const strictSchedulers = new WeakSet<Scheduler>();
 
-/** The warnings that each node has given. A value parameter may differ in every instance, so values do not count. */
+/** The warnings that each node has given. Their keys omit values, because those may differ in every instance. */
 const warned = new WeakMap<Scheduler, Set<string>>();
 
-/** Instances start again and again with the same constants, and an assumption may be costly. */
+/**
+ * The last result for each assumption. Instances start again and again with the same constants, and it may be costly.
+ */
 const lastJudged = new WeakMap<
   object,
   { readonly given: readonly unknown[]; readonly finding: Finding | undefined }
@@ -41,13 +55,14 @@ const lastJudged = new WeakMap<
 /** An assumption about all quorums takes a moment in a model, and may take hours in a large cluster. */
 const mostMilliseconds = 1000;
 
+/** The audit of one context. A recording copies its public fields into the log. */
 export class Audit {
-  /** The different resources of each `ref` parameter so far. */
+  /** The different kinds of resource that each `ref` parameter has had so far. A map may add more. */
   readonly resources = new Map<string, ResourceDescription[]>();
   /** The ASSUMEs that are broken or unchecked. */
   readonly assumptions: Finding[] = [];
   readonly waived: readonly string[];
-  /** Hears of a new kind of element in a map. */
+  /** Called for each new kind of element in a map. */
   onResource: ((parameter: string, resource: ResourceDescription) => void) | undefined = undefined;
   private readonly archetype: MPCalArchetype;
   private readonly iface: ArchetypeInterface;
@@ -74,12 +89,13 @@ export class Audit {
     for (const [name, resource] of settings.refParams) this.bind(name, resource);
   }
 
+  /** Checks one ASSUME with the context's constants, and with each argument that stands for one of them. */
   private assume(assumption: CompiledAssumption): void {
     if (this.waived.some((key) => waives(key, assumption)))
       return this.report(assumptionFinding(assumption, 'waived'));
     const passed = this.passedConstants(assumption);
     const own = this.judge(assumption, new Map());
-    // Two arguments may stand for one constant, so each gets its turn.
+    // Two arguments may stand for one constant. The later entry of a map wins, so each is put last once.
     const findings = passed.map((last) => this.judge(assumption, new Map([...passed, last])));
     const finding =
       [own, ...findings].find((one) => one?.status === 'broken') ?? (passed.length === 0 ? own : findings[0]);
@@ -99,6 +115,10 @@ export class Audit {
     return passed;
   }
 
+  /**
+   * Returns undefined if the assumption holds or does not concern this context.
+   * @param passed Values that replace constants.
+   */
   private judge(assumption: CompiledAssumption, passed: ReadonlyMap<string, Value>): Finding | undefined {
     const { constantNames, defaultOperators } = this.archetype.module;
     const valueOf = (name: string): Value | undefined =>
@@ -107,7 +127,7 @@ export class Audit {
       (name) => valueOf(name) ?? this.settings.constantOperators.get(name) ?? defaultOperators?.[name],
     );
     const missing = assumption.constants.filter((_, position) => given[position] === undefined);
-    // Nothing in this context depends on it.
+    // The context has none of the assumption's constants, so nothing in it depends on the assumption.
     if (missing.length === given.length) return undefined;
     if (missing.length > 0)
       return assumptionFinding(assumption, 'unchecked', `the program's constants lack ${missing.join(', ')}`);
@@ -133,6 +153,9 @@ export class Audit {
     return finding;
   }
 
+  /**
+   * Compares a resource with the mappings of its parameter. A map without models of its own is judged by its elements.
+   */
   private bind(name: string, resource: Resource): void {
     const parameter = `${this.archetype.name}.${name}`;
     const known = this.resources.get(name) ?? [];
@@ -157,6 +180,7 @@ export class Audit {
     });
     const finding =
       findings.find((one) => one?.status === 'broken') ?? findings.find((one) => one !== undefined);
+    // The resource is certainly wrong only if it suits none of the declarations that this process may belong to.
     if (finding?.status === 'broken' && findings.some((one) => one?.status !== 'broken'))
       this.report(
         {
@@ -171,7 +195,7 @@ export class Audit {
     known.push(described);
   }
 
-  /** Never a refusal, since the program may not need the variable after a restart. */
+  /** Even a strict node only warns here, since the program may not need the variable after a restart. */
   private warnIfLostAtRestart(name: string, resource: Resource): void {
     if (this.settings.durableState === undefined || !resource.isVolatile || this.waived.includes(name))
       return;
@@ -185,7 +209,7 @@ export class Audit {
     );
   }
 
-  /** Only the verdicts of validation and the simulation list what is not `isLoud`. */
+  /** @param isLoud False if the host gets no warning. Only the verdicts of validation and simulation list it then. */
   private report(finding: Finding, isLoud = finding.status === 'broken'): void {
     const { scheduler } = this;
     scheduler.environment.simulation?.doubt(finding);
@@ -205,6 +229,7 @@ export class Audit {
   }
 }
 
+/** Throws for a waiver that names nothing, since a misspelt one would have no effect. */
 function requireKnownWaivers(
   { name, requiredRefParams }: MPCalArchetype,
   { assumptions }: MPCalSystem,

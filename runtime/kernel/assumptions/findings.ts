@@ -1,4 +1,11 @@
-/** Compares constants with ASSUMEs, and resources with their models. Nodes and validation share these rules. */
+/**
+ * The rules that compare constants with ASSUMEs, and resources with their models.
+ *
+ * A node applies them when a context starts. A log names the models of its resources, so validation applies the same
+ * rules later, to the spec as it is today. The rules therefore take descriptions, and no live context or resource.
+ *
+ * A finding is `broken` only if the assumption is certainly false. Any doubt makes it `unchecked`.
+ */
 import { modelTraits } from '../../../catalogue/resource-models.ts';
 import type { Assumption, Mapping } from '../../../catalogue/resource-models.ts';
 import { abbreviate } from '../../tla/errors.ts';
@@ -37,7 +44,7 @@ export interface ResourceDescription {
 
 const mappingOf = 'the mapping of ';
 
-/** It keeps its finding, for a host whose users waive in another way. */
+/** An AssumptionError that keeps its finding, so that a host whose users waive in another way can word it anew. */
 export class FindingError extends AssumptionError {
   readonly finding: Finding;
 
@@ -78,7 +85,7 @@ export function findingNotes(findings: readonly Finding[]): readonly string[] {
   });
 }
 
-/** A host names an ASSUME, or quotes a conjunct with any spacing. */
+/** True if `key` waives the assumption. A host gives the name of an ASSUME, or quotes a conjunct with any spacing. */
 export function waives(key: string, { name, text }: Assumption): boolean {
   return key === name || key.replace(/\s/g, '') === text.replace(/\s/g, '');
 }
@@ -108,6 +115,7 @@ export function judgeAssumption(
   try {
     if (evaluate() === true) return undefined;
   } catch (error) {
+    // TLA+ cannot evaluate `"a" \in Nat`, but a constant of the wrong kind certainly breaks such an assumption.
     const isOfOtherKind =
       isMembership === true && error instanceof TlaEvaluationError && wrongKinds.includes(error.code);
     if (!isOfOtherKind && !(error instanceof TlaAssertionError))
@@ -132,13 +140,17 @@ const wrongKinds: readonly string[] = [
   'not-a-function',
 ];
 
-/** The macro Crdt stands for several models. They have the names of their initial states, here by its field `type`. */
+/**
+ * The macro Crdt stands for several models, which are named after their initial states. This maps the field `type` of
+ * such a state to its model.
+ */
 const crdtTypes = new Map<Value, string>([
   ['counter', 'NewGrowOnlyCounter'],
   ['add wins', 'NewAddWinsSet'],
   ['last writer wins', 'NewLastWriterWinsSet'],
 ]);
 
+/** The models that built-in resources report. */
 const builtIn = new Set([
   ...Object.keys(modelTraits),
   'Statements',
@@ -214,7 +226,7 @@ export function judgeBinding(
   return hasType || missing === 'DurableCrdt' ? lacks(missing) : unchecked('the CRDT has a type of its own');
 }
 
-/** The models that all elements of the variable have. */
+/** The models that all elements of a CRDT variable need. `arity` is the number of indices down to an element. */
 function crdtModels(state: Value, arity: number): readonly string[] {
   if (arity === 0)
     return [

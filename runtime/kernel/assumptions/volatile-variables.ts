@@ -1,6 +1,8 @@
 /**
- * A durable archetype resumes in the middle of its work. If it changes a variable that is only in memory, a restart undoes
- * those changes alone: a transfer keeps its label and loses its debit.
+ * The warning for a durable archetype that changes a variable which is only in memory.
+ *
+ * Such an archetype resumes in the middle of its work, but a restart resets the variable. A transfer would keep its
+ * label and lose its debit.
  */
 import type { Mapping } from '../../../catalogue/resource-models.ts';
 import { VolatileVariableWarning } from '../errors.ts';

@@ -1,3 +1,18 @@
+/**
+ * Lets an archetype continue after a restart where it left off.
+ *
+ * That needs its label, its variables and its call stack on disk, and they must agree with its durable resources. So
+ * after the resources of each section have committed, the keeper writes that state as one TLA+ record into a durable
+ * variable:
+ *
+ *     [version |-> 1, archetype |-> "AOrder", self |-> 7, label |-> "paid", variables |-> [...], calls |-> <<>>, ...]
+ *
+ * The variable joins the same batch as the section's other changes, so the keeper needs no storage code of its own.
+ *
+ * The record uses the spec's names and no indices of generated code, so it can outlive a change of the spec.
+ * migration.ts decides whether it still fits. Names cannot show that the meaning of a label has changed: see
+ * other-spec.ts.
+ */
 import {
   emptyTuple,
   makeRecordFromObject,
@@ -38,13 +53,13 @@ export interface StateHome extends DurableStateOptions {
   readonly instance?: {
     /** The name that the host gave to `node.instances`. */
     readonly name: string;
-    /** The id of the node whose own storage has the instances. Undefined if nodes share that. */
+    /** The id of the node whose own storage has the instances. Undefined if several nodes share the storage. */
     readonly owner?: string | undefined;
-    /** Its section has parked on these resources. */
+    /** Called when the instance's section has parked on these resources. */
     onParked(resources: readonly Resource[]): void;
     /** See `Attempt.noteSetting`. */
     onSetting(): void;
-    /** The same operators, whose calls it notices. */
+    /** Wraps the constant operators, so that the node notices when a section calls one. */
     watching(operators: ArchetypeInterface['constantOperators']): ArchetypeInterface['constantOperators'];
   };
 }
@@ -59,12 +74,12 @@ interface Bindings {
 type ReferenceMaker = (frame: Frame, field: string, owner: string) => Resource;
 
 const stateFields = ['version', 'archetype', 'self', 'label', 'variables', 'calls', 'tasks', 'spec'];
-/** Without and with `types`, and each without and with `stamp`. */
+/** The makers of a state's record, prepared for each set of fields: without and with `types`, then likewise `stamp`. */
 const stateRecords = [stateFields, [...stateFields, 'types']].map(
   (fields) => [recordMaker(fields), recordMaker([...fields, 'stamp'])] as const,
 );
 const callFields = ['procedure', 'label', 'variables', 'references'];
-/** Without and with `sites`, and each without and with `from`. */
+/** The same for a call: without and with `sites`, then likewise `from`. */
 const callRecords = [callFields, [...callFields, 'sites']].map(
   (fields) => [recordMaker(fields), recordMaker([...fields, 'from'])] as const,
 );
@@ -80,7 +95,7 @@ function unreported(scheduler: Scheduler, doubts: readonly string[]): readonly s
   return fresh;
 }
 
-/** The keeper commits its variable itself, so no attempt has to know of it. */
+/** The keeper writes and commits its variable itself, so the write must not touch it for the context's attempt. */
 const noAttempt: Attempt = { self: false, touch: () => undefined };
 
 /** Describes a process of a compiled module for `fittingState`. */
@@ -112,8 +127,9 @@ export class StateKeeper {
   private readonly sections: MPCalJumpTable;
   private readonly self: Value;
   private readonly version: number;
+  /** See `digestOfTypes`. */
   private readonly types: string | undefined;
-  /** Empty for a module without a digest. */
+  /** The digest of the spec. Empty for a module without one. */
   private readonly spec: string;
   readonly tasks: Tasks;
   /** True if `migrate` or `abandonPosition` has made the state from which the archetype resumes. */
@@ -128,21 +144,25 @@ export class StateKeeper {
   private readonly returnPoints: ReturnPoints;
   /** Set by a context that records an instance. See `stampOf`. */
   stamp: string | undefined = undefined;
+  /** The state to resume from. Undefined if there is none, and once `resume` has used it. */
   private stored: StoredState<Value> | undefined;
   /** The value parameters that still have the host's value. They are not stored, so the host may change them. */
   private readonly unchanged: Map<string, Value>;
+  /** The variables of the archetype that are stored: all but those in `unchanged`. */
   private variableNames: readonly string[] = [];
-  /** For each of those, its last value and the label that gave it. */
+  /** The values that were last saved, in the order of `variableNames`. */
   private lastValues: readonly Value[] = [];
+  /** In the same order, the label that last changed each variable. It serves only for error messages. */
   private readonly changedAt: (string | undefined)[] = [];
   /** By the name of a variable, the last value that was found to have a stored form. */
   private readonly storable = new Map<string, Value>();
+  /** Makes a record with the fields `variableNames`. */
   private variablesRecord!: Routines['variablesRecord'];
   /** The label, the tasks and the archetype's variables as last saved. Undefined if a procedure was running. */
   private saved:
     { readonly label: number; readonly tasks: Value; readonly values: readonly Value[] } | undefined;
 
-  /** Throws a StoredStateError. */
+  /** Reads the stored state, and migrates it if necessary. Throws a StoredStateError if it does not fit. */
   constructor(home: StateHome, archetype: MPCalArchetype, iface: ArchetypeInterface, bindings: Bindings) {
     const { variable, version = 1, migrate, instance, isLaunched } = home;
     const { value } = variable;
@@ -163,7 +183,8 @@ export class StateKeeper {
     this.stored = fitting?.state;
     this.isMigrated = fitting?.isMigrated === true;
     this.isOfOtherSpec = isOfOtherSpec(value, version, archetype.module);
-    // The next program may have no `migrate`, and must find a digest. An instance has one in its row.
+    // The next program may have no `migrate`, so a migrated state is stored at once. So is one without the spec's
+    // digest, which the next program must find. An instance has a digest in its row.
     this.savesAtOnce = this.isMigrated || (!isInstance && this.spec !== '' && specOf(value) === undefined);
     this.doubts = fitting?.doubts ?? [];
     this.downgrade = fitting?.downgrade;
@@ -199,6 +220,7 @@ export class StateKeeper {
     this.stored = undefined;
     for (const name of stored.tasks) this.tasks.interrupt(name);
     const stack = [this.restored(routines.main, bottom, stored)];
+    // See `StoredCall.references` for the form of a target.
     const resourceAt = (target: string): Resource => {
       const [level, variable] = target.split('.');
       if (variable === undefined) return referencesIn(bottom)[routines.main.fieldOf(target)] as Resource;
@@ -226,6 +248,7 @@ export class StateKeeper {
     return top;
   }
 
+  /** Warns if the state may not mean what it did: another spec or a newer program stored it, or a call has changed. */
   warnOfDoubts(scheduler: Scheduler): void {
     if (this.isOfOtherSpec) {
       const subject = this.instance ? `instances of ${this.instance.name}` : this.routines.main.name;
@@ -286,9 +309,8 @@ export class StateKeeper {
       this.spec,
     ];
     const { types, stamp } = this;
-    const [stateRecord, stampedRecord] = stateRecords[
-      types === undefined ? 0 : 1
-    ] as (typeof stateRecords)[0];
+    const makers = stateRecords[types === undefined ? 0 : 1] as (typeof stateRecords)[0];
+    const [stateRecord, stampedRecord] = makers;
     if (types !== undefined) fields.push(types);
     this.variable.write(
       noAttempt,
@@ -298,7 +320,8 @@ export class StateKeeper {
   }
 
   /**
-   * Names a variable whose value has no stored form. Only the sections of instances test that, because it costs time.
+   * Finds a variable whose value has no stored form, such as an infinite set. The search costs time, so only instances
+   * make it at each section. Other archetypes make it after their store has failed.
    * @param known These values are skipped.
    */
   variableWithoutEncoding(
@@ -344,6 +367,7 @@ export class StateKeeper {
     }
   }
 
+  /** Fills a frame with stored variables, and looks up its stored label. */
   private restored(
     routine: Routine,
     frame: Frame,
@@ -357,6 +381,7 @@ export class StateKeeper {
     return { routine, frame, label };
   }
 
+  /** The values to store. A value parameter joins `variableNames` here, once the archetype has changed it. */
   private variablesIn(frame: Frame): Value[] {
     const { main } = this.routines;
     const fields = valuesIn(frame);
@@ -382,6 +407,7 @@ export class StateKeeper {
 /** The stored form of the procedures on a stack. */
 function callsOf(stack: readonly Activation[], labelName: (label: number) => string): Value {
   const bottom = stack[0] as Activation;
+  // The stored name of each reference: a parameter of the archetype, or a variable at some level of the stack.
   const targets = new Map<Resource | undefined, string>(
     bottom.routine.references.map((name) => [referencesIn(bottom.frame)[bottom.routine.fieldOf(name)], name]),
   );
@@ -394,6 +420,7 @@ function callsOf(stack: readonly Activation[], labelName: (label: number) => str
         const homeLevel = stack.findIndex((activation) => activation.frame === home);
         const owner = stack[homeLevel]?.routine;
         const variable = owner?.variables.find((each) => owner.fieldOf(each) === field);
+        // A tail call has dropped the frame that has the variable, so this call stores the value as its own.
         if (variable === undefined) variables.push([adoptedMark + name, valuesIn(home)[field]]);
         targets.set(
           reference,

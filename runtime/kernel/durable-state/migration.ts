@@ -1,4 +1,14 @@
-/** Decides whether a stored state fits the spec, and lets the host repair one that does not. */
+/**
+ * Decides whether a stored state fits the spec, and lets the host repair one that does not.
+ *
+ * A new release may rename a label or add a variable while stored archetypes are in the middle of their work. Resuming
+ * such a state blindly would fail much later, or do the wrong thing. So `fittingState` lists the *differences*, such as
+ * "it is at the label paid, which AOrder lacks". If there are any, it calls the host's `migrate`, and checks the result
+ * in the same way. If any remain, it throws, and the disk stays as it was.
+ *
+ * The checker runs the same code on the states of a model, so this file takes a `Resumer` and no context. It compares
+ * names, types and return points, but cannot see what a value means.
+ */
 import type { Schema } from '../../schema/index.ts';
 import { hashInLane } from '../../tla/hash.ts';
 import {
@@ -38,7 +48,7 @@ export interface Resumer {
   readonly routines: { readonly main: Routine; readonly procedures: readonly Routine[] };
   readonly sections: readonly { readonly name: string }[];
   readonly returnPoints: ReturnPoints;
-  /** By `ref` parameter. They are only compared. */
+  /** The resource of each `ref` parameter. They are only compared by identity. */
   readonly resources: ReadonlyMap<string, unknown>;
   readonly self: Value;
   readonly version: number;
@@ -47,7 +57,10 @@ export interface Resumer {
   /** See `digestOfTypes`. */
   readonly types: string | undefined;
   readonly tasks: { named(name: string): object | undefined };
-  /** Its value parameters are all stored, and an older program may meet its state during a rolling upgrade. */
+  /**
+   * True for one of a node's instances. All its value parameters are stored, and an older program may meet its state
+   * during a rolling upgrade.
+   */
   readonly isInstance: boolean;
   /** True for a process of `run`. Like an instance, it refuses a state of a higher version. */
   readonly isLaunched?: boolean | undefined;
@@ -58,7 +71,10 @@ export interface Resumer {
 /** Marks a variable that a tail call has left behind, and that a `ref` parameter still points to. */
 export const adoptedMark = '&';
 
-/** Changes with the types of a module's variables. Undefined if there are none, or if that cannot be told. */
+/**
+ * A digest that changes with the types of a module's variables, and with the constants in those types. Undefined if the
+ * module has no types, or does not say.
+ */
 export function digestOfTypes(
   { variableTypes, constantNames }: Pick<MPCalModule, 'variableTypes' | 'constantNames'>,
   constants: readonly Value[],
@@ -71,18 +87,20 @@ export function digestOfTypes(
   return [variableTypes.digest, ...hashes].join();
 }
 
+/** A state from which the archetype can resume. */
 export interface FittingState {
   readonly state: StoredState<Value>;
   readonly isMigrated: boolean;
   /** One sentence for each return point that could not be verified, and for tasks that `migrate` has dropped. */
   readonly doubts: readonly string[];
-  /** Present if a state of a higher version now has ours. It says so in one sentence. */
+  /** A sentence for a warning. Present if `migrate` has lowered the state's version to ours. */
   readonly downgrade?: string;
 }
 
 /**
- * Our `migrate` may return a newer state as it is. That would get our version, and the newer program would convert it
- * a second time. A host's single archetype only warns, because its `migrate` may have been written to convert back.
+ * True if the state must be refused because a newer program stored it. Our `migrate` might return it unchanged. It
+ * would then get our version, and the newer program would convert it a second time. A host's single archetype only gets
+ * a warning, because its `migrate` may have been written to convert back.
  */
 export function isTooNew({ version }: StoredState<Value>, resumer: Resumer): boolean {
   return version > resumer.version && (resumer.isInstance || resumer.isLaunched === true);
@@ -95,7 +113,7 @@ export function fittingState(
   migrate: DurableStateOptions['migrate'],
 ): FittingState {
   const state = storedStateOf(stored, (value) => value);
-  // A program does not test its assignments, so it must take back whatever it has stored under the same types.
+  // A program does not check the types of its assignments, so it must accept whatever it stored under the same types.
   const hasSameTypes =
     resumer.types !== undefined && isRecord(stored) && stored.get('types') === resumer.types;
   const isOwn = hasSameTypes && differencesOf(state, { ...resumer, schemas: {} }).length === 0;
@@ -128,7 +146,7 @@ export function fittingState(
   }
   migrated = withSitesOf(state, migrated, resumer);
   const remaining = differencesOf(migrated, resumer);
-  // Once the state is stored under our version, a mended `migrate` would not be called for it.
+  // The input of a pending retry must fit now. Once the state has our version, a corrected `migrate` would not see it.
   const pending = pendingInputIn(migrated.calls);
   const task = pending && resumer.tasks.named(pending.task);
   const refusal =
@@ -175,7 +193,10 @@ function wholeState(result: StoredState): StoredState {
   return result;
 }
 
-/** A process that stays at its label may be waiting for the result. A renamed task leaves the count as it was. */
+/**
+ * Warns if `migrate` has dropped a task but kept the label, where the process may wait for that task's result. It
+ * compares the numbers of tasks, so that a renamed one does not count.
+ */
 function droppedTasks(before: StoredState<Value>, after: StoredState<Value>): readonly string[] {
   const [from, to] = [before, after].map((state) => (state.calls.at(-1) ?? state).label);
   return from === to && to !== 'Done' && after.tasks.length < before.tasks.length
@@ -185,7 +206,10 @@ function droppedTasks(before: StoredState<Value>, after: StoredState<Value>): re
     : [];
 }
 
-/** A return point that `migrate` has left alone must still follow its call. One that it has set is its own choice. */
+/**
+ * Carries the sites of each call over to the migrated state. A return point that `migrate` has left alone must still
+ * follow its call. One that `migrate` has changed is accepted: if it does not follow the call, its sites become empty.
+ */
 function withSitesOf(
   before: StoredState<Value>,
   after: StoredState<Value>,
@@ -207,6 +231,7 @@ function withSitesOf(
   return { ...after, calls };
 }
 
+/** The texts of the return points that are certainly wrong, or of those that are only doubtful. */
 function returnProblems(
   state: StoredState<Value>,
   { returnPoints, resources }: Resumer,
@@ -218,7 +243,10 @@ function returnProblems(
   });
 }
 
-/** A variable has the form of its type if it fits. For example, an empty function is then `{}` and not `[]`. */
+/**
+ * The state as plain data. A variable that fits its type takes that type's form, so that an empty function is `{}` and
+ * not `[]`, for example.
+ */
 export function plainStateOf(stored: Value, schemas: Resumer['schemas']): StoredState {
   const archetype = asString(fieldOf(stored, 'archetype'));
   return storedStateOf(stored, (value, variable, owner = archetype) => {
@@ -227,6 +255,7 @@ export function plainStateOf(stored: Value, schemas: Resumer['schemas']): Stored
   });
 }
 
+/** One clause for each way in which the state does not fit. Empty if it fits. */
 function differencesOf(state: StoredState<Value>, resumer: Resumer): string[] {
   const { routines, self, version } = resumer;
   const { main, procedures } = routines;
@@ -255,7 +284,10 @@ function differencesOf(state: StoredState<Value>, resumer: Resumer): string[] {
   return differences;
 }
 
-/** A missing procedure, label or target is a difference already, and explains why its call is not found. */
+/**
+ * True if the spec still has every procedure, label and target on the stack. Otherwise the return points are not
+ * checked, because the missing name is a difference already, and explains why a call is not found.
+ */
 function hasNamesOfStack(state: StoredState<Value>, resumer: Resumer): boolean {
   const { main, procedures } = resumer.routines;
   const routines = [
@@ -286,6 +318,9 @@ function hasLabel(routine: string, label: string, sections: Resumer['sections'])
   return label === 'Done' || sections.some(({ name }) => name === `${routine}.${label}`);
 }
 
+/**
+ * The differences in the label and the variables of one level of the stack. The `optional` variables may be missing.
+ */
 function differencesIn(
   routine: Routine,
   stored: Pick<StoredCall<Value>, 'label' | 'variables'>,
@@ -323,6 +358,7 @@ function wrongTypes(
   });
 }
 
+/** The `ref` parameters of a call whose targets are missing. */
 function lostReferences(
   routine: Routine,
   call: StoredCall<Value>,

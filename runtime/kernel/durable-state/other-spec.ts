@@ -1,6 +1,9 @@
 /**
- * The host raises `version` by hand, and may forget to. A state then fits by its names, although two steps were swapped or
- * a unit has changed. So each state has the digest of its spec, which comments, layout and the compiler do not change.
+ * Notices a changed spec whose `version` was not raised.
+ *
+ * The host raises `version` by hand, and may forget to. A state then fits by its names, although two steps were swapped
+ * or a unit has changed. So each state has the digest of its spec, which comments, layout and the compiler do not
+ * change. The digest cannot tell a harmless change from a harmful one, so a node only warns.
  */
 import { isRecord } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';

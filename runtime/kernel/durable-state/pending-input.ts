@@ -1,13 +1,15 @@
 /**
+ * Checks the input that a stored call of `Retry` will send to its task.
+ *
  * The library's procedure `Retry` takes any input, so its stored call always fits. But it writes that input to its task
- * again, and the archetype fails then if a release has changed the task's type.
+ * again, and the archetype fails then if a release has changed the task's type. So a migration checks the input early.
  */
 import type { Schema } from '../../schema/index.ts';
 import type { Value } from '../../tla/index.ts';
 import type { StoredCall } from './stored-state.ts';
 
 export interface PendingInput<Data> {
-  /** The `ref` parameter. */
+  /** The `ref` parameter of the archetype that holds the task. */
   readonly task: string;
   readonly input: Data;
 }

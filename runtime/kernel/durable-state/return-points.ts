@@ -1,10 +1,18 @@
 /**
  * Decides whether the label to which a stored call returns still follows that call.
  *
- * A call is stored with its *sites*: the statement that made it, and the tail calls since. Each is a text such as
+ *     before:  pay: call Charge();  ship: ...
+ *     after:   pay: call Charge();  check: ...;  ship: ...
+ *
+ * A state that was stored inside `Charge` returns to `ship`. That label still exists, so the state fits by its names,
+ * but it would skip `check`.
+ *
+ * So a call is stored with its *sites*: the statement that made it, and the tail calls since. Each is a text such as
  * `AOrder.pay 5d41402a`, with the section and a checksum of the statement. A changed spec finds a statement by its
- * checksum, so that it may move, or else by its label, so that it may be edited. Earlier releases stored no sites. Then
- * every statement counts that passes the same references to the same procedure.
+ * checksum, so that it may move, or else by its label, so that it may be edited.
+ *
+ * Earlier releases stored no sites. Then every statement counts that passes the same references to the same procedure,
+ * and the answer may be only a doubt.
  */
 import { hashInLane } from '../../tla/hash.ts';
 import type { Value } from '../../tla/index.ts';
@@ -29,17 +37,19 @@ const tailMark = 'tail';
 const ofModules = new WeakMap<object, ReturnPoints>();
 
 export class ReturnPoints {
-  /** Undefined for a module of an earlier release. */
+  /** Every `call` statement of the module. Undefined for a module of an earlier release, which does not list them. */
   private readonly sites: readonly Site[] | undefined;
   /** In such a module, this checksum of the whole spec stands for each statement. */
   private readonly digest: string;
+  /** The cache of `sitesOf`, by section, procedure and return label. */
   private readonly stored = new Map<string, readonly string[]>();
 
   static of({ procTable, jumpTable, module }: MPCalArchetype): ReturnPoints {
     let points = ofModules.get(jumpTable);
     if (points === undefined) {
       const digest = module.digest ?? String(hashInLane(jumpTable.map(({ name }) => name).join(), 0));
-      ofModules.set(jumpTable, (points = new ReturnPoints(procTable, digest)));
+      points = new ReturnPoints(procTable, digest);
+      ofModules.set(jumpTable, points);
     }
     return points;
   }
@@ -72,7 +82,7 @@ export class ReturnPoints {
   }
 
   /**
-   * Judges `state.calls[level]`.
+   * Checks the return point of `state.calls[level]`. Returns undefined if it still follows the call.
    * @param resources By `ref` parameter of the archetype. A resource that is bound twice is stored under either name.
    */
   problemOf(
@@ -82,7 +92,7 @@ export class ReturnPoints {
   ): ReturnProblem | undefined {
     const call = state.calls[level] as StoredCall<Value>;
     const { label, procedure: owner = state.archetype } = { ...state, ...state.calls[level - 1] };
-    // Without sites, `migrate` has chosen the label.
+    // An empty list of sites means that `migrate` has chosen the label, so a problem is only a doubt.
     const problem = (isCertain: boolean, reason: string): ReturnProblem => ({
       isCertain: isCertain && call.sites?.length !== 0,
       text: `its call of ${call.procedure} returns to ${label} of ${owner}, but ${reason}`,
@@ -92,6 +102,7 @@ export class ReturnPoints {
       return stored.length > 0 && stored.every(([, statement]) => statement === this.digest)
         ? undefined
         : problem(false, 'this module does not list its calls: compile the spec again');
+    // First look for each stored site: unchanged, moved to another label, or edited at its label.
     let isUnchanged = stored.length > 0;
     let isFound = stored.length > 0;
     for (const [section = '', statement, mark] of stored) {
@@ -107,11 +118,12 @@ export class ReturnPoints {
       isFound &&= same.length > 0 || (found.length > 0 && others.length === 0);
     }
     if (isUnchanged) return undefined;
+    // The sites have not settled it. So consider every statement that could have made a call with these arguments.
     const passing = (test: (agreements: readonly boolean[]) => boolean): readonly Site[] =>
       this.possibleSites(state, level, resources, ({ strings = {} }) =>
         test(Object.entries(strings).map(([name, text]) => call.variables[name] === text)),
       );
-    // A literal may have been edited, so literals exclude statements only if one has those of the call.
+    // A string literal may have been edited. So literals rule out statements only if some statement matches the call's.
     const named = passing((all) => all.every(Boolean));
     const isNamed = !isFound && passing((all) => all.length > 0 && all.every(Boolean)).length > 0;
     const likely = isNamed ? named : passing(() => true);
@@ -169,6 +181,7 @@ export class ReturnPoints {
   }
 }
 
+/** `AOrder.pay` -> `AOrder` */
 export function ownerOf(section: string): string {
   return section.slice(0, section.indexOf('.'));
 }

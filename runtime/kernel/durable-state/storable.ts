@@ -1,4 +1,10 @@
-/** Tests whether a variable has a stored form, at the cost of what has changed in it. */
+/**
+ * Tests whether a variable has a stored form.
+ *
+ * A value such as an infinite set cannot be encoded. If the store found that out, it would fail, and with it all
+ * instances that share it. So an instance tests its variables before each commit. Encoding a large variable each time
+ * would be too slow, so only the parts that differ from its last tested value are encoded.
+ */
 import { changesBetween } from '../../tla/functions/function-changes.ts';
 import { TlaFunction } from '../../tla/functions/function.ts';
 import { elementsAddedTo } from '../../tla/functions/tuple.ts';
@@ -6,12 +12,12 @@ import { encodeValue, isRecord, makeTupleFrom, TlaTuple } from '../../tla/index.
 import type { Value } from '../../tla/index.ts';
 import { EnumeratedSet } from '../../tla/sets/enumerated-set.ts';
 
-/** Smaller collections are encoded sooner than compared. */
+/** Smaller collections are faster to encode than to compare. */
 const leastSize = 33;
 /** After a larger change, the whole may have become too large. */
 const smallChangeBytes = 1 << 16;
 
-/** Throws a TlaCodecError. `passed` is an earlier value of the variable that has a stored form. */
+/** Throws a TlaCodecError if `value` has no stored form. `passed` is an earlier value of the variable that has one. */
 export function requireEncoding(value: Value, passed: Value | undefined): void {
   const parts = newParts(value, passed);
   if (encodeValue(enclosed(parts)).length > smallChangeBytes && parts !== value) encodeValue(enclosed(value));
@@ -28,14 +34,7 @@ function newParts(now: Value, before: Value | undefined): Value {
   if (before === undefined) return now;
   if (now instanceof TlaTuple && before instanceof TlaTuple && now.size >= leastSize)
     return makeTupleFrom([...elementsAddedTo(before, now)]);
-  const next =
-    now instanceof EnumeratedSet &&
-    before instanceof EnumeratedSet &&
-    Math.min(now.size, before.size) >= leastSize
-      ? changesBetween(before.tree, now.tree)
-      : (now instanceof TlaFunction || isRecord(now)) && (before instanceof TlaFunction || isRecord(before))
-        ? changesBetween(before, now)
-        : undefined;
+  const next = changesIn(now, before);
   if (next === undefined) return now;
   const parts: Value[] = [];
   for (let change = next(); change !== undefined; change = next()) {
@@ -44,4 +43,13 @@ function newParts(now: Value, before: Value | undefined): Value {
     if (!(now instanceof EnumeratedSet)) parts.push(newParts(change.after, change.before));
   }
   return makeTupleFrom(parts);
+}
+
+/** Iterates over the changes between two large sets, or two functions or records. Undefined for other values. */
+function changesIn(now: Value, before: Value): ReturnType<typeof changesBetween> | undefined {
+  if (now instanceof EnumeratedSet && before instanceof EnumeratedSet)
+    return Math.min(now.size, before.size) >= leastSize ? changesBetween(before.tree, now.tree) : undefined;
+  if ((now instanceof TlaFunction || isRecord(now)) && (before instanceof TlaFunction || isRecord(before)))
+    return changesBetween(before, now);
+  return undefined;
 }

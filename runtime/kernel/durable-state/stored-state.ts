@@ -1,4 +1,9 @@
-/** The state of a durable archetype as it is stored: by the spec's names, so that it outlives changes to the spec. */
+/**
+ * The stored state of a durable archetype, and the functions that read it.
+ *
+ * The state uses the spec's names, so that it outlives changes to the spec. Later releases must read what earlier ones
+ * stored, so every field that was added since is optional. keeper.ts writes the record.
+ */
 import { asFunction, asInteger, asString, asTuple, fieldOf, isRecord } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
 
@@ -23,6 +28,7 @@ export interface StoredCall<Data = Plain> {
   readonly sites?: readonly string[];
 }
 
+/** The state of a durable archetype between two sections, as `migrate` gets and returns it. */
 export interface StoredState<Data = Plain> {
   /** The option `version` of the program that stored it. */
   readonly version: number;

@@ -1,6 +1,14 @@
 /**
- * Finds the tasks of a durable archetype by name: `pay` is a parameter, `pay["a"]` an element of a map, and `pay 0` the
- * first part of another resource. Earlier versions named the elements of maps by position too.
+ * Tracks which tasks of a durable archetype are under way.
+ *
+ *     start: pay := order;
+ *     wait:  result := pay;
+ *
+ * After a crash between these steps, the archetype resumes at `wait`, but the call is gone and the read would block for
+ * ever. So the stored state lists the tasks that are under way, and a restart interrupts each, which gives it a result.
+ *
+ * Resources do not survive a restart, so the list has names: `pay` is a parameter, `pay["a"]` an element of a map, and
+ * `pay 0` the first part of another resource. Earlier versions named the elements of maps by position too.
  */
 import type { Schema } from '../../schema/index.ts';
 import { emptyTuple, parseTlaValue, toTlaString } from '../../tla/index.ts';
@@ -20,27 +28,37 @@ export abstract class Interruptible extends Resource {
   onceTaken?(listener: () => void): void;
 }
 
-/** An index in brackets. Its text may have brackets and strings of its own. */
+/** Matches the brackets in a name, and its strings, so that a bracket inside a string is skipped. */
 const tokens = /"(?:[^"\\]|\\.)*"|[[\]]/g;
 
-interface Listed {
-  /** In the tuple of names. */
+/** A task in the list of those that are under way. */
+interface RunningTask {
+  /** Its index in `order` and in `names`. */
   position: number;
   readonly onTaken: () => void;
 }
 
+/** The tasks of one context. */
 export class Tasks {
   private readonly parameters: ReadonlyMap<string, Resource>;
+  /** The parameter of each bound map. */
   private readonly parameterOf = new Map<Resource, string>();
+  /** Lets us call `index` without touching anything. */
   private readonly attempt: Attempt;
-  /** The tasks that are in no map. */
+  /** The tasks that are in no map, with their names. Every commit checks them all. */
   private readonly bound = new Map<Interruptible, string>();
-  /** The elements that may have changed. A map can grow or serve others too, so they are found as the spec writes them. */
+  /**
+   * The tasks in maps that may have changed, with their names. A map can grow, and may serve other contexts too, so its
+   * tasks are found as the spec writes them.
+   */
   private readonly elements = new Map<Interruptible, string>();
-  /** The tasks that were under way at the last commit. Updating these costs a commit only as much as it changes. */
+  /**
+   * The names of the tasks that were under way at the last commit. It is updated in place of being rebuilt, so that a
+   * commit pays only for what it changes. `order` and `listed` have the same tasks.
+   */
   private names: TlaTuple = emptyTuple;
-  private readonly order: Listed[] = [];
-  private readonly listed = new Map<Interruptible, Listed>();
+  private readonly order: RunningTask[] = [];
+  private readonly listed = new Map<Interruptible, RunningTask>();
 
   constructor(parameters: ReadonlyMap<string, Resource>, self: Value) {
     this.parameters = parameters;
@@ -77,7 +95,8 @@ export class Tasks {
     return this.names;
   }
 
-  private update(task: Interruptible, name: string): Listed | undefined {
+  /** Adds the task to the list or removes it, as `isUnderWay` says. Returns its entry, if it has one afterwards. */
+  private update(task: Interruptible, name: string): RunningTask | undefined {
     const { names, order } = this;
     const known = this.listed.get(task);
     if (task.isUnderWay === (known !== undefined)) return known;
@@ -88,8 +107,9 @@ export class Tasks {
       this.names = names.append(name);
       return added;
     }
-    // The last one fills the gap.
-    const last = (order[known.position] = order.at(-1) as Listed);
+    // The last task fills the gap, so that no other position changes.
+    const last = order.at(-1) as RunningTask;
+    order[known.position] = last;
     this.names = names.with(known.position, names.valueAt(last.position)).slice(0, last.position);
     last.position = known.position;
     order.pop();
@@ -97,6 +117,7 @@ export class Tasks {
     return undefined;
   }
 
+  /** Tells a task of the stored state that a restart has cut off its work. */
   interrupt(name: string): void {
     const task = this.named(name);
     task?.interrupt();
@@ -111,7 +132,8 @@ export class Tasks {
     let start = parameter.length;
     try {
       for (const { 0: token, index } of name.matchAll(tokens)) {
-        depth += token === '[' ? 1 : token === ']' ? -1 : 0;
+        if (token === '[') depth += 1;
+        else if (token === ']') depth -= 1;
         if (token !== ']' || depth > 0) continue;
         if (resource === undefined || !hasElements(resource)) return undefined;
         resource = resource.index(parseTlaValue(name.slice(start + 1, index)), this.attempt);
@@ -130,6 +152,7 @@ export function hasElements({ index, innerResources }: Resource): boolean {
   return index !== Resource.prototype.index && innerResources !== Resource.prototype.innerResources;
 }
 
+/** The tasks among a resource and its inner resources, each with `name` and its positions. */
 function tasksIn(resource: Resource, name: string): (readonly [Interruptible, string])[] {
   if (resource instanceof Interruptible) return [[resource, name]];
   return [...resource.innerResources()].flatMap((inner, position) => tasksIn(inner, `${name} ${position}`));

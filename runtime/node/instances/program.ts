@@ -30,7 +30,7 @@ import type {
 } from '../../kernel/index.ts';
 import { archetypeOf } from '../../kernel/new-context.ts';
 import { partsOf } from '../../kernel/owned-resources.ts';
-import { createdBy } from '../../kernel/resource.ts';
+import { createdBy } from '../../kernel/contract/created-resources.ts';
 import { constantConfigs, withConstants } from '../../kernel/typed-bindings.ts';
 import { nearestWord } from '../../option-faults.ts';
 import { ResourceError } from '../../resources/errors.ts';

@@ -1,6 +1,6 @@
 import { currentAsyncContext } from '../../async-context.ts';
 import { FailureSignal } from '../../kernel/failure-signal.ts';
-import type { Outlet } from '../../kernel/resource.ts';
+import type { Outlet } from '../../kernel/contract/outlet.ts';
 import { reasonOf } from '../../kernel/errors.ts';
 import { ResourceError } from '../errors.ts';
 import { Deque } from '../../deque.ts';

@@ -1,5 +1,6 @@
 import type { Environment } from '../../kernel/environment.ts';
-import type { Attempt, Waiter } from '../../kernel/resource.ts';
+import type { Waiter } from '../../kernel/contract/bookkeeping.ts';
+import type { Attempt } from '../../kernel/resource.ts';
 import { ResourceError } from '../errors.ts';
 
 /** The places that were reported. Each instance may have a clock and an environment of its own, so this is by `warn`. */

@@ -1,6 +1,6 @@
 import type { DurableStore } from '../../kernel/durable-store.ts';
 import { reasonOf, StoredStateError } from '../../kernel/errors.ts';
-import type { DurableParticipant, WriteBatch } from '../../kernel/resource.ts';
+import type { DurableParticipant, WriteBatch } from '../../kernel/durability/write-batch.ts';
 import { applyFunction, asFunction, asInteger, asTuple, emptyTuple, fieldOf } from '../../tla/index.ts';
 import { fromValue, makeRecordFromObject, mergeFunctions, singletonFunction } from '../../tla/index.ts';
 import { makeTuple, makeTupleFrom, sameValue, toValue, withoutKey } from '../../tla/index.ts';

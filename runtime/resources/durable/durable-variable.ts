@@ -1,5 +1,5 @@
 import type { Storage } from '../../kernel/environment.ts';
-import type { Carrier } from '../../kernel/resource.ts';
+import type { Carrier } from '../../kernel/contract/carrier.ts';
 import type { Plain, Value } from '../../tla/index.ts';
 import { LocalSharedVariable } from '../variables/local-shared-variable.ts';
 import { storesOf } from './durable-record.ts';

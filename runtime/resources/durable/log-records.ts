@@ -1,4 +1,4 @@
-import type { WriteBatch } from '../../kernel/resource.ts';
+import type { WriteBatch } from '../../kernel/durability/write-batch.ts';
 import { isTuple, makeTupleFrom, subSeq } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { spareInspection } from '../../tla/host/require-value.ts';

@@ -1,5 +1,7 @@
 import { Resource, UnsupportedOperation } from '../../kernel/resource.ts';
-import type { Attempt, Carrier, CommitScope, DurableParticipant, WriteBatch } from '../../kernel/resource.ts';
+import type { Carrier } from '../../kernel/contract/carrier.ts';
+import type { DurableParticipant, WriteBatch } from '../../kernel/durability/write-batch.ts';
+import type { Attempt, CommitScope } from '../../kernel/resource.ts';
 import type { Storage } from '../../kernel/environment.ts';
 import { applyFunction, makeRecordFromObject } from '../../tla/index.ts';
 import type { TlaTuple, Value } from '../../tla/index.ts';

@@ -1,6 +1,7 @@
 import type { Writing } from '../../kernel/background-writes.ts';
 import type { DurableStore } from '../../kernel/durable-store.ts';
-import type { Attempt, CommitScope, DurableParticipant, WriteBatch } from '../../kernel/resource.ts';
+import type { DurableParticipant, WriteBatch } from '../../kernel/durability/write-batch.ts';
+import type { Attempt, CommitScope } from '../../kernel/resource.ts';
 import { encodeValue, sameValue, toValue } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
 import { ResourceError } from '../errors.ts';

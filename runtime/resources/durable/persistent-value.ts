@@ -1,4 +1,5 @@
-import type { Attempt, CommitScope, DurableParticipant, WriteBatch } from '../../kernel/resource.ts';
+import type { DurableParticipant, WriteBatch } from '../../kernel/durability/write-batch.ts';
+import type { Attempt, CommitScope } from '../../kernel/resource.ts';
 import { sameValue } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
 import {

@@ -1,6 +1,6 @@
 import type { Writing } from '../../kernel/background-writes.ts';
 import type { Storage, StorageOperation } from '../../kernel/environment.ts';
-import type { WriteBatch } from '../../kernel/resource.ts';
+import type { WriteBatch } from '../../kernel/durability/write-batch.ts';
 import type { Value } from '../../tla/index.ts';
 import { corrupt } from './durable-record.ts';
 import { emptyIndex, indexFrom, indexValue, PageKeys } from './pages/format.ts';

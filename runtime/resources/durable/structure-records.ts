@@ -1,5 +1,5 @@
 import type { Storage } from '../../kernel/environment.ts';
-import type { WriteBatch } from '../../kernel/resource.ts';
+import type { WriteBatch } from '../../kernel/durability/write-batch.ts';
 import { isTuple, makeTuple, makeTupleFrom } from '../../tla/index.ts';
 import type { TlaTuple, Value } from '../../tla/index.ts';
 import { corrupt, openRecord, sealRecord } from './durable-record.ts';

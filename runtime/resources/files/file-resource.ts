@@ -1,5 +1,5 @@
 import { FailureSignal } from '../../kernel/failure-signal.ts';
-import type { Outlet } from '../../kernel/resource.ts';
+import type { Outlet } from '../../kernel/contract/outlet.ts';
 import { Resource } from '../../kernel/resource.ts';
 import type { Attempt, CommitScope, Verdict } from '../../kernel/resource.ts';
 import { isString } from '../../tla/index.ts';

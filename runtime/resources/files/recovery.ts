@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import type { DurableStore } from '../../kernel/durable-store.ts';
 import { errorOf } from '../../kernel/errors.ts';
 import { FailureSignal } from '../../kernel/failure-signal.ts';
-import type { Outlet } from '../../kernel/resource.ts';
+import type { Outlet } from '../../kernel/contract/outlet.ts';
 import type { FileAccess } from './file-access.ts';
 import { RedoLog } from './redo-log.ts';
 import type { FileHome } from './redo-log.ts';

@@ -1,6 +1,6 @@
 import { relative, resolve } from 'node:path';
 import type { DurableStore } from '../../kernel/durable-store.ts';
-import type { DurableParticipant, WriteBatch } from '../../kernel/resource.ts';
+import type { DurableParticipant, WriteBatch } from '../../kernel/durability/write-batch.ts';
 import { makeTupleFrom } from '../../tla/index.ts';
 import type { TlaTuple } from '../../tla/index.ts';
 import {

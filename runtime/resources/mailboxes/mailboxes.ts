@@ -1,6 +1,7 @@
 import type { NeedsIndex, Supplies } from '../../kernel/directions.ts';
 import { Resource } from '../../kernel/resource.ts';
-import type { Attempt, Carrier } from '../../kernel/resource.ts';
+import type { Carrier } from '../../kernel/contract/carrier.ts';
+import type { Attempt } from '../../kernel/resource.ts';
 import { NetworkError } from '../../net/index.ts';
 import type { ChannelOptions, Hub, PeerIdentity } from '../../net/index.ts';
 import { rule } from '../../option-faults.ts';

@@ -1,5 +1,6 @@
 import type { StepObserver } from '../../kernel/config.ts';
-import type { Attempt, Resource, Waiter } from '../../kernel/resource.ts';
+import type { Waiter } from '../../kernel/contract/bookkeeping.ts';
+import type { Attempt, Resource } from '../../kernel/resource.ts';
 import { AnswerChannel, RequestChannel } from './protocol.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { currentAsyncContext } from '../../async-context.ts';
-import { createdBy, isCreating } from '../../kernel/resource.ts';
+import { createdBy, isCreating } from '../../kernel/contract/created-resources.ts';
 import type { Attempt, Resource } from '../../kernel/resource.ts';
 import { rule } from '../../option-faults.ts';
 import { ValueMap } from '../../tla/index.ts';

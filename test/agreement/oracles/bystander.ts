@@ -5,7 +5,7 @@ import type { Frame } from '../../../runtime/kernel/archetype.ts';
 import type { MPCalContext, Resource } from '../../../runtime/kernel/index.ts';
 import type { Phase } from '../../../runtime/kernel/inspection.ts';
 import { resourceBehind } from '../../../runtime/kernel/named-resource.ts';
-import { UndoneAttempt } from '../../../runtime/kernel/undone-attempt.ts';
+import { DryRun } from '../../../runtime/kernel/undone-attempt.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 
 /** The private fields of a context. `inspect` cannot tell a parked context from one that was woken. */
@@ -19,7 +19,7 @@ export function insidesOf(context: MPCalContext): Insides {
   return context as unknown as Insides;
 }
 
-export class Bystander extends UndoneAttempt {
+export class Bystander extends DryRun {
   private readonly context: MPCalContext;
 
   constructor(context: MPCalContext) {

@@ -171,7 +171,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'effects-overtake',
     promise: 'Messages leave in commit order.',
     file: 'runtime/kernel/durable-store.ts',
-    edit: [' && this.firstEffect === this.effects.length) this.tell', ') this.tell'],
+    edit: [' && this.firstEffect === this.effects.length) this.runCallback', ') this.runCallback'],
     caughtBy: [
       ['runtime/kernel/release-order.test.ts', 'leave in commit order, even if one of them causes another'],
     ],
@@ -204,7 +204,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'idle-failure-unnoticed',
     promise: 'A node fails when its data directory is removed.',
     file: 'runtime/kernel/durable-store.ts',
-    edit: ['storage.onFailure?.((error) => this.lose(error));', ''],
+    edit: ['storage.onFailure?.((error) => this.failWith(error));', ''],
     caughtBy: [
       [
         'runtime/kernel/release-order.test.ts',
@@ -223,7 +223,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'fair-order-shared',
     promise: 'The branch that has waited longest is tried first.',
     file: 'runtime/kernel/chooser.ts',
-    edit: ['this.turnsByLabel[this.label] ??= []', 'this.turnsByLabel[0] ??= []'],
+    edit: ['this.branchesByLabel[this.label] ??= []', 'this.branchesByLabel[0] ??= []'],
     caughtBy: [['runtime/kernel/chooser.test.ts', 'keeps %s apart']],
   },
   {
@@ -392,7 +392,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'patience-never-grows',
     promise: 'A fair branch gets its turn, however slow its answers are.',
     file: 'runtime/kernel/patience.ts',
-    edit: ['if (mayGrow) terms.limitMilliseconds *= 2;', ''],
+    edit: ['if (mayGrow) limits.limitMilliseconds *= 2;', ''],
     caughtBy: [['runtime/kernel/slow-sections.test.ts', 'gets its turn although it needs %s']],
   },
   {
@@ -402,6 +402,15 @@ export const kernelMutants: readonly CodeMutant[] = [
     edit: ['this.overdue.set(resource, work);', ''],
     caughtBy: [
       ['runtime/kernel/slow-sections.test.ts', 'delays the others only once if its answer never comes'],
+    ],
+  },
+  {
+    name: 'no-rest-after-vain-wait',
+    promise: 'Waits in vain take at most half the time.',
+    file: 'runtime/kernel/patience.ts',
+    edit: ['if (position !== wait.position) limits.restsUntilMilliseconds = now + waited;', ''],
+    caughtBy: [
+      ['runtime/kernel/slow-sections.test.ts', 'leaves the others half the time if its slow answer is always no'],
     ],
   },
   {

@@ -1,10 +1,10 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { Turns } from '../../../runtime/kernel/turns.ts';
+import { EventLoopTurns } from '../../../runtime/kernel/turns.ts';
 
 /** For each input, whether the action that it defers runs before `respond` returns. */
 async function answeredAtOnce(sources: readonly object[]): Promise<boolean[]> {
-  const turns = new Turns();
+  const turns = new EventLoopTurns();
   const results: boolean[] = [];
   for (const source of sources) {
     let runs = 0;

@@ -1,0 +1,17 @@
+/**
+ * Lets a node control the tasks of one of its instances, which may have to leave memory or move to another node. The
+ * node sets it on the context, and a task finds it in `Attempt.supervisor`. The kernel only passes it along.
+ */
+export interface Supervisor {
+  /** The name that the host gave to `node.instances`. */
+  readonly name: string;
+  /** Set once no further call should start. */
+  readonly leaving: Promise<void> | undefined;
+  /** Returns true to block a section that would join a full queue of calls. The instance then waits on disk for room. */
+  waitsFor(whenRoom: (bringBack: () => Promise<void>) => void): boolean;
+  /** Calls the function of a task. */
+  perform<Result>(
+    work: () => Result | PromiseLike<Result>,
+    signal: AbortSignal,
+  ): Result | PromiseLike<Result>;
+}
