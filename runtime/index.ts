@@ -7,7 +7,7 @@
 export { fromValue, toValue } from './tla/index.ts';
 export type { Plain } from './tla/index.ts';
 export type { Schema, SchemaInput } from './schema/index.ts';
-export type { Indexed, Readable, Writable } from './kernel/directions.ts';
+export type { Indexed, Readable, Writable } from './kernel/contract/directions.ts';
 
 // Nodes.
 export { openNode } from './node/index.ts';

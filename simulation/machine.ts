@@ -1,5 +1,5 @@
 import { inspect } from 'node:util';
-import type { InspectedFrame } from '../runtime/kernel/inspection.ts';
+import type { InspectedFrame } from '../runtime/kernel/dry-runs/inspection.ts';
 import { toTlaString } from '../runtime/tla/index.ts';
 import type { MPCalContext } from '../runtime/kernel/index.ts';
 import { closed, numberFault } from '../runtime/option-faults.ts';

@@ -1,5 +1,5 @@
 import { isSlotBeside, slotOf } from '../../compiler/internals.ts';
-import { shortName } from '../../runtime/kernel/binding.ts';
+import { shortName } from '../../runtime/kernel/setup/binding.ts';
 import { settingsOf } from '../../runtime/kernel/config.ts';
 import {
   Scheduler,

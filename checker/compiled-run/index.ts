@@ -3,7 +3,7 @@
  * are the spec's mapping macros. The model follows every step, so the run has states, and its invariants are checked.
  */
 import { Frame } from '../../runtime/kernel/index.ts';
-import { linkFactory, withConstants } from '../../runtime/kernel/typed-bindings.ts';
+import { linkFactory, withConstants } from '../../runtime/kernel/setup/typed-bindings.ts';
 import * as schema from '../../runtime/schema/builders.ts';
 import { DID_NOT_RUN } from '../model/branches.ts';
 import type { BuiltModel } from '../model/index.ts';

@@ -1,7 +1,7 @@
 /** Works out what the files of `compile --program` must say about a compiled spec. */
 import type { OutlinedEntry, OutlinedSetting, ProgramOutline } from '../../compiler/emit/index.ts';
 import type { CompiledMapping, MPCalArchetype } from '../../runtime/kernel/archetype.ts';
-import { linkedArchetypes, withConstants } from '../../runtime/kernel/typed-bindings.ts';
+import { linkedArchetypes, withConstants } from '../../runtime/kernel/setup/typed-bindings.ts';
 import { archetypesIn } from '../../runtime/launch/planning/deployment.ts';
 import { defaultMilliseconds, hasDuration } from '../../runtime/launch/planning/parameters.ts';
 import type { LaunchSettings } from '../../runtime/launch/types.ts';

@@ -1,6 +1,6 @@
 /** Offers stored states to a compiled spec, as a node would on resuming. It runs no section and stores nothing. */
 import type { ArchetypeInterface, CompiledMapping } from '../../runtime/kernel/archetype.ts';
-import { boundValue, shortName } from '../../runtime/kernel/binding.ts';
+import { boundValue, shortName } from '../../runtime/kernel/setup/binding.ts';
 import { StateKeeper } from '../../runtime/kernel/durable-state/keeper.ts';
 import type { StateHome } from '../../runtime/kernel/durable-state/keeper.ts';
 import { digestOfTypes } from '../../runtime/kernel/durable-state/migration.ts';
@@ -14,7 +14,7 @@ import type {
   StoredCall,
   StoredState,
 } from '../../runtime/kernel/index.ts';
-import { linkedArchetypes, withConstants } from '../../runtime/kernel/typed-bindings.ts';
+import { linkedArchetypes, withConstants } from '../../runtime/kernel/setup/typed-bindings.ts';
 import { requireAmong } from '../../runtime/launch/refusal.ts';
 import { asString, decodeValue, fieldOf, toValue } from '../../runtime/tla/index.ts';
 import type { Plain, Value } from '../../runtime/tla/index.ts';

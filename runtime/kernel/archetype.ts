@@ -20,7 +20,7 @@
 import type { Assumption, Mapping } from '../../catalogue/resource-models.ts';
 import type { Schema } from '../schema/index.ts';
 import type { Value } from '../tla/index.ts';
-import type { Forecast } from './forecast.ts';
+import type { Forecast } from './deadlines/forecast.ts';
 import type { Resource } from './resource.ts';
 
 /** A section body returns one of these, or the jump table index of the next label. */

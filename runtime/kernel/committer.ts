@@ -21,24 +21,24 @@
  */
 import { toTlaString } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
-import { copyOf } from './activations.ts';
+import { copyOf } from './evaluation/activations.ts';
 import type { Frame, MPCalArchetype } from './archetype.ts';
-import { bindStore } from './binding.ts';
+import { bindStore } from './setup/binding.ts';
 import { clear } from './clear.ts';
 import type { StepObserver } from './config.ts';
-import { Decider, deciderAmong } from './decider.ts';
-import { DurabilityError } from './durable-store.ts';
-import type { DurableStore } from './durable-store.ts';
+import { Decider, deciderAmong } from './contract/decider.ts';
+import { DurabilityError } from './durability/durable-store.ts';
+import type { DurableStore } from './durability/durable-store.ts';
 import { ArchetypeError, ContextConfigError } from './errors.ts';
-import type { Phase } from './inspection.ts';
+import type { Phase } from './dry-runs/inspection.ts';
 import { invariant } from './invariant.ts';
-import type { InputScreen } from './look-ahead.ts';
-import { PendingEffects } from './pending-effects.ts';
+import type { InputScreen } from './dry-runs/look-ahead.ts';
+import { PendingEffects } from './durability/pending-effects.ts';
 import type { Outlet } from './contract/outlet.ts';
 import type { DurableParticipant } from './durability/write-batch.ts';
 import type { Attempt, CommitScope, Resource, Verdict } from './resource.ts';
-import type { Run } from './run.ts';
-import type { Runnable, Scheduler } from './scheduler.ts';
+import type { Run } from './ending/run.ts';
+import type { Runnable, Scheduler } from './scheduling/scheduler.ts';
 
 /** The last mark that was given to an attempt. Contexts share resources, so marks are unique in the whole process. */
 let lastTouchMark = 0;

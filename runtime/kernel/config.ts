@@ -12,13 +12,13 @@ import { closedFault, isNames, rule } from '../option-faults.ts';
 import type { Plain, Value } from '../tla/index.ts';
 import type { TracingOptions } from '../tracing/index.ts';
 import type { MPCalArchetype } from './archetype.ts';
-import type { Chooser } from './chooser.ts';
-import type { DurableStore } from './durable-store.ts';
+import type { Chooser } from './evaluation/chooser.ts';
+import type { DurableStore } from './durability/durable-store.ts';
 import type { StateHome } from './durable-state/keeper.ts';
 import { ContextConfigError } from './errors.ts';
-import { checkContextOptions } from './options.ts';
+import { checkContextOptions } from './setup/options.ts';
 import type { Attempt, Resource } from './resource.ts';
-import type { Scheduler } from './scheduler.ts';
+import type { Scheduler } from './scheduling/scheduler.ts';
 
 /** The implementation of a constant with parameters. */
 export type ConstantOperator = (...args: Value[]) => Value;

@@ -19,43 +19,43 @@
  *
  * The context never polls. If a resource forgets to call `wake()`, the section sleeps for ever.
  */
-import { afterReturnFrom, calledBy, inPlaceOf } from './activations.ts';
+import { afterReturnFrom, calledBy, inPlaceOf } from './evaluation/activations.ts';
 import { isValue, problemWith, stepTo } from '../tla/host/refusal.ts';
 import { TlaCodecError, TlaValueError } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import { textAsChecked } from '../tla/printed.ts';
-import { activityOfSections } from './activity.ts';
-import type { LabelActivity } from './activity.ts';
+import { activityOfSections } from './scheduling/activity.ts';
+import type { LabelActivity } from './scheduling/activity.ts';
 import { BLOCKED, DONE } from './archetype.ts';
 import type { ArchetypeInterface, Frame, MPCalArchetype, MPCalCriticalSection } from './archetype.ts';
 import { Audit } from './assumptions/audit.ts';
-import { OwnedResources } from './owned-resources.ts';
-import { bindConstants, bindParameters } from './binding.ts';
-import { FairChooser } from './chooser.ts';
-import type { Chooser } from './chooser.ts';
+import { OwnedResources } from './ending/owned-resources.ts';
+import { bindConstants, bindParameters } from './setup/binding.ts';
+import { FairChooser } from './evaluation/chooser.ts';
+import type { Chooser } from './evaluation/chooser.ts';
 import { clear } from './clear.ts';
 import { Committer } from './committer.ts';
 import type { ConstantOperator, ContextSettings } from './config.ts';
 import { StateKeeper } from './durable-state/keeper.ts';
 import { ArchetypeError, ContextConfigError, DeadlockError, RefusedValueWarning } from './errors.ts';
-import { Forecast } from './forecast.ts';
+import { Forecast } from './deadlines/forecast.ts';
 import { invariant } from './invariant.ts';
-import { inspectionOf } from './inspection.ts';
-import type { Inspection } from './inspection.ts';
-import { KeptValues } from './kept-values.ts';
-import { failureAfter } from './look-ahead.ts';
-import type { InputScreen } from './look-ahead.ts';
-import { frameVariable } from './variable-resource.ts';
+import { inspectionOf } from './dry-runs/inspection.ts';
+import type { Inspection } from './dry-runs/inspection.ts';
+import { KeptValues } from './evaluation/kept-values.ts';
+import { failureAfter } from './dry-runs/look-ahead.ts';
+import type { InputScreen } from './dry-runs/look-ahead.ts';
+import { frameVariable } from './contract/variable-resource.ts';
 import { nodeEnvironment } from './node-environment.ts';
-import { StarvationGuard } from './patience.ts';
-import type { Delay } from './patience.ts';
+import { StarvationGuard } from './evaluation/starvation-guard.ts';
+import type { Delay } from './evaluation/starvation-guard.ts';
 import { mayReadStale } from './resource.ts';
 import type { Waiter } from './contract/bookkeeping.ts';
 import type { Supervisor } from './contract/supervisor.ts';
 import type { Resource } from './resource.ts';
-import { Run } from './run.ts';
-import { Scheduler } from './scheduler.ts';
-import { blockedRead } from './undone-attempt.ts';
+import { Run } from './ending/run.ts';
+import { Scheduler } from './scheduling/scheduler.ts';
+import { blockedRead } from './dry-runs/dry-run.ts';
 
 const initialValueWaits =
   'an initial value reads a resource that has nothing to give yet, and only a step can wait. Read it in the first step.';
@@ -404,7 +404,9 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     const touched = [...this.touched];
     this.abortTouched();
     if (this.stopRequested) return false;
-    this.starvationGuard ??= new StarvationGuard(this, this.scheduler.environment.clock, () => this.endBackoff());
+    this.starvationGuard ??= new StarvationGuard(this, this.scheduler.environment.clock, () =>
+      this.endBackoff(),
+    );
     // The guard may resume the context before it returns, and only a context in this phase can be resumed.
     const choice = { label: this.label, position, isFair: this.chooser.wasFair?.() === true };
     this.phase = 'backoff';

@@ -9,7 +9,7 @@
 import type { RecordingTarget } from '../tracing/index.ts';
 import type { Finding } from './assumptions/findings.ts';
 import type { MPCalContext } from './context.ts';
-import type { Scheduler } from './scheduler.ts';
+import type { Scheduler } from './scheduling/scheduler.ts';
 
 /** A timer that has been set. Cancelling one that has fired or was cancelled does nothing. */
 export interface Timer {

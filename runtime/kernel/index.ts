@@ -16,9 +16,9 @@ export type {
   MPCalProc,
   MPCalProcTable,
 } from './archetype.ts';
-export { Durations } from './activity.ts';
-export { FairChooser } from './chooser.ts';
-export type { Chooser } from './chooser.ts';
+export { Durations } from './scheduling/activity.ts';
+export { FairChooser } from './evaluation/chooser.ts';
+export type { Chooser } from './evaluation/chooser.ts';
 export {
   defineConstantOperator,
   defineConstantValue,
@@ -32,15 +32,15 @@ export {
   withTracing,
 } from './config.ts';
 export type { AssumptionOptions, ConstantOperator, MPCalContextConfig } from './config.ts';
-export { newMPCalContext } from './new-context.ts';
-export { newMPCalContextWithoutArchetype } from './without-archetype.ts';
+export { newMPCalContext } from './setup/new-context.ts';
+export { newMPCalContextWithoutArchetype } from './setup/without-archetype.ts';
 export type { MPCalContext } from './context.ts';
 export type { DurableStateOptions } from './durable-state/migration.ts';
 export { storedStateOf } from './durable-state/stored-state.ts';
 export type { StoredCall, StoredState } from './durable-state/stored-state.ts';
-export type { InspectedFrame, Inspection } from './inspection.ts';
-export type { Indexed, Readable, Writable } from './directions.ts';
-export { DurabilityError, DurableStore } from './durable-store.ts';
+export type { InspectedFrame, Inspection } from './dry-runs/inspection.ts';
+export type { Indexed, Readable, Writable } from './contract/directions.ts';
+export { DurabilityError, DurableStore } from './durability/durable-store.ts';
 export {
   ArchetypeError,
   AssumptionError,
@@ -48,16 +48,16 @@ export {
   DeadlockError,
   StoredStateError,
 } from './errors.ts';
-export { Decider } from './decider.ts';
+export { Decider } from './contract/decider.ts';
 export { Interruptible } from './durable-state/tasks.ts';
-export { VariableResource } from './variable-resource.ts';
+export { VariableResource } from './contract/variable-resource.ts';
 export { nodeEnvironment } from './node-environment.ts';
 export { Resource, UnsupportedOperation } from './resource.ts';
 export type { Carrier } from './contract/carrier.ts';
 export type { DurableParticipant, WriteBatch } from './durability/write-batch.ts';
 export type { Attempt, CommitScope, Verdict } from './resource.ts';
-export { Scheduler } from './scheduler.ts';
-export type { Runnable, SchedulerOptions } from './scheduler.ts';
+export { Scheduler } from './scheduling/scheduler.ts';
+export type { Runnable, SchedulerOptions } from './scheduling/scheduler.ts';
 export type { Clock, Environment, Storage, StorageOperation, Timer } from './environment.ts';
 export type { Waiter } from './contract/bookkeeping.ts';
 export type { Outlet } from './contract/outlet.ts';

@@ -7,7 +7,7 @@
 import { simulated } from '../simulated.ts';
 import { setLongTimer } from '../timers.ts';
 import type { Clock, Environment, Timer } from './environment.ts';
-import { EventLoopTurns } from './turns.ts';
+import { EventLoopTurns } from './scheduling/event-loop-turns.ts';
 
 const nodeTimers = {
   setTimer(delayMilliseconds: number, action: () => void): Timer {

@@ -19,9 +19,9 @@ import type { Carrier } from './contract/carrier.ts';
 import { noteCreated } from './contract/created-resources.ts';
 import type { Outlet } from './contract/outlet.ts';
 import type { DurableParticipant } from './durability/write-batch.ts';
-import type { DurableStore } from './durable-store.ts';
+import type { DurableStore } from './durability/durable-store.ts';
 import type { Storage } from './environment.ts';
-import type { Delay } from './patience.ts';
+import type { Delay } from './evaluation/starvation-guard.ts';
 
 /**
  * The base class of everything that an archetype's `ref` parameters can be bound to.

@@ -10,7 +10,7 @@
  * has a time limit, and this file stops nothing. The caller stops the contexts afterwards.
  */
 import type { Clock, Environment, MPCalContext, Resource } from '../kernel/index.ts';
-import { partsOf } from '../kernel/owned-resources.ts';
+import { partsOf } from '../kernel/ending/owned-resources.ts';
 import { closedFault, numberFault } from '../option-faults.ts';
 import { graces, Task } from '../resources/calls/task.ts';
 import type { AnyTask, Grace } from '../resources/calls/task.ts';

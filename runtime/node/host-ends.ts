@@ -13,7 +13,7 @@
  * come (see `launch` in node.ts), and an endpoint from `node.endpoint` always waits for one.
  */
 import { Resource } from '../kernel/index.ts';
-import { partsOf } from '../kernel/owned-resources.ts';
+import { partsOf } from '../kernel/ending/owned-resources.ts';
 import { Endpoint, OutputChannel, SingleOutputChannel } from '../resources/index.ts';
 
 /** A resource on which the host waits for an archetype. */

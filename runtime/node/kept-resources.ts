@@ -15,7 +15,13 @@
  */
 import { Resource } from '../kernel/index.ts';
 import type { Carrier } from '../kernel/index.ts';
-import { addUser, OwnedResources, partsOf, removeUser, userCountOf } from '../kernel/owned-resources.ts';
+import {
+  addUser,
+  OwnedResources,
+  partsOf,
+  removeUser,
+  userCountOf,
+} from '../kernel/ending/owned-resources.ts';
 import { FileResource } from '../resources/files/file-resource.ts';
 import * as resources from '../resources/index.ts';
 

@@ -8,8 +8,8 @@
  * prom-client only formats the text, and is loaded at the first scrape. Nothing is registered with it, so the host's
  * own metrics and those of other nodes in the process are not affected.
  */
-import { activityOf } from '../kernel/activity.ts';
-import type { Durations, LabelActivity } from '../kernel/activity.ts';
+import { activityOf } from '../kernel/scheduling/activity.ts';
+import type { Durations, LabelActivity } from '../kernel/scheduling/activity.ts';
 import { ContextConfigError, loadFailure } from '../kernel/errors.ts';
 import type { DurableStore, Scheduler } from '../kernel/index.ts';
 import type { Hub, NetworkCounters } from '../net/index.ts';

@@ -25,9 +25,9 @@ import type {
 } from '../kernel/index.ts';
 import type { AssumptionOptions, Carrier, Scheduler } from '../kernel/index.ts';
 import { FailureSignal } from '../kernel/failure-signal.ts';
-import { partsOf } from '../kernel/owned-resources.ts';
+import { partsOf } from '../kernel/ending/owned-resources.ts';
 import { isCreating } from '../kernel/contract/created-resources.ts';
-import { linkedArchetypes } from '../kernel/typed-bindings.ts';
+import { linkedArchetypes } from '../kernel/setup/typed-bindings.ts';
 import type { Hub, Transport } from '../net/index.ts';
 import { lenient } from '../option-faults.ts';
 import { checkCallOptions } from '../resources/calls/endpoint.ts';

@@ -12,7 +12,7 @@
 import { strictSchedulers } from '../kernel/assumptions/audit.ts';
 import { ContextConfigError, DurableStore, nameNode, nodeEnvironment, Scheduler } from '../kernel/index.ts';
 import type { Environment, SchedulerOptions, Storage } from '../kernel/index.ts';
-import { schedulerRules } from '../kernel/scheduler.ts';
+import { schedulerRules } from '../kernel/scheduling/scheduler.ts';
 import { newTlsTransport, startHub } from '../net/index.ts';
 import type { HubOptions, TlsOptions, Transport } from '../net/index.ts';
 import { closedFault, isFields, rule } from '../option-faults.ts';

@@ -5,8 +5,8 @@
  */
 import { ContextConfigError } from '../kernel/index.ts';
 import type { Environment } from '../kernel/index.ts';
-import { bindingRules, checkContextOptions } from '../kernel/options.ts';
-import { linkedArchetypes } from '../kernel/typed-bindings.ts';
+import { bindingRules, checkContextOptions } from '../kernel/setup/options.ts';
+import { linkedArchetypes } from '../kernel/setup/typed-bindings.ts';
 import { faultText, optionFaults, rule, watchful } from '../option-faults.ts';
 import type { Policy, Rules } from '../option-faults.ts';
 import { durableStateRules } from '../resources/durable/durable-state.ts';

@@ -1,5 +1,5 @@
 /** The types of `mpcal-ts/postgres`. They name nothing of `pg`, so users need not install its declarations. */
-import type { Takes } from '../kernel/directions.ts';
+import type { Takes } from '../kernel/contract/directions.ts';
 import type { Resource, Storage } from '../kernel/index.ts';
 import type { Schema } from '../schema/index.ts';
 import type { Plain } from '../tla/index.ts';

@@ -1,5 +1,5 @@
 import type { Environment, Storage } from '../kernel/index.ts';
-import { checkContextOptions } from '../kernel/options.ts';
+import { checkContextOptions } from '../kernel/setup/options.ts';
 import { rule } from '../option-faults.ts';
 import type { Value } from '../tla/index.ts';
 import { ManualClock } from './manual-clock.ts';

@@ -1,7 +1,7 @@
 /** The hooks by which the kernel and a recording learn that a resource is special. */
 import assert from 'node:assert/strict';
-import { deciderAmong } from '../kernel/decider.ts';
-import type { Decider } from '../kernel/decider.ts';
+import { deciderAmong } from '../kernel/contract/decider.ts';
+import type { Decider } from '../kernel/contract/decider.ts';
 import { Interruptible } from '../kernel/durable-state/tasks.ts';
 import type { Resource } from '../kernel/index.ts';
 import { assertSame, until } from './assertions.ts';

@@ -1,4 +1,4 @@
-import { deciderAmong } from '../kernel/decider.ts';
+import { deciderAmong } from '../kernel/contract/decider.ts';
 import type { Attempt, CommitScope, Resource, Waiter } from '../kernel/index.ts';
 import type { Value } from '../tla/index.ts';
 

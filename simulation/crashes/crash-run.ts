@@ -1,5 +1,5 @@
 import type { ProbeOutcome, ProbeVariant } from '../../checker/probe/index.ts';
-import { durableResources, shortName } from '../../runtime/kernel/binding.ts';
+import { durableResources, shortName } from '../../runtime/kernel/setup/binding.ts';
 import { ensureArchetypeRefParam, newMPCalContext, withDurability } from '../../runtime/kernel/index.ts';
 import type {
   DurableStore,

@@ -101,7 +101,7 @@ export class ModelFunctionEmitter {
     ];
   }
 
-  /** A row of the table that runtime/kernel/plain-operators.ts reads. */
+  /** A row of the table that runtime/kernel/setup/plain-operators.ts reads. */
   private row({ symbol, params, definition }: LoweredOperator): Doc {
     const names = params.map(({ name, arity }) => quote(arity === 0 ? name : `${name}()`));
     const result = this.resultSchema(widened(this.exported.types.resultOf(definition)));

@@ -4,7 +4,7 @@
  *     with (id \in DOMAIN leases) { await leases[id].deadline <= clock; ... }
  *
  * Marked comparisons give that section its deadline, but each evaluation would still visit every lease.
- * runtime/kernel/timed-selection.ts avoids that by remembering the results for the parts of the set that have not
+ * runtime/kernel/deadlines/timed-selection.ts avoids that by remembering the results for the parts of the set that have not
  * changed.
  *
  * A remembered result is valid only while everything else that the condition reads is the same. So this file finds

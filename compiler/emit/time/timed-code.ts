@@ -1,5 +1,5 @@
 /**
- * Emits the expressions that timed-sections.ts has marked. Each becomes a call of runtime/kernel/forecast.ts or
+ * Emits the expressions that timed-sections.ts has marked. Each becomes a call of runtime/kernel/deadlines/forecast.ts or
  * timed-selection.ts, which computes the usual result and also notes when that result will change. `await state > old`
  * becomes:
  *

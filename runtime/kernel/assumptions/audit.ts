@@ -19,11 +19,11 @@ import type {
   MPCalSystem,
   ProcessDeclaration,
 } from '../archetype.ts';
-import { boundValue } from '../binding.ts';
+import { boundValue } from '../setup/binding.ts';
 import type { ContextSettings } from '../config.ts';
 import { ContextConfigError } from '../errors.ts';
 import type { Resource } from '../resource.ts';
-import type { Scheduler } from '../scheduler.ts';
+import type { Scheduler } from '../scheduling/scheduler.ts';
 import {
   assumptionFinding,
   bindingFinding,

@@ -9,7 +9,7 @@
  * visibility, and a new name here could collide with a member of a user's subclass.
  */
 import type { Value } from '../../tla/index.ts';
-import type { Forecast } from '../forecast.ts';
+import type { Forecast } from '../deadlines/forecast.ts';
 import type { Attempt, Resource } from '../resource.ts';
 import type { Supervisor } from './supervisor.ts';
 

@@ -21,16 +21,16 @@ import {
   toTlaString,
 } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
-import { referencesIn, Routines, valuesIn } from '../activations.ts';
-import type { Activation, Routine } from '../activations.ts';
+import { referencesIn, Routines, valuesIn } from '../evaluation/activations.ts';
+import type { Activation, Routine } from '../evaluation/activations.ts';
 import { DONE } from '../archetype.ts';
 import type { ArchetypeInterface, Frame, MPCalArchetype, MPCalJumpTable } from '../archetype.ts';
-import { shortName } from '../binding.ts';
+import { shortName } from '../setup/binding.ts';
 import { ContextConfigError, reasonOf, StoredStateError } from '../errors.ts';
-import { resourceBehind } from '../named-resource.ts';
+import { resourceBehind } from '../recording/named-resource.ts';
 import type { Attempt, CommitScope, Resource } from '../resource.ts';
-import type { Scheduler } from '../scheduler.ts';
-import { FrameVariable } from '../variable-resource.ts';
+import type { Scheduler } from '../scheduling/scheduler.ts';
+import { FrameVariable } from '../contract/variable-resource.ts';
 import { adoptedMark, digestOfTypes, fittingState } from './migration.ts';
 import type { DurableStateOptions, Resumer } from './migration.ts';
 import { isOfOtherSpec, otherSpecWarning } from './other-spec.ts';

@@ -22,7 +22,7 @@ import {
   toValue,
 } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
-import type { Routine as RunningRoutine } from '../activations.ts';
+import type { Routine as RunningRoutine } from '../evaluation/activations.ts';
 import type { MPCalModule } from '../archetype.ts';
 import { reasonOf, StoredStateError, synchronous } from '../errors.ts';
 import { pendingInputIn, refusalOfInput } from './pending-input.ts';

@@ -17,7 +17,7 @@
 import { hashInLane } from '../../tla/hash.ts';
 import type { Value } from '../../tla/index.ts';
 import type { MPCalArchetype, MPCalCallSite, MPCalProc } from '../archetype.ts';
-import { shortName } from '../binding.ts';
+import { shortName } from '../setup/binding.ts';
 import type { StoredCall, StoredState } from './stored-state.ts';
 
 interface Site extends MPCalCallSite {

@@ -1,5 +1,5 @@
 /** The operator's way out when a durable archetype has stored a value on which every start fails. */
-import { shortName } from '../../kernel/binding.ts';
+import { shortName } from '../../kernel/setup/binding.ts';
 import type { Flags } from '../flags.ts';
 import { listed, Refusal, requireAmong, shellWord } from '../refusal.ts';
 import type { BoundProcess } from './parameters.ts';

@@ -1,5 +1,5 @@
 import { Audit } from '../../kernel/assumptions/audit.ts';
-import { bindConstants } from '../../kernel/binding.ts';
+import { bindConstants } from '../../kernel/setup/binding.ts';
 import { settingsOf } from '../../kernel/config.ts';
 import {
   ensureArchetypeValueParam,
@@ -8,7 +8,7 @@ import {
   withAssumptions,
 } from '../../kernel/index.ts';
 import type { MPCalArchetype } from '../../kernel/index.ts';
-import { constantConfigs } from '../../kernel/typed-bindings.ts';
+import { constantConfigs } from '../../kernel/setup/typed-bindings.ts';
 import { at, Refusal } from '../refusal.ts';
 import type { BoundProcess, Planning } from './parameters.ts';
 import { constantRemedy } from './placement.ts';

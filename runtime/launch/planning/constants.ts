@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { MPCalArchetype } from '../../kernel/archetype.ts';
 import type { PlainOperator } from '../../kernel/config.ts';
-import { withConstants } from '../../kernel/typed-bindings.ts';
+import { withConstants } from '../../kernel/setup/typed-bindings.ts';
 import { abbreviate } from '../../tla/errors.ts';
 import { isPlainObject } from '../../tla/host/plain.ts';
 import { emptySet, isFunctionLike, isSet, isTuple, toValue } from '../../tla/index.ts';

@@ -2,8 +2,8 @@
 import { join } from 'node:path';
 import { nodesOf, tiesAmong } from '../../../catalogue/placement.ts';
 import type { MPCalArchetype, MPCalSystem } from '../../kernel/archetype.ts';
-import { shortName } from '../../kernel/binding.ts';
-import { linkedArchetypes, withConstants } from '../../kernel/typed-bindings.ts';
+import { shortName } from '../../kernel/setup/binding.ts';
+import { linkedArchetypes, withConstants } from '../../kernel/setup/typed-bindings.ts';
 import { parseTlaValue } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { stringsIn } from '../../tla/leaves.ts';

@@ -3,7 +3,7 @@
  * of the program. A *marker*, such as `Nil = Nil` or `Nobody = none`, differs from every string, and stays.
  */
 import type { MPCalArchetype } from '../../kernel/archetype.ts';
-import { withConstants } from '../../kernel/typed-bindings.ts';
+import { withConstants } from '../../kernel/setup/typed-bindings.ts';
 import type { Schema } from '../../schema/index.ts';
 import { abbreviate } from '../../tla/errors.ts';
 import { warn } from '../../tla/hooks.ts';

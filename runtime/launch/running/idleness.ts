@@ -1,9 +1,9 @@
 /** Tells when nothing can happen any more. Each node describes itself, and the supervisor compares rounds of these. */
 import { isMailbox } from '../../../catalogue/resource-models.ts';
-import { activityOf } from '../../kernel/activity.ts';
+import { activityOf } from '../../kernel/scheduling/activity.ts';
 import { Decider } from '../../kernel/index.ts';
 import type { MPCalContext, Resource } from '../../kernel/index.ts';
-import { partsOf } from '../../kernel/owned-resources.ts';
+import { partsOf } from '../../kernel/ending/owned-resources.ts';
 import { exhaustedChannels } from '../../node/binding/makers.ts';
 import type { SystemNode } from '../../node/index.ts';
 import { Crdt, InputChannel, Task } from '../../resources/index.ts';

@@ -4,8 +4,8 @@
  */
 import { Deque } from '../../deque.ts';
 import type { ArchetypeError, Resource } from '../../kernel/index.ts';
-import type { InputScreen, ResourceView } from '../../kernel/look-ahead.ts';
-import { RecordedContext } from '../../kernel/recorded-context.ts';
+import type { InputScreen, ResourceView } from '../../kernel/dry-runs/look-ahead.ts';
+import { RecordedContext } from '../../kernel/recording/recorded-context.ts';
 import type { InputChannel } from '../../resources/index.ts';
 import { Endpoint, ResourceError } from '../../resources/index.ts';
 import { TlaEvaluationError } from '../../tla/index.ts';

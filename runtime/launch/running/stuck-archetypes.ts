@@ -1,7 +1,7 @@
 /** Tells the operator how to go on after a step has failed on values that may be stored. */
 import { relative } from 'node:path';
 import type { Resource } from '../../kernel/index.ts';
-import { partsOf } from '../../kernel/owned-resources.ts';
+import { partsOf } from '../../kernel/ending/owned-resources.ts';
 import { waysOut } from '../planning/abandoned-positions.ts';
 import type { Deployment } from '../planning/deployment.ts';
 import type { Reference } from '../planning/parameters.ts';

@@ -15,11 +15,11 @@
  */
 import { bindableModelOf, isMailbox, modelTraits } from '../../../catalogue/resource-models.ts';
 import type { CompiledMapping, MPCalArchetype, MPCalModule } from '../../kernel/archetype.ts';
-import { boundValue } from '../../kernel/binding.ts';
+import { boundValue } from '../../kernel/setup/binding.ts';
 import { settingsOf } from '../../kernel/config.ts';
 import { ContextConfigError } from '../../kernel/index.ts';
 import type { MPCalContextConfig, Resource } from '../../kernel/index.ts';
-import { withConstants } from '../../kernel/typed-bindings.ts';
+import { withConstants } from '../../kernel/setup/typed-bindings.ts';
 import { NetworkError } from '../../net/index.ts';
 import { newHashMap, newIncrementalMap } from '../../resources/index.ts';
 import type { Mailboxes } from '../../resources/index.ts';

@@ -20,7 +20,7 @@ import type {
   ProcessDeclaration,
 } from '../../kernel/archetype.ts';
 import { declarationsOf } from '../../kernel/assumptions/declarations.ts';
-import { boundValue, shortName } from '../../kernel/binding.ts';
+import { boundValue, shortName } from '../../kernel/setup/binding.ts';
 import { reasonOf } from '../../kernel/errors.ts';
 import type { Resource } from '../../kernel/index.ts';
 import { closedFault, rule } from '../../option-faults.ts';

@@ -15,7 +15,7 @@
 import { createHash } from 'node:crypto';
 import { currentAsyncContext } from '../../async-context.ts';
 import { Audit } from '../../kernel/assumptions/audit.ts';
-import { bindConstants, shortName } from '../../kernel/binding.ts';
+import { bindConstants, shortName } from '../../kernel/setup/binding.ts';
 import { settingsOf, withAssumptions } from '../../kernel/config.ts';
 import { resumerOf } from '../../kernel/durable-state/keeper.ts';
 import { fittingState } from '../../kernel/durable-state/migration.ts';
@@ -28,10 +28,10 @@ import type {
   MPCalContextConfig,
   Scheduler,
 } from '../../kernel/index.ts';
-import { archetypeOf } from '../../kernel/new-context.ts';
-import { partsOf } from '../../kernel/owned-resources.ts';
+import { archetypeOf } from '../../kernel/setup/new-context.ts';
+import { partsOf } from '../../kernel/ending/owned-resources.ts';
 import { createdBy } from '../../kernel/contract/created-resources.ts';
-import { constantConfigs, withConstants } from '../../kernel/typed-bindings.ts';
+import { constantConfigs, withConstants } from '../../kernel/setup/typed-bindings.ts';
 import { nearestWord } from '../../option-faults.ts';
 import { ResourceError } from '../../resources/errors.ts';
 import { Endpoint, LocalSharedVariable } from '../../resources/index.ts';

@@ -5,7 +5,7 @@
  *
  * The stack does not travel, and neither does a field that JSON cannot hold.
  */
-import { DurabilityError } from '../../kernel/durable-store.ts';
+import { DurabilityError } from '../../kernel/durability/durable-store.ts';
 import {
   ArchetypeError,
   AssumptionError,

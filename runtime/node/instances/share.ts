@@ -15,7 +15,7 @@
 import { errorOf, reasonOf } from '../../kernel/errors.ts';
 import { DeadlockError, DurabilityError } from '../../kernel/index.ts';
 import type { MPCalContext } from '../../kernel/index.ts';
-import { recordDeletion } from '../../kernel/new-context.ts';
+import { recordDeletion } from '../../kernel/setup/new-context.ts';
 import { hasCode, ResourceError } from '../../resources/errors.ts';
 import { drain } from '../grace.ts';
 import { KeyedMutex } from './keyed-mutex.ts';

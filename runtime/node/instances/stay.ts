@@ -17,7 +17,7 @@
 import { Interruptible, withDurability, withScheduler } from '../../kernel/index.ts';
 import type { MPCalContext, MPCalContextConfig, Resource, Scheduler } from '../../kernel/index.ts';
 import type { Supervisor } from '../../kernel/contract/supervisor.ts';
-import { FrameVariable } from '../../kernel/variable-resource.ts';
+import { FrameVariable } from '../../kernel/contract/variable-resource.ts';
 import { withStateHome } from '../../resources/durable/durable-state.ts';
 import { ResourceError } from '../../resources/errors.ts';
 import { ClockResource, Endpoint, OutputChannel } from '../../resources/index.ts';

@@ -2,7 +2,7 @@
 import { hasElements } from '../../kernel/durable-state/tasks.ts';
 import type { Clock } from '../../kernel/environment.ts';
 import type { Attempt, MPCalContext, Resource } from '../../kernel/index.ts';
-import { partsOf } from '../../kernel/owned-resources.ts';
+import { partsOf } from '../../kernel/ending/owned-resources.ts';
 
 /** A call from its commit to its end. */
 export interface Place {

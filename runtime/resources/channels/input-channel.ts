@@ -1,4 +1,4 @@
-import type { Supplies } from '../../kernel/directions.ts';
+import type { Supplies } from '../../kernel/contract/directions.ts';
 import { Resource } from '../../kernel/resource.ts';
 import type { Attempt, CommitScope } from '../../kernel/resource.ts';
 import { anyValue } from '../../schema/index.ts';

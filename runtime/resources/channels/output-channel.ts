@@ -1,4 +1,4 @@
-import type { Takes } from '../../kernel/directions.ts';
+import type { Takes } from '../../kernel/contract/directions.ts';
 import { Resource } from '../../kernel/resource.ts';
 import type { Attempt, CommitScope } from '../../kernel/resource.ts';
 import type { Schema } from '../../schema/index.ts';

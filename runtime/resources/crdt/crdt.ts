@@ -1,8 +1,8 @@
-import type { Supplies, Takes } from '../../kernel/directions.ts';
-import type { DurableStore } from '../../kernel/durable-store.ts';
+import type { Supplies, Takes } from '../../kernel/contract/directions.ts';
+import type { DurableStore } from '../../kernel/durability/durable-store.ts';
 import type { Storage } from '../../kernel/environment.ts';
 import { reasonOf } from '../../kernel/errors.ts';
-import { PendingEffects } from '../../kernel/pending-effects.ts';
+import { PendingEffects } from '../../kernel/durability/pending-effects.ts';
 import { Resource } from '../../kernel/resource.ts';
 import type { Carrier } from '../../kernel/contract/carrier.ts';
 import type { Attempt, CommitScope } from '../../kernel/resource.ts';

@@ -1,4 +1,4 @@
-import type { DurableStore } from '../../kernel/durable-store.ts';
+import type { DurableStore } from '../../kernel/durability/durable-store.ts';
 import { reasonOf, StoredStateError } from '../../kernel/errors.ts';
 import type { DurableParticipant, WriteBatch } from '../../kernel/durability/write-batch.ts';
 import { applyFunction, asFunction, asInteger, asTuple, emptyTuple, fieldOf } from '../../tla/index.ts';

@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib';
-import { DurableStore } from '../../kernel/durable-store.ts';
+import { DurableStore } from '../../kernel/durability/durable-store.ts';
 import type { Storage } from '../../kernel/environment.ts';
 import { reasonOf } from '../../kernel/errors.ts';
 import { decodeReplacing } from '../../tla/codec/decode.ts';

@@ -1,6 +1,6 @@
 import type { MPCalContextConfig } from '../../kernel/config.ts';
 import type { DurableStateOptions } from '../../kernel/durable-state/migration.ts';
-import type { DurableStore } from '../../kernel/durable-store.ts';
+import type { DurableStore } from '../../kernel/durability/durable-store.ts';
 import { ContextConfigError } from '../../kernel/errors.ts';
 import type { StateHome } from '../../kernel/durable-state/keeper.ts';
 import { guarded, rule } from '../../option-faults.ts';

@@ -1,5 +1,5 @@
-import type { Writing } from '../../kernel/background-writes.ts';
-import type { DurableStore } from '../../kernel/durable-store.ts';
+import type { Writing } from '../../kernel/durability/background-writes.ts';
+import type { DurableStore } from '../../kernel/durability/durable-store.ts';
 import type { DurableParticipant, WriteBatch } from '../../kernel/durability/write-batch.ts';
 import type { Attempt, CommitScope } from '../../kernel/resource.ts';
 import { encodeValue, sameValue, toValue } from '../../tla/index.ts';

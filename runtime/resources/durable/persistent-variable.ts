@@ -1,5 +1,5 @@
 import { reasonOf, StoredStateError, synchronous } from '../../kernel/errors.ts';
-import type { Supplies, Takes } from '../../kernel/directions.ts';
+import type { Supplies, Takes } from '../../kernel/contract/directions.ts';
 import type { Attempt } from '../../kernel/resource.ts';
 import { rule } from '../../option-faults.ts';
 import { anyValue } from '../../schema/index.ts';

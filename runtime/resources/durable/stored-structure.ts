@@ -1,4 +1,4 @@
-import type { Writing } from '../../kernel/background-writes.ts';
+import type { Writing } from '../../kernel/durability/background-writes.ts';
 import type { Storage, StorageOperation } from '../../kernel/environment.ts';
 import type { WriteBatch } from '../../kernel/durability/write-batch.ts';
 import type { Value } from '../../tla/index.ts';

@@ -1,6 +1,6 @@
 import { resolve, sep } from 'node:path';
-import type { Readable, Writable } from '../../kernel/directions.ts';
-import type { DurableStore } from '../../kernel/durable-store.ts';
+import type { Readable, Writable } from '../../kernel/contract/directions.ts';
+import type { DurableStore } from '../../kernel/durability/durable-store.ts';
 import type { Attempt, CommitScope, Resource } from '../../kernel/resource.ts';
 import { isString } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import type { DurableStore } from '../../kernel/durable-store.ts';
+import type { DurableStore } from '../../kernel/durability/durable-store.ts';
 import { errorOf } from '../../kernel/errors.ts';
 import { FailureSignal } from '../../kernel/failure-signal.ts';
 import type { Outlet } from '../../kernel/contract/outlet.ts';

@@ -1,5 +1,5 @@
 import { relative, resolve } from 'node:path';
-import type { DurableStore } from '../../kernel/durable-store.ts';
+import type { DurableStore } from '../../kernel/durability/durable-store.ts';
 import type { DurableParticipant, WriteBatch } from '../../kernel/durability/write-batch.ts';
 import { makeTupleFrom } from '../../tla/index.ts';
 import type { TlaTuple } from '../../tla/index.ts';

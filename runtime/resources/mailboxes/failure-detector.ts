@@ -1,4 +1,4 @@
-import type { NeedsIndex } from '../../kernel/directions.ts';
+import type { NeedsIndex } from '../../kernel/contract/directions.ts';
 import { Resource } from '../../kernel/resource.ts';
 import type { Attempt } from '../../kernel/resource.ts';
 import { MonitorClient, NetworkError, newCounters, transportOf } from '../../net/index.ts';

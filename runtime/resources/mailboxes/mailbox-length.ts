@@ -1,4 +1,4 @@
-import type { NeedsIndex, Readable } from '../../kernel/directions.ts';
+import type { NeedsIndex, Readable } from '../../kernel/contract/directions.ts';
 import { Resource, UnsupportedOperation } from '../../kernel/resource.ts';
 import type { Attempt } from '../../kernel/resource.ts';
 import { toTlaString } from '../../tla/index.ts';

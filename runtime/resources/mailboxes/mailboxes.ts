@@ -1,4 +1,4 @@
-import type { NeedsIndex, Supplies } from '../../kernel/directions.ts';
+import type { NeedsIndex, Supplies } from '../../kernel/contract/directions.ts';
 import { Resource } from '../../kernel/resource.ts';
 import type { Carrier } from '../../kernel/contract/carrier.ts';
 import type { Attempt } from '../../kernel/resource.ts';

@@ -1,10 +1,10 @@
 import { MPCalContext } from '../../kernel/context.ts';
-import type { DurableStore } from '../../kernel/durable-store.ts';
+import type { DurableStore } from '../../kernel/durability/durable-store.ts';
 import { DeadlockError, reasonOf } from '../../kernel/errors.ts';
 import { FailureSignal } from '../../kernel/failure-signal.ts';
-import { createNested } from '../../kernel/new-context.ts';
+import { createNested } from '../../kernel/setup/new-context.ts';
 import type { Resource } from '../../kernel/resource.ts';
-import type { Scheduler } from '../../kernel/scheduler.ts';
+import type { Scheduler } from '../../kernel/scheduling/scheduler.ts';
 import { toTlaString } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { closedError, ResourceError } from '../errors.ts';

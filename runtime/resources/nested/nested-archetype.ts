@@ -1,11 +1,11 @@
-import type { Supplies, Takes } from '../../kernel/directions.ts';
+import type { Supplies, Takes } from '../../kernel/contract/directions.ts';
 import type { Clock, Timer } from '../../kernel/environment.ts';
-import type { Inspection } from '../../kernel/inspection.ts';
+import type { Inspection } from '../../kernel/dry-runs/inspection.ts';
 import { nodeEnvironment } from '../../kernel/node-environment.ts';
 import { Resource } from '../../kernel/resource.ts';
 import type { Waiter } from '../../kernel/contract/bookkeeping.ts';
 import type { Attempt, CommitScope, Verdict } from '../../kernel/resource.ts';
-import type { Scheduler } from '../../kernel/scheduler.ts';
+import type { Scheduler } from '../../kernel/scheduling/scheduler.ts';
 import { rule } from '../../option-faults.ts';
 import type { Rules } from '../../option-faults.ts';
 import type { Schema } from '../../schema/index.ts';

@@ -1,7 +1,7 @@
 /** The stored state of a replica, and the checks that it is this replica's, and its latest. */
 import type { Attempt, CommitScope, DurableStore, Environment } from '../../kernel/index.ts';
 import { StoredStateError } from '../../kernel/index.ts';
-import { withConstants } from '../../kernel/typed-bindings.ts';
+import { withConstants } from '../../kernel/setup/typed-bindings.ts';
 import { blank, model, mpcalModule } from '../../protocols/replication.ts';
 import type { Schema } from '../../schema/index.ts';
 import { applyFunction, elements, fieldOf, inDomain, mergeFunctions, sameValue } from '../../tla/index.ts';

@@ -1,5 +1,5 @@
-import { Decider } from '../../kernel/decider.ts';
-import type { Supplies, Takes } from '../../kernel/directions.ts';
+import { Decider } from '../../kernel/contract/decider.ts';
+import type { Supplies, Takes } from '../../kernel/contract/directions.ts';
 import { errorOf } from '../../kernel/errors.ts';
 import { nodeEnvironment, Scheduler } from '../../kernel/index.ts';
 import type { Attempt, Carrier, DurableStore, Timer } from '../../kernel/index.ts';

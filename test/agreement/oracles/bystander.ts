@@ -1,11 +1,11 @@
 /** Looks at contexts and resources without changing them. */
-import { copyOf } from '../../../runtime/kernel/activations.ts';
+import { copyOf } from '../../../runtime/kernel/evaluation/activations.ts';
 import { BLOCKED, DONE } from '../../../runtime/kernel/archetype.ts';
 import type { Frame } from '../../../runtime/kernel/archetype.ts';
 import type { MPCalContext, Resource } from '../../../runtime/kernel/index.ts';
-import type { Phase } from '../../../runtime/kernel/inspection.ts';
-import { resourceBehind } from '../../../runtime/kernel/named-resource.ts';
-import { DryRun } from '../../../runtime/kernel/undone-attempt.ts';
+import type { Phase } from '../../../runtime/kernel/dry-runs/inspection.ts';
+import { resourceBehind } from '../../../runtime/kernel/recording/named-resource.ts';
+import { DryRun } from '../../../runtime/kernel/dry-runs/dry-run.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 
 /** The private fields of a context. `inspect` cannot tell a parked context from one that was woken. */

@@ -1,6 +1,6 @@
 import { nodeEnvironment, Resource } from '../../../runtime/index.ts';
 import type { Environment, Storage, SystemNode } from '../../../runtime/index.ts';
-import { linkedArchetypes } from '../../../runtime/kernel/typed-bindings.ts';
+import { linkedArchetypes } from '../../../runtime/kernel/setup/typed-bindings.ts';
 import { SystemNode as NodeClass } from '../../../runtime/node/node.ts';
 import type { World } from '../../../simulation/index.ts';
 

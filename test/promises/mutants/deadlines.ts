@@ -6,28 +6,28 @@ export const deadlinesMutants: readonly CodeMutant[] = [
   {
     name: 'deadline-of-falling-quotient',
     promise: 'A section sleeps until its deadline, also with `\\div` and `%`.',
-    file: 'runtime/kernel/forecast.ts',
+    file: 'runtime/kernel/deadlines/forecast.ts',
     edit: ['rate > 0 ? divisor - rest : rest + 1', 'divisor - rest'],
     caughtBy: [[everyMoment, 'sleeps exactly until it can commit: %s']],
   },
   {
     name: 'deadline-of-fast-quotient',
     promise: 'A section sleeps until its deadline, also with `\\div` and `%`.',
-    file: 'runtime/kernel/forecast.ts',
+    file: 'runtime/kernel/deadlines/forecast.ts',
     edit: ['Math.floor(divisor / speed)', 'Math.ceil(divisor / speed)'],
     caughtBy: [[everyMoment, 'has a deadline that is not too late: %s']],
   },
   {
     name: 'deadline-misses-wrap',
     promise: 'A section sleeps until its deadline, also with `\\div` and `%`.',
-    file: 'runtime/kernel/forecast.ts',
+    file: 'runtime/kernel/deadlines/forecast.ts',
     edit: ['operator === modulo', 'false'],
     caughtBy: [[everyMoment, 'has a deadline that is not too late: %s']],
   },
   {
     name: 'deadline-with-two-clocks',
     promise: 'A section that uses two clocks polls.',
-    file: 'runtime/kernel/forecast.ts',
+    file: 'runtime/kernel/deadlines/forecast.ts',
     edit: ['fields.length !== 1 || ', ''],
     caughtBy: [[everyMoment, 'commits in time if the second is %s']],
   },
@@ -55,7 +55,7 @@ export const deadlinesMutants: readonly CodeMutant[] = [
   {
     name: 'deadlines-ignore-inputs',
     promise: 'A change to another variable in the condition makes a loop test all elements.',
-    file: 'runtime/kernel/timed-selection.ts',
+    file: 'runtime/kernel/deadlines/timed-selection.ts',
     edit: [' || memory.inputs.some((value, at) => value !== inputs[at])', ''],
     caughtBy: [[everyMoment, 'takes the same steps as one that tests every element: %s']],
   },
@@ -69,21 +69,21 @@ export const deadlinesMutants: readonly CodeMutant[] = [
   {
     name: 'deadlines-outlive-set-back',
     promise: 'After the time is set back, later deadlines are right again.',
-    file: 'runtime/kernel/timed-selection.ts',
+    file: 'runtime/kernel/deadlines/timed-selection.ts',
     edit: [' || reading < memory.reading', ''],
     caughtBy: [[everyMoment, 'forgets its results when the clock goes back']],
   },
   {
     name: 'deadline-of-held-quotient',
     promise: 'A section looks again when a quotient changes.',
-    file: 'runtime/kernel/forecast.ts',
+    file: 'runtime/kernel/deadlines/forecast.ts',
     edit: ["gives === 'held'", 'false'],
     caughtBy: [['compiler/emit/time/every-moment.test.ts', 'has a deadline that is not too late: %s']],
   },
   {
     name: 'exact-time-leaves-memory',
     promise: 'A wait for an exact time gets a warning, and stays in memory.',
-    file: 'runtime/kernel/forecast.ts',
+    file: 'runtime/kernel/deadlines/forecast.ts',
     edit: ['this.isFleeting = true', 'this.isFleeting = false'],
     caughtBy: [
       [

@@ -8,7 +8,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     edit: [' || this.screen !== undefined', ''],
     caughtBy: [
       [
-        'runtime/kernel/look-ahead.test.ts',
+        'runtime/kernel/dry-runs/look-ahead.test.ts',
         'an input that fails a later step leaves no trace in the variables',
       ],
     ],
@@ -16,11 +16,11 @@ export const kernelMutants: readonly CodeMutant[] = [
   {
     name: 'look-ahead-misses-own-writes',
     promise: 'A line that a later step would fail on is skipped.',
-    file: 'runtime/kernel/look-ahead.ts',
+    file: 'runtime/kernel/dry-runs/look-ahead.ts',
     edit: ['writes?.values.get(keyOf(indices)) ?? ', ''],
     caughtBy: [
       [
-        'runtime/kernel/look-ahead.test.ts',
+        'runtime/kernel/dry-runs/look-ahead.test.ts',
         'the steps ahead see their own writes to a variable, which does not get them',
       ],
     ],
@@ -28,18 +28,20 @@ export const kernelMutants: readonly CodeMutant[] = [
   {
     name: 'look-ahead-passes-lock',
     promise: 'The look-ahead invents no failure.',
-    file: 'runtime/kernel/look-ahead.ts',
+    file: 'runtime/kernel/dry-runs/look-ahead.ts',
     edit: ["return kind === 'sink';", 'return true;'],
-    caughtBy: [['runtime/kernel/look-ahead.test.ts', 'the steps ahead end at a write that may wait']],
+    caughtBy: [
+      ['runtime/kernel/dry-runs/look-ahead.test.ts', 'the steps ahead end at a write that may wait'],
+    ],
   },
   {
     name: 'look-ahead-changes-caller',
     promise: 'The look-ahead runs on a copy of the variables.',
-    file: 'runtime/kernel/look-ahead.ts',
+    file: 'runtime/kernel/dry-runs/look-ahead.ts',
     edit: ['return valuesIn(this.ownFrameFor(frame));', 'return valuesIn(frame);'],
     caughtBy: [
       [
-        'runtime/kernel/look-ahead.test.ts',
+        'runtime/kernel/dry-runs/look-ahead.test.ts',
         'the steps ahead change only their own copy of a variable that a procedure has by reference',
       ],
     ],
@@ -47,11 +49,11 @@ export const kernelMutants: readonly CodeMutant[] = [
   {
     name: 'kept-set-replaces-read',
     promise: 'A kept set is valid while an attempt repeats the reads of the last.',
-    file: 'runtime/kernel/kept-values.ts',
+    file: 'runtime/kernel/evaluation/kept-values.ts',
     edit: [' && this.position === this.recalledAt', ''],
     caughtBy: [
       [
-        'runtime/kernel/kept-values.test.ts',
+        'runtime/kernel/evaluation/kept-values.test.ts',
         'a set that reads a resource is computed in each attempt, and a later set is kept',
       ],
     ],
@@ -59,7 +61,7 @@ export const kernelMutants: readonly CodeMutant[] = [
   {
     name: 'missing-key-is-silent',
     promise: 'A write to a missing key warns in a program.',
-    file: 'runtime/kernel/scheduler.ts',
+    file: 'runtime/kernel/scheduling/scheduler.ts',
     edit: ['withWarningListener(this.warnings, this.sections);', 'this.sections();'],
     caughtBy: [['runtime/node/warnings.test.ts', 'a write to a missing key warns once for each place']],
   },
@@ -94,7 +96,7 @@ export const kernelMutants: readonly CodeMutant[] = [
   {
     name: 'variable-forgets-dependency',
     promise: 'No outsider sees state that a crash could undo.',
-    file: 'runtime/kernel/variable-resource.ts',
+    file: 'runtime/kernel/contract/variable-resource.ts',
     edit: ['this.dependsOnStores = scope.dependsOnStores;', ''],
     caughtBy: [['runtime/node/guarantees.test.ts', 'if other archetypes pass it on through %s']],
   },
@@ -152,7 +154,7 @@ export const kernelMutants: readonly CodeMutant[] = [
   {
     name: 'released-during-write',
     promise: 'Effects wait until all earlier changes are on disk.',
-    file: 'runtime/kernel/durable-store.ts',
+    file: 'runtime/kernel/durability/durable-store.ts',
     edit: ['this.openBatch : this.openBatch - 1;', 'this.openBatch : this.syncedBatch;'],
     caughtBy: [
       ['runtime/kernel/release-order.test.ts', 'wait for their own batch, behind %i of an earlier one'],
@@ -161,7 +163,7 @@ export const kernelMutants: readonly CodeMutant[] = [
   {
     name: 'released-with-earlier-batch',
     promise: "Effects wait until their section's changes are on disk.",
-    file: 'runtime/kernel/durable-store.ts',
+    file: 'runtime/kernel/durability/durable-store.ts',
     edit: ['if (pending.batch > this.syncedBatch) break;', ''],
     caughtBy: [
       ['runtime/kernel/release-order.test.ts', 'wait for their own batch, behind %i of an earlier one'],
@@ -170,7 +172,7 @@ export const kernelMutants: readonly CodeMutant[] = [
   {
     name: 'effects-overtake',
     promise: 'Messages leave in commit order.',
-    file: 'runtime/kernel/durable-store.ts',
+    file: 'runtime/kernel/durability/durable-store.ts',
     edit: [' && this.firstEffect === this.effects.length) this.runCallback', ') this.runCallback'],
     caughtBy: [
       ['runtime/kernel/release-order.test.ts', 'leave in commit order, even if one of them causes another'],
@@ -179,7 +181,7 @@ export const kernelMutants: readonly CodeMutant[] = [
   {
     name: 'released-after-failure',
     promise: 'After the storage has failed, nothing further is sent or answered.',
-    file: 'runtime/kernel/durable-store.ts',
+    file: 'runtime/kernel/durability/durable-store.ts',
     edit: ['      lost?.(this.failure);\n      return;', '      lost?.(this.failure);'],
     caughtBy: [
       [
@@ -191,7 +193,7 @@ export const kernelMutants: readonly CodeMutant[] = [
   {
     name: 'long-queue-loses-effects',
     promise: 'Every committed effect is released.',
-    file: 'runtime/kernel/durable-store.ts',
+    file: 'runtime/kernel/durability/durable-store.ts',
     edit: [
       'this.effects = this.effects.slice(this.firstEffect);\n      this',
       'this.effects = [];\n      this',
@@ -203,7 +205,7 @@ export const kernelMutants: readonly CodeMutant[] = [
   {
     name: 'idle-failure-unnoticed',
     promise: 'A node fails when its data directory is removed.',
-    file: 'runtime/kernel/durable-store.ts',
+    file: 'runtime/kernel/durability/durable-store.ts',
     edit: ['storage.onFailure?.((error) => this.failWith(error));', ''],
     caughtBy: [
       [
@@ -215,32 +217,32 @@ export const kernelMutants: readonly CodeMutant[] = [
   {
     name: 'second-store-not-awaited',
     promise: 'No outsider sees state that a crash could undo.',
-    file: 'runtime/kernel/pending-effects.ts',
+    file: 'runtime/kernel/durability/pending-effects.ts',
     edit: ['position === stores.length - 1', 'position === 0'],
     caughtBy: [['runtime/node/guarantees.test.ts', 'if other archetypes pass it on through %s']],
   },
   {
     name: 'fair-order-shared',
     promise: 'The branch that has waited longest is tried first.',
-    file: 'runtime/kernel/chooser.ts',
+    file: 'runtime/kernel/evaluation/chooser.ts',
     edit: ['this.branchesByLabel[this.label] ??= []', 'this.branchesByLabel[0] ??= []'],
-    caughtBy: [['runtime/kernel/chooser.test.ts', 'keeps %s apart']],
+    caughtBy: [['runtime/kernel/evaluation/chooser.test.ts', 'keeps %s apart']],
   },
   {
     name: 'fair-order-one-site',
     promise: 'The branch that has waited longest is tried first.',
-    file: 'runtime/kernel/chooser.ts',
+    file: 'runtime/kernel/evaluation/chooser.ts',
     edit: ['sites[site] ??=', 'sites[0] ??='],
-    caughtBy: [['runtime/kernel/chooser.test.ts', 'keeps %s apart']],
+    caughtBy: [['runtime/kernel/evaluation/chooser.test.ts', 'keeps %s apart']],
   },
   {
     name: 'last-choice-untried',
     promise: 'A step blocks only after it has tried every combination of its choices.',
-    file: 'runtime/kernel/chooser.ts',
+    file: 'runtime/kernel/evaluation/chooser.ts',
     edit: ['digit.tried < digit.ceiling', 'digit.tried < digit.ceiling - 1'],
     caughtBy: [
       [
-        'runtime/kernel/chooser.test.ts',
+        'runtime/kernel/evaluation/chooser.test.ts',
         'tries every combination exactly once before a section counts as blocked',
       ],
     ],
@@ -248,9 +250,9 @@ export const kernelMutants: readonly CodeMutant[] = [
   {
     name: 'labels-share-rotation',
     promise: 'Successive steps at a label rotate through the combinations.',
-    file: 'runtime/kernel/chooser.ts',
+    file: 'runtime/kernel/evaluation/chooser.ts',
     edit: ['this.startsByLabel[this.label] ??= []', 'this.startsByLabel[0] ??= []'],
-    caughtBy: [['runtime/kernel/chooser.test.ts', 'keeps %s apart']],
+    caughtBy: [['runtime/kernel/evaluation/chooser.test.ts', 'keeps %s apart']],
   },
   {
     name: 'interrupted-element-forgotten',
@@ -308,7 +310,7 @@ export const kernelMutants: readonly CodeMutant[] = [
   {
     name: 'answer-without-lease',
     promise: 'A replaced owner gives no answer from outdated state.',
-    file: 'runtime/kernel/durable-store.ts',
+    file: 'runtime/kernel/durability/durable-store.ts',
     edit: ['this.storage.isLeased?.() === false', 'false'],
     caughtBy: [
       ['runtime/kernel/leases.test.ts', 'a replaced process gives no answer from its outdated state'],
@@ -329,7 +331,7 @@ export const kernelMutants: readonly CodeMutant[] = [
   {
     name: 'recorded-task-not-stored',
     promise: 'After a restart, a task whose result was not read gives "interrupted".',
-    file: 'runtime/kernel/recorded-context.ts',
+    file: 'runtime/kernel/recording/recorded-context.ts',
     edit: ['this.keeper?.tasks.noteWrite(named.resource, indices);', ''],
     caughtBy: [
       [
@@ -341,7 +343,7 @@ export const kernelMutants: readonly CodeMutant[] = [
   {
     name: 'inspect-changes-locals',
     promise: 'Inspecting a node changes nothing.',
-    file: 'runtime/kernel/inspection.ts',
+    file: 'runtime/kernel/dry-runs/inspection.ts',
     edit: ['copyOf(this.top.frame)', 'this.top.frame'],
     caughtBy: [
       [
@@ -353,7 +355,7 @@ export const kernelMutants: readonly CodeMutant[] = [
   {
     name: 'inspect-aborts-commit',
     promise: 'Inspecting a node changes nothing.',
-    file: 'runtime/kernel/inspection.ts',
+    file: 'runtime/kernel/dry-runs/inspection.ts',
     edit: ['if (resource.owner === undefined) resource.abort();', 'resource.abort();'],
     caughtBy: [
       [
@@ -391,14 +393,14 @@ export const kernelMutants: readonly CodeMutant[] = [
   {
     name: 'patience-never-grows',
     promise: 'A fair branch gets its turn, however slow its answers are.',
-    file: 'runtime/kernel/patience.ts',
+    file: 'runtime/kernel/evaluation/starvation-guard.ts',
     edit: ['if (mayGrow) limits.limitMilliseconds *= 2;', ''],
     caughtBy: [['runtime/kernel/slow-sections.test.ts', 'gets its turn although it needs %s']],
   },
   {
     name: 'patience-with-the-silent',
     promise: 'An answer that never comes delays other branches only once.',
-    file: 'runtime/kernel/patience.ts',
+    file: 'runtime/kernel/evaluation/starvation-guard.ts',
     edit: ['this.overdue.set(resource, work);', ''],
     caughtBy: [
       ['runtime/kernel/slow-sections.test.ts', 'delays the others only once if its answer never comes'],
@@ -407,10 +409,13 @@ export const kernelMutants: readonly CodeMutant[] = [
   {
     name: 'no-rest-after-vain-wait',
     promise: 'Waits in vain take at most half the time.',
-    file: 'runtime/kernel/patience.ts',
+    file: 'runtime/kernel/evaluation/starvation-guard.ts',
     edit: ['if (position !== wait.position) limits.restsUntilMilliseconds = now + waited;', ''],
     caughtBy: [
-      ['runtime/kernel/slow-sections.test.ts', 'leaves the others half the time if its slow answer is always no'],
+      [
+        'runtime/kernel/slow-sections.test.ts',
+        'leaves the others half the time if its slow answer is always no',
+      ],
     ],
   },
   {

@@ -28,7 +28,7 @@ export const resourcesMutants: readonly CodeMutant[] = [
   {
     name: 'output-waits-for-background',
     promise: 'No output waits for a background writer.',
-    file: 'runtime/kernel/durable-store.ts',
+    file: 'runtime/kernel/durability/durable-store.ts',
     edit: ['if (participants.length > 0) this', 'this'],
     caughtBy: [
       [

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Decider } from '../../../runtime/kernel/decider.ts';
+import { Decider } from '../../../runtime/kernel/contract/decider.ts';
 import {
   ArchetypeError,
   ContextConfigError,

@@ -1,7 +1,7 @@
 /** A changed spec whose program has forgotten to raise `version`. */
 import { expect, it } from 'vitest';
 import type * as rt from '../../../runtime/index.ts';
-import { archetypeOf } from '../../../runtime/kernel/new-context.ts';
+import { archetypeOf } from '../../../runtime/kernel/setup/new-context.ts';
 import { loadCompiled } from '../../specs/compiled-spec.ts';
 import { settle, testNode } from './fixtures.ts';
 import type { Factory } from './fixtures.ts';

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import * as rt from '../../../runtime/index.ts';
-import { partsOf } from '../../../runtime/kernel/owned-resources.ts';
+import { partsOf } from '../../../runtime/kernel/ending/owned-resources.ts';
 import { ManualClock } from '../../../runtime/testing/index.ts';
 import { collectGarbage } from '../../retained-memory.ts';
 import { eventually, settle } from '../../waiting.ts';

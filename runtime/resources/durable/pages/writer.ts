@@ -1,4 +1,4 @@
-import type { Writing } from '../../../kernel/background-writes.ts';
+import type { Writing } from '../../../kernel/durability/background-writes.ts';
 import type { StorageOperation } from '../../../kernel/environment.ts';
 import { asFunction, mergeFunctions, singletonFunction, withoutKey } from '../../../tla/index.ts';
 import type { Value } from '../../../tla/index.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { LocalSharedVariable, newHashMap, newInputChannel } from '../../../../runtime/index.ts';
-import { Forecast } from '../../../../runtime/kernel/forecast.ts';
+import { Forecast } from '../../../../runtime/kernel/deadlines/forecast.ts';
 import { Resource } from '../../../../runtime/kernel/index.ts';
 import type { Attempt, MPCalArchetype } from '../../../../runtime/kernel/index.ts';
 import type { Value } from '../../../../runtime/tla/index.ts';

@@ -1,0 +1,204 @@
+/**
+ * Picks the branches of `either` and the elements of `with`.
+ *
+ * A section is blocked only if every combination of its choices blocks, so an evaluation must be able to try them all.
+ * And a loop that always began with the same combination would starve the others. The choices are not known in advance,
+ * since a later one may depend on an earlier one. So the chooser treats those of an attempt as digits of an odometer:
+ *
+ *     either { with (x \in {"a", "b", "c"}) { ... } } or { ... }
+ *
+ *     attempt   1       2       3       4
+ *     digits    0, 0    0, 1    0, 2    1       then `advance` returns false
+ *
+ * That is the order if the label's counter stands at 0, 0. If attempt 2 commits, the next evaluation starts at 0, 2,
+ * and wraps around. `FairChooser` says how much fairness this gives.
+ */
+
+/** Resolves the choices (`either`, `with x \in S`) in a section's attempts. */
+export interface Chooser {
+  /** Called before a section's first attempt. */
+  beginEvaluation(label: number): void;
+  /** Called before each attempt. Choices start again from the first. */
+  beginAttempt(): void;
+  /** Returns a choice from 0 to `ceiling - 1`. `ceiling` is at least 1. `isFair` marks an `either` with `@fair`. */
+  choose(site: number, ceiling: number, isFair?: boolean): number;
+  /**
+   * Counts the next alternatives of the latest choice as blocked, starting with the chosen one. Returns the new choice,
+   * which is the last untried alternative if there are too few.
+   */
+  skip?(count: number): number;
+  /**
+   * Called after a blocked attempt. Moves to an untried combination, or returns false if this evaluation has tried them
+   * all.
+   */
+  advance(): boolean;
+  /** The attempt has committed. */
+  committed(): void;
+  /** The section has been vetoed again and again, so the next evaluation should prefer other choices. */
+  passOver?(): void;
+  /** True if the last attempt has passed a fair `either`. */
+  wasFair?(): boolean;
+}
+
+/** A branch of a fair `either`. It has a counter of its own for the choices that follow it. */
+interface FairBranch {
+  readonly branch: number;
+  readonly starts: number[];
+}
+
+/** A choice in the current attempt. */
+interface Digit {
+  /** The counter that it belongs to. */
+  starts: number[];
+  /** The alternative that is being tried, below `ceiling`. For a fair `either`, it is an index into `branches`. */
+  chosen: number;
+  site: number;
+  ceiling: number;
+  /** The number of alternatives that this evaluation has tried, including `chosen`. From 1 to `ceiling`. */
+  tried: number;
+  /** Set only for a fair `either`: its branches, the one that has waited longest first. */
+  branches: FairBranch[] | undefined;
+}
+
+/**
+ * The number of times that an evaluation starts a changed choice afresh. Without a limit, a set that differs at each
+ * attempt would keep the evaluation from ending.
+ */
+const mostRevisions = 8;
+
+/**
+ * The default chooser. A section counts as blocked only after every combination of its choices has been tried.
+ *
+ * Each label has a counter with one digit per choice on the path, the deepest being least significant. The counter
+ * starts at random and advances with every commit. While a section keeps meeting the same choices, with sets of the same
+ * sizes, it therefore takes every combination that stays enabled. It promises nothing if these change.
+ *
+ * A fair `either` first tries the branch that has waited longest. So an enabled branch is passed over at most once for
+ * each other branch, whatever the other choices do.
+ */
+export class FairChooser implements Chooser {
+  private readonly random: () => number;
+  /** For each label and depth, the digit that the next evaluation starts with. Unset until a choice is made there. */
+  private readonly startsByLabel: number[][] = [];
+  /** For each label and site, the branches of a fair `either`. The one that was taken last is at the end. */
+  private readonly branchesByLabel: FairBranch[][][] = [];
+  private label = 0;
+  /** The counter of the next choice. */
+  private starts: number[] = [];
+  /** The choices of the current attempt, up to `depth`. The objects are reused, so that choosing allocates nothing. */
+  private readonly digits: Digit[] = [];
+  /** The number of leading digits that the current attempt must keep. Deeper ones start from the counter. */
+  private fixedDepth = 0;
+  /** The number of choices that the current attempt has made. */
+  private depth = 0;
+  private revisions = 0;
+
+  constructor(random: () => number) {
+    this.random = random;
+  }
+
+  beginEvaluation(label: number): void {
+    this.label = label;
+    this.fixedDepth = 0;
+    this.revisions = 0;
+  }
+
+  beginAttempt(): void {
+    this.starts = this.startsByLabel[this.label] ??= [];
+    this.depth = 0;
+  }
+
+  choose(site: number, ceiling: number, isFair = false): number {
+    const { depth, starts } = this;
+    this.depth = depth + 1;
+    const digit = (this.digits[depth] ??= {
+      starts,
+      chosen: 0,
+      site,
+      ceiling,
+      tried: 1,
+      branches: undefined,
+    });
+    if (depth >= this.fixedDepth) {
+      const start = (starts[depth] ??= Math.floor(this.random() * ceiling)) % ceiling;
+      digit.starts = starts;
+      digit.chosen = isFair ? 0 : start;
+      digit.site = site;
+      digit.ceiling = ceiling;
+      digit.tried = 1;
+      digit.branches = isFair ? this.branchesAt(site, ceiling) : undefined;
+      this.fixedDepth = depth + 1;
+    } else if (digit.ceiling !== ceiling || digit.site !== site) this.revise(digit, site, ceiling, isFair);
+    if (digit.branches === undefined) return digit.chosen;
+    const taken = digit.branches[digit.chosen] as FairBranch;
+    this.starts = taken.starts;
+    return taken.branch;
+  }
+
+  skip(count: number): number {
+    const digit = this.digits[this.depth - 1] as Digit;
+    const steps = Math.min(count, digit.ceiling - digit.tried);
+    digit.tried += steps;
+    digit.chosen = (digit.chosen + steps) % digit.ceiling;
+    return digit.chosen;
+  }
+
+  wasFair(): boolean {
+    return this.digits.some(({ branches }, depth) => depth < this.depth && branches !== undefined);
+  }
+
+  /**
+   * Handles a choice whose site or size differs from the last attempt's. A read has given another value, as a timer
+   * may, so the choice counts as a new one.
+   */
+  private revise(digit: Digit, site: number, ceiling: number, isFair: boolean): void {
+    this.revisions += 1;
+    const isAfresh = this.revisions <= mostRevisions;
+    digit.tried = isAfresh ? 1 : Math.max(1, ceiling - (digit.ceiling - digit.tried));
+    digit.chosen = isAfresh && isFair ? 0 : digit.chosen % ceiling;
+    digit.site = site;
+    digit.ceiling = ceiling;
+    digit.branches = isFair ? this.branchesAt(site, ceiling) : undefined;
+    if (isAfresh) this.fixedDepth = this.depth;
+  }
+
+  private branchesAt(site: number, ceiling: number): FairBranch[] {
+    const sites = (this.branchesByLabel[this.label] ??= []);
+    return (sites[site] ??= Array.from({ length: ceiling }, (_, branch) => ({ branch, starts: [] })));
+  }
+
+  advance(): boolean {
+    for (let depth = this.depth - 1; depth >= 0; depth -= 1) {
+      const digit = this.digits[depth] as Digit;
+      if (digit.tried < digit.ceiling) {
+        digit.tried += 1;
+        digit.chosen = (digit.chosen + 1) % digit.ceiling;
+        this.fixedDepth = depth + 1;
+        return true;
+      }
+    }
+    return false;
+  }
+
+  passOver(): void {
+    this.committed();
+  }
+
+  /** Sets the label's counter to the combination after the one that was taken. */
+  committed(): void {
+    let carry = true;
+    for (let depth = this.depth - 1; depth >= 0; depth -= 1) {
+      const { starts, chosen, ceiling, branches } = this.digits[depth] as Digit;
+      const start = (starts[depth] as number) % ceiling;
+      // The branch that was taken goes to the end of the queue.
+      branches?.push(...branches.splice(chosen, 1));
+      // The digit of a fair `either` only counts commits, so that the choices before it advance too.
+      const digit: number = branches === undefined ? chosen + (carry ? 1 : 0) : start + 1;
+      // An inner digit also overflows if its last alternatives were blocked. Otherwise they would stop the outer ones.
+      const hasWrapped = depth > 0 && branches === undefined && chosen < start;
+      if (hasWrapped) starts.fill(0, depth);
+      else starts[depth] = digit % ceiling;
+      carry = hasWrapped || digit === ceiling;
+    }
+  }
+}

@@ -1,0 +1,173 @@
+/**
+ * Keeps a choice that needs a slow access from starving.
+ *
+ *     poll: either { text := files["flag"]; } or { ticks := ticks + 1; goto poll; };
+ *
+ * The read starts its I/O and blocks, so the context takes the second branch. When the answer arrives, the section that
+ * asked for it is over. The next one asks again, and the first branch, which the spec enables, is never taken.
+ *
+ * So once a label has committed another choice in place of a delayed one, it waits for such an access before it tries
+ * the next choice. Three rules keep that wait from starving the other choices in turn:
+ * - A wait has a time limit. It doubles until it is long enough only for a fair `either`, or with `Delay.keeps`.
+ * - Work that has outlasted one wait gets no second, so a resource that hangs delays the other choices only once.
+ * - If the awaited choice is not taken after all, the label does not wait again for as long as it has just waited. So
+ *   vain waits take at most half the time.
+ *
+ * A branch without `@fair` can therefore still starve, if its access always takes longer than the first limit.
+ */
+import { setLongTimer } from '../../timers.ts';
+import type { Clock, Timer } from '../environment.ts';
+import type { Waiter } from '../contract/bookkeeping.ts';
+import type { Attempt, Resource } from '../resource.ts';
+
+/** Says that an access is blocked only until some work ends, so its choice may be enabled. */
+export interface Delay {
+  /** Calls `wake()` when the work ends. */
+  readonly resource: Resource;
+  /** The same value for as long as the same work is under way. */
+  readonly work: unknown;
+  /**
+   * Kernel only: set if the section asks something else at each attempt, so that no answer serves it. For example,
+   * `x := clock; assert x = clock;` writes a new time to a nested archetype each time. The section then keeps its
+   * reading of the clock while it waits, and locks each touched resource for which this returns true.
+   */
+  readonly keeps?: ((resource: Resource) => boolean) | undefined;
+}
+
+const firstLimitMilliseconds = 100;
+
+/** The limits on the waits of one label. */
+interface WaitLimits {
+  /** The longest wait, where that may grow. Never below `firstLimitMilliseconds`. */
+  limitMilliseconds: number;
+  /** The label begins no wait before this time. A vain wait thus leaves the other choices as much time as it took. */
+  restsUntilMilliseconds: number;
+}
+
+/** Decides for one context whether an evaluation waits for a delayed access, and resumes the context afterwards. */
+export class StarvationGuard implements Waiter {
+  /** True if the next evaluation must read the same time as the last one. See `Delay.keeps`. */
+  keepsTime = false;
+  private readonly context: Attempt;
+  private readonly clock: Clock;
+  private readonly resume: () => void;
+  /** A label without an entry has never passed over a delayed choice, and does not wait. */
+  private readonly limitsByLabel: WaitLimits[] = [];
+  /** For each resource, the work that has outlasted a wait. */
+  private readonly overdue = new WeakMap<Resource, unknown>();
+  /**
+   * The current wait, which may span several evaluations of one section. `position` is the number, within its
+   * evaluation, of the attempt that was last waited for.
+   */
+  private wait: { readonly sinceMilliseconds: number; position: number; hasRunOut: boolean } | undefined;
+  /** True if this evaluation has gone on to other choices after a delayed attempt. */
+  private hasPassedOver = false;
+  /** The resource that the guard is parked on. It is set exactly while `timer` is. */
+  private awaited: Resource | undefined = undefined;
+  private timer: Timer | undefined = undefined;
+  /** The resources that are locked for `Delay.keeps`, until `release`. */
+  private locked: readonly Resource[] = [];
+  /** Each gives one clock its earlier reading back. They count only while `keepsTime` is set. */
+  private timeRestorers: readonly (() => void)[] = [];
+
+  constructor(context: Attempt, clock: Clock, resume: () => void) {
+    this.context = context;
+    this.clock = clock;
+    this.resume = resume;
+  }
+
+  /**
+   * Called after a delayed attempt has aborted. Returns true if the evaluation must end there. The guard then calls
+   * `resume` when the work has ended or the time is up, which may be before it returns.
+   * @param isFair The attempt has passed a fair `either`, so the limit doubles until it is long enough.
+   */
+  waitsFor(
+    { resource, work, keeps }: Delay,
+    { label, position, isFair }: { label: number; position: number; isFair: boolean },
+    touched: readonly Resource[],
+  ): boolean {
+    const limits = keeps === undefined ? this.limitsByLabel[label] : this.limitsOf(label);
+    const now = this.clock.nowMilliseconds();
+    const isOverdue = this.overdue.has(resource) && this.overdue.get(resource) === work;
+    if (limits === undefined || isOverdue || now < limits.restsUntilMilliseconds) {
+      this.hasPassedOver = true;
+      return false;
+    }
+    const wait = (this.wait ??= { sinceMilliseconds: now, position, hasRunOut: false });
+    if (wait.hasRunOut) return false;
+    wait.position = position;
+    this.keepsTime = keeps !== undefined;
+    if (this.keepsTime) this.timeRestorers = touched.flatMap((other) => other.keepTime?.(this.context) ?? []);
+    const mayGrow = isFair || this.keepsTime;
+    const limit = mayGrow ? limits.limitMilliseconds : firstLimitMilliseconds;
+    const runOut = (): void => {
+      wait.hasRunOut = true;
+      this.keepsTime = false;
+      this.overdue.set(resource, work);
+      if (mayGrow) limits.limitMilliseconds *= 2;
+      this.wake();
+    };
+    this.locked = touched.filter(
+      (other) =>
+        other !== resource && other.owner === undefined && keeps?.(other) && other.toLock() === other,
+    );
+    for (const other of this.locked) other.owner = this.context;
+    const left = wait.sinceMilliseconds + limit - now;
+    if (left <= 0) runOut();
+    else {
+      this.timer = setLongTimer(this.clock, left, runOut);
+      this.awaited = resource;
+      resource.park(this);
+    }
+    return true;
+  }
+
+  wake(): void {
+    this.stopListening();
+    this.resume();
+  }
+
+  /** Stops waiting, restores the kept times, and unlocks. Call it before each evaluation, and when the context ends. */
+  release(): void {
+    this.stopListening();
+    if (this.keepsTime) for (const restore of this.timeRestorers) restore();
+    this.keepsTime = false;
+    this.hasPassedOver = false;
+    for (const resource of this.locked) {
+      resource.owner = undefined;
+      resource.wake();
+    }
+    this.locked = [];
+  }
+
+  /**
+   * Called when an evaluation has come to a result. It adapts the label's limits to how the wait went.
+   * @param position The number of the attempt that will commit or fail, or undefined if all have blocked.
+   */
+  evaluated(label: number, position: number | undefined): void {
+    const { wait } = this;
+    // Another choice has overtaken a delayed one. Giving the label its limits makes it wait from now on.
+    if (this.hasPassedOver && position !== undefined) this.limitsOf(label);
+    if (wait === undefined) return;
+    this.wait = undefined;
+    const limits = this.limitsOf(label);
+    const now = this.clock.nowMilliseconds();
+    const waited = now - wait.sinceMilliseconds;
+    if (!wait.hasRunOut) limits.limitMilliseconds = Math.max(firstLimitMilliseconds, 2 * waited);
+    if (position !== wait.position) limits.restsUntilMilliseconds = now + waited;
+  }
+
+  private limitsOf(label: number): WaitLimits {
+    return (this.limitsByLabel[label] ??= {
+      limitMilliseconds: firstLimitMilliseconds,
+      restsUntilMilliseconds: -Infinity,
+    });
+  }
+
+  private stopListening(): void {
+    this.timer?.cancel();
+    this.awaited?.unpark(this);
+    this.timer = undefined;
+    this.awaited = undefined;
+  }
+}
