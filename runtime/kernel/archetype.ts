@@ -80,7 +80,9 @@ export interface ArchetypeInterface {
   choose(site: number, ceiling: number, isFair?: boolean): number;
   /** A reference to a variable of `frame`, for passing to a procedure. Each variable has exactly one reference. */
   localRef(frame: Frame, name: string): Resource;
-  /** Enters a procedure and returns the label to jump to. The caller has set `callee`'s parameters and run its preamble. */
+  /**
+   * Enters a procedure and returns the label to jump to. The caller has set `callee`'s parameters and run its preamble.
+   */
   call(callee: Frame, entry: number, returnLabel: number): number;
   /** A `call` directly followed by `return`. The callee returns to the current frame's caller. */
   tailCall(callee: Frame, entry: number): number;
@@ -200,7 +202,9 @@ type Computed<Result = Value> = (iface: ArchetypeInterface) => Result;
 export interface CompiledMapping extends Mapping {
   /** The variable's initial value. With `isOwnElement`, that of the element. */
   readonly initial?: Computed;
-  /** Sets of the mailboxes that the process reads, or of the elements of a shared variable that it uses. Default: any. */
+  /**
+   * Sets of the mailboxes that the process reads, or of the elements of a shared variable that it uses. Default: any.
+   */
   readonly elements?: (iface: ArchetypeInterface, argument: (name: string) => Value) => readonly Value[];
   /** The state of the model of an endpoint or an input channel without `reads`. Only `mpcal-ts run` compiles it in. */
   readonly examples?: Computed;

@@ -38,7 +38,10 @@ export interface Environment {
   respond?(source: object, take: () => void): void;
   /** Receives the output of `print` statements. */
   print(line: string): void;
-  /** Receives failures that no promise or section can report, such as a listener that throws. Without it they are dropped. */
+  /**
+   * Receives failures that no promise or section can report, such as a listener that throws. Without it they are
+   * dropped.
+   */
   warn?(problem: Error): void;
   /**
    * Calls `listener` when the process is about to exit because it has nothing left to do. Returns a function that

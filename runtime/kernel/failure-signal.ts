@@ -18,7 +18,9 @@ export class FailureSignal<Failure extends Error = Error> {
     return this.reason;
   }
 
-  /** Calls `listener` once on failure, or immediately if it has already happened. Returns a function that unsubscribes. */
+  /**
+   * Calls `listener` once on failure, or immediately if it has already happened. Returns a function that unsubscribes.
+   */
   onFailure(listener: (failure: Failure) => void): () => void {
     if (this.reason !== undefined) listener(this.reason);
     else this.listeners.add(listener);

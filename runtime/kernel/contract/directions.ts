@@ -26,7 +26,9 @@ export interface Indexed<K = never, Element extends Resource = Resource> extends
   readonly '~index'?: ((index: K) => Element) | undefined;
 }
 
-/** The `~read` of a resource that supplies `T`. Without a schema, `T` is `Plain` or `Value`, and fits every parameter. */
+/**
+ * The `~read` of a resource that supplies `T`. Without a schema, `T` is `Plain` or `Value`, and fits every parameter.
+ */
 export type Supplies<T> = () => Value extends T ? never : T;
 
 /** The `~write` of a resource that takes `T`. */

@@ -7,7 +7,9 @@ export interface Supervisor {
   readonly name: string;
   /** Set once no further call should start. */
   readonly leaving: Promise<void> | undefined;
-  /** Returns true to block a section that would join a full queue of calls. The instance then waits on disk for room. */
+  /**
+   * Returns true to block a section that would join a full queue of calls. The instance then waits on disk for room.
+   */
   waitsFor(whenRoom: (bringBack: () => Promise<void>) => void): boolean;
   /** Calls the function of a task. */
   perform<Result>(

@@ -53,7 +53,9 @@ export type Rates = Readonly<Record<string, Rate>>;
 
 /** The elements of a `with` that may pass its condition. The chooser skips the others. */
 export interface Candidates {
-  /** The number of positions from this one to the next candidate, going round at the end. `Infinity` if there is none. */
+  /**
+   * The number of positions from this one to the next candidate, going round at the end. `Infinity` if there is none.
+   */
   distanceFrom(position: number): number;
 }
 

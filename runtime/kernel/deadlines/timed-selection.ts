@@ -205,7 +205,9 @@ function setOf(loop: TimedLoop, range: Value, at: Site | undefined): Value {
   return loop.overDomain === true ? domain(range, at) : range;
 }
 
-/** `{x \in S : P}`. With `onDemand`, the elements of a large result are listed only if a `with` is not their only use. */
+/**
+ * `{x \in S : P}`. With `onDemand`, the elements of a large result are listed only if a `with` is not their only use.
+ */
 export function timedFilter(
   iface: ArchetypeInterface,
   loop: TimedLoop,

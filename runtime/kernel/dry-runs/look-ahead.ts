@@ -44,7 +44,9 @@ export interface InputScreen {
   /** True if the current attempt has taken an input. */
   hasTakenInput(): boolean;
   viewOf(resource: Resource): ResourceView;
-  /** Discards the inputs that the current attempt has taken. Returns false if they cannot be the cause of the failure. */
+  /**
+   * Discards the inputs that the current attempt has taken. Returns false if they cannot be the cause of the failure.
+   */
   refuse(failure: ArchetypeError): boolean;
 }
 

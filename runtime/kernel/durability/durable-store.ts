@@ -88,7 +88,9 @@ class CollectedBatch implements WriteBatch {
  */
 export class DurableStore {
   readonly storage: Storage;
-  /** The store's creation order in the process. An effect that depends on several stores waits for them in this order. */
+  /**
+   * The store's creation order in the process. An effect that depends on several stores waits for them in this order.
+   */
   readonly serial: number;
   /** A shared dependency list that holds only this store, so that lists can be compared by identity. */
   readonly alone: readonly DurableStore[] = [this];

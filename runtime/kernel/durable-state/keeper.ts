@@ -202,7 +202,8 @@ export class StateKeeper {
   /**
    * Drops the stored label, calls and tasks, so that an operator can get past a step that fails at each start.
    * Returns false if no state is stored.
-   * @param label The archetype continues there with its stored variables. Without one, it begins with its initial values.
+   * @param label The archetype continues there with its stored variables. Without one, it begins with its initial
+   * values.
    */
   abandonPosition(label: string | undefined): boolean {
     const { stored } = this;
@@ -213,7 +214,9 @@ export class StateKeeper {
     return true;
   }
 
-  /** Fills the archetype's frame and rebuilds the calls above it. Returns the top, or undefined if nothing is stored. */
+  /**
+   * Fills the archetype's frame and rebuilds the calls above it. Returns the top, or undefined if nothing is stored.
+   */
   resume(bottom: Frame, referenceTo: ReferenceMaker): Activation | undefined {
     const { stored, routines } = this;
     if (stored === undefined) return undefined;
@@ -341,7 +344,9 @@ export class StateKeeper {
     return undefined;
   }
 
-  /** Throws if an instance could not store the frames that end in `top`, once the `touched` resources have committed. */
+  /**
+   * Throws if an instance could not store the frames that end in `top`, once the `touched` resources have committed.
+   */
   requireStorable(top: Frame, touched: readonly Resource[] = []): void {
     if (this.instance === undefined) return;
     let problem = this.variableWithoutEncoding(top, this.lastValues)?.problem;

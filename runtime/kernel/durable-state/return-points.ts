@@ -61,7 +61,9 @@ export class ReturnPoints {
       : procedures.flatMap(({ name, callers = [] }) => callers.map((site) => ({ ...site, procedure: name })));
   }
 
-  /** The sites to store for a call in a section. A tail call has no `returnsTo`, and adds to the sites of its caller. */
+  /**
+   * The sites to store for a call in a section. A tail call has no `returnsTo`, and adds to the sites of its caller.
+   */
   sitesOf(
     section: string,
     procedure: string,

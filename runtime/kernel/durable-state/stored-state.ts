@@ -40,7 +40,9 @@ export interface StoredState<Data = Plain> {
   readonly variables: Readonly<Record<string, Data>>;
   /** The call stack, the outermost call first. */
   readonly calls: readonly StoredCall<Data>[];
-  /** The tasks that had started, and whose results had not been read: a parameter (`pay`) or an element (`pay["a"]`). */
+  /**
+   * The tasks that had started, and whose results had not been read: a parameter (`pay`) or an element (`pay["a"]`).
+   */
   readonly tasks: readonly string[];
 }
 

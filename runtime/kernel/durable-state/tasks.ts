@@ -22,9 +22,14 @@ export abstract class Interruptible extends Resource {
   declare readonly inputType?: Schema<unknown>;
   /** True from the commit that starts the work to the commit that takes its result. */
   abstract get isUnderWay(): boolean;
-  /** Called before the first section, if the stored state says that work was under way. A read must then give a result. */
+  /**
+   * Called before the first section, if the stored state says that work was under way. A read must then give a result.
+   */
   abstract interrupt(): void;
-  /** Kernel only: calls `listener` once, in the commit that takes the result. Without this, each commit asks `isUnderWay`. */
+  /**
+   * Kernel only: calls `listener` once, in the commit that takes the result. Without this, each commit asks
+   * `isUnderWay`.
+   */
   onceTaken?(listener: () => void): void;
 }
 

@@ -107,13 +107,18 @@ export class Scheduler {
     this.requestSlice();
   }
 
-  /** Runs `action` at the end of the current slice, or soon if none is running. Used to batch the work of many sections. */
+  /**
+   * Runs `action` at the end of the current slice, or soon if none is running. Used to batch the work of many sections.
+   */
   onceAtSliceEnd(action: () => void): void {
     this.atSliceEnd.push(action);
     this.requestSlice();
   }
 
-  /** Like `onceAtSliceEnd`, but before the other actions. Logs must be written before the disk writes that they describe. */
+  /**
+   * Like `onceAtSliceEnd`, but before the other actions. Logs must be written before the disk writes that they
+   * describe.
+   */
   firstAtSliceEnd(action: () => void): void {
     this.atSliceEnd.unshift(action);
     this.requestSlice();

@@ -25,7 +25,9 @@ type Nesting = Pick<ContextSettings, 'scheduler' | 'observer'>;
 /** Set only during a synchronous call of `createNested`. */
 let nesting: Nesting | undefined;
 
-/** Calls a host's factory. The contexts that it creates get the observer, and the scheduler unless they name another. */
+/**
+ * Calls a host's factory. The contexts that it creates get the observer, and the scheduler unless they name another.
+ */
 export function createNested<Created>(within: Nesting, create: () => Created): Created {
   const outer = nesting;
   nesting = { ...within, scheduler: within.scheduler ?? outer?.scheduler };

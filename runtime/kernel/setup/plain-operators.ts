@@ -10,7 +10,8 @@ import type { Plain, Value } from '../../tla/index.ts';
 import type { ArchetypeInterface } from '../archetype.ts';
 
 /**
- * A generated function, the spec's names for its parameters, and the type of its result if that is known. The name of an
+ * A generated function, the spec's names for its parameters, and the type of its result if that is known. The name of
+ * an
  * operator parameter ends in `()`.
  */
 type Row = readonly [

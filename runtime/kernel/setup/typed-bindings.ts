@@ -93,7 +93,9 @@ export function constantConfigs(constants: object | undefined): readonly MPCalCo
   );
 }
 
-/** The first argument of a module's operators. An operator throws a ContextConfigError if it reads a missing constant. */
+/**
+ * The first argument of a module's operators. An operator throws a ContextConfigError if it reads a missing constant.
+ */
 export function withConstants(
   module: MPCalModule,
   constants: object,

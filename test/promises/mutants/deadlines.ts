@@ -56,7 +56,7 @@ export const deadlinesMutants: readonly CodeMutant[] = [
     name: 'deadlines-ignore-inputs',
     promise: 'A change to another variable in the condition makes a loop test all elements.',
     file: 'runtime/kernel/deadlines/timed-selection.ts',
-    edit: [' || memory.inputs.some((value, at) => value !== inputs[at])', ''],
+    edit: [' || cache.inputs.some((value, at) => value !== inputs[at])', ''],
     caughtBy: [[everyMoment, 'takes the same steps as one that tests every element: %s']],
   },
   {
@@ -70,7 +70,7 @@ export const deadlinesMutants: readonly CodeMutant[] = [
     name: 'deadlines-outlive-set-back',
     promise: 'After the time is set back, later deadlines are right again.',
     file: 'runtime/kernel/deadlines/timed-selection.ts',
-    edit: [' || reading < memory.reading', ''],
+    edit: [' || reading < cache.reading', ''],
     caughtBy: [[everyMoment, 'forgets its results when the clock goes back']],
   },
   {
