@@ -198,6 +198,10 @@ check-spec-mutants: mutants
 check-code-mutants: $(MODULES)
 	npx tsx test/promises/check-mutants.ts $(ONLY)
 
+# Draw mutants at random from the core or from FOLDER, and list those that `make test` misses (COUNT=n, SEED=n, ARGS).
+random-mutants: $(DIST)
+	npx tsx test/promises/random/campaign.ts $(FOLDER) --count $(or $(COUNT),200) --seed $(or $(SEED),1) $(ARGS)
+
 # Other checks, and generated files.
 
 # Follow every step of the explorer in the oracle's models of up to 250,000 states (COUNT=n), and compare with TLC.

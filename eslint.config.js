@@ -380,7 +380,7 @@ export default tseslint.config(
     },
   },
   {
-    files: ['vitest.config.ts', 'tools/bundling/string-width.ts'],
+    files: ['**/vitest.config.ts', 'tools/bundling/string-width.ts'],
     rules: { 'import-x/no-default-export': 'off' },
   },
   {

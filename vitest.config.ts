@@ -91,6 +91,8 @@ const loading = process.argv.includes('--coverage')
       server: { deps: { external: [sources] } },
     };
 
+export const ordinaryProject = { include: ['test/**/*.test.ts'], ...loading, ...ordinary };
+
 /** `--project` replaces this default. */
 const quick: Pick<TestUserConfig, 'project'> = { project: ['test'] };
 
@@ -124,7 +126,7 @@ export default defineConfig({
       reporter: ['text', 'html', 'json'],
     },
     projects: [
-      { extends: true, test: { name: 'test', include: ['test/**/*.test.ts'], ...loading, ...ordinary } },
+      { extends: true, test: { name: 'test', ...ordinaryProject } },
       ...Object.entries(onRequest).map(([name, options]) => ({
         extends: true as const,
         test: { name, ...loading, include: [`test/**/*.${name}.ts`], ...options },

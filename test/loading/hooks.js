@@ -19,6 +19,10 @@ const settings = JSON.stringify([options, require('esbuild/package.json').versio
 const cache = fileURLToPath(new URL('tmp/sources/', root));
 mkdirSync(cache, { recursive: true });
 
+/** Texts that replace source files, by absolute path. `make random-mutants` names a file of them. */
+const { MPCAL_TEST_SOURCES: replacementsFile } = process.env;
+const replacements = replacementsFile === undefined ? {} : require(replacementsFile);
+
 const aliases = new Map([
   ...Object.entries(tsconfig.compilerOptions.paths).map(([name, [path]]) => [name, new URL(path, root)]),
   // Its 700 small files take half a second to load, and it ships a bundle of them.
@@ -40,7 +44,7 @@ export function resolve(specifier, context, next) {
 
 export async function load(url, context, next) {
   if (!url.endsWith('.ts')) return next(url, context);
-  const text = readFileSync(new URL(url), 'utf8');
+  const text = replacements[fileURLToPath(url)] ?? readFileSync(new URL(url), 'utf8');
   const name = url.slice(url.lastIndexOf('/') + 1);
   const cached = cache + createHash('sha256').update(`${settings}\0${name}\0${text}`).digest('hex');
   if (!existsSync(cached)) {
