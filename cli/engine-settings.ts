@@ -11,26 +11,6 @@ const flags: readonly (readonly [usual: string, compiling: string])[] = [
   ['--semi-space-growth-factor=2', '--semi-space-growth-factor=16'],
 ];
 
-const builtIn = Object.getOwnPropertyDescriptor(Array.prototype, 'flatMap') as PropertyDescriptor;
-
-/** V8 11.3's `flatMap` calls its C++ runtime for each element, which takes ten times as long as this. */
-export function flatMap<T, U>(
-  this: readonly T[],
-  map: (value: T, index: number, array: readonly T[]) => U | readonly U[],
-  receiver?: unknown,
-): U[] {
-  const all: U[] = [];
-  for (let index = 0, { length } = this; index < length; index++) {
-    const value = this[index] as T;
-    if (value === undefined && !(index in this)) continue;
-    const part = receiver === undefined ? map(value, index, this) : map.call(receiver, value, index, this);
-    if (!Array.isArray(part)) all.push(part as U);
-    else
-      for (let at = 0; at < part.length; at++) if (part[at] !== undefined || at in part) all.push(part[at]);
-  }
-  return all;
-}
-
 /**
  * Tunes Node 20 for the compiler, whose code runs for a second at most. Later versions have a cheaper optimiser.
  *
@@ -40,5 +20,4 @@ export function flatMap<T, U>(
 export function tuneForCompiling(isOn: boolean): void {
   if (!process.versions.v8.startsWith('11.3.') || 'bun' in process.versions) return;
   setFlagsFromString(flags.map(([usual, compiling]) => (isOn ? compiling : usual)).join(' '));
-  Object.defineProperty(Array.prototype, 'flatMap', isOn ? { ...builtIn, value: flatMap } : builtIn);
 }
