@@ -3,6 +3,7 @@ import { existsSync, readFileSync, statSync, statfsSync } from 'node:fs';
 import { freemem, tmpdir, totalmem } from 'node:os';
 import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
 import { grouped } from '../../compiler/internals.ts';
+import { flaggedHeapBytes } from '../../runtime/heap-limit.ts';
 import { OutOfMemory } from '../search/index.ts';
 import type { BlockStore, Spill } from '../search/index.ts';
 import { BlockStoreFailure, FileBlockStore } from './file-block-store.ts';
@@ -27,9 +28,7 @@ function capacityBytes(): number {
 
 /** The limit of the old generation. V8 tells only its sum with the young one, which by default adds up to 5 %. */
 function heapLimitBytes(): number {
-  const options = [process.env['NODE_OPTIONS'] ?? '', ...process.execArgv].join(' ');
-  const given = [...options.matchAll(/--max[-_]old[-_]space[-_]size[= ]([1-9]\d*)/g)].at(-1)?.[1];
-  return given === undefined ? getHeapStatistics().heap_size_limit * 0.95 : Number(given) * MEGABYTE;
+  return flaggedHeapBytes() ?? getHeapStatistics().heap_size_limit * 0.95;
 }
 
 /** The used part of V8's old generation. Bun has no V8, so only the memory of the process limits its search. */

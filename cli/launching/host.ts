@@ -52,7 +52,7 @@ export async function runSpec(
     });
     const { typescript, config, overridden, removed, values } = configured;
     requireClaimable(claims, configured.claimable);
-    const commonJs = commonJsOf(typescript);
+    const commonJs = quickCommonJsOf(typescript);
     const [archetype] = archetypesIn(exportsOf(commonJs), spec);
     for (const [name, { place }] of settings.entries('constants'))
       if (overridden.includes(name) && !(name in values))
@@ -149,8 +149,8 @@ export function programFor(
   configured: ConfiguredSpec,
 ): ProgramOutline | { readonly problem: string } {
   try {
-    const exported = exportsOf(commonJsOf(typescript));
-    const [archetype] = archetypesIn(exportsOf(commonJsOf(configured.typescript)), spec);
+    const exported = exportsOf(quickCommonJsOf(typescript));
+    const [archetype] = archetypesIn(exportsOf(quickCommonJsOf(configured.typescript)), spec);
     const { values, standIns } = constantsIn('strings', configured, archetype, new Settings([]));
     const own = {
       dataInProject: dataInProjectOf(program),
@@ -174,13 +174,13 @@ export function judgeFor(
     return { problem: '--module: constants is no object. Write: export const constants = { N: 3 }' };
   const constants = { ...own, ...decoded(constantsWith({})) };
   try {
-    return judgeOf(exportsOf(commonJsOf(typescript)), { ...options, constants, archetype });
+    return judgeOf(exportsOf(quickCommonJsOf(typescript)), { ...options, constants, archetype });
   } catch (error) {
     return { problem: reasonOf(error) };
   }
 }
 
-/** ts-morph would take longer to load than a short run takes. */
-function commonJsOf(typescript: string): string {
+/** Does the job of the compiler's `commonJsOf` without ts-morph, which takes longer to load than a short run takes. */
+function quickCommonJsOf(typescript: string): string {
   return transform(typescript, { transforms: ['typescript', 'imports'] }).code;
 }

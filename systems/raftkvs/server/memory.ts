@@ -1,5 +1,6 @@
 import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
+import { flaggedHeapBytes } from '../../../runtime/heap-limit.ts';
 
 const mebibyte = 1024 * 1024;
 
@@ -31,8 +32,7 @@ export function memoryBudget(heapBytes: number = usableHeapBytes()): MemoryBudge
 
 /** The room for lasting objects. V8's own figure includes the young generation, which matters for a small heap. */
 function usableHeapBytes(): number {
-  const flags = [process.env['NODE_OPTIONS'], ...process.execArgv].join(' ');
-  const flagged = Number([...flags.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/gu)].at(-1)?.[1]) * mebibyte;
+  const flagged = flaggedHeapBytes() ?? Infinity;
   const limits = [flagged, getHeapStatistics().heap_size_limit, process.constrainedMemory(), totalmem()];
   return Math.min(...limits.filter((bytes) => bytes > 0));
 }
