@@ -9,6 +9,7 @@
 import { AsyncResource, createHook, executionAsyncResource } from 'node:async_hooks';
 import type { AsyncHook } from 'node:async_hooks';
 import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
+import { flaggedHeapBytes } from '../../../heap-limit.ts';
 import type { CrashCause, CrashLogThread } from './thread.ts';
 
 /** V8 also gives up on a single array of about a gigabyte, however large the heap is. */
@@ -94,10 +95,7 @@ export function chargeWithUncaught(): boolean {
 }
 
 function begin(): void {
-  // V8's limit includes the young generation, which may be most of a small heap.
-  const flags = [process.env['NODE_OPTIONS'], ...process.execArgv].join(' ');
-  const megabytes = Number(/.*--max[-_]old[-_]space[-_]size=(\d+)/.exec(flags)?.[1]);
-  const limits = [getHeapStatistics().heap_size_limit, megabytes * 2 ** 20, process.constrainedMemory()];
+  const limits = [getHeapStatistics().heap_size_limit, flaggedHeapBytes() ?? 0, process.constrainedMemory()];
   heap = { limit: Math.min(...limits.filter((bytes) => bytes > 0)), atFirst: heapUse().old, atEntry: 0 };
   process.on('exit', onExit).on('uncaughtExceptionMonitor', onUncaught);
 }
