@@ -13,7 +13,7 @@ import type { Engine } from './engine.ts';
 import type { DoubtfulExcuse, Formula } from './formula.ts';
 import { BoundedRunner } from './machine/bounded-runner.ts';
 import { clocksOf, withTimeLeft } from './machine/clocks.ts';
-import type { RunnerProcess } from './machine/section-runner.ts';
+import type { RunnerProcess } from './machine/runner-process.ts';
 import type { ModelParts } from './model-parts.ts';
 import type { SlotValues, State } from './model.ts';
 import type { Excused } from './overtime.ts';

@@ -5,7 +5,8 @@
 import type { Value } from '../../runtime/tla/index.ts';
 import { hashOf, makeTupleFrom } from '../../runtime/tla/index.ts';
 import { longestIn, pastEnd } from './machine/clocks.ts';
-import type { RunnerProcess, SectionRunner } from './machine/section-runner.ts';
+import type { SectionRunner } from './machine/section-runner.ts';
+import type { RunnerProcess } from './machine/runner-process.ts';
 import { DID_NOT_RUN } from './branches.ts';
 import type { ModelParts } from './model-parts.ts';
 import type { SlotValues } from './model.ts';

@@ -2,9 +2,32 @@ import type { ModelLayout } from '../../../compiler/internals.ts';
 import { isSlotBeside } from '../../../compiler/internals.ts';
 import type { Site, Value } from '../../../runtime/tla/index.ts';
 import { fail } from '../../../runtime/tla/index.ts';
-import type { Machine } from './machine.ts';
 import { NextState } from './next-state.ts';
-import type { StepOracle } from './step-oracle.ts';
+import type { PartialState, StateReader } from './next-state.ts';
+import type { Branches } from '../branches.ts';
+import type { SlotValues } from '../model.ts';
+
+/** The part of `Machine` that `Actions` uses. It also passes the machine on to generated code, which uses all of it. */
+export interface ActionMachine extends StateReader {
+  state: readonly Value[];
+  next: Value[];
+  evaluate<T>(code: () => T, state: readonly Value[], next: readonly Value[]): T;
+}
+
+/** A state after one step of the algorithm. */
+export interface AlgorithmSuccessor {
+  readonly state: SlotValues;
+  /** The number of the step, or TERMINATED. */
+  readonly step: number;
+  readonly branches?: Branches | undefined;
+}
+
+/** Evaluates the names that pcal.trans defines, such as `Next` and `P(1)`. `StepOracle` implements and explains it. */
+export interface AlgorithmSteps {
+  holds(name: string, self: Value | undefined, before: SlotValues, after: SlotValues): boolean;
+  successorsBy(name: string, self: Value | undefined, before: SlotValues): readonly AlgorithmSuccessor[];
+  initialStates(): readonly SlotValues[];
+}
 
 /** Called for each branch of an action that holds. Returning true stops the enumeration. */
 type Found = () => boolean;
@@ -13,24 +36,22 @@ type Found = () => boolean;
 export type Ranges = readonly (readonly Value[])[];
 
 /** A compiled action: see the compiler's `TransitionEmitter`. */
-export type Action = (machine: Machine, next: NextState, found: Found, ranges: Ranges) => boolean;
+export type Action = (machine: ActionMachine, next: NextState, found: Found, ranges: Ranges) => boolean;
 
-/** A state in which some slots may have no value. */
-export type PartialState = readonly (Value | undefined)[];
 
 const stop: Found = () => true;
 const unrestricted: Ranges = [];
 
 /** Runs compiled actions. ENABLED and composition nest, so there is a stack of successors under construction. */
 export class Actions {
-  private readonly machine: Machine;
+  private readonly machine: ActionMachine;
   private readonly layout: ModelLayout;
-  private readonly oracle: () => StepOracle;
+  private readonly oracle: () => AlgorithmSteps;
   /** The first `depth` are in use. The others are kept for reuse. */
   private readonly stack: NextState[] = [];
   private depth = 0;
 
-  constructor(machine: Machine, layout: ModelLayout, oracle: () => StepOracle) {
+  constructor(machine: ActionMachine, layout: ModelLayout, oracle: () => AlgorithmSteps) {
     this.machine = machine;
     this.layout = layout;
     this.oracle = oracle;

@@ -5,9 +5,10 @@ import type { SlotValues } from '../model.ts';
 import { StepFailure } from '../model.ts';
 import { asClock, likelyTimes } from './clocks.ts';
 import { MappedReference } from './reference.ts';
-import type { Target } from './reference.ts';
+import type { Target } from './target.ts';
 import { SectionRunner, failureOf } from './section-runner.ts';
-import type { RunnerProcess, RunnerStep, SlotValuesSink } from './section-runner.ts';
+import type { SlotValuesSink } from './section-runner.ts';
+import type { RunnerProcess, RunnerStep } from './runner-process.ts';
 
 const MOST_SEARCHES = 1 << 12;
 

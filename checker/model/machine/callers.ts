@@ -17,7 +17,7 @@ import {
 } from '../../../runtime/tla/index.ts';
 import type { Machine } from './machine.ts';
 import { MappedReference } from './reference.ts';
-import type { RunnerProcess } from './section-runner.ts';
+import type { RunnerProcess } from './runner-process.ts';
 
 /** A parameter through which a process reads calls. */
 export interface Served {

@@ -9,10 +9,11 @@ import {
   makeRecordFromObject,
   makeTupleFrom,
 } from '../../../runtime/tla/index.ts';
-import type { Machine } from './machine.ts';
-import type { Initialisation } from './program.ts';
-import type { Reference, Target } from './reference.ts';
-import { PlainReference, WholeTarget } from './reference.ts';
+import type { Reference } from './reference.ts';
+import type { RunningStep } from './running-step.ts';
+import type { Target } from './target.ts';
+import { PlainReference } from './reference.ts';
+import { WholeTarget } from './target.ts';
 
 /**
  * Runs procedure calls as pcal.trans translates them. The stack has one record for each pending activation, with the
@@ -27,10 +28,12 @@ export class Calls {
   private readonly firstLabels: readonly string[];
   private readonly stack: ModelVariable | undefined;
   private readonly layout: ModelLayout;
+  private readonly initialise: (procedure: number) => void;
   private readonly byName: ReadonlyMap<Value, number>;
   private readonly frames = new Map<string, Reference>();
 
-  constructor(layout: ModelLayout) {
+  /** `initialise` sets the variables of a procedure, after its parameters are set. */
+  constructor(layout: ModelLayout, initialise: (procedure: number) => void) {
     const variablesOf = (symbols: readonly object[]): readonly ModelVariable[] =>
       symbols.flatMap((symbol) => layout.bySymbol.get(symbol) ?? []);
     this.procedures = layout.procedures.map((procedure) => ({
@@ -43,19 +46,18 @@ export class Calls {
     );
     this.stack = layout.stack;
     this.layout = layout;
+    this.initialise = initialise;
     this.byName = new Map(this.procedures.map(({ name }, number) => [name, number]));
   }
 
-  /** `initialise` sets the callee's variables, after its parameters are set. */
   call(
-    machine: Machine,
+    machine: RunningStep,
     procedure: number,
     args: readonly Value[],
     returnTo: Value,
-    initialise: Initialisation | undefined,
   ): void {
     const frames = this.framesOf(machine);
-    this.enter(machine, procedure, args, returnTo, frames, initialise);
+    this.enter(machine, procedure, args, returnTo, frames);
   }
 
   /**
@@ -63,19 +65,18 @@ export class Calls {
    * does not restore the caller's parameters. MPCal does, as its programs do.
    */
   tailCall(
-    machine: Machine,
+    machine: RunningStep,
     procedure: number,
     args: readonly Value[],
-    initialise: Initialisation | undefined,
   ): void {
     const frames = this.framesOf(machine);
     const frame = this.top(frames);
     const caller = this.byName.get(fieldOf(frame, 'procedure')) ?? procedure;
     this.restore(machine, frame, this.layout.isModular || caller === procedure ? [] : this.params[caller]);
-    this.enter(machine, procedure, args, fieldOf(frame, 'pc'), frames.slice(1), initialise);
+    this.enter(machine, procedure, args, fieldOf(frame, 'pc'), frames.slice(1));
   }
 
-  return(machine: Machine): void {
+  return(machine: RunningStep): void {
     const frames = this.framesOf(machine);
     const frame = this.top(frames);
     this.restore(machine, frame);
@@ -84,12 +85,11 @@ export class Calls {
   }
 
   private enter(
-    machine: Machine,
+    machine: RunningStep,
     procedure: number,
     args: readonly Value[],
     returnTo: Value,
     frames: readonly Value[],
-    initialise: Initialisation | undefined,
   ): void {
     const { name, variables } = this.procedures[procedure] as (typeof this.procedures)[number];
     const fields: Record<string, Value> = { procedure: name, pc: returnTo };
@@ -98,22 +98,22 @@ export class Calls {
     this.params[procedure]?.forEach((parameter, position) => {
       setIn(machine, parameter, args[position] as Value);
     });
-    initialise?.(machine);
+    this.initialise(procedure);
     setIn(machine, programCounter(this.layout), this.firstLabels[procedure] as string);
   }
 
-  private restore(machine: Machine, frame: Value, kept: readonly ModelVariable[] = []): void {
+  private restore(machine: RunningStep, frame: Value, kept: readonly ModelVariable[] = []): void {
     const procedure = this.procedures[this.byName.get(fieldOf(frame, 'procedure')) ?? -1];
     for (const variable of procedure?.variables ?? [])
       if (!kept.includes(variable)) setIn(machine, variable, fieldOf(frame, variable.name));
   }
 
-  private framesOf(machine: Machine): readonly Value[] {
+  private framesOf(machine: RunningStep): readonly Value[] {
     const value = this.stack === undefined ? undefined : getIn(machine, this.stack);
     return value instanceof TlaTuple ? value.toArray() : [];
   }
 
-  private setStack(machine: Machine, frames: readonly Value[]): void {
+  private setStack(machine: RunningStep, frames: readonly Value[]): void {
     if (this.stack !== undefined) setIn(machine, this.stack, makeTupleFrom(frames));
   }
 
@@ -124,7 +124,7 @@ export class Calls {
   // --- references to variables of procedures ---
 
   /** Encodes a reference to `variable` in the current activation of `procedure`. */
-  frameReference(machine: Machine, variable: number, procedure: number): Value {
+  frameReference(machine: RunningStep, variable: number, procedure: number): Value {
     return makeTupleFrom([variable, procedure, this.framesOf(machine).length]);
   }
 
@@ -181,20 +181,20 @@ export class Calls {
 }
 
 class FrameTarget extends WholeTarget {
-  readonly get: (machine: Machine) => Value;
-  readonly set: (machine: Machine, value: Value) => void;
+  readonly get: (machine: RunningStep) => Value;
+  readonly set: (machine: RunningStep, value: Value) => void;
 
-  constructor(get: (machine: Machine) => Value, set: (machine: Machine, value: Value) => void) {
+  constructor(get: (machine: RunningStep) => Value, set: (machine: RunningStep, value: Value) => void) {
     super();
     this.get = get;
     this.set = set;
   }
 }
 
-function getIn(machine: Machine, variable: ModelVariable): Value {
+function getIn(machine: RunningStep, variable: ModelVariable): Value {
   return machine.next[slotOf(variable, machine.base)] as Value;
 }
 
-function setIn(machine: Machine, variable: ModelVariable, value: Value): void {
+function setIn(machine: RunningStep, variable: ModelVariable, value: Value): void {
   machine.next[slotOf(variable, machine.base)] = value;
 }

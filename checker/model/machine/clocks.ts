@@ -4,7 +4,7 @@ import { TlaRecord, TlaSet, elements, except, isFunctionLike } from '../../../ru
 import { entriesOf } from '../../../runtime/tla/leaves.ts';
 import { withResults } from './parts-of-values.ts';
 import { MappedReference } from './reference.ts';
-import type { RunnerProcess } from './section-runner.ts';
+import type { RunnerProcess } from './runner-process.ts';
 
 /** Each time costs a run of a blocked step. */
 const MOST_TIMES = 512;

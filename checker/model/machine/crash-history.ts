@@ -7,7 +7,7 @@
  */
 import type { TlaSet, TlaTuple, Value } from '../../../runtime/tla/index.ts';
 import { elements, makeSet, makeTupleFrom, sameValue, toTlaString } from '../../../runtime/tla/index.ts';
-import type { Machine } from './machine.ts';
+import type { RunningStep } from './running-step.ts';
 
 /** A mapped variable, or an element of it, whose writes by a node no longer leave that node. */
 export interface Unsent {
@@ -73,7 +73,7 @@ export function hasRestartFor({ left, unsent }: CrashHistory, node: Value): bool
 
 /** Decides whether a write of the running process stays unsent, and notes that in the next state. */
 export function staysUnsent(
-  machine: Machine,
+  machine: RunningStep,
   slot: number,
   variable: string,
   indices: readonly Value[],

@@ -1,7 +1,7 @@
 import type { Value } from '../../../runtime/tla/index.ts';
 import { sameValue } from '../../../runtime/tla/index.ts';
 import type { Machine } from './machine.ts';
-import type { RunnerProcess } from './section-runner.ts';
+import type { RunnerProcess } from './runner-process.ts';
 
 /**
  * A failure detector may err, but no spec can count on that. So after a refused read it may settle. About a process of

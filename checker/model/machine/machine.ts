@@ -19,20 +19,19 @@ import {
 } from '../../../runtime/tla/index.ts';
 import type { Branches } from '../branches.ts';
 import { RAN, withBranch } from '../branches.ts';
-import type { PartialState } from './actions.ts';
+import type { PartialState } from './next-state.ts';
 import { Actions } from './actions.ts';
+import type { ActionMachine, AlgorithmSteps } from './actions.ts';
 import { Calls } from './calls.ts';
 import { Prefixes } from './prefixes.ts';
 import { Odometer } from './odometer.ts';
 import type { NamedValue } from './explanation.ts';
-import type { Initialisation, MappingBodies } from './program.ts';
-import type { MappedAccess, Reference, Target } from './reference.ts';
-import { partsOfArgument, passedThrough } from './reference.ts';
+import type { MappedAccess, Reference, AccessListener, WaitRecorder } from './reference.ts';
 import type { Runtime } from './runtime.ts';
-import type { StepOracle } from './step-oracle.ts';
+import type { Target } from './target.ts';
+import { partsOfArgument, passedThrough } from './reference.ts';
 import { TypeChecks } from './type-checks.ts';
-import type { TypeSets } from './type-checks.ts';
-import type { Waits } from './waits.ts';
+import type { TypeSets, TypeCheckMachine } from './type-checks.ts';
 
 /** A per-process variable: its owners in canonical order, and their slots. */
 export interface OwnedVariable {
@@ -55,6 +54,9 @@ export interface MachineSpec {
   readonly runtime: Runtime;
 }
 
+/** Code that puts initial values into `machine.next`. */
+export type Initialisation = (machine: Machine) => void;
+
 /** Signals a choice of an initial value from an empty set. This path has no initial state. */
 export const noInitialState: unique symbol = Symbol('no initial state');
 
@@ -64,8 +66,10 @@ export const MOVED = -3;
 /**
  * The `iface` of generated code: two states, the constants and the running process. `state` is the source of a step, or
  * the state of a predicate. `next` is the successor.
+ *
+ * Its helpers do not import it. Each declares the part that it needs, as `RunningStep` and `ActionMachine` do.
  */
-export class Machine {
+export class Machine implements ActionMachine, TypeCheckMachine {
   state: readonly Value[] = [];
   next: Value[] = [];
   /** The number of primes around the current expression. */
@@ -88,14 +92,7 @@ export class Machine {
   branches: Branches = RAN;
   firstBranch = 0;
   /** Called before a mapping macro runs. Its result is called with the value read or written, unless the macro blocks. */
-  onAccess:
-    | ((
-        name: string,
-        part: Target,
-        bodies: MappingBodies,
-        isWrite: boolean,
-      ) => ((value: Value) => void) | undefined)
-    | undefined;
+  onAccess: AccessListener | undefined;
   /** Called when the process whose slots start at `base` reads or writes a slot, or an element, through a reference. */
   onTouch: ((base: number, slot: number, key: Value | undefined) => void) | undefined;
   /** Says to which access the next touches belong. Its result is called when the macro has ended or blocked. */
@@ -111,7 +108,7 @@ export class Machine {
   /** If set, it collects the accessed variables and elements whose macro has a bound. Each function evaluates that. */
   bounds: Map<string, () => readonly [part: Target, bound: Value]> | undefined;
   /** Follows the accesses of the step that is being taken, if it may have waits. */
-  waits: Waits | undefined;
+  waits: WaitRecorder | undefined;
   /** Values of constant definitions. Machines that run the same program may share it. */
   memo: (Value | undefined)[] = [];
   /** The identities of all processes. */
@@ -119,18 +116,18 @@ export class Machine {
   readonly layout: ModelLayout;
   private readonly runtime: Runtime;
   private readonly calls: Calls;
-  private readonly oracle: () => StepOracle;
+  private readonly oracle: () => AlgorithmSteps;
   private checks: TypeChecks | undefined;
   private labels: readonly string[] = [];
   private initCalled: readonly Initialisation[] = [];
   private owned: readonly (OwnedVariable | undefined)[] = [];
 
   /** `oracle` lazily creates the evaluator of the names that pcal.trans defines. */
-  constructor({ layout, constants, runtime }: MachineSpec, oracle: () => StepOracle) {
+  constructor({ layout, constants, runtime }: MachineSpec, oracle: () => AlgorithmSteps) {
     this.runtime = runtime;
     this.layout = layout;
     this.oracle = oracle;
-    this.calls = new Calls(layout);
+    this.calls = new Calls(layout, (procedure) => this.initCalled[procedure]?.(this));
     this.constants = constants;
     this.actions = new Actions(this, layout, oracle);
   }
@@ -377,12 +374,12 @@ export class Machine {
 
   call(procedure: number, args: readonly Value[], returnTo: number): number {
     const label = returnTo === DONE ? 'Done' : (this.labels[returnTo] as string);
-    this.calls.call(this, procedure, args, label, this.initCalled[procedure]);
+    this.calls.call(this, procedure, args, label);
     return MOVED;
   }
 
   tailCall(procedure: number, args: readonly Value[]): number {
-    this.calls.tailCall(this, procedure, args, this.initCalled[procedure]);
+    this.calls.tailCall(this, procedure, args);
     return MOVED;
   }
 
@@ -468,3 +465,4 @@ function ownedVariable(
     slotOfKey: new Map(entries.map(({ key, slot }) => [keyFor(key), slot])),
   };
 }
+

@@ -14,7 +14,19 @@ import {
   sameValue,
 } from '../../../runtime/tla/index.ts';
 import type { Branches } from '../branches.ts';
-import type { Machine } from './machine.ts';
+
+/** A state in which some slots may have no value. */
+export type PartialState = readonly (Value | undefined)[];
+
+/** The part of `Machine` that a successor under construction uses. `Machine` documents each member. */
+export interface StateReader {
+  readonly state: readonly Value[];
+  slotIn(state: PartialState, slot: number, site?: Site): Value;
+  variableIn(state: readonly Value[], variable: ModelVariable): Value;
+  ownersOf(variable: ModelVariable): { readonly keys: readonly Value[]; readonly slots: readonly number[] } | undefined;
+  finish(value: Value): void;
+  noteWait(number: number, values: readonly unknown[]): void;
+}
 
 /** A variable by its index, or within ENABLED a variable of an instance by a tuple that starts with its name. */
 type Target = Value;
@@ -44,7 +56,7 @@ export class NextState {
   history: Value | undefined = undefined;
   /** The choices on the current branch, if the code records them. */
   readonly recorded: { readonly number: number; readonly value: Value }[] = [];
-  private readonly machine: Machine;
+  private readonly machine: StateReader;
   private readonly variables: readonly ModelVariable[];
   /** By variable: its slot, or -1 if each process has one. */
   private readonly slots: Int32Array;
@@ -55,7 +67,7 @@ export class NextState {
   /** Counts the assignments that were undone. */
   private retractions = 0;
 
-  constructor(machine: Machine, { variables, historySlot }: ModelLayout, size: number) {
+  constructor(machine: StateReader, { variables, historySlot }: ModelLayout, size: number) {
     this.machine = machine;
     this.variables = variables;
     this.slots = Int32Array.from(variables, ({ place }) => (place.kind === 'shared' ? place.slot : -1));
@@ -268,3 +280,4 @@ function finite(set: Value, name: string, site: Site): Value {
     site,
   );
 }
+

@@ -2,8 +2,8 @@ import type { ModelProgram } from '../../../compiler/internals.ts';
 import { noteEnumeration } from '../../../runtime/tla/enumeration-meter.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import type { Action } from './actions.ts';
-import type { Machine } from './machine.ts';
-import type { Target } from './reference.ts';
+import type { Machine, Initialisation } from './machine.ts';
+import type { MappingBodies } from './reference.ts';
 import type { Runtime } from './runtime.ts';
 import type { TypeSets } from './type-checks.ts';
 
@@ -11,24 +11,8 @@ import type { TypeSets } from './type-checks.ts';
 export type Evaluation = (machine: Machine) => Value;
 /** Code of a critical section; see `Section` results in `machine.ts`. */
 export type SectionBody = (machine: Machine) => number;
-/** Code that puts initial values into `machine.next`. */
-export type Initialisation = (machine: Machine) => void;
 
-/** An operator of a mapping macro, applied to the target's value and to `argument`. */
-type MacroOperator = (machine: Machine, target: Pick<Target, 'get'>, argument?: Value) => Value;
 
-/** The read and the write body of a mapping macro, and its operators. */
-export type MappingBodies = readonly [
-  read: (machine: Machine, target: Target) => Value | undefined,
-  write: (machine: Machine, target: Target, value: Value) => boolean,
-  commit: MacroOperator | undefined,
-  restart: MacroOperator | undefined,
-  validate: MacroOperator | undefined,
-  fair: MacroOperator | undefined,
-  unsent: MacroOperator | undefined,
-  bound: MacroOperator | undefined,
-  refused: MacroOperator | undefined,
-];
 
 /** The object that the source of a `ModelProgram` returns. */
 export interface Program {

@@ -1,25 +1,46 @@
 import { resourceStates } from '../../../compiler/internals.ts';
 import type { Site, Value } from '../../../runtime/tla/index.ts';
-import {
-  TlaEvaluationError,
-  TlaRecord,
-  TlaTuple,
-  applyFunction,
-  domain,
-  elements,
-  except,
-  exceptPath,
-  fail,
-  fieldOf,
-  isFunctionLike,
-  makeRecordFromObject,
-  makeSet,
-  toTlaString,
-} from '../../../runtime/tla/index.ts';
+import { TlaEvaluationError, TlaRecord, TlaTuple, applyFunction, domain, elements, fail, fieldOf, isFunctionLike, makeRecordFromObject, makeSet, toTlaString } from '../../../runtime/tla/index.ts';
 import { isTimer } from '../plan/timer-uses.ts';
 import { staysUnsent } from './crash-history.ts';
-import type { Machine } from './machine.ts';
-import type { MappingBodies } from './program.ts';
+import type { NamedValue } from './explanation.ts';
+import type { RunningStep } from './running-step.ts';
+import type { Target } from './target.ts';
+import { SlotTarget, PartTarget } from './target.ts';
+
+/**
+ * The part of `Machine` that references use: the running step, and those who listen to its accesses. `Machine` documents
+ * each member. A reference also passes the machine on to the generated code of a macro, which uses all of it.
+ */
+export interface ReferenceMachine extends RunningStep {
+  readonly onAccess: AccessListener | undefined;
+  readonly onMapped: ((access: MappedAccess) => (isDone: boolean) => void) | undefined;
+  readonly onBlocked: ((variable: NamedValue) => void) | undefined;
+  readonly commits: Map<string, () => void>;
+  readonly bounds: Map<string, () => readonly [part: Target, bound: Value]> | undefined;
+  readonly waits: WaitRecorder | undefined;
+}
+
+/** Called before a mapping macro runs. Its result is called with the value read or written, unless the macro blocks. */
+export type AccessListener = (
+  name: string,
+  part: Target,
+  bodies: MappingBodies,
+  isWrite: boolean,
+) => ((value: Value) => void) | undefined;
+
+/** Follows the accesses of a step, to find the outcomes that its guards refuse. `Waits` implements and explains it. */
+export interface WaitRecorder {
+  readonly isDeciding: boolean;
+  readonly detectors: { reading(state: Value, indices: readonly Value[]): boolean | undefined };
+  watch(
+    reference: MappedReference,
+    indices: readonly Value[],
+    part: Target,
+    kind: 'read' | 'write',
+  ): (value: Value) => void;
+  noteBlockedMacro(): void;
+}
 
 /** The target of a ref parameter in a model. Reads see the step's earlier writes. */
 export interface Reference {
@@ -28,11 +49,11 @@ export interface Reference {
   /** The annotated parameters of procedures that have passed it on. */
   through?: readonly string[] | undefined;
   /** Returns undefined if the read blocks. */
-  read(machine: Machine, indices: readonly Value[]): Value | undefined;
+  read(machine: ReferenceMachine, indices: readonly Value[]): Value | undefined;
   /** Returns false if the write blocks. A warning about an index outside the domain points to `site`. */
-  write(machine: Machine, indices: readonly Value[], value: Value, site?: Site): boolean;
+  write(machine: ReferenceMachine, indices: readonly Value[], value: Value, site?: Site): boolean;
   /** The value of the variable behind it. This is no access: it runs no mapping macro. */
-  whole(machine: Machine): Value;
+  whole(machine: ReferenceMachine): Value;
 }
 
 /**
@@ -56,82 +77,9 @@ export function partsOfArgument(argument: Value): {
   return { target: fieldOf(argument, 'target'), through: elements(fieldOf(argument, 'through')).map(String) };
 }
 
-/** A location that can be read and written, as a whole or at nested indices. */
-export interface Target {
-  get(machine: Machine): Value;
-  set(machine: Machine, value: Value): void;
-  getAt(machine: Machine, indices: readonly Value[]): Value;
-  setAt(machine: Machine, indices: readonly Value[], value: Value, site?: Site): void;
-}
 
-/** A whole variable in a fixed slot. */
-export class SlotTarget implements Target {
-  readonly slot: number;
 
-  constructor(slot: number) {
-    this.slot = slot;
-  }
 
-  get(machine: Machine): Value {
-    machine.onTouch?.(machine.base, this.slot, undefined);
-    return machine.next[this.slot] as Value;
-  }
-
-  set(machine: Machine, value: Value): void {
-    machine.onTouch?.(machine.base, this.slot, undefined);
-    machine.next[this.slot] = value;
-  }
-
-  getAt(machine: Machine, indices: readonly Value[]): Value {
-    const [first] = indices;
-    if (first === undefined) return this.get(machine);
-    machine.onTouch?.(machine.base, this.slot, first);
-    const part = machine.part(this.slot, first);
-    return indices.length === 1 ? part : valueAt(part, indices.slice(1));
-  }
-
-  setAt(machine: Machine, indices: readonly Value[], value: Value, site?: Site): void {
-    if (indices.length === 0) return this.set(machine, value);
-    machine.onTouch?.(machine.base, this.slot, indices[0]);
-    machine.setPath(this.slot, indices, value, site);
-  }
-}
-
-/** A target whose subclass reads and writes only the whole value. */
-export abstract class WholeTarget implements Target {
-  abstract get(machine: Machine): Value;
-  abstract set(machine: Machine, value: Value): void;
-
-  getAt(machine: Machine, indices: readonly Value[]): Value {
-    return valueAt(this.get(machine), indices);
-  }
-
-  setAt(machine: Machine, indices: readonly Value[], value: Value, site?: Site): void {
-    this.set(machine, withValueAt(this.get(machine), indices, value, site));
-  }
-}
-
-/** A part of another target. */
-class PartTarget extends WholeTarget {
-  private readonly whole: Target;
-  private readonly indices: readonly Value[];
-  private readonly site: Site | undefined;
-
-  constructor(whole: Target, indices: readonly Value[], site: Site | undefined) {
-    super();
-    this.whole = whole;
-    this.indices = indices;
-    this.site = site;
-  }
-
-  get(machine: Machine): Value {
-    return this.whole.getAt(machine, this.indices);
-  }
-
-  set(machine: Machine, value: Value): void {
-    this.whole.setAt(machine, this.indices, value, this.site);
-  }
-}
 
 /** A variable that no mapping macro applies to. */
 export class PlainReference implements Reference {
@@ -141,23 +89,39 @@ export class PlainReference implements Reference {
     this.target = target;
   }
 
-  read(machine: Machine, indices: readonly Value[]): Value {
+  read(machine: ReferenceMachine, indices: readonly Value[]): Value {
     return this.target.getAt(machine, indices);
   }
 
-  write(machine: Machine, indices: readonly Value[], value: Value, site?: Site): boolean {
+  write(machine: ReferenceMachine, indices: readonly Value[], value: Value, site?: Site): boolean {
     this.target.setAt(machine, indices, value, site);
     return true;
   }
 
-  whole(machine: Machine): Value {
+  whole(machine: ReferenceMachine): Value {
     return this.target.get(machine);
   }
 }
 
+/** An operator of a mapping macro, applied to the target's value and to `argument`. */
+type MacroOperator = (machine: ReferenceMachine, target: Pick<Target, 'get'>, argument?: Value) => Value;
+
+/** The read and the write body of a mapping macro, and its operators. */
+export type MappingBodies = readonly [
+  read: (machine: ReferenceMachine, target: Target) => Value | undefined,
+  write: (machine: ReferenceMachine, target: Target, value: Value) => boolean,
+  commit: MacroOperator | undefined,
+  restart: MacroOperator | undefined,
+  validate: MacroOperator | undefined,
+  fair: MacroOperator | undefined,
+  unsent: MacroOperator | undefined,
+  bound: MacroOperator | undefined,
+  refused: MacroOperator | undefined,
+];
+
 /** A read or write that a mapping macro is about to make. */
 export interface MappedAccess {
-  readonly machine: Machine;
+  readonly machine: ReferenceMachine;
   readonly macro: string;
   readonly slot: number;
   readonly indices: readonly Value[];
@@ -199,7 +163,7 @@ export class MappedReference implements Reference {
     this.owner = owner;
   }
 
-  read(machine: Machine, indices: readonly Value[]): Value | undefined {
+  read(machine: ReferenceMachine, indices: readonly Value[]): Value | undefined {
     const part = this.part(machine, indices);
     const onDone = machine.onAccess?.(this.resourceAt(indices), part, this.bodies, false);
     this.noteDeciding(machine, indices);
@@ -220,7 +184,7 @@ export class MappedReference implements Reference {
     return value;
   }
 
-  write(machine: Machine, indices: readonly Value[], value: Value, site?: Site): boolean {
+  write(machine: ReferenceMachine, indices: readonly Value[], value: Value, site?: Site): boolean {
     const part = this.part(machine, indices, site);
     const onDone = machine.onAccess?.(this.resourceAt(indices), part, this.bodies, true);
     // Reads of a built-in mailbox are never merged ahead of a write.
@@ -240,7 +204,7 @@ export class MappedReference implements Reference {
     return isWritten;
   }
 
-  whole(machine: Machine): Value {
+  whole(machine: ReferenceMachine): Value {
     return this.target.get(machine);
   }
 
@@ -249,12 +213,12 @@ export class MappedReference implements Reference {
   }
 
   /** Evaluates `M_Refused`, which the macro must have. */
-  refused(machine: Machine, value: Value, accesses: Value): Value {
+  refused(machine: ReferenceMachine, value: Value, accesses: Value): Value {
     return this.bodies[8]?.(machine, { get: () => value }, accesses) as Value;
   }
 
   /** Uses `$variable` outside the macro. To a reduction, that is part of a read. */
-  asReader<T>(machine: Machine, indices: readonly Value[], use: (part: Target) => T): T {
+  asReader<T>(machine: ReferenceMachine, indices: readonly Value[], use: (part: Target) => T): T {
     const part = new PartTarget(this.target, indices, undefined);
     const onEnd = this.announce(machine, indices, part, false);
     const result = use(part);
@@ -263,7 +227,7 @@ export class MappedReference implements Reference {
   }
 
   /** An access that may end a wait does not commute with others. A touch outside the macro tells a reduction so. */
-  private noteDeciding(machine: Machine, indices: readonly Value[]): void {
+  private noteDeciding(machine: ReferenceMachine, indices: readonly Value[]): void {
     if (machine.onTouch !== undefined && machine.waits?.isDeciding === true)
       machine.onTouch(machine.base, this.slot, indices[0]);
   }
@@ -274,7 +238,7 @@ export class MappedReference implements Reference {
   }
 
   private announce(
-    machine: Machine,
+    machine: ReferenceMachine,
     indices: readonly Value[],
     target: Target,
     isWrite: boolean,
@@ -290,7 +254,7 @@ export class MappedReference implements Reference {
   }
 
   /** A built-in macro fails deep inside its module if the index is wrong, or the initial value of its variable. */
-  private rethrow(error: unknown, machine: Machine, indices: readonly Value[], site?: Site): never {
+  private rethrow(error: unknown, machine: ReferenceMachine, indices: readonly Value[], site?: Site): never {
     const [field, initial] = resourceStates[this.macro] ?? [];
     if (field === undefined || !(error instanceof TlaEvaluationError)) throw error;
     const refuse = (problem: string, values: readonly Value[]): never =>
@@ -313,7 +277,7 @@ export class MappedReference implements Reference {
   }
 
   /** A write blocks or fails in the same cases, whether or not a crash will lose it. */
-  private send(machine: Machine, part: Target, indices: readonly Value[], value: Value): boolean {
+  private send(machine: ReferenceMachine, part: Target, indices: readonly Value[], value: Value): boolean {
     const { bodies } = this;
     const { historySlot } = machine.layout;
     const unsent = bodies[6];
@@ -326,14 +290,14 @@ export class MappedReference implements Reference {
   }
 
   /** Reports `$variable` to the listener, if any, when the macro blocks. */
-  private noteBlocked(machine: Machine, indices: readonly Value[]): void {
+  private noteBlocked(machine: ReferenceMachine, indices: readonly Value[]): void {
     machine.waits?.noteBlockedMacro();
     if (machine.onBlocked === undefined) return;
     machine.onBlocked({ name: this.nameAt(indices), value: this.target.getAt(machine, indices) });
   }
 
   /** The accessed part. If the macro has a commit operator, the step will end by applying it to that part, once. */
-  private part(machine: Machine, indices: readonly Value[], site?: Site): Target {
+  private part(machine: ReferenceMachine, indices: readonly Value[], site?: Site): Target {
     const part = indices.length === 0 ? this.target : new PartTarget(this.target, indices, site);
     const { 2: commit, 7: bound } = this.bodies;
     if (bound !== undefined) machine.bounds?.set(this.nameAt(indices), () => [part, bound(machine, part)]);
@@ -369,14 +333,6 @@ function hasStates(value: Value, depth: number, field: string): boolean {
   return index !== undefined && hasStates(applyFunction(value, index), depth - 1, field);
 }
 
-function valueAt(value: Value, indices: readonly Value[]): Value {
-  let result = value;
-  for (const index of indices) result = applyFunction(result, index);
-  return result;
-}
 
-function withValueAt(old: Value, indices: readonly Value[], value: Value, site: Site | undefined): Value {
-  const [only] = indices;
-  if (only === undefined) return value;
-  return indices.length === 1 ? except(old, only, value, site) : exceptPath(old, indices, () => value, site);
-}
+
+

@@ -12,7 +12,8 @@ import { siteOf } from '../sites.ts';
 import type { Machine, ProcessPlace } from './machine.ts';
 import type { Program } from './program.ts';
 import type { Reference } from './reference.ts';
-import { MappedReference, PlainReference, SlotTarget } from './reference.ts';
+import { MappedReference, PlainReference } from './reference.ts';
+import { SlotTarget } from './target.ts';
 
 /** The targets of the ref parameters of a process's archetype. */
 export interface ProcessReferences {

@@ -16,8 +16,8 @@ import { MOVED, force, noInitialState } from './machine.ts';
 import type { ModelStep, SlotValues } from '../model.ts';
 import { StepFailure } from '../model.ts';
 import type { Program, SectionBody } from './program.ts';
-import type { Reference } from './reference.ts';
 import { referencesOf } from './references.ts';
+import type { RunnerStep, RunnerProcess } from './runner-process.ts';
 import type { Wait, WaitSettings } from './waits.ts';
 import { Waits } from './waits.ts';
 import { writtenSlots } from './write-sets.ts';
@@ -41,21 +41,7 @@ export interface Stepping {
   successorsOf(state: SlotValues, step: number, sink: SlotValuesSink): void;
 }
 
-export interface RunnerStep {
-  readonly number: number;
-  readonly body: SectionBody;
-  /** The slots it may change. */
-  readonly writes: readonly number[];
-  /** Its first bit for each label to which its procedure returns. See `callersOf`. */
-  readonly firstBranches: ReadonlyMap<Value, number> | undefined;
-}
 
-export interface RunnerProcess extends ProcessPlace {
-  readonly pcSlot: number;
-  readonly references: readonly (Reference | undefined)[];
-  readonly referencesByName: ReadonlyMap<Value, Reference>;
-  readonly steps: ReadonlyMap<Value, RunnerStep>;
-}
 
 /** Computes initial states and successors by running the sections of the processes under all choices. */
 export class SectionRunner implements Stepping {

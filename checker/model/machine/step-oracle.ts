@@ -2,7 +2,7 @@ import type { ModelLayout } from '../../../compiler/internals.ts';
 import { isSlotBeside } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { sameValue } from '../../../runtime/tla/index.ts';
-import type { Branches } from '../branches.ts';
+import type { AlgorithmSteps, AlgorithmSuccessor } from './actions.ts';
 import type { SectionRunner } from './section-runner.ts';
 import type { SlotValues } from '../model.ts';
 import type { ProcessPlace } from './machine.ts';
@@ -10,17 +10,12 @@ import type { ProcessPlace } from './machine.ts';
 /** The stuttering step of a terminated algorithm. */
 export const TERMINATED = -1;
 
-interface Successor {
-  readonly state: SlotValues;
-  readonly step: number;
-  readonly branches?: Branches | undefined;
-}
 
 /**
  * Evaluates the actions that pcal.trans defines: `Next`, process names and labels. It has its own runner, because it is
  * called while another runner is exploring.
  */
-export class StepOracle {
+export class StepOracle implements AlgorithmSteps {
   private readonly runner: SectionRunner;
   private readonly layout: ModelLayout;
   private readonly places: readonly ProcessPlace[];
@@ -77,10 +72,10 @@ export class StepOracle {
    * The successors under the action `name`, each with its step or TERMINATED. Variables outside the algorithm are
    * unchanged.
    */
-  successorsBy(name: string, self: Value | undefined, before: SlotValues): readonly Successor[] {
+  successorsBy(name: string, self: Value | undefined, before: SlotValues): readonly AlgorithmSuccessor[] {
     // `before` may be a view of a row, which the runner must not see.
     const values = before.slice();
-    const found: Successor[] = [];
+    const found: AlgorithmSuccessor[] = [];
     for (const step of this.stepsNamed(name, self))
       this.runner.successorsOf(values, step, (next, _, branches) =>
         found.push({ state: next.slice(), step, branches }),

@@ -6,10 +6,13 @@ import { abbreviate } from '../../../runtime/tla/errors.ts';
 import { isListable } from '../../../runtime/tla/value.ts';
 import { Mismatch } from '../../../runtime/tla/host/mismatch.ts';
 import type { Site, Value } from '../../../runtime/tla/index.ts';
-import { ModelValue, TlaFunctionLike, TlaSet } from '../../../runtime/tla/index.ts';
-import { TlaEvaluationError, defaultInitValue, makeTupleFrom } from '../../../runtime/tla/index.ts';
-import type { Machine } from './machine.ts';
-import type { Reference } from './reference.ts';
+import { ModelValue, TlaFunctionLike, TlaSet, TlaEvaluationError, defaultInitValue, makeTupleFrom } from '../../../runtime/tla/index.ts';
+import type { Reference, ReferenceMachine } from './reference.ts';
+
+/** The part of `Machine` that the checked accesses use. The generated code of the types uses all of it. */
+export interface TypeCheckMachine extends ReferenceMachine {
+  readNested(reference: Reference, indices: readonly Value[]): Value;
+}
 
 type Role = 'reads' | 'writes' | 'indices';
 
@@ -33,7 +36,7 @@ type AccessTypes = Partial<Record<Role, TypeSet>>;
 
 /** Generated code. The annotations are in the spec's order. */
 export type TypeSets = (
-  machine: Machine,
+  machine: TypeCheckMachine,
   schemas: typeof builders,
 ) => {
   readonly annotations: readonly TypeSet[];
@@ -43,7 +46,7 @@ export type TypeSets = (
 
 export class TypeChecks {
   readonly code: TypeSets;
-  private readonly machine: Machine;
+  private readonly machine: TypeCheckMachine;
   private readonly mayStandIn: (value: ModelValue) => boolean;
   private readonly sets: ReturnType<TypeSets>;
   private readonly ofReferences = new Map<string | undefined, readonly AccessTypes[]>();
@@ -51,7 +54,7 @@ export class TypeChecks {
   private primitives: ReadonlyMap<ModelValue, readonly string[]> | undefined;
 
   /** `mayStandIn` is false for a model value that the program is known to have too. That is no string or integer. */
-  constructor(machine: Machine, code: TypeSets, mayStandIn: (value: ModelValue) => boolean = () => true) {
+  constructor(machine: TypeCheckMachine, code: TypeSets, mayStandIn: (value: ModelValue) => boolean = () => true) {
     this.machine = machine;
     this.code = code;
     this.mayStandIn = mayStandIn;

@@ -17,8 +17,9 @@ import { clocksOf, laterClocks } from './clocks.ts';
 import { Detectors } from './detectors.ts';
 import type { Machine } from './machine.ts';
 import { MappedReference } from './reference.ts';
-import type { Target } from './reference.ts';
-import type { RunnerProcess } from './section-runner.ts';
+import type { WaitRecorder } from './reference.ts';
+import type { Target } from './target.ts';
+import type { RunnerProcess } from './runner-process.ts';
 import { TimerRestarts } from './timer-restarts.ts';
 
 export interface WaitSettings {
@@ -64,7 +65,7 @@ export type Wait = () => void;
 
 const hasCompleted = (accesses: readonly Access[]): boolean => accesses.at(-1)?.isComplete === true;
 
-export class Waits {
+export class Waits implements WaitRecorder {
   readonly detectors: Detectors;
   readonly callers: Callers | undefined;
   private readonly machine: Machine;

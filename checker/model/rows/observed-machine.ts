@@ -1,7 +1,7 @@
 import type { Site, Value } from '../../../runtime/tla/index.ts';
 import { applyFunction, exceptPath } from '../../../runtime/tla/index.ts';
 import type { Branches } from '../branches.ts';
-import type { PartialState } from '../machine/actions.ts';
+import type { PartialState } from '../machine/next-state.ts';
 import type { MachineSpec } from '../machine/machine.ts';
 import { Machine, force } from '../machine/machine.ts';
 import type { StepOracle } from '../machine/step-oracle.ts';

@@ -8,7 +8,7 @@ import type { ExecutableModel } from '../../model/executable-model.ts';
 import type { Random, State } from '../../model/index.ts';
 import { historyIn } from '../../model/machine/crash-history.ts';
 import { withResults } from '../../model/machine/parts-of-values.ts';
-import type { MappingBodies } from '../../model/machine/program.ts';
+import type { MappingBodies } from '../../model/machine/reference.ts';
 import type { SlotValues } from '../../model/model.ts';
 import { Problems } from '../../model/problems.ts';
 
