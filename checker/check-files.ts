@@ -2,14 +2,13 @@ import { readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { Source } from '../compiler/internals.ts';
 import { decodeText } from '../compiler/source/index.ts';
-import type { CheckOptions } from './check.ts';
+import type { CheckFilesOptions, EarlierFiles } from './check-options.ts';
 import { counterpartOf, findConfig } from './find-config.ts';
 import { checkFileOptions } from './options.ts';
-import type { SpecTexts } from './prepare.ts';
+import type { SpecTexts } from './prepared-model.ts';
 import { checkModel } from './check.ts';
-import type { Assumptions, ProgramSettings } from './config/index.ts';
+import type { ProgramSettings } from './config/index.ts';
 import { parseAssumptions } from './config/index.ts';
-import type { DeploymentOptions, EarlierOptions } from './deployment/index.ts';
 import { CheckerError } from './errors.ts';
 import { SpecProblem, prepareModel } from './prepare.ts';
 import { MemoryGuard, WorkerPool, hasSpareProcessors, spillPlanFor } from './parallel/index.ts';
@@ -24,31 +23,7 @@ export function startWorkers(texts: SpecTexts, workers: number): WorkerPool | un
   return workers < 2 || texts.surroundings !== undefined ? undefined : new WorkerPool(workers).spawn();
 }
 
-export interface CheckFilesOptions
-  extends
-    CheckOptions,
-    Omit<SpecTexts, 'source' | 'findModule' | 'config' | 'settings' | 'assumptions' | 'deployment'> {
-  /** Path of the .tla file. The modules that it extends must be in the same folder. */
-  readonly spec: string;
-  /** Path of the TLC configuration file. Default: the one that the command finds. `false` reads none. */
-  readonly config?: string | false;
-  /** Path of the YAML file that `run --settings` takes. The check is then about that program. */
-  readonly settings?: string;
-  /** The effects of a restart, or the path of a JSON file with them. Needs `restarts`. */
-  readonly assumptions?: string | Assumptions;
-  /** Resumes from every state that an earlier spec can store. */
-  readonly deployment?: DeploymentOptions &
-    EarlierFiles & {
-      /** The releases before that of `from`, the oldest first. Every release then needs its version. */
-      readonly before?: readonly EarlierFiles[];
-    };
-}
 
-interface EarlierFiles extends EarlierOptions {
-  /** The paths of an earlier spec and of its configuration. */
-  readonly from: string;
-  readonly config?: string;
-}
 
 /**
  * Checks a spec: `expect((await check({ spec: 'locksvc.tla', config: 'MC.cfg' })).result).toBe('ok')`.

@@ -1,6 +1,7 @@
 import { errorAt } from '../compiler/internals.ts';
 import type { Span } from '../compiler/internals.ts';
 import { checkDeployment } from './check-deployment.ts';
+import type { CheckOptions } from './check-options.ts';
 import type { Config } from './config/index.ts';
 import { endlessTimeNotes } from './endless-time.ts';
 import { explore, statisticsAfter } from './explore.ts';
@@ -10,9 +11,8 @@ import { ExpressionProblem, Phase, ProfiledModel, newProfileMemory } from './mod
 import type { Model } from './model/index.ts';
 import { checkRunOptions } from './options.ts';
 import { warnOfLateOptions } from './sibling-options.ts';
-import type { ParallelOptions, WorkerPool } from './parallel/index.ts';
 import { SpecProblem } from './prepare.ts';
-import type { PreparedModel } from './prepare.ts';
+import type { PreparedModel } from './prepared-model.ts';
 import { exploreReduced } from './reduce.ts';
 import { assumedNotes, weakenedNotes } from './report/assumed/index.ts';
 import { archetypeNotes, checkedFormulas, propertyNotes } from './report/checked.ts';
@@ -20,7 +20,7 @@ import { explain } from './report/explain.ts';
 import { qualifyVerdict, randomnessErrors, readsOfRegisters } from './report/limits-of-verdict.ts';
 import { minimizeFinding, minimizeNotes } from './report/minimize-finding.ts';
 import { noted, notesOfKind } from './report/notes.ts';
-import type { Note, Noted, NoteKind } from './report/notes.ts';
+import type { Note, Noted } from './report/notes.ts';
 import { counterexampleNotes, withPossible, withPostconditions } from './report/postcondition.ts';
 import { profileOf } from './report/profile.ts';
 import { withProgramCaveats } from './report/program-report.ts';
@@ -31,59 +31,11 @@ import { withRestarts } from './report/restart-report.ts';
 import { reachedBy } from './report/unreached/index.ts';
 import { inOwnRun } from './run.ts';
 import { NondeterministicModel, unguarded } from './search/index.ts';
-import type {
-  Checkpoint,
-  Guard,
-  SearchOptions,
-  SearchOutcome,
-  StateGraph,
-  TimedProgress,
-} from './search/index.ts';
+import type { Checkpoint, SearchOutcome, StateGraph } from './search/index.ts';
 import type { TraceExpression } from './trace/index.ts';
 import { translationNotes } from './translation.ts';
 import { withoutNeedlessStrongFairness } from './weak-fairness.ts';
 
-export interface CheckOptions {
-  /** Breadth-first, the default, finds shortest counterexamples. */
-  readonly order?: 'breadth-first' | 'depth-first';
-  /** The depth limit. Initial states have depth 1. */
-  readonly maximumDepth?: number;
-  /** The number of search threads. Default: 1. A search that cannot run in parallel uses one thread regardless. */
-  readonly workers?: number;
-  /** Storage for the frontier when memory runs low: `spill` for one thread, `workerSpill` for several. */
-  readonly spill?: SearchOptions['spill'];
-  readonly workerSpill?: ParallelOptions['spill'];
-  /** Threads that the command line has started early. Other callers leave it out. */
-  readonly pool?: WorkerPool | undefined;
-  /** @deprecated Use `workers` alone. */
-  readonly crew?: WorkerPool | undefined;
-  /** Expressions to show in every state of a counterexample. */
-  readonly traceExpressions?: readonly string[];
-  /** Tries to shorten the counterexample. Useful after a depth-first search. */
-  readonly minimize?: boolean;
-  /** Resets dead variables and merges independent steps, where no formula can tell. The counts then differ from TLC's. */
-  readonly reduce?: boolean;
-  /** Gives `incomplete` instead of `ok` if some code never ran, or if another note doubts the verdict. */
-  readonly requireCoverage?: boolean;
-  /** The kinds of note that do not fail `requireCoverage`. The report still has them. */
-  readonly accept?: readonly NoteKind[];
-  /** Returns the state graph. Temporal properties are then checked only at the end of the search. */
-  readonly keepGraph?: boolean;
-  /**
-   * Temporal properties are first checked once the search has generated this many states, and again whenever that number
-   * has doubled. `Infinity` checks them only at the end. Default: 30,000.
-   */
-  readonly firstLivenessCheck?: number;
-  /** Receives each line that the spec prints. Default: the hook of `setOutputHook`. */
-  readonly onPrint?: (line: string) => void;
-  /** Stops the search at its next pause. Unless it has found a violation, the result is `incomplete`. */
-  readonly signal?: AbortSignal;
-  /** Enforces the time limit of the command line. Other callers leave it out. */
-  readonly guard?: Guard | undefined;
-  readonly onProgress?: (progress: TimedProgress) => void;
-  /** Saves the search, or resumes a saved search. */
-  readonly checkpoint?: Omit<Checkpoint, 'identity' | 'inputs'>;
-}
 
 export interface Checked {
   readonly report: CheckReport;

@@ -3,19 +3,18 @@
  *
  * Start reading at `check` in check-files.ts. It compiles a spec (`prepareModel`), explores it (explore.ts) and builds
  * a report (report/). The files in this folder connect the subfolders, which do the work. Add an option to
- * `CheckOptions` in check.ts, a report field to report/report.ts, and a kind of note to report/notes.ts.
+ * `CheckOptions` in check-options.ts, a report field to report/report.ts, and a kind of note to report/notes.ts.
  */
 
 // Checking and simulation.
 export { check, parseSettings } from './check-files.ts';
-export type { CheckFilesOptions } from './check-files.ts';
 export { checkModel } from './check.ts';
-export type { CheckOptions, Checked } from './check.ts';
+export type { Checked } from './check.ts';
+export type { CheckFilesOptions, CheckOptions, SimulateOptions } from './check-options.ts';
 export { prepareModel, SpecProblem } from './prepare.ts';
-export type { PreparedModel, SpecTexts } from './prepare.ts';
+export type { PreparedModel, SpecTexts } from './prepared-model.ts';
 export { memorySurroundings } from './memory-surroundings.ts';
 export { simulateModel } from './simulate-model.ts';
-export type { SimulateOptions } from './simulate-model.ts';
 export { initialConfigText, listenToWarnings, requirementsOf } from './model/index.ts';
 export type { Checkpoint, CheckpointPieces, SearchStatistics, TimedProgress } from './search/index.ts';
 export { CheckerError } from './errors.ts';
@@ -42,7 +41,7 @@ export type { Diagram } from './diagram/index.ts';
 
 // Log validation.
 export { validateRun, validateTrace, withAssumptions } from './validate-trace.ts';
-export type { TraceSpec, ValidateTraceOptions } from './validate-trace.ts';
+export type { TraceSpec, ValidateTraceOptions } from './validate-options.ts';
 export { readLogs } from './log-files.ts';
 export { assertConforms, conformanceMatchers, conformanceText } from './conformance/index.ts';
 export { LogProblem, LogReader, parseAssumptions } from './conformance/index.ts';

@@ -33,6 +33,6 @@ export { transitionGraphOf } from './test-against-model.ts';
 export { minimize, plainPainter, TraceFormatError, traceOf, writtenBy } from './trace/index.ts';
 export type { Path, WritableTrace } from './trace/index.ts';
 export { loadValidation } from './validate-trace.ts';
-export type { ReadLogsOptions } from './log-files.ts';
+export type { ReadLogsOptions } from './validate-options.ts';
 export { configBeside, counterpartOf, findConfig } from './find-config.ts';
 export { optionsFor } from './sibling-options.ts';

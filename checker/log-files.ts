@@ -4,22 +4,14 @@ import { getHeapStatistics } from 'node:v8';
 import { Agenda } from '../runtime/agenda.ts';
 import { guarded, rule } from '../runtime/option-faults.ts';
 import { LogProblem, LogReader, isLogName } from './conformance/index.ts';
-import type { Log, LogReaderOptions } from './conformance/index.ts';
+import type { Log } from './conformance/index.ts';
 import { checkOptions } from './errors.ts';
 import type { LogSource } from './log-lines.ts';
 import { fileSource, linesOf } from './log-lines.ts';
 import { readerRules } from './options.ts';
 import { warnOfSiblingOptions } from './sibling-options.ts';
+import type { ReadLogsOptions } from './validate-options.ts';
 
-export interface ReadLogsOptions extends LogReaderOptions {
-  /**
-   * Reads only this much of the logs, and the report says so. By default, step logs are read to their end, and
-   * recordings up to a twentieth of Node's heap limit.
-   */
-  readonly maxMegabytes?: number | undefined;
-  /** The name of a file in messages. Default: its path. */
-  readonly nameOf?: (path: string) => string;
-}
 
 /** A short line still costs the memory of an event. */
 const leastLineCost = 300;

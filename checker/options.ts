@@ -1,17 +1,14 @@
 /** The options of the checker's public functions. A verdict depends on them, so every near miss is refused. */
 import { guarded, isFields, isNames, rule } from '../runtime/option-faults.ts';
 import type { Rule, Rules } from '../runtime/option-faults.ts';
-import type { CheckFilesOptions } from './check-files.ts';
-import type { CheckOptions } from './check.ts';
+import type { CheckFilesOptions, CheckOptions, SimulateOptions } from './check-options.ts';
 import { assumptionRules } from './config/assumptions.ts';
 import type { ValidationOptions } from './conformance/index.ts';
 import type { DeploymentOptions, EarlierOptions } from './deployment/index.ts';
 import { CheckerError, checkOptions } from './errors.ts';
-import type { ReadLogsOptions } from './log-files.ts';
-import type { PreparedModel, SpecTexts } from './prepare.ts';
+import type { ReadLogsOptions, Formulas, TraceSpec, ValidateTraceOptions } from './validate-options.ts';
+import type { PreparedModel, SpecTexts } from './prepared-model.ts';
 import { doubtKinds } from './report/notes.ts';
-import type { SimulateOptions } from './simulate-model.ts';
-import type { Formulas, TraceSpec, ValidateTraceOptions } from './validate-trace.ts';
 
 const { amount, callback, flag, required, text, texts } = rule;
 const configAliases = ['cfg', 'configuration', 'configFile', 'configPath', 'cfgFile', 'cfgPath'];

@@ -15,7 +15,7 @@ import {
   validationRules,
   walkRules,
 } from './options.ts';
-import type { PreparedModel } from './prepare.ts';
+import type { PreparedModel } from './prepared-model.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 /** By option, the remedy. False if the option was not given, or makes no difference. */

@@ -1,7 +1,7 @@
-import type { CheckOptions } from './check.ts';
+import type { SimulateOptions } from './check-options.ts';
 import { checkRunOptions } from './options.ts';
 import { warnOfLateOptions } from './sibling-options.ts';
-import type { PreparedModel } from './prepare.ts';
+import type { PreparedModel } from './prepared-model.ts';
 import { traceExpressions } from './check.ts';
 import { archetypeNotes, checkedFormulas, propertyNotes } from './report/checked.ts';
 import { explain } from './report/explain.ts';
@@ -23,21 +23,6 @@ import { runSlice, unguarded } from './search/index.ts';
 import { Simulation } from './simulate/index.ts';
 import type { SimulationOptions, SimulationOutcome } from './simulate/index.ts';
 
-export interface SimulateOptions extends Pick<
-  CheckOptions,
-  'traceExpressions' | 'minimize' | 'signal' | 'guard' | 'onPrint'
-> {
-  /** The number of walks. With Infinity, the simulation runs until it finds a violation or is stopped. */
-  readonly walks: number;
-  /** The maximum number of states in a walk. */
-  readonly depth: number;
-  /** From 0 to 2^32 - 1. The same seed gives the same walks. */
-  readonly seed: number;
-  /** The number of threads. Default: 1. */
-  readonly workers?: number;
-  /** Called with the number of states visited so far. */
-  readonly onProgress?: (states: number) => void;
-}
 
 /**
  * Runs random walks through a model. States are not stored, so the report counts visits rather than distinct states.

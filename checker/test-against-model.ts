@@ -20,11 +20,11 @@ import {
 import { CheckerError } from './errors.ts';
 import { buildModel } from './model/index.ts';
 import { specFileRules } from './options.ts';
-import type { SpecTexts } from './prepare.ts';
+import type { SpecTexts } from './prepared-model.ts';
 import { SpecProblem, prepareModel } from './prepare.ts';
 import { randomnessErrors } from './report/limits-of-verdict.ts';
 import { wrapped } from './trace/index.ts';
-import type { ValidateTraceOptions } from './validate-trace.ts';
+import type { ValidateTraceOptions } from './validate-options.ts';
 import { loadValidation } from './validate-trace.ts';
 
 export interface ModelTestOptions<Program>

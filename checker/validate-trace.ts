@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { FindModule, PhaseResult } from '../compiler/internals.ts';
+import type { PhaseResult } from '../compiler/internals.ts';
 import { Source, hasErrors } from '../compiler/internals.ts';
 import { guarded } from '../runtime/option-faults.ts';
 import { TlaEvaluationError, asEvaluationError } from '../runtime/tla/index.ts';
@@ -23,22 +23,9 @@ import {
 } from './conformance/index.ts';
 import type { Assumptions, ConformanceReport, Log, ValidationOptions } from './conformance/index.ts';
 import { logSourcesIn, megabytesOfKeptSteps, readSources } from './log-files.ts';
-import type { ReadLogsOptions } from './log-files.ts';
+import type { TraceSpec, Formulas, ValidateTraceOptions } from './validate-options.ts';
 
-/** The source text of a spec and its configuration. */
-export interface TraceSpec {
-  readonly source: Source;
-  readonly findModule: FindModule;
-  readonly config: Source | undefined;
-  /** `N = 3` or `N <- M`; overrides the configuration. */
-  readonly constants?: readonly string[];
-}
 
-/** Names or expressions that are added to the configuration, as for `check`. */
-export interface Formulas {
-  readonly invariants?: readonly string[] | undefined;
-  readonly properties?: readonly string[] | undefined;
-}
 
 const runRules = { ...validationRules, ...formulaRules };
 const runSpecRules = { ...traceSpecRules, ...formulaRules };
@@ -138,21 +125,6 @@ function recordedConstants(logs: readonly Log[], { values, replacements }: Confi
     .filter((text) => !hasErrors(parseConfig(new Source('log', `CONSTANT ${text}`)).diagnostics));
 }
 
-export interface ValidateTraceOptions
-  extends
-    ValidationOptions,
-    Formulas,
-    Pick<ReadLogsOptions, 'maxMegabytes' | 'toSteps' | 'ignoredKeys' | 'stepKey'> {
-  /** The path of the .tla file. The modules that it extends must be beside it. */
-  readonly spec: string;
-  /** The path of the configuration. Default: the one that the command finds. */
-  readonly config?: string;
-  readonly constants?: readonly string[];
-  /** The path of a JSON file with further inputs, known differences and rules for restarts. */
-  readonly assumptions?: string;
-  /** Log files, or folders that hold them. */
-  readonly logs: string | readonly string[];
-}
 
 /** Decides whether one behaviour of a spec explains all logs. Rejects with SpecProblem, LogProblem, or an error of the file system. */
 export async function validateTrace(options: ValidateTraceOptions): Promise<ConformanceReport> {

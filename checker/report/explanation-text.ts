@@ -1,7 +1,7 @@
 import { columns, folded, wrapped } from '../trace/fold.ts';
 import { placeText, plainPainter } from '../trace/index.ts';
 import type { Painter } from '../trace/index.ts';
-import type { ExplainedPart, ExplainedProcess, ExplainedWait, Explanation } from './explain.ts';
+import type { ExplainedPart, ExplainedProcess, ExplainedWait, Explanation } from './explanation.ts';
 
 /** Longer values are truncated. The last state shows them in full. */
 const longest = 400;

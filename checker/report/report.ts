@@ -1,6 +1,6 @@
 import { TlaAssertionError, toTlaString } from '../../runtime/tla/index.ts';
 import type { CheckedFormulas } from './checked.ts';
-import type { ExplainedPart, ExplainedProcess, Explanation } from './explain.ts';
+import type { ExplainedPart, ExplainedProcess, Explanation } from './explanation.ts';
 import type { Counterexample, LivenessResult, LivenessWarning } from '../liveness/index.ts';
 import type { Model, ModelStep } from '../model/index.ts';
 import { growthAdvice } from '../search/index.ts';
@@ -15,7 +15,6 @@ import type {
 import { note, notesOfKind } from './notes.ts';
 import type { Note, Noted } from './notes.ts';
 import type { Profile } from './profile.ts';
-import type { RestartReport } from './restart-report.ts';
 import { placeOf, placeText, traceOf, traceToJson } from '../trace/index.ts';
 import type {
   JsonTrace,
@@ -68,6 +67,15 @@ export interface DeploymentReport {
   readonly stored: number;
   readonly migrated: number;
   /** One sentence or two each. */
+  readonly assumptions: readonly string[];
+}
+
+export interface RestartReport {
+  /** The most restarts in one behaviour. */
+  readonly most: number;
+  /** The number of crashes that were taken, from all states together. */
+  readonly explored: number;
+  /** The nodes that may crash, and what a crash does to each variable. One sentence or a few each. */
   readonly assumptions: readonly string[];
 }
 
@@ -422,3 +430,4 @@ export function traceOfFinding(
   if (path === undefined || path.states.length === 0) return undefined;
   return traceOf(model, path, { result: result as ViolationKind, violated }, expressions);
 }
+

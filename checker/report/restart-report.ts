@@ -5,14 +5,6 @@ import type { BuiltModel, ModelProcess } from '../model/index.ts';
 import { stepName } from '../trace/index.ts';
 import type { CheckReport } from './report.ts';
 
-export interface RestartReport {
-  /** The most restarts in one behaviour. */
-  readonly most: number;
-  /** The number of crashes that were taken, from all states together. */
-  readonly explored: number;
-  /** The nodes that may crash, and what a crash does to each variable. One sentence or a few each. */
-  readonly assumptions: readonly string[];
-}
 
 type Crashes = NonNullable<BuiltModel['crashes']>;
 

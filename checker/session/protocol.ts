@@ -3,7 +3,7 @@
  * about, so a new session can take over at any time. To stop an endless evaluation, end the session's thread.
  */
 import type { BoxChange, Detail, PackedDiagram, SourceText } from '../diagram/index.ts';
-import type { ExplainedProcess } from '../report/explain.ts';
+import type { ExplainedProcess } from '../report/explanation.ts';
 import type { CheckResult } from '../report/report.ts';
 import type { PathEnd, SourcePosition } from '../trace/index.ts';
 

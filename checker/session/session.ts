@@ -1,14 +1,14 @@
 import { toTlaString } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { checkModel, traceExpressions } from '../check.ts';
-import type { CheckOptions } from '../check.ts';
+import type { CheckOptions } from '../check-options.ts';
 import { counted } from '../conformance/index.ts';
 import { SpecIndex, drawTrace, packDiagram } from '../diagram/index.ts';
 import { hostSurroundings } from '../host.ts';
 import { ExpressionProblem, readsStatistics } from '../model/index.ts';
 import type { BuiltModel, State } from '../model/index.ts';
 import { SpecProblem, prepareModel } from '../prepare.ts';
-import type { PreparedModel, SpecTexts } from '../prepare.ts';
+import type { PreparedModel, SpecTexts } from '../prepared-model.ts';
 import { explain } from '../report/explain.ts';
 import { explainedVerdict } from '../report/explanation-text.ts';
 import { replayReport } from '../report/replay-report.ts';

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { checkModel } from '../../../checker/check.ts';
 import { prepareModel } from '../../../checker/prepare.ts';
 import { explained as explainedReport } from '../../../checker/report/explain.ts';
-import type { ExplainedPart, Explanation } from '../../../checker/report/explain.ts';
+import type { ExplainedPart, Explanation } from '../../../checker/report/explanation.ts';
 import { explainedVerdict } from '../../../checker/report/explanation-text.ts';
 import { Source } from '../../../compiler/index.ts';
 import { checked } from '../checked.ts';
