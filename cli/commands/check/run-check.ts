@@ -32,7 +32,6 @@ import { checkedText } from '../../../checker/report/checked.ts';
 import { setHeapLimit } from '../../../runtime/tla/index.ts';
 import { grouped } from '../../checking/amounts.ts';
 import { ModelRun, printProblems, textsOf } from '../../checking/model-run.ts';
-import type { ModelRequest } from '../../checking/model-run.ts';
 import type { ProgressLine } from '../../checking/progress.ts';
 import { newConfigPath, readSpec } from '../../checking/spec-files.ts';
 import { InputProblem } from '../../failures.ts';
@@ -42,30 +41,11 @@ import { exitCode } from '../../terminal.ts';
 import type { ExitCode, Terminal } from '../../terminal.ts';
 import { readCheckpoint, refuseCheckpointFile, writeCheckpoint } from './checkpoint-file.ts';
 import { deploymentOf } from './deployment.ts';
-import type { DeploymentArguments } from './deployment.ts';
 import { graphToDot, graphToJson, mostDumped } from './graph-dump.ts';
-import type { DistributedRequest } from './tlc/distributed.ts';
+import type { CheckRequest } from './request.ts';
 import { checkByTlc } from './tlc/run-tlc.ts';
 import { agreementsWith } from './tlc/trace.ts';
 
-export interface CheckRequest extends ModelRequest, Partial<DeploymentArguments> {
-  readonly workers: number;
-  readonly depthFirst: boolean;
-  readonly reduce: boolean;
-  readonly depth: number | undefined;
-  /** In bytes. */
-  readonly memory: number | undefined;
-  readonly checkpoint: string | undefined;
-  readonly checkpointSeconds: number;
-  readonly resume: string | undefined;
-  readonly dump: string | undefined;
-  readonly dumpTo: string | undefined;
-  readonly replay: string | undefined;
-  readonly initCfg: boolean;
-  readonly engine: string;
-  /** Settings for TLC's distributed mode, if it was requested. */
-  readonly distributed: DistributedRequest | undefined;
-}
 
 export async function runCheck(request: CheckRequest, terminal: Terminal): Promise<ExitCode> {
   return ModelRun.of(request, terminal, (run) => checkAsAsked(run, request, terminal));

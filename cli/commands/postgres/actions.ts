@@ -12,7 +12,7 @@ import { withoutPasswords } from '../../failures.ts';
 import { requireDataDirectory } from '../../storage/places.ts';
 import type { Terminal } from '../../terminal.ts';
 import { countsText, printable } from '../state/formats.ts';
-import type { Action, PostgresArguments } from './index.ts';
+import type { Action, PostgresArguments } from './arguments.ts';
 
 /** Nobody waits to take over, so a slow moment need not end a long copy. */
 const patience = { timeoutMilliseconds: 60_000, silenceMilliseconds: 60_000 };

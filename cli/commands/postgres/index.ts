@@ -7,20 +7,10 @@ import { loadStorageTools } from '../../storage/load.ts';
 import { isDatabaseUrl } from '../../storage/places.ts';
 import { exitCode } from '../../terminal.ts';
 import type { ExitCode, Terminal } from '../../terminal.ts';
+import type { PostgresArguments } from './arguments.ts';
+import { placesOfAction } from './arguments.ts';
 
-export interface PostgresArguments {
-  readonly action: string | undefined;
-  readonly places: string[];
-  readonly schema: string | undefined;
-  readonly name: string | undefined;
-  readonly json: boolean;
-  readonly writer: string[];
-  readonly reader: string[];
-  readonly instances: string[];
-}
 
-const placesOfAction = { create: ['URL'], sql: [], copy: ['DIRECTORY', 'URL'] } as const;
-export type Action = keyof typeof placesOfAction;
 
 /** `mpcal-ts postgres create | sql | copy` */
 export const postgresCommand: Command<PostgresArguments> = {

@@ -5,7 +5,7 @@ import { configureSpec } from '../../launching/configured-spec.ts';
 import { loadHost } from '../../launching/load-host.ts';
 import type { Judge } from '../../launching/stored-state-judge.ts';
 import type { Terminal } from '../../terminal.ts';
-import type { StateArguments } from './index.ts';
+import type { StateArguments } from './arguments.ts';
 
 /** Loads the program that `--spec` is to try. Throws InputProblem. */
 export async function loadCandidate(

@@ -1,6 +1,5 @@
 import type { Argv, ArgumentsCamelCase } from 'yargs';
 import { instanceStatuses } from '../../../runtime/node/instances/table.ts';
-import type { InstanceStatus } from '../../../runtime/node/instances/table.ts';
 import type { Command } from '../../command.ts';
 import { InputProblem, UsageError } from '../../failures.ts';
 import {
@@ -11,28 +10,12 @@ import {
   withExamples,
   withModulePath,
 } from '../../options.ts';
-import type { ModulePathArgument } from '../../options.ts';
 import { withoutProtection } from '../../protected-arguments.ts';
 import { loadStorageTools } from '../../storage/load.ts';
 import type { ExitCode, Terminal } from '../../terminal.ts';
+import type { StateArguments } from './arguments.ts';
 import { loadCandidate } from './candidate.ts';
 
-export interface StateArguments extends ModulePathArgument {
-  readonly source: string;
-  readonly id: string | undefined;
-  readonly name: string | undefined;
-  readonly status: InstanceStatus | undefined;
-  readonly label: string | undefined;
-  readonly after: string | undefined;
-  readonly limit: number | undefined;
-  readonly schema: string | undefined;
-  readonly count: boolean;
-  readonly json: boolean;
-  readonly spec: string | undefined;
-  readonly module: string | undefined;
-  readonly const: string[];
-  readonly archetype: string | undefined;
-}
 
 /** `mpcal-ts state SOURCE [ID]` prints the instances, durable archetypes and persistent variables of a storage. */
 export const stateCommand: Command<StateArguments> = {

@@ -7,7 +7,7 @@ import { exitCode } from '../../terminal.ts';
 import type { ExitCode, Terminal } from '../../terminal.ts';
 import { countsText, detailFormat, jsonFormat, printable, tableFormat } from './formats.ts';
 import type { Variables } from './formats.ts';
-import type { StateArguments } from './index.ts';
+import type { StateArguments } from './arguments.ts';
 import type { Group, Item } from './items.ts';
 import { openSource } from './sources.ts';
 import type { Source } from './sources.ts';

@@ -7,7 +7,7 @@ import { storedVariables } from '../../../runtime/resources/durable/stored-varia
 import type { StoredVariable } from '../../../runtime/resources/durable/stored-variables.ts';
 import { withoutPasswords } from '../../failures.ts';
 import { isDatabaseUrl, requireDataDirectory } from '../../storage/places.ts';
-import type { StateArguments } from './index.ts';
+import type { StateArguments } from './arguments.ts';
 import { archetypeGroups, instanceGroup } from './items.ts';
 import type { Group } from './items.ts';
 

@@ -14,7 +14,7 @@ import { readSpec } from '../../../checking/spec-files.ts';
 import { InputProblem } from '../../../failures.ts';
 import { isFolder, writeAtomically, writing } from '../../../files.ts';
 import type { Terminal } from '../../../terminal.ts';
-import type { CheckRequest } from '../run-check.ts';
+import type { CheckRequest } from '../request.ts';
 import { readableConfig } from './constants.ts';
 
 export interface TlcInput {

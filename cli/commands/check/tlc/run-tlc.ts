@@ -9,7 +9,7 @@ import type { StopCause, Stopper } from '../../../checking/stopper.ts';
 import { InputProblem } from '../../../failures.ts';
 import { readTextIfThere, writing } from '../../../files.ts';
 import type { Terminal } from '../../../terminal.ts';
-import type { CheckRequest } from '../run-check.ts';
+import type { CheckRequest } from '../request.ts';
 import { refuseWhatDistributedTlcSkips, runDistributed } from './distributed.ts';
 import { writeTlcInput } from './input.ts';
 import { Javas } from './java.ts';
