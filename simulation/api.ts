@@ -71,3 +71,16 @@ export interface PartitionOptions extends FaultOptions {
   /** Traffic from the second group to the first still passes. */
   readonly oneWay?: boolean;
 }
+
+/** The record of one seed. The same seed gives the same record, byte for byte. */
+export interface SimulatedRun {
+  readonly seed: number;
+  /** The faults, one per line. */
+  readonly schedule: readonly string[];
+  /** The output and the warnings of the nodes. */
+  readonly output: readonly string[];
+  /** The recording of each archetype, by file name. */
+  readonly logs: Readonly<Record<string, string>>;
+  readonly sections: number;
+  readonly milliseconds: number;
+}

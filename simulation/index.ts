@@ -13,7 +13,7 @@ export { simulate } from './simulate.ts';
 export type { SimulatedNode, World } from './api.ts';
 export type { FaultKind } from './faults.ts';
 export type { SimulationOptions } from './options.ts';
-export type { SimulatedRun } from './run.ts';
+export type { SimulatedRun } from './api.ts';
 export type { SimulationSummary } from './summary.ts';
 export { SimulationError, SimulationFailure } from './errors.ts';
 export { History } from './linearizability.ts';

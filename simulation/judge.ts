@@ -11,7 +11,8 @@ import { loadValidation, optionsFor } from '../checker/internals.ts';
 import { findingNotes, findingText } from '../runtime/kernel/assumptions/findings.ts';
 import type { Problem } from './errors.ts';
 import type { SimulationOptions } from './options.ts';
-import type { Outcome, SimulatedRun } from './run.ts';
+import type { Outcome } from './run.ts';
+import type { SimulatedRun } from './api.ts';
 
 const setBackNote = 'Assumed: the time of the macro Clock goes back where a fault has set a clock back.';
 

@@ -5,14 +5,14 @@ import type { MPCalContext } from '../runtime/kernel/index.ts';
 import { closed, numberFault } from '../runtime/option-faults.ts';
 import type { Rules } from '../runtime/option-faults.ts';
 import { seededRandom } from '../runtime/testing/seeded-random.ts';
-import type { CrashOptions, NodeFaultOptions, SimulatedNode } from './api.ts';
+import type { CrashOptions, FaultOptions, NodeFaultOptions, SimulatedNode } from './api.ts';
 import { SimulatedDisk } from './disk.ts';
 import { checkOptions, refuse, refuseUnknown, SimulationError } from './errors.ts';
 import { drawBetween, timeText } from './faults.ts';
 import type { FaultKind } from './faults.ts';
 import { randomOf } from './plan.ts';
 import { SimulatedProcess } from './process.ts';
-import type { Run } from './run.ts';
+import type { ProcessMachine, SharedRun } from './process.ts';
 import { isLabel } from './summary.ts';
 import { runAs } from './tenant.ts';
 
@@ -52,6 +52,13 @@ const nodeFaults: Record<
   },
 };
 
+/** Beyond what its processes use, a machine needs these parts of its `Run` to draw the details of a fault. */
+interface MachineRun extends SharedRun {
+  readonly seed: number;
+  readonly scripted: () => number;
+  durationOf(options: FaultOptions, random: () => number): number;
+}
+
 /** A crash that waits for a label. */
 interface Trap {
   readonly label: string;
@@ -61,7 +68,7 @@ interface Trap {
 }
 
 /** A machine with a disk. It runs one process at a time, and restarts it as a supervisor would. */
-export class Machine<Result = unknown> implements SimulatedNode<Result> {
+export class Machine<Result = unknown> implements SimulatedNode<Result>, ProcessMachine {
   readonly name: string;
   readonly disk: SimulatedDisk;
   /** Each machine has its own, so that a fault elsewhere changes its timing as little as possible. */
@@ -70,7 +77,7 @@ export class Machine<Result = unknown> implements SimulatedNode<Result> {
   readonly chance: Random;
   /** The random faults that may hit it. */
   readonly exposure: readonly FaultKind[];
-  private readonly run: Run;
+  private readonly run: MachineRun;
   private readonly host: () => Result | PromiseLike<Result>;
   private process: SimulatedProcess | undefined = undefined;
   /** The process before the last crash. */
@@ -79,7 +86,7 @@ export class Machine<Result = unknown> implements SimulatedNode<Result> {
   private readonly armed = new Set<Trap>();
 
   constructor(
-    run: Run,
+    run: MachineRun,
     name: string,
     host: () => Result | PromiseLike<Result>,
     exposure: readonly FaultKind[],
@@ -253,7 +260,7 @@ export class Machine<Result = unknown> implements SimulatedNode<Result> {
 
   private boot(): void {
     if (this.process !== undefined || this.run.faults.has('crash', this.name)) return;
-    const process = new SimulatedProcess(this as Machine, this.run);
+    const process = new SimulatedProcess(this, this.run);
     this.process = process;
     this.former?.tasks.abandon();
     const onStart = (result: Result): void => {

@@ -4,7 +4,7 @@ import type { Rules } from '../runtime/option-faults.ts';
 import { checkOptions, refuse, refuseUnknown } from './errors.ts';
 import { allFaults, machineFaults, usualFaults } from './faults.ts';
 import type { FaultKind } from './faults.ts';
-import type { SimulatedRun } from './run.ts';
+import type { SimulatedRun } from './api.ts';
 
 /** These go to the validator. */
 type ValidationName = 'config' | 'constants' | 'assumptions' | 'ids' | 'maxAttempts';

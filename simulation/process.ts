@@ -4,17 +4,47 @@ import { Scheduler } from '../runtime/kernel/index.ts';
 import type { Environment, MPCalContext, Timer } from '../runtime/kernel/index.ts';
 import type { Transport } from '../runtime/net/index.ts';
 import { epochMilliseconds, ProcessClock } from './clocks.ts';
-import type { DiskUser } from './disk.ts';
+import type { DiskUser, SimulatedDisk } from './disk.ts';
 import { SimulationError } from './errors.ts';
-import type { Machine } from './machine.ts';
-import type { Host } from './network.ts';
-import type { Run } from './run.ts';
+import type { Problem } from './errors.ts';
+import type { Faults } from './faults.ts';
+import type { LongWaits } from './long-waits.ts';
+import type { Host, SimulatedNetwork } from './network.ts';
+import type { Recordings } from './recordings.ts';
 import { TaskFaults } from './task-faults.ts';
 import { currentTenant, runAs } from './tenant.ts';
 import type { Tenant } from './tenant.ts';
+import type { VirtualTime } from './virtual-time.ts';
 
 /** The chance that a section waits a moment. This varies the order of sections, and lets time pass in a busy loop. */
 const hesitationChance = 0.25;
+
+/** The part of a `Machine` that its processes use. It outlives their crashes. */
+export interface ProcessMachine {
+  readonly name: string;
+  readonly disk: SimulatedDisk;
+  readonly random: () => number;
+  readonly chance: () => number;
+  traps(context: MPCalContext): boolean;
+  failed(error: unknown): void;
+}
+
+/** The part of a `Run` that all its processes share, and through which they report to it. `Run` documents the members. */
+export interface SharedRun {
+  readonly time: VirtualTime;
+  readonly network: SimulatedNetwork;
+  readonly faults: Faults;
+  readonly longWaits: LongWaits;
+  readonly recordings: Recordings;
+  readonly scenario: ProcessMachine;
+  readonly outside: SimulatedProcess;
+  readonly databases: Map<string, ProcessMachine>;
+  readonly doubts: Finding[];
+  isSetBack: boolean;
+  beginJob(): () => void;
+  fail(problem: Problem): void;
+  note(text: string): void;
+}
 
 /** One life of a machine's program, from its start to its crash. All its events pass through `dispatch`. */
 export class SimulatedProcess implements Host, Tenant, DiskUser {
@@ -30,14 +60,14 @@ export class SimulatedProcess implements Host, Tenant, DiskUser {
   hasDiskFailed = false;
   /** Set when the host function has resolved. */
   started: { readonly result: unknown } | undefined = undefined;
-  private readonly machine: Machine;
-  private readonly run: Run;
+  private readonly machine: ProcessMachine;
+  private readonly run: SharedRun;
   /** The events that came during a pause. */
   private readonly held = new Deque<() => void>();
   private readonly jumpListeners: (() => void)[] = [];
   private readonly callers = new Set<(error: Error) => void>();
 
-  constructor(machine: Machine, run: Run) {
+  constructor(machine: ProcessMachine, run: SharedRun) {
     const { name } = machine;
     const { time, recordings } = run;
     let scheduler: Scheduler | undefined;

@@ -1,6 +1,6 @@
 import type { Finding } from '../runtime/kernel/assumptions/findings.ts';
 import { closed, numberFault } from '../runtime/option-faults.ts';
-import type { FaultOptions, PartitionOptions, SimulatedNode, StartOptions, World } from './api.ts';
+import type { FaultOptions, PartitionOptions, SimulatedNode, StartOptions, World, SimulatedRun } from './api.ts';
 import { checkOptions, refuse, refuseUnknown } from './errors.ts';
 import type { Problem } from './errors.ts';
 import { allFaults, drawBetween, Faults, timedLine, timeText } from './faults.ts';
@@ -8,7 +8,9 @@ import { LongWaits } from './long-waits.ts';
 import { Machine } from './machine.ts';
 import { SimulatedNetwork } from './network.ts';
 import type { Settings } from './options.ts';
-import { isExposed, randomOf, strike } from './plan.ts';
+import { randomOf } from './plan.ts';
+import type { ProcessMachine, SharedRun } from './process.ts';
+import { isExposed, strike } from './strike.ts';
 import type { PlannedFault } from './plan.ts';
 import { SimulatedProcess } from './process.ts';
 import { nextTurn } from './promises.ts';
@@ -18,18 +20,6 @@ import type { Sightings } from './summary.ts';
 import { currentTenant } from './tenant.ts';
 import { VirtualTime } from './virtual-time.ts';
 
-/** The record of one seed. The same seed gives the same record, byte for byte. */
-export interface SimulatedRun {
-  readonly seed: number;
-  /** The faults, one per line. */
-  readonly schedule: readonly string[];
-  /** The output and the warnings of the nodes. */
-  readonly output: readonly string[];
-  /** The recording of each archetype, by file name. */
-  readonly logs: Readonly<Record<string, string>>;
-  readonly sections: number;
-  readonly milliseconds: number;
-}
 
 export interface Outcome extends SimulatedRun {
   readonly problem: Problem | undefined;
@@ -49,7 +39,7 @@ export type Scenario = (world: World) => unknown;
 const stepsPerTurn = 4096;
 
 /** One run of a scenario. It takes one event at a time, and lets all promises settle before the next. */
-export class Run {
+export class Run implements SharedRun {
   readonly time = new VirtualTime();
   readonly seed: number;
   /** Fills in the faults of the scenario. */
@@ -65,7 +55,7 @@ export class Run {
   /** Runs the late calls of tasks, out of the reach of any fault. */
   readonly outside: SimulatedProcess;
   /** The machine whose disk stands for each database. */
-  readonly databases = new Map<string, Machine>();
+  readonly databases = new Map<string, ProcessMachine>();
   /** See `Outcome`. */
   isSetBack = false;
   readonly doubts: Finding[] = [];

@@ -1,20 +1,33 @@
 /** Makes the calls of tasks fail, hang and land late. Without such a fault, a call runs and draws nothing from the seed. */
 import type { SimulatedCall } from '../runtime/kernel/environment.ts';
 import { drawBetween } from './faults.ts';
-import type { Fault } from './faults.ts';
-import type { SimulatedProcess } from './process.ts';
-import type { Run } from './run.ts';
+import type { Fault, Faults } from './faults.ts';
+import type { VirtualTime } from './virtual-time.ts';
+
+/** A process that calls tasks. */
+interface Caller {
+  readonly name: string;
+  after(delayMilliseconds: number, action: () => void): void;
+}
+
+/** The part of a run that the faults of tasks use. */
+interface TaskRun {
+  readonly time: VirtualTime;
+  readonly faults: Faults;
+  /** Runs the late calls, out of the reach of any fault. */
+  readonly outside: Caller;
+}
 
 /** The faults of the tasks of one process. */
 export class TaskFaults {
   /** A call hangs that nothing will ever end. */
   hasEndlessCall = false;
-  private readonly process: SimulatedProcess;
-  private readonly run: Run;
+  private readonly process: Caller;
+  private readonly run: TaskRun;
   /** The calls that are held up, each by the function that lets it land. */
   private readonly held = new Map<() => void, SimulatedCall<unknown>>();
 
-  constructor(process: SimulatedProcess, run: Run) {
+  constructor(process: Caller, run: TaskRun) {
     this.process = process;
     this.run = run;
   }

@@ -11,7 +11,7 @@ export const simulationMutants: readonly CodeMutant[] = [
   {
     name: 'fault-hits-finished-node',
     promise: 'Random faults spare a node whose work is done.',
-    file: 'simulation/plan.ts',
+    file: 'simulation/strike.ts',
     edit: ['machine.isRunning && ', ''],
     caughtBy: [['simulation/faults.test.ts', 'spare a node whose work is done']],
   },
