@@ -1,5 +1,6 @@
 import { createHook } from 'node:async_hooks';
 import { simulated } from '../runtime/simulated.ts';
+import { setSimulatedRandom } from '../runtime/tla/hooks.ts';
 import { SimulationError } from './errors.ts';
 import { noticeEscape, watchOpenHandles } from './escapes.ts';
 import { guardListeners } from './listeners.ts';
@@ -76,6 +77,7 @@ function enter(): void {
       'simulate cannot follow promises here, because createHook of node:async_hooks does not report them, as in Bun and Deno. Run this test with Node.',
     );
   simulated.find = currentTenant;
+  setSimulatedRandom(() => currentTenant()?.environment.random);
   for (const install of [guardPromises, guardListeners, simulateClocks, simulateChance, watchOpenHandles])
     install(patches);
   patches.replace(globalThis, 'queueMicrotask', (tenant, [callback], real) =>
@@ -88,6 +90,7 @@ function leave(): void {
   const { process } = mainRealm();
   patches.undo();
   simulated.find = undefined;
+  setSimulatedRandom(undefined);
   watcher.disable();
   forgetTenants();
   process.off('unhandledRejection', onRejection);

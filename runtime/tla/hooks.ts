@@ -1,4 +1,3 @@
-import { simulated } from '../simulated.ts';
 import { printed } from './printed.ts';
 import type { Site } from './site.ts';
 import type { Value } from './value.ts';
@@ -61,6 +60,7 @@ let current = ofProcess;
 let warningHook: ((message: string, at?: Site) => void) | undefined;
 let isWarningWanted: ((at?: Site) => boolean) | undefined;
 let programListener: WarningListener | undefined;
+let findSimulatedRandom: (() => (() => number) | undefined) | undefined;
 
 /** Hears the warnings of a running program, unless the host has set a hook. Building a message may be slow. */
 export interface WarningListener {
@@ -101,6 +101,11 @@ export function setOutputHook(hook: ((line: string) => void) | undefined): void 
 /** Numbers in [0, 1), for RandomElement; Math.random by default. */
 export function setRandomSource(source: (() => number) | undefined): void {
   ofProcess.hooks.random = source;
+}
+
+/** While a simulation runs, `find` gives the random source of the simulated process whose code is running, if any. */
+export function setSimulatedRandom(find: typeof findSimulatedRandom): void {
+  findSimulatedRandom = find;
 }
 
 /** Supplies TLCGet's values for names such as "distinct". The source returns undefined for unknown names. */
@@ -171,5 +176,5 @@ export function printValue(v: Value): void {
 }
 
 export function random(): number {
-  return (hook('random') ?? simulated.find?.()?.environment.random ?? Math.random)();
+  return (hook('random') ?? findSimulatedRandom?.() ?? Math.random)();
 }
