@@ -5,13 +5,13 @@ import { reasonOf } from '../runtime/kernel/errors.ts';
 import { SimulationFailure } from './errors.ts';
 import type { Problem } from './errors.ts';
 import type { Judge, Verdict } from './judge.ts';
-import type { Outcome } from './run.ts';
+import type { RunResult } from './run.ts';
 
 const mostOutputLines = 8;
 
 export interface Finding {
   /** The run with the fewest faults that still fails. */
-  readonly run: Outcome;
+  readonly run: RunResult;
   readonly problem: Problem;
   /** The number of faults before shortening. */
   readonly faultCount: number;
@@ -52,7 +52,7 @@ export function failureOf(
 }
 
 /** The validator often finds the cause of another failure. Its own errors must not hide that failure. */
-function verdictOn(run: Outcome, judge: Judge): Verdict {
+function verdictOn(run: RunResult, judge: Judge): Verdict {
   try {
     const verdict = judge.verdictOn(run);
     // The validator rejects every run in which an archetype fails, so that would only repeat the failure.
@@ -64,7 +64,7 @@ function verdictOn(run: Outcome, judge: Judge): Verdict {
   }
 }
 
-function writeFolder(directory: string, { seed, logs }: Outcome, html: string): string {
+function writeFolder(directory: string, { seed, logs }: RunResult, html: string): string {
   mkdirSync(directory, { recursive: true });
   const folder = mkdtempSync(resolve(directory, `mpcal-seed-${seed}-`));
   for (const [name, text] of Object.entries({ ...logs, 'run.html': html }))

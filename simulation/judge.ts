@@ -11,7 +11,7 @@ import { loadValidation, optionsFor } from '../checker/internals.ts';
 import { findingNotes, findingText } from '../runtime/kernel/assumptions/findings.ts';
 import type { Problem } from './errors.ts';
 import type { SimulationOptions } from './options.ts';
-import type { Outcome } from './run.ts';
+import type { RunResult } from './run.ts';
 import type { SimulatedRun } from './api.ts';
 
 const setBackNote = 'Assumed: the time of the macro Clock goes back where a fault has set a clock back.';
@@ -37,7 +37,7 @@ export class Judge {
   }
 
   /** Throws SpecProblem if the spec does not compile. */
-  verdictOn(run: Outcome): Verdict {
+  verdictOn(run: RunResult): Verdict {
     try {
       const { sections, isSetBack } = run;
       const report =
@@ -67,7 +67,7 @@ export class Judge {
 }
 
 /** Without a spec, the compiled modules still know what the check assumed. */
-function verdictOfNodes({ doubts }: Outcome): Verdict {
+function verdictOfNodes({ doubts }: RunResult): Verdict {
   const broken = doubts.find(({ status }) => status === 'broken');
   if (broken === undefined) return { notes: findingNotes(doubts) };
   return { problem: { code: 'SPEC_VIOLATED', message: findingText(broken) }, notes: [] };

@@ -21,7 +21,8 @@ import { currentTenant } from './tenant.ts';
 import { VirtualTime } from './virtual-time.ts';
 
 
-export interface Outcome extends SimulatedRun {
+/** The record of a run, with the further facts that judging and shortening it need. */
+export interface RunResult extends SimulatedRun {
   readonly problem: Problem | undefined;
   /** The planned faults that struck before the run ended. */
   readonly plan: readonly PlannedFault[];
@@ -56,7 +57,7 @@ export class Run implements SharedRun {
   readonly outside: SimulatedProcess;
   /** The machine whose disk stands for each database. */
   readonly databases = new Map<string, ProcessMachine>();
-  /** See `Outcome`. */
+  /** See `RunResult`. */
   isSetBack = false;
   readonly doubts: Finding[] = [];
   private readonly settings: Settings;
@@ -97,7 +98,7 @@ export class Run implements SharedRun {
   }
 
   /** Runs until the scenario ends or fails. Must be called inside `inSandbox`. */
-  async execute(): Promise<Outcome> {
+  async execute(): Promise<RunResult> {
     const { time, faults, recordings, seed } = this;
     const { progressMilliseconds, maxSteps, allowsLongWaits } = this.settings;
     let steps = 0;

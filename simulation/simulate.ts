@@ -8,7 +8,7 @@ import type { Settings, SimulationOptions } from './options.ts';
 import { planOf } from './plan.ts';
 import type { PlannedFault } from './plan.ts';
 import { Run } from './run.ts';
-import type { Outcome, Scenario } from './run.ts';
+import type { RunResult, Scenario } from './run.ts';
 import { inSandbox } from './sandbox.ts';
 import { Tally } from './summary.ts';
 import type { SimulationSummary } from './summary.ts';
@@ -80,7 +80,7 @@ class Campaign {
   }
 
   /** Rejects with a SimulationFailure unless the run passes. */
-  private async pass(seed: number, plan: readonly PlannedFault[], isRepeated: boolean): Promise<Outcome> {
+  private async pass(seed: number, plan: readonly PlannedFault[], isRepeated: boolean): Promise<RunResult> {
     const run = await this.execute(seed, plan);
     const { problem: found, notes } =
       run.problem === undefined ? this.judge.verdictOn(run) : { problem: run.problem, notes: [] };
@@ -95,7 +95,7 @@ class Campaign {
     throw failureOf(shortest, this.judge, this.settings.directory);
   }
 
-  private execute(seed: number, plan: readonly PlannedFault[]): Promise<Outcome> {
+  private execute(seed: number, plan: readonly PlannedFault[]): Promise<RunResult> {
     return new Run(this.scenario, this.settings, seed, plan).execute();
   }
 
@@ -119,7 +119,7 @@ class Campaign {
 }
 
 /** Compares two runs of one seed. */
-function differenceOf(first: Outcome, second: Outcome, found: Problem | undefined): Problem | undefined {
+function differenceOf(first: RunResult, second: RunResult, found: Problem | undefined): Problem | undefined {
   const [one, other] = [first, second].map(({ logs, schedule, problem, milliseconds }) =>
     [...Object.values(logs), ...schedule, `${problem?.code ?? 'the end'} at ${milliseconds} ms`].join('\n'),
   ) as [string, string];

@@ -1,4 +1,4 @@
-import type { Outcome, Position, SpecState, Transition, TransitionGraph } from './graph.ts';
+import type { TargetState, Position, SpecState, Transition, TransitionGraph } from './graph.ts';
 import type { FieldDifference } from './observation.ts';
 import { Observer } from './observation.ts';
 import { dataOfAll } from './plain-data.ts';
@@ -93,7 +93,7 @@ export class Driver<Program> {
     return { start, steps, position, failure };
   };
 
-  private async positionAmong(outcomes: readonly Outcome[], program: Program): Promise<Position> {
+  private async positionAmong(outcomes: readonly TargetState[], program: Program): Promise<Position> {
     const observation = await this.call('observe', () => this.code.observe(program));
     const found = this.observer.compare(observation, outcomes);
     const fitting = outcomes.filter((_, index) => found[index]?.length === 0);

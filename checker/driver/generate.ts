@@ -1,7 +1,7 @@
 import { itfWith, toItf, traceOf, uniformWriters, withTextMeta } from '../trace/index.ts';
 import { Coverage } from './coverage.ts';
 import type { Run } from './driver.ts';
-import type { Outcome, SpecState, Transition, TransitionGraph } from './graph.ts';
+import type { TargetState, SpecState, Transition, TransitionGraph } from './graph.ts';
 import { dataOfAll } from './plain-data.ts';
 import type { PathOptions } from './plans.ts';
 import { plansFor } from './plans.ts';
@@ -34,7 +34,7 @@ export function generatePaths(
 
 /** Yields the text of each path as a step log. */
 export function* stepLogFiles(graph: TransitionGraph, paths: readonly GeneratedPath[]): Generator<string> {
-  const vars = (state: Outcome): unknown => dataOfAll(graph.variablesIn(state), 'json');
+  const vars = (state: TargetState): unknown => dataOfAll(graph.variablesIn(state), 'json');
   for (const { start, moves } of paths) {
     const lines = moves.map((move) => ({
       action: move.call.action,
@@ -66,7 +66,7 @@ export function* itfFiles(
 ): Generator<string> {
   const { model } = graph;
   const allMoves = paths.flatMap(({ moves }) => moves);
-  const allStates = new Set<Outcome>([...paths.map(({ start }) => start), ...allMoves.map(targetOf)]);
+  const allStates = new Set<TargetState>([...paths.map(({ start }) => start), ...allMoves.map(targetOf)]);
   const variables = isUniform
     ? uniformWriters([...allStates].map((state) => graph.variablesIn(state)))
     : undefined;
@@ -110,8 +110,8 @@ function modelValuesAsStrings(_key: string, json: unknown): unknown {
   return typeof text === 'string' && /^\w+$/.test(text) ? text : json;
 }
 
-function targetOf({ outcomes }: Transition): Outcome {
-  return outcomes[0] as Outcome;
+function targetOf({ outcomes }: Transition): TargetState {
+  return outcomes[0] as TargetState;
 }
 
 /** Tells a test that a correct program may reach another state. */

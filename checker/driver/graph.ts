@@ -9,14 +9,14 @@ import { placeOf, placeText } from '../trace/index.ts';
 import type { Actions, Call } from './actions.ts';
 
 /** A state that a transition may lead to. */
-export interface Outcome {
+export interface TargetState {
   readonly values: SlotValues;
   /** False if a constraint cuts the state or the step off. Paths end there. */
   readonly isInside: boolean;
 }
 
 /** Compared by identity. */
-export interface SpecState extends Outcome {
+export interface SpecState extends TargetState {
   readonly id: number;
 }
 
@@ -27,7 +27,7 @@ export interface Transition {
   readonly call: Call;
   /** An index into `Model.steps`. */
   readonly step: number;
-  readonly outcomes: readonly Outcome[];
+  readonly outcomes: readonly TargetState[];
   /** The number of outcomes that the spec allows, even if they were split. */
   readonly alternatives: number;
 }
@@ -83,14 +83,14 @@ export class TransitionGraph {
       );
   }
 
-  stateOf({ values, isInside }: Outcome): SpecState {
+  stateOf({ values, isInside }: TargetState): SpecState {
     const key = TlaTuple.of([isInside, ...values]);
     let state = this.states.get(key);
     if (state === undefined) this.states.set(key, (state = { values, isInside, id: this.stateCount++ }));
     return state;
   }
 
-  positionOf(outcomes: readonly Outcome[]): Position {
+  positionOf(outcomes: readonly TargetState[]): Position {
     const states = [...new Set(outcomes.map((one) => this.stateOf(one)))].sort((a, b) => a.id - b.id);
     const key = states.map(({ id }) => id).join();
     if (!this.positions.has(key)) this.positions.set(key, states);
@@ -140,7 +140,7 @@ export class TransitionGraph {
       );
   }
 
-  variablesIn({ values }: Outcome): ReadonlyMap<string, Value> {
+  variablesIn({ values }: TargetState): ReadonlyMap<string, Value> {
     return new Map(this.model.variables.map((name) => [name, this.values.reader(name)(values)]));
   }
 

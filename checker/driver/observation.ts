@@ -7,7 +7,7 @@ import { LogProblem, elementAt, entryFor, keyText, matchesJson, pathOf } from '.
 import { CheckerError } from '../errors.ts';
 import type { SlotValues } from '../model/internals.ts';
 import { argument, entriesOf } from '../trace/index.ts';
-import type { Outcome, TransitionGraph } from './graph.ts';
+import type { TargetState, TransitionGraph } from './graph.ts';
 import { dataOf } from './plain-data.ts';
 
 /** A part of a variable on which the spec and the program disagree. A side is undefined if it lacks that part. */
@@ -35,7 +35,7 @@ export class Observer {
   }
 
   /** The differences from each outcome. Throws CheckerError unless the observation names variables. */
-  compare(observation: unknown, outcomes: readonly Outcome[]): readonly (readonly FieldDifference[])[] {
+  compare(observation: unknown, outcomes: readonly TargetState[]): readonly (readonly FieldDifference[])[] {
     const { variables } = this.graph.model;
     if (!isPlainObject(observation) || Object.keys(observation).length === 0)
       throw invalid(

@@ -1,10 +1,10 @@
 import { diagnosticsToJson, renderDiagnostics, renderExcerpt } from '../../compiler/internals.ts';
 import { toTlaString } from '../../runtime/tla/index.ts';
 import type { Terminal } from '../terminal.ts';
-import type { Outcome } from './session.ts';
+import type { EvaluationResult } from './session.ts';
 
 /** Prints a value in TLC's notation, or an error with a code frame. */
-export function renderOutcome(outcome: Outcome, terminal: Terminal): void {
+export function renderOutcome(outcome: EvaluationResult, terminal: Terminal): void {
   const { color } = terminal;
   if (outcome.kind === 'value') {
     terminal.out(`${toTlaString(outcome.value)}\n`);
@@ -37,7 +37,7 @@ export interface JsonOutcome {
   readonly diagnostics: readonly object[];
 }
 
-export function outcomeToJson(outcome: Outcome): JsonOutcome {
+export function outcomeToJson(outcome: EvaluationResult): JsonOutcome {
   const nothing = { value: null, failure: null, diagnostics: [] };
   if (outcome.kind === 'value') {
     return { ...nothing, value: toTlaString(outcome.value) };

@@ -4,7 +4,7 @@ import type { ModulePathArgument } from '../options.ts';
 import type { Terminal } from '../terminal.ts';
 import { readConstants } from './constants.ts';
 import { ExpressionSession } from './session.ts';
-import type { Outcome } from './session.ts';
+import type { EvaluationResult } from './session.ts';
 
 export interface SessionArguments extends ModulePathArgument {
   readonly spec: string | undefined;
@@ -40,7 +40,7 @@ export function sessionOptions<T>(yargs: Argv<T>): Argv<T & SessionArguments> {
 export function openSession(
   args: ArgumentsCamelCase<SessionArguments>,
   terminal: Terminal,
-): { readonly session: ExpressionSession; readonly problems: Outcome | undefined } {
+): { readonly session: ExpressionSession; readonly problems: EvaluationResult | undefined } {
   const { constants, diagnostics } = readConstants(args.config, args.spec, terminal);
   const session = new ExpressionSession(
     { spec: args.spec, extends: args.extends, modulePath: args.modulePath, constants },

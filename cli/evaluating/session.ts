@@ -31,7 +31,7 @@ export interface SessionOptions {
   readonly constants: GivenConstants<Value>;
 }
 
-export type Outcome =
+export type EvaluationResult =
   | { readonly kind: 'value'; readonly value: Value }
   | { readonly kind: 'problems'; readonly diagnostics: readonly Diagnostic[] }
   | { readonly kind: 'failed'; readonly failure: Failure };
@@ -94,7 +94,7 @@ export class ExpressionSession {
     return this.remember(new Source(name, text));
   }
 
-  evaluate(source: Source): Outcome {
+  evaluate(source: Source): EvaluationResult {
     const compiled = compileExpression(source, this.scope(this.definitions));
     if (compiled.value === undefined) return { kind: 'problems', diagnostics: compiled.diagnostics };
     this.warnOnce(compiled.diagnostics);
@@ -176,7 +176,7 @@ export class ExpressionSession {
     );
   }
 
-  private attempt(compiled: ScopedExpression<Value>): Outcome {
+  private attempt(compiled: ScopedExpression<Value>): EvaluationResult {
     runtime.setOutputHook((line) => {
       this.terminal.out(`${line}\n`);
     });

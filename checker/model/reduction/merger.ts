@@ -3,7 +3,7 @@ import { RAN } from '../branches.ts';
 import type { ExecutableModel } from '../executable-model.ts';
 import type { MergeListener, State, SuccessorSink } from '../model.ts';
 import type { RowLayout, RowRunner } from '../rows/index.ts';
-import type { Outcome } from '../rows/observed-machine.ts';
+import type { RowChange } from '../rows/observed-machine.ts';
 import type { MutableRow, Row } from '../rows/row.ts';
 import type { Word } from '../words/word.ts';
 import { FALSE } from '../words/word.ts';
@@ -14,7 +14,7 @@ import type { Shortcut, Shortcuts } from './shortcuts.ts';
 const MOST_MERGED = 64;
 /** The shortcuts of all turns together are limited too, since each takes room on the stack. */
 const LONGEST_TRAIL = 512;
-const noChange: Outcome = { parts: [], words: [] };
+const noChange: RowChange = { parts: [], words: [] };
 
 /** The successor with this index among those of a step. Step -1 stands for the initial states. */
 export interface Move {
@@ -92,7 +92,7 @@ export class Merger {
     row: MutableRow,
     turn: number,
     process: number,
-    change: Outcome,
+    change: RowChange,
     junctions: Junction[] | undefined,
   ): void {
     const { undoing } = this;
@@ -131,7 +131,7 @@ export class Merger {
     for (let ordinal = 0; ordinal < outcomes.length; ordinal += 1) {
       this.onMerged?.(step, outcomes[ordinal]?.branches ?? RAN, row);
       this.trail.push({ step, ordinal });
-      this.proceed(row, turn, process, outcomes[ordinal] as Outcome, junctions);
+      this.proceed(row, turn, process, outcomes[ordinal] as RowChange, junctions);
       this.trail.pop();
     }
   }
@@ -165,7 +165,7 @@ export class Merger {
     return junction;
   }
 
-  private apply(row: MutableRow, { parts, words }: Outcome): void {
+  private apply(row: MutableRow, { parts, words }: RowChange): void {
     for (let index = 0; index < parts.length; index += 1) {
       const part = parts[index] as number;
       if (row[part] === words[index]) continue;

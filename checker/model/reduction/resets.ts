@@ -2,7 +2,7 @@ import type { ModelDeclaration, ModelVariable } from '../../../compiler/internal
 import { slotOf } from '../../../compiler/internals.ts';
 import type { ExecutableModel } from '../executable-model.ts';
 import type { ProcessPlace } from '../machine/machine.ts';
-import type { Outcome } from '../rows/observed-machine.ts';
+import type { RowChange } from '../rows/observed-machine.ts';
 import type { Row } from '../rows/row.ts';
 import type { Word } from '../words/word.ts';
 import { FALSE } from '../words/word.ts';
@@ -16,9 +16,9 @@ const MOST_REMEMBERED = 1 << 16;
 
 interface Reset {
   /** Sets the variables that no formula reads to FALSE. */
-  readonly unwatched: Outcome;
+  readonly unwatched: RowChange;
   /** Also gives the others their values of the first initial state, which the invariants accept. */
-  readonly all: Outcome;
+  readonly all: RowChange;
   /** Those of the others. */
   readonly slots: readonly number[];
 }
@@ -46,7 +46,7 @@ export class Resets {
   }
 
   /** `step` is negative if the process is done. */
-  at(process: number, step: number, row: Row): Outcome {
+  at(process: number, step: number, row: Row): RowChange {
     const { model } = this;
     const index = step < 0 ? model.steps.length + process : step;
     const reset = (this.resets[index] ??= this.resetAt(process, model.steps[step]?.label ?? 'Done'));
@@ -72,8 +72,8 @@ export class Resets {
     const bodies = [(layout.declarations[declaration] as ModelDeclaration).body, ...layout.procedures];
     const dead = bodies.flatMap((body) => this.plan.dead.get(body)?.get(label) ?? []);
     const isChecked = (variable: ModelVariable): boolean => this.plan.checked.has(variable);
-    const outcomeOf = (variables: readonly ModelVariable[]): Outcome => {
-      const outcome: Outcome = { parts: [], words: [] };
+    const outcomeOf = (variables: readonly ModelVariable[]): RowChange => {
+      const outcome: RowChange = { parts: [], words: [] };
       const put = (part: number, word: Word): void => {
         outcome.parts.push(part);
         outcome.words.push(word);

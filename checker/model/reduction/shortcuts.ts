@@ -4,7 +4,7 @@ import type { ModelStep } from '../model.ts';
 import { unlessStepFails } from '../model.ts';
 import { stepActivity } from '../profiler.ts';
 import { Decisions, UNKNOWN } from '../rows/decisions.ts';
-import type { Outcome } from '../rows/observed-machine.ts';
+import type { RowChange } from '../rows/observed-machine.ts';
 import type { MutableRow, Row } from '../rows/row.ts';
 import type { Word } from '../words/word.ts';
 import type { Accesses, MailboxUses } from './accesses.ts';
@@ -23,7 +23,7 @@ const MOST_TRIALS = 64;
 export interface Shortcut {
   readonly step: number;
   readonly process: number;
-  readonly outcomes: readonly Outcome[];
+  readonly outcomes: readonly RowChange[];
   readonly usesMailbox: boolean;
   /** True if it may be taken while a crash can still come. */
   readonly survivesCrashes: boolean;
@@ -42,7 +42,7 @@ interface Trial extends MailboxUses {
   /** The parts that it reads or assigns to, in order. */
   readonly parts: readonly number[];
   /** Without the writes that change nothing. */
-  readonly outcomes: readonly Outcome[];
+  readonly outcomes: readonly RowChange[];
 }
 
 export class Shortcuts {
@@ -93,8 +93,8 @@ export class Shortcuts {
   private tried(step: number, row: Row): Trial | undefined {
     const { model, accesses } = this.tools;
     const { machine, runner } = model.engine.trialObserver();
-    const outcomes: Outcome[] = [];
-    const keep = (outcome: Outcome): void =>
+    const outcomes: RowChange[] = [];
+    const keep = (outcome: RowChange): void =>
       void (outcomes.length <= MOST_OUTCOMES && outcomes.push(outcome));
     const { profiler } = model.parts;
     const outer = profiler?.call(stepActivity(step));
@@ -115,7 +115,7 @@ export class Shortcuts {
   }
 
   /** The parts that invariants read together with the changes. Undefined if a change must not be hidden. */
-  private watchedParts(step: number, outcomes: readonly Outcome[]): readonly number[] | undefined {
+  private watchedParts(step: number, outcomes: readonly RowChange[]): readonly number[] | undefined {
     const { model, visibility } = this.tools;
     const { label } = model.steps[step] as ModelStep;
     const found = outcomes.flatMap(({ parts, words }) =>
@@ -152,7 +152,7 @@ export class Shortcuts {
   }
 
   /** The successors are checked too, since a constraint may keep the full search from them. */
-  private mayHide(row: Row, outcomes: readonly Outcome[]): boolean {
+  private mayHide(row: Row, outcomes: readonly RowChange[]): boolean {
     const { model, visibility } = this.tools;
     const successors = outcomes.map(({ parts, words }) => {
       const next = row.slice() as MutableRow;
@@ -178,7 +178,7 @@ export class Shortcuts {
   }
 }
 
-function changesIn({ parts, words, branches }: Outcome, row: Row): Outcome {
+function changesIn({ parts, words, branches }: RowChange, row: Row): RowChange {
   const isChanged = (_: number, index: number): boolean => row[parts[index] as number] !== words[index];
   return { parts: parts.filter(isChanged), words: words.filter(isChanged), branches };
 }

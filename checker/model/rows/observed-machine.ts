@@ -19,7 +19,7 @@ interface PartList {
 }
 
 /** The parts that one successor changes. */
-export interface Outcome extends PartList {
+export interface RowChange extends PartList {
   readonly branches?: Branches | undefined;
 }
 /** The parts that code has read. Those of a second row are numbered from the size of a row on. */
@@ -108,8 +108,8 @@ export class ObservedMachine extends Machine {
   }
 
   /** The changes of a run that was not blocked. Evaluating their lazy parts may throw TlaEvaluationError. */
-  outcome(): Outcome {
-    const outcome: Outcome = { parts: [], words: [], branches: this.branches };
+  outcome(): RowChange {
+    const outcome: RowChange = { parts: [], words: [], branches: this.branches };
     const wordOf = (value: Value): Word => pack(this.rows.heap, this.settled(value));
     const put = (part: number, word: Word): void => {
       // A write can be dropped only if the footprint shows that it changes nothing.
@@ -136,7 +136,7 @@ export class ObservedMachine extends Machine {
   }
 
   /** The outcome of an action that assigned these values, by slot. */
-  outcomeOf(assigned: PartialState): Outcome {
+  outcomeOf(assigned: PartialState): RowChange {
     this.beginRun();
     assigned.forEach((value, slot) => {
       if (value !== undefined) this.writtenSlots.set(slot, value);

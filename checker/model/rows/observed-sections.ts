@@ -4,12 +4,12 @@ import { SectionRunner, failureOf } from '../machine/section-runner.ts';
 import type { ProcessPlace } from '../machine/machine.ts';
 import type { Program } from '../machine/program.ts';
 import type { WaitSettings } from '../machine/waits.ts';
-import type { ObservedMachine, Outcome } from './observed-machine.ts';
+import type { ObservedMachine, RowChange } from './observed-machine.ts';
 
 /** Takes steps on a machine that observes them. */
 export interface ObservedStepping {
   /** Visits the outcome of each combination of choices. Call the machine's `beginStep` first. Throws StepFailure. */
-  observe(step: number, visit: (outcome: Outcome) => void): void;
+  observe(step: number, visit: (outcome: RowChange) => void): void;
 }
 
 /** Runs sections on a machine that observes them. */
@@ -28,14 +28,14 @@ export class ObservedSections extends SectionRunner implements ObservedStepping 
     this.observed = machine;
   }
 
-  observe(step: number, visit: (outcome: Outcome) => void): void {
+  observe(step: number, visit: (outcome: RowChange) => void): void {
     const { observed, waits } = this;
     const { process, own } = this.parts(step);
     if (process === undefined || own === undefined) return;
     this.enter(process);
     observed.choices.reset();
     waits?.begin();
-    let outcome: Outcome | undefined;
+    let outcome: RowChange | undefined;
     do {
       observed.beginRun();
       outcome = undefined;

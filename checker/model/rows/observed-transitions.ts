@@ -2,7 +2,7 @@ import type { Program } from '../machine/program.ts';
 import { runTransition } from '../machine/transition-runner.ts';
 import type { TransitionInstance } from '../machine/transition-instances.ts';
 import type { ObservedStepping } from './observed-sections.ts';
-import type { ObservedMachine, Outcome } from './observed-machine.ts';
+import type { ObservedMachine, RowChange } from './observed-machine.ts';
 
 /** Runs transitions on a machine that observes them. */
 export class ObservedTransitions implements ObservedStepping {
@@ -16,7 +16,7 @@ export class ObservedTransitions implements ObservedStepping {
     this.instances = instances;
   }
 
-  observe(step: number, visit: (outcome: Outcome) => void): void {
+  observe(step: number, visit: (outcome: RowChange) => void): void {
     const { machine } = this;
     runTransition(machine, this.program, this.instances, step, ({ values }) => {
       visit(machine.outcomeOf(values));

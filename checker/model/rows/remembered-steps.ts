@@ -7,7 +7,7 @@ import { pack } from '../words/packing.ts';
 import type { Word } from '../words/word.ts';
 import { Decisions, UNKNOWN } from './decisions.ts';
 import { Inflater } from './inflater.ts';
-import type { ObservedMachine, Outcome } from './observed-machine.ts';
+import type { ObservedMachine, RowChange } from './observed-machine.ts';
 import type { ObservedStepping } from './observed-sections.ts';
 import type { RowLayout } from './row-layout.ts';
 import type { Row } from './row.ts';
@@ -40,7 +40,7 @@ export class RememberedSteps {
   /** By step. Observed code does not meet bounds, so such a step runs again if it is blocked. */
   private readonly mayMeetBound: readonly boolean[];
   /** Indexed by the answer of a diagram. The first is that of a blocked step. */
-  private readonly outcomes: (readonly Outcome[])[] = [[]];
+  private readonly outcomes: (readonly RowChange[])[] = [[]];
 
   constructor(rows: RowLayout, runner: Stepping, observation: StepObservation, out: Successors) {
     this.rows = rows;
@@ -67,8 +67,8 @@ export class RememberedSteps {
       return this.observe(step, row, policy);
     }
     policy.found();
-    const outcomes = this.outcomes[answer] as readonly Outcome[];
-    for (let index = 0; index < outcomes.length; index += 1) this.give(outcomes[index] as Outcome);
+    const outcomes = this.outcomes[answer] as readonly RowChange[];
+    for (let index = 0; index < outcomes.length; index += 1) this.give(outcomes[index] as RowChange);
     if (this.mayMeetBound[step] === true && isBlocked(outcomes)) this.finish(step, row);
   }
 
@@ -88,7 +88,7 @@ export class RememberedSteps {
     });
   }
 
-  private give({ parts, words, branches }: Outcome): void {
+  private give({ parts, words, branches }: RowChange): void {
     const { out } = this;
     for (let index = 0; index < parts.length; index += 1)
       out.put(parts[index] as number, words[index] as Word);
@@ -98,7 +98,7 @@ export class RememberedSteps {
   private observe(step: number, row: Row, policy: CachePolicy): void {
     const { machine, runner } = this.observation.observer();
     const { decisions } = this;
-    const outcomes: Outcome[] = [];
+    const outcomes: RowChange[] = [];
     this.observation.profiler?.countSlowCall();
     machine.beginStep(row);
     try {
@@ -122,6 +122,6 @@ export class RememberedSteps {
 }
 
 /** Waits come last. */
-function isBlocked([first]: readonly Outcome[]): boolean {
+function isBlocked([first]: readonly RowChange[]): boolean {
   return first === undefined || first.branches === DID_NOT_RUN;
 }

@@ -5,7 +5,7 @@ import { hasCode } from '../../../runtime/resources/errors.ts';
 import type { SimulatedNode, World } from '../../../simulation/index.ts';
 import { settingsOf } from '../../../simulation/options.ts';
 import { Run } from '../../../simulation/run.ts';
-import type { Outcome } from '../../../simulation/run.ts';
+import type { RunResult } from '../../../simulation/run.ts';
 import { inSandbox } from '../../../simulation/sandbox.ts';
 import type { Complaint } from '../oracles/complaint.ts';
 import { Examination } from '../oracles/examination.ts';
@@ -41,7 +41,7 @@ export class Trial {
   readonly complaints: Complaint[] = [];
   readonly system: System;
   readonly examination: Examination;
-  outcome!: Outcome;
+  outcome!: RunResult;
   outside!: Outside;
   calls: readonly Call[] = [];
   lags: readonly Lag[] = [];
