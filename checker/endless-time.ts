@@ -18,10 +18,11 @@ import type { ExploreOptions } from './explore.ts';
 import { withoutTimeIsUp } from './liveness/index.ts';
 import { EndlessClock } from './model/endless-clock.ts';
 import { ExecutableModel } from './model/executable-model.ts';
-import type { BuiltModel, Model, ModelStep, TemporalProperty } from './model/index.ts';
+import type { Model, ModelStep, TemporalProperty } from './model/index.ts';
 import { withResults } from './model/machine/parts-of-values.ts';
 import type { SlotValues } from './model/model.ts';
-import { slotsWith } from './report/assumed/index.ts';
+import { resourceSlotsOf } from './report/assumed/index.ts';
+import type { ResourceSlots } from './report/assumed/index.ts';
 import { note } from './report/notes.ts';
 import type { Note } from './report/notes.ts';
 import { effectOf, inSilence } from './report/outside-search.ts';
@@ -55,7 +56,8 @@ export async function endlessTimeNotes(
   // For a spec with effects, the note `skipped` says that no such search runs.
   if (temporal.length === 0 || !(model instanceof ExecutableModel) || effectOf(model) !== undefined)
     return [];
-  const clockSlots = slotsWith(model, 'Clock');
+  const slotsWith = resourceSlotsOf(model);
+  const clockSlots = slotsWith('Clock');
   if (clockSlots.length === 0) return [];
 
   const conjuncts = temporal.flatMap((property) =>
@@ -74,7 +76,7 @@ export async function endlessTimeNotes(
   if (finding.isLiveness && finding.path !== undefined)
     return [violationNote(finding, timedLoopOf(endless, clock, finding.path))];
 
-  const smaller = smallMailboxesOf(model);
+  const smaller = smallMailboxesOf(slotsWith);
   if (smaller !== undefined) {
     const finite = new EndlessClock(model, clockSlots, smaller).modelWith(properties);
     const searched = await searchWithinLimits(model, finite, first, options);
@@ -110,8 +112,8 @@ async function withoutNeedlessExcuses(
 }
 
 /** Returns a function that gives a capacity to each mailbox of a state that has none. Undefined if there are no mailboxes. */
-function smallMailboxesOf(model: BuiltModel): ((values: SlotValues) => SlotValues) | undefined {
-  const slots = [...slotsWith(model, 'TcpMailbox'), ...slotsWith(model, 'RelaxedMailbox')];
+function smallMailboxesOf(slotsWith: ResourceSlots): ((values: SlotValues) => SlotValues) | undefined {
+  const slots = [...slotsWith('TcpMailbox'), ...slotsWith('RelaxedMailbox')];
   if (slots.length === 0) return undefined;
   const capacity = makeRecordFromObject({ capacity: SMALL_CAPACITY });
   const small = (value: Value): Value =>

@@ -1,6 +1,6 @@
 import { resourceStates } from '../../../compiler/internals.ts';
 import type { Site, Value } from '../../../runtime/tla/index.ts';
-import { TlaEvaluationError, TlaRecord, TlaTuple, applyFunction, domain, elements, fail, fieldOf, isFunctionLike, makeRecordFromObject, makeSet, toTlaString } from '../../../runtime/tla/index.ts';
+import { TlaEvaluationError, TlaRecord, TlaTuple, applyFunction, domain, elements, fail, fieldOf, isFunctionLike, makeRecordFromObject, makeSet, sameValue, toTlaString } from '../../../runtime/tla/index.ts';
 import { isTimer } from '../plan/timer-uses.ts';
 import { staysUnsent } from './crash-history.ts';
 import type { NamedValue } from './explanation.ts';
@@ -320,6 +320,20 @@ export class MappedReference implements Reference {
   private nameAt(indices: readonly Value[]): string {
     return this.name + indices.map((value) => `[${toTlaString(value)}]`).join('');
   }
+}
+
+/** A mapped variable, or the element of it that `indices` select. */
+export interface MappedElement {
+  readonly reference: MappedReference;
+  readonly indices: readonly Value[];
+}
+
+/** True if the two are the same, or one lies inside the other, as `net[1]` lies inside `net`. */
+export function overlaps(one: MappedElement, other: MappedElement): boolean {
+  return (
+    one.reference.slot === other.reference.slot &&
+    one.indices.every((index, at) => sameValue(index, other.indices[at] ?? index))
+  );
 }
 
 /** True if `value` has the state of a built-in macro after `depth` indices: a record with `field`, or else a sequence. */

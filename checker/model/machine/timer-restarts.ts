@@ -9,19 +9,18 @@
  * So if a step can change something only after such a timer has expired, it gets a wait in which the timer expires and the
  * step does not notice. The next restart undoes that. The two form a loop that the search can see.
  */
-import { fieldOf, makeRecordFromObject, sameValue } from '../../../runtime/tla/index.ts';
+import { fieldOf, makeRecordFromObject } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { isTimer } from '../plan/timer-uses.ts';
 import type { Machine } from './machine.ts';
-import type { MappedReference } from './reference.ts';
+import type { MappedElement } from './reference.ts';
+import { overlaps } from './reference.ts';
 
 const expiredTimer = makeRecordFromObject({ expired: true });
 /** For a restart that happens only while a timer reads FALSE. That restart removes the further field. */
 const markedTimer = makeRecordFromObject({ expired: false, restarted: true });
 
-interface TimerAccess {
-  readonly reference: MappedReference;
-  readonly indices: readonly Value[];
+interface TimerAccess extends MappedElement {
   readonly fields: Readonly<Record<'kind' | 'value' | 'before', Value>>;
 }
 
@@ -66,7 +65,7 @@ export class TimerRestarts {
   private mayBeRestarted(timer: TimerAccess): boolean {
     return (
       this.sharedTimers.has(timer.reference.name) ||
-      this.restarts.some((restart) => isSameTimer(restart, timer))
+      this.restarts.some((restart) => overlaps(restart, timer))
     );
   }
 }
@@ -83,9 +82,3 @@ function isEarlyRead({ kind, value }: TimerAccess['fields']): boolean {
   return kind === 'read' && value === false;
 }
 
-function isSameTimer(one: TimerAccess, other: TimerAccess): boolean {
-  return (
-    one.reference.slot === other.reference.slot &&
-    one.indices.every((index, at) => sameValue(index, other.indices[at] ?? index))
-  );
-}

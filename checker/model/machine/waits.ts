@@ -16,8 +16,8 @@ import { Callers } from './callers.ts';
 import { clocksOf, laterClocks } from './clocks.ts';
 import { Detectors } from './detectors.ts';
 import type { Machine } from './machine.ts';
-import { MappedReference } from './reference.ts';
-import type { WaitRecorder } from './reference.ts';
+import { MappedReference, overlaps } from './reference.ts';
+import type { WaitRecorder, MappedElement } from './reference.ts';
 import type { Target } from './target.ts';
 import type { RunnerProcess } from './runner-process.ts';
 import { TimerRestarts } from './timer-restarts.ts';
@@ -36,9 +36,7 @@ export interface WaitSettings {
 }
 
 /** A read or write through a macro with `M_Refused`. */
-interface Access {
-  readonly reference: MappedReference;
-  readonly indices: readonly Value[];
+interface Access extends MappedElement {
   readonly fields: Readonly<Record<'kind' | 'value' | 'self' | 'before' | 'after', Value>>;
   /** The number of choices by its end. */
   readonly depth: number;
@@ -216,15 +214,10 @@ export class Waits implements WaitRecorder {
     fork.current = undefined;
   }
 
-  private accessesUpTo({ reference, indices }: Access): readonly Access[] {
+  private accessesUpTo(access: Access): readonly Access[] {
     return this.forks
       .map(({ current }) => current as Access)
-      .filter(
-        (other) =>
-          other.reference.slot === reference.slot &&
-          other.reference.macro === reference.macro &&
-          other.indices.every((index, at) => sameValue(index, indices[at] ?? index)),
-      );
+      .filter((other) => other.reference.macro === access.reference.macro && overlaps(other, access));
   }
 
   private waitsAfter(accesses: readonly Access[], process: RunnerProcess): Wait[] {

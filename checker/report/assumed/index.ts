@@ -65,13 +65,17 @@ export function unchangedTestNotes(model: BuiltModel): readonly Note[] {
   return program === undefined ? [] : clockEndNotes(program);
 }
 
-/** The slots of the variables that a program replaces with this resource. */
-export function slotsWith(
-  model: BuiltModel,
-  resource: NonNullable<ProgramParameter['model']>,
-): readonly number[] {
-  const names = (programOf(model)?.parametersWith(resource) ?? []).map(({ variable }) => variable.name);
-  return model.slots.flatMap(({ variable }, slot) => (names.includes(variable) ? slot : []));
+
+/** Gives the slots of the variables that a program replaces with a resource. */
+export type ResourceSlots = (resource: NonNullable<ProgramParameter['model']>) => readonly number[];
+
+/** All calls of the result share one analysis of the archetypes' arguments, which takes time for a large spec. */
+export function resourceSlotsOf(model: BuiltModel): ResourceSlots {
+  const program = programOf(model);
+  return (resource) => {
+    const names = (program?.parametersWith(resource) ?? []).map(({ variable }) => variable.name);
+    return model.slots.flatMap(({ variable }, slot) => (names.includes(variable) ? slot : []));
+  };
 }
 
 /** The notes for a counterexample, which may use a behaviour that the spec does not list. */
