@@ -23,8 +23,6 @@ export function startWorkers(texts: SpecTexts, workers: number): WorkerPool | un
   return workers < 2 || texts.surroundings !== undefined ? undefined : new WorkerPool(workers).spawn();
 }
 
-
-
 /**
  * Checks a spec: `expect((await check({ spec: 'locksvc.tla', config: 'MC.cfg' })).result).toBe('ok')`.
  * Throws SpecProblem if the spec or its configuration is invalid, LogProblem for a bad file of assumptions, and

@@ -6,7 +6,6 @@ import type { SpecTexts } from './prepared-model.ts';
 import type { NoteKind } from './report/notes.ts';
 import type { Checkpoint, Guard, SearchOptions, TimedProgress } from './search/index.ts';
 
-
 export interface CheckOptions {
   /** Breadth-first, the default, finds shortest counterexamples. */
   readonly order?: 'breadth-first' | 'depth-first';

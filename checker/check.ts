@@ -36,7 +36,6 @@ import type { TraceExpression } from './trace/index.ts';
 import { translationNotes } from './translation.ts';
 import { withoutNeedlessStrongFairness } from './weak-fairness.ts';
 
-
 export interface Checked {
   readonly report: CheckReport;
   /** Present with `keepGraph`, or if liveness checking needed it. */

@@ -12,7 +12,6 @@ import { readerRules } from './options.ts';
 import { warnOfSiblingOptions } from './sibling-options.ts';
 import type { ReadLogsOptions } from './validate-options.ts';
 
-
 /** A short line still costs the memory of an event. */
 const leastLineCost = 300;
 /** Validation reads the rest of a step log on demand, so it keeps only enough for a page. */

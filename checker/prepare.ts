@@ -17,8 +17,6 @@ import type { SpecFiles } from './prepare-deployment.ts';
 import { Inputs, UNOPTIMIZED } from './search/index.ts';
 import { withTranslationHints, withoutAlgorithm } from './translation.ts';
 
-
-
 const unoptimized = { packs: false, remembers: false, splits: false, skipsUntouched: false };
 
 /** Compiles a spec under its configuration. `value` is undefined if either has errors. */

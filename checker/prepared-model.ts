@@ -8,7 +8,6 @@ import type { SpecRecipe } from './parallel/index.ts';
 import type { DeploymentTexts } from './prepare-deployment.ts';
 import type { Inputs } from './search/index.ts';
 
-
 /** The source text of a spec and its configuration. */
 export interface SpecTexts {
   readonly source: Source;

@@ -23,7 +23,6 @@ import { runSlice, unguarded } from './search/index.ts';
 import { Simulation } from './simulate/index.ts';
 import type { SimulationOptions, SimulationOutcome } from './simulate/index.ts';
 
-
 /**
  * Runs random walks through a model. States are not stored, so the report counts visits rather than distinct states.
  * Finding no violation proves nothing, so the result is then `incomplete`.

@@ -2,7 +2,6 @@
 import type { FindModule, Source } from '../compiler/internals.ts';
 import type { LogReaderOptions, ValidationOptions } from './conformance/index.ts';
 
-
 export interface ReadLogsOptions extends LogReaderOptions {
   /**
    * Reads only this much of the logs, and the report says so. By default, step logs are read to their end, and

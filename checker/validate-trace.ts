@@ -25,8 +25,6 @@ import type { Assumptions, ConformanceReport, Log, ValidationOptions } from './c
 import { logSourcesIn, megabytesOfKeptSteps, readSources } from './log-files.ts';
 import type { TraceSpec, Formulas, ValidateTraceOptions } from './validate-options.ts';
 
-
-
 const runRules = { ...validationRules, ...formulaRules };
 const runSpecRules = { ...traceSpecRules, ...formulaRules };
 
@@ -124,7 +122,6 @@ function recordedConstants(logs: readonly Log[], { values, replacements }: Confi
     .map(([name, value]) => `${name}=${value}`)
     .filter((text) => !hasErrors(parseConfig(new Source('log', `CONSTANT ${text}`)).diagnostics));
 }
-
 
 /** Decides whether one behaviour of a spec explains all logs. Rejects with SpecProblem, LogProblem, or an error of the file system. */
 export async function validateTrace(options: ValidateTraceOptions): Promise<ConformanceReport> {

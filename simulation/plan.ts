@@ -63,5 +63,3 @@ export function planOf(seed: number, length: Progress, { faults, maxFaults }: Pl
     };
   });
 }
-
-

@@ -1,6 +1,13 @@
 import type { Finding } from '../runtime/kernel/assumptions/findings.ts';
 import { closed, numberFault } from '../runtime/option-faults.ts';
-import type { FaultOptions, PartitionOptions, SimulatedNode, StartOptions, World, SimulatedRun } from './api.ts';
+import type {
+  FaultOptions,
+  PartitionOptions,
+  SimulatedNode,
+  StartOptions,
+  World,
+  SimulatedRun,
+} from './api.ts';
 import { checkOptions, refuse, refuseUnknown } from './errors.ts';
 import type { Problem } from './errors.ts';
 import { allFaults, drawBetween, Faults, timedLine, timeText } from './faults.ts';
@@ -19,7 +26,6 @@ import { asyncActivity } from './sandbox.ts';
 import type { Sightings } from './summary.ts';
 import { currentTenant } from './tenant.ts';
 import { VirtualTime } from './virtual-time.ts';
-
 
 /** The record of a run, with the further facts that judging and shortening it need. */
 export interface RunResult extends SimulatedRun {

@@ -6,10 +6,14 @@ import type { Machine } from './machine.ts';
 import { pick } from './plan.ts';
 import type { PlannedFault } from './plan.ts';
 
-
 /** A partition belongs to no machine, so the run begins it. */
 interface Partitioner {
-  partition(from: readonly Machine[], to: readonly Machine[], options: PartitionOptions, random: () => number): void;
+  partition(
+    from: readonly Machine[],
+    to: readonly Machine[],
+    options: PartitionOptions,
+    random: () => number,
+  ): void;
 }
 
 /** True if a random fault of this kind would have an effect on the machine now. */

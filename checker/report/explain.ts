@@ -10,10 +10,6 @@ import type { ExplainedPart, ExplainedProcess, Explanation } from './explanation
 import type { CheckReport } from './report.ts';
 import { statisticsOnPath, placeOf } from '../trace/index.ts';
 
-
-
-
-
 type Explained = Pick<CheckReport, 'result' | 'violated' | 'place' | 'path'>;
 type Explainable = { readonly model: BuiltModel };
 

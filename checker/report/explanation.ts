@@ -2,7 +2,6 @@
 import type { Wait } from '../model/machine/explanation.ts';
 import type { SourcePosition } from '../trace/index.ts';
 
-
 /** The subformula that makes a formula FALSE, with the relevant values in TLA+ notation. */
 export interface ExplainedPart {
   readonly text: string;

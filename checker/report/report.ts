@@ -430,4 +430,3 @@ export function traceOfFinding(
   if (path === undefined || path.states.length === 0) return undefined;
   return traceOf(model, path, { result: result as ViolationKind, violated }, expressions);
 }
-

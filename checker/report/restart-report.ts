@@ -5,7 +5,6 @@ import type { BuiltModel, ModelProcess } from '../model/index.ts';
 import { stepName } from '../trace/index.ts';
 import type { CheckReport } from './report.ts';
 
-
 type Crashes = NonNullable<BuiltModel['crashes']>;
 
 /** Adds `restarts` to a report, and their number to its verdict. */

@@ -2,7 +2,7 @@ import type { ModelLayout } from '../../../compiler/internals.ts';
 import { stepsWithin } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { elements, makeRecordFromObject } from '../../../runtime/tla/index.ts';
-import type { Machine, MappingBodies, Program } from '../../model/internals.ts';
+import type { MappingBodies, Program, ReferenceMachine } from '../../model/internals.ts';
 import { Digest } from '../logs/log.ts';
 import type { ScriptedMachine } from './scripted-machine.ts';
 
@@ -61,7 +61,7 @@ export function withValidateOperators(program: Program): Program {
     const [read, write, ...operators] = bodies;
     const validate = bodies[4];
     if (validate === undefined) return bodies;
-    const prepare = (machine: Machine, target: Target, written?: Value): void => {
+    const prepare = (machine: ReferenceMachine, target: Target, written?: Value): void => {
       const { script, choices } = machine as ScriptedMachine;
       const access = script.running;
       if (access === undefined) return;

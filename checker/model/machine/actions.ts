@@ -38,7 +38,6 @@ export type Ranges = readonly (readonly Value[])[];
 /** A compiled action: see the compiler's `TransitionEmitter`. */
 export type Action = (machine: ActionMachine, next: NextState, found: Found, ranges: Ranges) => boolean;
 
-
 const stop: Found = () => true;
 const unrestricted: Ranges = [];
 

@@ -50,12 +50,7 @@ export class Calls {
     this.byName = new Map(this.procedures.map(({ name }, number) => [name, number]));
   }
 
-  call(
-    machine: RunningStep,
-    procedure: number,
-    args: readonly Value[],
-    returnTo: Value,
-  ): void {
+  call(machine: RunningStep, procedure: number, args: readonly Value[], returnTo: Value): void {
     const frames = this.framesOf(machine);
     this.enter(machine, procedure, args, returnTo, frames);
   }
@@ -64,11 +59,7 @@ export class Calls {
    * A call directly followed by `return`. It pops the caller's frame first. If it calls another procedure, pcal.trans
    * does not restore the caller's parameters. MPCal does, as its programs do.
    */
-  tailCall(
-    machine: RunningStep,
-    procedure: number,
-    args: readonly Value[],
-  ): void {
+  tailCall(machine: RunningStep, procedure: number, args: readonly Value[]): void {
     const frames = this.framesOf(machine);
     const frame = this.top(frames);
     const caller = this.byName.get(fieldOf(frame, 'procedure')) ?? procedure;

@@ -465,4 +465,3 @@ function ownedVariable(
     slotOfKey: new Map(entries.map(({ key, slot }) => [keyFor(key), slot])),
   };
 }
-

@@ -23,7 +23,9 @@ export interface StateReader {
   readonly state: readonly Value[];
   slotIn(state: PartialState, slot: number, site?: Site): Value;
   variableIn(state: readonly Value[], variable: ModelVariable): Value;
-  ownersOf(variable: ModelVariable): { readonly keys: readonly Value[]; readonly slots: readonly number[] } | undefined;
+  ownersOf(
+    variable: ModelVariable,
+  ): { readonly keys: readonly Value[]; readonly slots: readonly number[] } | undefined;
   finish(value: Value): void;
   noteWait(number: number, values: readonly unknown[]): void;
 }
@@ -280,4 +282,3 @@ function finite(set: Value, name: string, site: Site): Value {
     site,
   );
 }
-

@@ -12,8 +12,6 @@ export type Evaluation = (machine: Machine) => Value;
 /** Code of a critical section; see `Section` results in `machine.ts`. */
 export type SectionBody = (machine: Machine) => number;
 
-
-
 /** The object that the source of a `ModelProgram` returns. */
 export interface Program {
   readonly memoSize: number;

@@ -1,6 +1,20 @@
 import { resourceStates } from '../../../compiler/internals.ts';
 import type { Site, Value } from '../../../runtime/tla/index.ts';
-import { TlaEvaluationError, TlaRecord, TlaTuple, applyFunction, domain, elements, fail, fieldOf, isFunctionLike, makeRecordFromObject, makeSet, sameValue, toTlaString } from '../../../runtime/tla/index.ts';
+import {
+  TlaEvaluationError,
+  TlaRecord,
+  TlaTuple,
+  applyFunction,
+  domain,
+  elements,
+  fail,
+  fieldOf,
+  isFunctionLike,
+  makeRecordFromObject,
+  makeSet,
+  sameValue,
+  toTlaString,
+} from '../../../runtime/tla/index.ts';
 import { isTimer } from '../plan/timer-uses.ts';
 import { staysUnsent } from './crash-history.ts';
 import type { NamedValue } from './explanation.ts';
@@ -76,10 +90,6 @@ export function partsOfArgument(argument: Value): {
     return { target: argument, through: direct };
   return { target: fieldOf(argument, 'target'), through: elements(fieldOf(argument, 'through')).map(String) };
 }
-
-
-
-
 
 /** A variable that no mapping macro applies to. */
 export class PlainReference implements Reference {
@@ -346,7 +356,3 @@ function hasStates(value: Value, depth: number, field: string): boolean {
   const [index] = elements(domain(value));
   return index !== undefined && hasStates(applyFunction(value, index), depth - 1, field);
 }
-
-
-
-

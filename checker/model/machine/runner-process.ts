@@ -4,7 +4,6 @@ import type { ProcessPlace } from './machine.ts';
 import type { SectionBody } from './program.ts';
 import type { Reference } from './reference.ts';
 
-
 export interface RunnerStep {
   readonly number: number;
   readonly body: SectionBody;

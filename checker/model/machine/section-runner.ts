@@ -41,8 +41,6 @@ export interface Stepping {
   successorsOf(state: SlotValues, step: number, sink: SlotValuesSink): void;
 }
 
-
-
 /** Computes initial states and successors by running the sections of the processes under all choices. */
 export class SectionRunner implements Stepping {
   readonly steps: readonly ModelStep[];

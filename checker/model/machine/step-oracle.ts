@@ -10,7 +10,6 @@ import type { ProcessPlace } from './machine.ts';
 /** The stuttering step of a terminated algorithm. */
 export const TERMINATED = -1;
 
-
 /**
  * Evaluates the actions that pcal.trans defines: `Next`, process names and labels. It has its own runner, because it is
  * called while another runner is exploring.

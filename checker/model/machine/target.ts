@@ -6,7 +6,6 @@ import type { Site, Value } from '../../../runtime/tla/index.ts';
 import { applyFunction, except, exceptPath } from '../../../runtime/tla/index.ts';
 import type { RunningStep } from './running-step.ts';
 
-
 /** A location that can be read and written, as a whole or at nested indices. */
 export interface Target {
   get(machine: RunningStep): Value;

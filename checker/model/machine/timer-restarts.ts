@@ -64,8 +64,7 @@ export class TimerRestarts {
 
   private mayBeRestarted(timer: TimerAccess): boolean {
     return (
-      this.sharedTimers.has(timer.reference.name) ||
-      this.restarts.some((restart) => overlaps(restart, timer))
+      this.sharedTimers.has(timer.reference.name) || this.restarts.some((restart) => overlaps(restart, timer))
     );
   }
 }
@@ -81,4 +80,3 @@ function isExpiry(access: TimerAccess): boolean {
 function isEarlyRead({ kind, value }: TimerAccess['fields']): boolean {
   return kind === 'read' && value === false;
 }
-

@@ -6,7 +6,14 @@ import { abbreviate } from '../../../runtime/tla/errors.ts';
 import { isListable } from '../../../runtime/tla/value.ts';
 import { Mismatch } from '../../../runtime/tla/host/mismatch.ts';
 import type { Site, Value } from '../../../runtime/tla/index.ts';
-import { ModelValue, TlaFunctionLike, TlaSet, TlaEvaluationError, defaultInitValue, makeTupleFrom } from '../../../runtime/tla/index.ts';
+import {
+  ModelValue,
+  TlaFunctionLike,
+  TlaSet,
+  TlaEvaluationError,
+  defaultInitValue,
+  makeTupleFrom,
+} from '../../../runtime/tla/index.ts';
 import type { Reference, ReferenceMachine } from './reference.ts';
 
 /** The part of `Machine` that the checked accesses use. The generated code of the types uses all of it. */
@@ -54,7 +61,11 @@ export class TypeChecks {
   private primitives: ReadonlyMap<ModelValue, readonly string[]> | undefined;
 
   /** `mayStandIn` is false for a model value that the program is known to have too. That is no string or integer. */
-  constructor(machine: TypeCheckMachine, code: TypeSets, mayStandIn: (value: ModelValue) => boolean = () => true) {
+  constructor(
+    machine: TypeCheckMachine,
+    code: TypeSets,
+    mayStandIn: (value: ModelValue) => boolean = () => true,
+  ) {
     this.machine = machine;
     this.code = code;
     this.mayStandIn = mayStandIn;

@@ -65,7 +65,6 @@ export function unchangedTestNotes(model: BuiltModel): readonly Note[] {
   return program === undefined ? [] : clockEndNotes(program);
 }
 
-
 /** Gives the slots of the variables that a program replaces with a resource. */
 export type ResourceSlots = (resource: NonNullable<ProgramParameter['model']>) => readonly number[];
 

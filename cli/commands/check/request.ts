@@ -1,9 +1,7 @@
 /** The request of `mpcal-ts check`, for our own engine and for TLC alike. */
-import { replay } from '../../../checker/index.ts';
 import type { ModelRequest } from '../../checking/model-run.ts';
 import type { DeploymentArguments } from './deployment.ts';
 import type { DistributedRequest } from './tlc/distributed.ts';
-
 
 export interface CheckRequest extends ModelRequest, Partial<DeploymentArguments> {
   readonly workers: number;

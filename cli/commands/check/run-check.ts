@@ -46,7 +46,6 @@ import type { CheckRequest } from './request.ts';
 import { checkByTlc } from './tlc/run-tlc.ts';
 import { agreementsWith } from './tlc/trace.ts';
 
-
 export async function runCheck(request: CheckRequest, terminal: Terminal): Promise<ExitCode> {
   return ModelRun.of(request, terminal, (run) => checkAsAsked(run, request, terminal));
 }

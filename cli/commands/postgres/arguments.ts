@@ -1,6 +1,5 @@
 /** The command line of `mpcal-ts postgres`. index.ts describes each option. */
 
-
 export interface PostgresArguments {
   readonly action: string | undefined;
   readonly places: string[];

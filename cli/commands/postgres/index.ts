@@ -10,8 +10,6 @@ import type { ExitCode, Terminal } from '../../terminal.ts';
 import type { PostgresArguments } from './arguments.ts';
 import { placesOfAction } from './arguments.ts';
 
-
-
 /** `mpcal-ts postgres create | sql | copy` */
 export const postgresCommand: Command<PostgresArguments> = {
   usage: 'postgres [action] [places..]',

@@ -2,7 +2,6 @@
 import type { InstanceStatus } from '../../../runtime/node/instances/table.ts';
 import type { ModulePathArgument } from '../../options.ts';
 
-
 export interface StateArguments extends ModulePathArgument {
   readonly source: string;
   readonly id: string | undefined;

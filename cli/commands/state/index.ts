@@ -16,7 +16,6 @@ import type { ExitCode, Terminal } from '../../terminal.ts';
 import type { StateArguments } from './arguments.ts';
 import { loadCandidate } from './candidate.ts';
 
-
 /** `mpcal-ts state SOURCE [ID]` prints the instances, durable archetypes and persistent variables of a storage. */
 export const stateCommand: Command<StateArguments> = {
   usage: 'state <source> [id]',
