@@ -19,8 +19,8 @@ import { isTimer } from '../plan/timer-uses.ts';
 import { staysUnsent } from './crash-history.ts';
 import type { NamedValue } from './explanation.ts';
 import type { RunningStep } from './running-step.ts';
-import type { Target } from './target.ts';
-import { SlotTarget, PartTarget } from './target.ts';
+import type { SlotTarget, Target } from './target.ts';
+import { PartTarget } from './target.ts';
 
 /**
  * The part of `Machine` that references use: the running step, and those who listen to its accesses. `Machine` documents
