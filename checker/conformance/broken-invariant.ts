@@ -7,8 +7,8 @@ import type { ValidationOptions } from './options.ts';
 import { knownSlots } from './report/stored-data.ts';
 import type { Violation } from './report/warnings.ts';
 import { statesOf } from './search/behaviour.ts';
-import type { BoundEvent } from './search/bound-event.ts';
-import { isReadingStart } from './search/bound-event.ts';
+import type { BoundEvent } from './binding/bound-event.ts';
+import { isReadingStart } from './binding/bound-event.ts';
 import type { Explanation } from './search/explanation.ts';
 import { explanationOf } from './search/explanation.ts';
 

@@ -13,7 +13,7 @@ import type {
 } from '../model/internals.ts';
 import { CompiledSpec, FrontEnd, populationOf } from '../model/internals.ts';
 import type { LoggedContext } from './logs/log.ts';
-import { withNarrowedReads, withRangeMacros, withValidateOperators } from './search/yielded-choices.ts';
+import { withNarrowedReads, withRangeMacros, withValidateOperators } from './replay/macro-hooks.ts';
 
 /** The algorithm that recorded logs come from, compiled to the sections that the checker runs. */
 export interface LoggedSpec extends MachineSpec {

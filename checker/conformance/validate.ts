@@ -3,7 +3,7 @@ import type { Value } from '../../runtime/tla/index.ts';
 import { makeSet, sameValue } from '../../runtime/tla/index.ts';
 import { RunAudit } from './audit.ts';
 import { groupsOf } from './instances/groups.ts';
-import { separateNamesakes } from './instances/namesakes.ts';
+import { separateNamesakes } from './instances/id-collisions.ts';
 import { Sharing } from './instances/sharing.ts';
 import { instanceNotes, withEntries } from './instances/with-entries.ts';
 import { Invariants } from './invariants.ts';

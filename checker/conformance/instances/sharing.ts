@@ -1,8 +1,8 @@
 import { toTlaString } from '../../../runtime/tla/index.ts';
 import type { LoggedSpec } from '../logged-spec.ts';
 import type { Log, LoggedAccess, LoggedContext, LoggedEvent } from '../logs/log.ts';
-import type { ProcessVariable, SharedVariable } from '../search/process-variables.ts';
-import { variablesOf } from '../search/process-variables.ts';
+import type { ProcessVariable, SharedVariable } from '../binding/process-variables.ts';
+import { variablesOf } from '../binding/process-variables.ts';
 
 /** The library's macros whose reads are taken from the log. One reader tells another nothing through them. */
 const sources = ['Clock', 'InputChannel'];

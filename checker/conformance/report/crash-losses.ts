@@ -1,7 +1,7 @@
 /** A real mailbox loses messages in a crash. A user's macro that keeps them then blocks a later, innocent read. */
 import { isOfLibrary } from '../../../compiler/internals.ts';
 import { accessName, loggedText, placeText } from '../logs/log.ts';
-import type { BoundEvent, SharedAccess } from '../search/bound-event.ts';
+import type { BoundEvent, SharedAccess } from '../binding/bound-event.ts';
 import type { Explanation } from '../search/explanation.ts';
 import { shortened } from './reasons.ts';
 import type { Difference } from './report.ts';

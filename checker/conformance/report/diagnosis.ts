@@ -1,15 +1,15 @@
-import type { BoundEvent } from '../search/bound-event.ts';
-import { isReadingStart } from '../search/bound-event.ts';
+import type { BoundEvent } from '../binding/bound-event.ts';
+import { isReadingStart } from '../binding/bound-event.ts';
 import type { Explanation } from '../search/explanation.ts';
 import type { LoadedProgram } from '../../model/internals.ts';
 import type { LoggedSpec } from '../logged-spec.ts';
-import { Order } from '../search/order.ts';
+import { Order } from '../search/event-order.ts';
 import type { Difference, Reason } from './report.ts';
 import { mergedDifferences } from './report.ts';
 import { distanceOf, reasonOf } from './reasons.ts';
-import type { Mismatch } from '../search/mismatch.ts';
+import type { Mismatch } from '../replay/mismatch.ts';
 import type { StuckPrefix } from '../search/furthest-prefixes.ts';
-import { StepRunner } from '../search/step-runner.ts';
+import { StepRunner } from '../replay/event-replayer.ts';
 
 /** Explains the stuck events at the furthest points of a search. */
 export function differencesAt(

@@ -6,13 +6,13 @@ import type { Value } from '../../../runtime/tla/index.ts';
 import { toTlaString } from '../../../runtime/tla/index.ts';
 import type { SlotValues } from '../../model/internals.ts';
 import { accessName, isLogged, loggedText } from '../logs/log.ts';
-import type { BoundEvent, SharedAccess } from '../search/bound-event.ts';
-import { isReadingStart } from '../search/bound-event.ts';
+import type { BoundEvent, SharedAccess } from '../binding/bound-event.ts';
+import { isReadingStart } from '../binding/bound-event.ts';
 import type { Explanation } from '../search/explanation.ts';
 import { isAttempt } from '../search/explanation.ts';
-import { elementOf } from '../search/locals.ts';
-import type { ProcessVariable } from '../search/process-variables.ts';
-import { plainMacros } from '../search/stored-state.ts';
+import { elementOf } from '../replay/locals.ts';
+import type { ProcessVariable } from '../binding/process-variables.ts';
+import { plainMacros } from '../restarts/stored-state.ts';
 import { shortened } from './reasons.ts';
 import type { Violation } from './warnings.ts';
 

@@ -4,14 +4,14 @@ import type { Value } from '../../../runtime/tla/index.ts';
 import { TlaEvaluationError, toTlaString } from '../../../runtime/tla/index.ts';
 import { differences, placeOf } from '../../trace/index.ts';
 import type { SourcePosition } from '../../trace/index.ts';
-import type { BoundEvent } from '../search/bound-event.ts';
+import type { BoundEvent } from '../binding/bound-event.ts';
 import type { LoadedProgram } from '../../model/internals.ts';
 import type { LoggedValue } from '../logs/log.ts';
 import { Digest, accessName, loggedText } from '../logs/log.ts';
-import type { Mismatch } from '../search/mismatch.ts';
-import type { SharedVariable } from '../search/process-variables.ts';
+import type { Mismatch } from '../replay/mismatch.ts';
+import type { SharedVariable } from '../binding/process-variables.ts';
 import type { Reason } from './report.ts';
-import type { StepRunner } from '../search/step-runner.ts';
+import type { StepRunner } from '../replay/event-replayer.ts';
 
 /** Longer values are compared part by part. */
 const longestValue = 100;

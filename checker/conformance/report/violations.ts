@@ -2,7 +2,7 @@ import type { RestartRules } from '../../config/assumptions.ts';
 import type { History } from '../logs/histories.ts';
 import { splitName } from '../logs/log.ts';
 import type { LoggedContext } from '../logs/log.ts';
-import type { BoundLogs } from '../search/bind-logs.ts';
+import type { BoundLogs } from '../binding/bind-logs.ts';
 import type { Violation } from './warnings.ts';
 
 const plain = { place: undefined, condition: undefined, choices: [] };

@@ -1,6 +1,6 @@
-import type { BoundLogs } from './bind-logs.ts';
-import type { BoundEvent } from './bound-event.ts';
-import type { StepRunner } from './step-runner.ts';
+import type { BoundLogs } from '../binding/bind-logs.ts';
+import type { BoundEvent } from '../binding/bound-event.ts';
+import type { StepRunner } from '../replay/event-replayer.ts';
 
 /**
  * Adds an optional step after the end of each log, because a killed program may have taken one more step than it

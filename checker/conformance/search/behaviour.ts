@@ -1,7 +1,7 @@
 import type { Value } from '../../../runtime/tla/index.ts';
 import type { SlotValues } from '../../model/internals.ts';
-import { hasUnsent } from './bound-event.ts';
-import type { Parts } from './parts.ts';
+import { hasUnsent } from '../binding/bound-event.ts';
+import type { Parts } from '../binding/parts.ts';
 import type { Move } from './search.ts';
 
 /**

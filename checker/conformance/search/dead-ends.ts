@@ -1,9 +1,9 @@
 import type { Value } from '../../../runtime/tla/index.ts';
 import { hashOf, secondHashOf } from '../../../runtime/tla/index.ts';
-import type { BoundEvent } from './bound-event.ts';
-import type { Order } from './order.ts';
-import type { Parts } from './parts.ts';
-import type { StepRunner } from './step-runner.ts';
+import type { BoundEvent } from '../binding/bound-event.ts';
+import type { Order } from './event-order.ts';
+import type { Parts } from '../binding/parts.ts';
+import type { StepRunner } from '../replay/event-replayer.ts';
 
 /** Dead ends that blame the same parts. */
 interface Group {

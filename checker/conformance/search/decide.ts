@@ -1,11 +1,11 @@
 import type { SlotValues } from '../../model/internals.ts';
 import { assumedSteps } from './assumed-steps.ts';
-import type { BoundLogs } from './bind-logs.ts';
-import { hasUnsent } from './bound-event.ts';
+import type { BoundLogs } from '../binding/bind-logs.ts';
+import { hasUnsent } from '../binding/bound-event.ts';
 import { FurthestPrefixes } from './furthest-prefixes.ts';
 import type { Move, SearchPrefix } from './search.ts';
 import { Search } from './search.ts';
-import type { StepRunner } from './step-runner.ts';
+import type { StepRunner } from '../replay/event-replayer.ts';
 
 export interface Decision {
   readonly result: 'conforms' | 'differs' | 'undecided';

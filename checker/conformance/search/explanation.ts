@@ -4,14 +4,14 @@ import type { Log } from '../logs/log.ts';
 import { LogProblem } from '../logs/log.ts';
 import type { ValidationOptions } from '../options.ts';
 import { attemptLimit } from '../options.ts';
-import type { BoundLogs } from './bind-logs.ts';
-import { bindLogs } from './bind-logs.ts';
-import type { BoundEvent } from './bound-event.ts';
+import type { BoundLogs } from '../binding/bind-logs.ts';
+import { bindLogs } from '../binding/bind-logs.ts';
+import type { BoundEvent } from '../binding/bound-event.ts';
 import type { Decision } from './decide.ts';
 import { decide } from './decide.ts';
 import { withLoggedIndices } from './map-domains.ts';
-import { Restarts } from './restarts.ts';
-import { StepRunner } from './step-runner.ts';
+import { Restarts } from '../restarts/restarts.ts';
+import { StepRunner } from '../replay/event-replayer.ts';
 
 /** The result of the search for one set of logs, with all that it was built from. */
 export interface Explanation extends Decision {

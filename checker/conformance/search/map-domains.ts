@@ -11,8 +11,8 @@ import {
   singletonFunction,
 } from '../../../runtime/tla/index.ts';
 import type { SlotValues } from '../../model/internals.ts';
-import type { BoundLogs } from './bind-logs.ts';
-import type { StepRunner } from './step-runner.ts';
+import type { BoundLogs } from '../binding/bind-logs.ts';
+import type { StepRunner } from '../replay/event-replayer.ts';
 
 /** A host creates these on demand, one for each piece of work. The values serve if the model has no element. */
 const onDemand = new Map<string | undefined, Value>([

@@ -1,11 +1,11 @@
 import type { Value } from '../../../runtime/tla/index.ts';
 import { sameValue } from '../../../runtime/tla/index.ts';
-import type { BoundEvent, Change } from './bound-event.ts';
+import type { BoundEvent, Change } from '../binding/bound-event.ts';
 import type { StuckPrefix, FurthestPrefixes } from './furthest-prefixes.ts';
 import { DeadEnds, leadsTo } from './dead-ends.ts';
-import { Order } from './order.ts';
-import type { Parts } from './parts.ts';
-import type { StepRunner } from './step-runner.ts';
+import { Order } from './event-order.ts';
+import type { Parts } from '../binding/parts.ts';
+import type { StepRunner } from '../replay/event-replayer.ts';
 
 /** An explained event, linked to those before it. */
 export interface Move {

@@ -9,9 +9,9 @@ import type { LoggedStep } from '../logs/log.ts';
 import { LogProblem, splitName } from '../logs/log.ts';
 import type { ValidationOptions } from '../options.ts';
 import { counted } from '../report/report.ts';
-import { Exemptions } from '../search/exemptions.ts';
+import { Exemptions } from '../binding/exemptions.ts';
 import { elementAt, keyText, matchesJson, pathOf } from './json-values.ts';
-import { kindOf } from './lanes.ts';
+import { kindOf } from './streams.ts';
 
 /** One logged variable or element. */
 export interface Observation {

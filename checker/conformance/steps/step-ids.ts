@@ -8,7 +8,7 @@ import { splitName } from '../logs/log.ts';
 import type { IdSource, NamedIds } from '../run-time-ids.ts';
 import { nameIn } from '../run-time-ids.ts';
 import { keyText, pathOf } from './json-values.ts';
-import { stepsIn } from './lanes.ts';
+import { stepsIn } from './streams.ts';
 
 /** Finds ids in step logs: as processes, as arguments of actions, and as indices of variables. */
 export function idsOfSteps(logs: readonly Log[]): IdSource {

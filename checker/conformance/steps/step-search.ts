@@ -11,8 +11,8 @@ import type { StuckPrefix } from '../search/furthest-prefixes.ts';
 import { FurthestPrefixes } from '../search/furthest-prefixes.ts';
 import type { BoundStep, StepBinder } from './bind-steps.ts';
 import { contradicted } from './bind-steps.ts';
-import type { Survey } from './lanes.ts';
-import { LaneWindow } from './lanes.ts';
+import type { Survey } from './streams.ts';
+import { LaneWindow } from './streams.ts';
 import type { Unlogged } from './unlogged.ts';
 
 /** A state that explains a prefix of each lane. */

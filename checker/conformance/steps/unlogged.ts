@@ -4,7 +4,7 @@ import type { Branch } from '../../model/internals.ts';
 import { LogProblem } from '../logs/log.ts';
 import type { ValidationOptions } from '../options.ts';
 import type { StepBinder } from './bind-steps.ts';
-import type { Survey } from './lanes.ts';
+import type { Survey } from './streams.ts';
 
 /** Decides which steps may happen without a line. */
 export class Unlogged {

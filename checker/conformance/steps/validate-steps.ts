@@ -18,13 +18,13 @@ import type { Violation } from '../report/warnings.ts';
 import { Warnings } from '../report/warnings.ts';
 import { withLoggedIds } from '../run-time-ids.ts';
 import { StepBinder, findProcess } from './bind-steps.ts';
-import type { Survey } from './lanes.ts';
-import { surveyOf } from './lanes.ts';
+import type { Survey } from './streams.ts';
+import { surveyOf } from './streams.ts';
 import { StepDiagnosis, lineOf } from './step-diagnosis.ts';
 import { idsOfSteps } from './step-ids.ts';
 import type { Point, StepProblem, StepSearchSettings } from './step-search.ts';
 import { StepSearch, settled } from './step-search.ts';
-import { warnOfStrayKeys } from './stray-keys.ts';
+import { warnOfStrayKeys } from './misplaced-keys.ts';
 import { Unlogged } from './unlogged.ts';
 
 /** By default, the search gives up after this many attempts that get no further, before it fills the memory. */

@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { historiesOf } from '../../../checker/conformance/logs/histories.ts';
 import type { LogReaderOptions } from '../../../checker/conformance/logs/read-log.ts';
-import { surveyOf } from '../../../checker/conformance/steps/lanes.ts';
+import { surveyOf } from '../../../checker/conformance/steps/streams.ts';
 import { LogReader } from '../../../checker/index.ts';
 import { logsOf } from './log-lines.ts';
 import { a, parsed, send } from './mail.ts';

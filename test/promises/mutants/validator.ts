@@ -4,7 +4,7 @@ export const validatorMutants: readonly CodeMutant[] = [
   {
     name: 'label-before-unchecked',
     promise: 'A run conforms only if a behaviour of the spec explains it.',
-    file: 'checker/conformance/search/step-runner.ts',
+    file: 'checker/conformance/replay/event-replayer.ts',
     edit: ['(step !== event.step && !event.isAssumed)', 'false'],
     caughtBy: [['checker/conformance/rejections.test.ts', 'is rejected if it %s']],
   },
@@ -20,28 +20,28 @@ export const validatorMutants: readonly CodeMutant[] = [
   {
     name: 'next-label-unchecked',
     promise: 'A wrong next label is rejected.',
-    file: 'checker/conformance/search/step-runner.ts',
+    file: 'checker/conformance/replay/event-replayer.ts',
     edit: ['if (next !== undefined && next !== label) return', 'if (next === null) return'],
     caughtBy: [['checker/conformance/rejections.test.ts', 'is rejected if it %s']],
   },
   {
     name: 'extra-access-accepted',
     promise: 'A logged access that the spec does not make is rejected.',
-    file: 'checker/conformance/search/step-runner.ts',
+    file: 'checker/conformance/replay/event-replayer.ts',
     edit: ["if (missing !== undefined) return { kind: 'missing', access: missing };", ''],
     caughtBy: [['checker/conformance/rejections.test.ts', 'is rejected if it %s']],
   },
   {
     name: 'written-value-unchecked',
     promise: 'A wrong write is rejected.',
-    file: 'checker/conformance/search/script.ts',
+    file: 'checker/conformance/replay/script.ts',
     edit: ['const written = isLogged(value, access.value)', 'const written = true'],
     caughtBy: [['checker/conformance/rejections.test.ts', 'is rejected if it %s']],
   },
   {
     name: 'blocked-write-accepted',
     promise: 'Known differences cannot excuse a blocked write.',
-    file: 'checker/conformance/search/script.ts',
+    file: 'checker/conformance/replay/script.ts',
     edit: [
       'if (isWritten) return this.done(at, true);',
       'if (isWritten || this.isExcused(access)) return this.done(at, true);',
@@ -51,28 +51,28 @@ export const validatorMutants: readonly CodeMutant[] = [
   {
     name: 'index-unchecked',
     promise: 'An access to another element is rejected.',
-    file: 'checker/conformance/search/script.ts',
+    file: 'checker/conformance/replay/script.ts',
     edit: ['access.indices.every((index, position) => sameValue(index, indices[position] as Value))', 'true'],
     caughtBy: [['checker/conformance/rejections.test.ts', 'is rejected if it %s']],
   },
   {
     name: 'unlogged-take-accepted',
     promise: 'A missing access is rejected.',
-    file: 'checker/conformance/search/script.ts',
+    file: 'checker/conformance/replay/script.ts',
     edit: ['if (!hasEffects && value !== undefined) return value;', 'if (value !== undefined) return value;'],
     caughtBy: [['checker/conformance/rejections.test.ts', 'is rejected if it %s']],
   },
   {
     name: 'digest-excused',
     promise: 'Known differences cannot excuse a value logged as a digest.',
-    file: 'checker/conformance/search/script.ts',
+    file: 'checker/conformance/replay/script.ts',
     edit: [' && !(access.value instanceof Digest);', ';'],
     caughtBy: [['checker/conformance/rejections.test.ts', 'cannot excuse %s']],
   },
   {
     name: 'known-any-label',
     promise: 'A known difference with a label applies only there.',
-    file: 'checker/conformance/search/exemptions.ts',
+    file: 'checker/conformance/binding/exemptions.ts',
     edit: ['        (entry.label ?? label) === label &&\n', ''],
     caughtBy: [
       ['checker/conformance/rejections.test.ts', 'applies only to its variable, label and value: %j'],
@@ -81,7 +81,7 @@ export const validatorMutants: readonly CodeMutant[] = [
   {
     name: 'known-any-variable',
     promise: 'A known difference applies only to its variable.',
-    file: 'checker/conformance/search/exemptions.ts',
+    file: 'checker/conformance/binding/exemptions.ts',
     edit: ['names.includes(entry.variable) &&', ''],
     caughtBy: [
       ['checker/conformance/rejections.test.ts', 'applies only to its variable, label and value: %j'],
@@ -90,7 +90,7 @@ export const validatorMutants: readonly CodeMutant[] = [
   {
     name: 'local-read-unchecked',
     promise: 'A wrong read of a local is rejected.',
-    file: 'checker/conformance/search/locals.ts',
+    file: 'checker/conformance/replay/locals.ts',
     edit: ['(expected !== undefined && !sameValue(found, expected))', 'false'],
     caughtBy: [
       ['checker/conformance/rejections.test.ts', 'is rejected if it reads another value of a local'],
@@ -99,30 +99,30 @@ export const validatorMutants: readonly CodeMutant[] = [
   {
     name: 'seen-step-losable',
     promise: 'A crash may not lose a step that another node has seen.',
-    file: 'checker/conformance/search/seen-events.ts',
+    file: 'checker/conformance/restarts/unseen-writes.ts',
     edit: ['for (const cause of causes) if (hasCrashed(cause)) see(cause);', ''],
-    caughtBy: [['checker/conformance/search/restarts.test.ts', 'a killed process %s']],
+    caughtBy: [['checker/conformance/restarts/restarts.test.ts', 'a killed process %s']],
   },
   {
     name: 'released-step-losable',
     promise: 'A crash may not lose a step whose output has left the process.',
-    file: 'checker/conformance/search/seen-events.ts',
+    file: 'checker/conformance/restarts/unseen-writes.ts',
     edit: ['history?.events[history.released - 1] === logged ||', ''],
-    caughtBy: [['checker/conformance/search/durable.test.ts', 'and loses a write %s']],
+    caughtBy: [['checker/conformance/restarts/durable.test.ts', 'and loses a write %s']],
   },
   {
     name: 'output-step-losable',
     promise: 'In logs without notes, an output leaves at once.',
-    file: 'checker/conformance/search/seen-events.ts',
+    file: 'checker/conformance/restarts/unseen-writes.ts',
     edit: ['(hasOutput && !logged.isAborted && logged.isHeld !== true)', 'false'],
-    caughtBy: [['checker/conformance/search/durable.test.ts', 'and loses a write %s']],
+    caughtBy: [['checker/conformance/restarts/durable.test.ts', 'and loses a write %s']],
   },
   {
     name: 'ended-step-losable',
     promise: 'A crash may not lose a step whose context has ended in good order.',
-    file: 'checker/conformance/search/seen-events.ts',
+    file: 'checker/conformance/restarts/unseen-writes.ts',
     edit: ["history?.stop?.reason === 'end'", 'false'],
-    caughtBy: [['checker/conformance/search/restarts.test.ts', 'a restarted process %s']],
+    caughtBy: [['checker/conformance/restarts/restarts.test.ts', 'a restarted process %s']],
   },
   {
     name: 'unread-log-conforms',
@@ -259,19 +259,19 @@ export const validatorMutants: readonly CodeMutant[] = [
     promise: 'An output that had not left at a crash counts as lost.',
     file: 'checker/conformance/search/decide.ts',
     edit: ['bound.timeline.some(hasUnsent)', 'false'],
-    caughtBy: [['checker/conformance/search/lost-steps.test.ts', 'counts as lost unless it has left']],
+    caughtBy: [['checker/conformance/restarts/lost-steps.test.ts', 'counts as lost unless it has left']],
   },
   {
     name: 'lost-output-excuses-all',
     promise: 'Only an invariant that reads a lost output may be false until the restart.',
     file: 'checker/conformance/invariants.ts',
     edit: ['unsent.includes(slot)', 'slot >= 0'],
-    caughtBy: [['checker/conformance/search/lost-steps.test.ts', 'excuses no invariant on other variables']],
+    caughtBy: [['checker/conformance/restarts/lost-steps.test.ts', 'excuses no invariant on other variables']],
   },
   {
     name: 'second-name-unjudged',
     promise: 'Two names with the same archetype and id are judged apart.',
-    file: 'checker/conformance/instances/namesakes.ts',
+    file: 'checker/conformance/instances/id-collisions.ts',
     edit: ['apart.length + 1', 'apart.length'],
     caughtBy: [['checker/conformance/instances/batches.test.ts', 'is judged too']],
   },
@@ -290,7 +290,7 @@ export const validatorMutants: readonly CodeMutant[] = [
   {
     name: 'queued-output-delivered',
     promise: 'An output that is queued at a crash counts as lost.',
-    file: 'checker/conformance/search/lost-outputs.ts',
+    file: 'checker/conformance/binding/lost-outputs.ts',
     edit: ['...whole.filter(isOver).flatMap(untakenIn),', ''],
     caughtBy: [
       [

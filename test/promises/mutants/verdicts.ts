@@ -242,7 +242,7 @@ export const verdictMutants: readonly CodeMutant[] = [
   {
     name: 'stay-resets-shared',
     promise: 'The end of a stay does not change shared resources.',
-    file: 'checker/conformance/search/entries.ts',
+    file: 'checker/conformance/restarts/entry-states.ts',
     edit: ['[...stay.shared, ...stored]', 'stored'],
     caughtBy: [
       [
@@ -285,7 +285,7 @@ export const verdictMutants: readonly CodeMutant[] = [
   {
     name: 'proposal-always-in-doubt',
     promise: 'An attempt that has not committed has no effect.',
-    file: 'checker/conformance/search/bind-logs.ts',
+    file: 'checker/conformance/binding/bind-logs.ts',
     edit: ['this.lastEvents.has(logged) ? proposed : undefined', 'proposed'],
     caughtBy: [
       [
@@ -297,7 +297,7 @@ export const verdictMutants: readonly CodeMutant[] = [
   {
     name: 'replica-unchecked',
     promise: 'A CRDT has the writes that its log names.',
-    file: 'checker/conformance/search/bind-logs.ts',
+    file: 'checker/conformance/binding/bind-logs.ts',
     edit: ['{ isSetBack: true } : replica', '{ isSetBack: true } : undefined'],
     caughtBy: [
       [

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
 import { emptyConfig } from '../../../../checker/config/index.ts';
-import { bindLogs } from '../../../../checker/conformance/search/bind-logs.ts';
-import type { BoundEvent } from '../../../../checker/conformance/search/bound-event.ts';
+import { bindLogs } from '../../../../checker/conformance/binding/bind-logs.ts';
+import type { BoundEvent } from '../../../../checker/conformance/binding/bound-event.ts';
 import { FurthestPrefixes } from '../../../../checker/conformance/search/furthest-prefixes.ts';
 import { compileSpec } from '../../../../checker/conformance/index.ts';
 import type { LoggedSpec } from '../../../../checker/conformance/index.ts';
 import { Search } from '../../../../checker/conformance/search/search.ts';
-import { StepRunner } from '../../../../checker/conformance/search/step-runner.ts';
+import { StepRunner } from '../../../../checker/conformance/replay/event-replayer.ts';
 import { sized } from '../../../bulk.ts';
 import { seededRandom } from '../../../seeded-random.ts';
 import type { Attempt } from '../log-lines.ts';

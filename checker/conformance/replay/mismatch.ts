@@ -1,5 +1,5 @@
 import type { Value } from '../../../runtime/tla/index.ts';
-import type { PrivateAccess, SharedAccess } from './bound-event.ts';
+import type { PrivateAccess, SharedAccess } from '../binding/bound-event.ts';
 
 /** The reason why one run of a section does not match an event. */
 export type Mismatch =

@@ -3,7 +3,7 @@ import type { Site, Value } from '../../../runtime/tla/index.ts';
 import { compare, elementAt, elementCount, sameValue } from '../../../runtime/tla/index.ts';
 import type { Machine, Odometer, Reference } from '../../model/internals.ts';
 import type { KnownDifference } from '../../config/assumptions.ts';
-import type { BoundEvent, SharedAccess } from './bound-event.ts';
+import type { BoundEvent, SharedAccess } from '../binding/bound-event.ts';
 import { Digest, isLogged } from '../logs/log.ts';
 import type { Mismatch } from './mismatch.ts';
 

@@ -1,7 +1,7 @@
 import type { History } from '../logs/histories.ts';
 import type { TimelineEvent } from '../logs/timeline.ts';
-import type { BoundLogs } from './bind-logs.ts';
-import type { BoundEvent } from './bound-event.ts';
+import type { BoundLogs } from '../binding/bind-logs.ts';
+import type { BoundEvent } from '../binding/bound-event.ts';
 
 /**
  * The last of `writes` that nobody has seen, so that the crash before `restart` may have lost them. An event has been

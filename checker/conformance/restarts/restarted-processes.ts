@@ -1,6 +1,6 @@
 import type { History } from '../logs/histories.ts';
-import type { BoundLogs } from './bind-logs.ts';
-import type { BoundEvent } from './bound-event.ts';
+import type { BoundLogs } from '../binding/bind-logs.ts';
+import type { BoundEvent } from '../binding/bound-event.ts';
 
 /** A durable archetype that keeps its label and its variables in a restart. */
 export interface Resumption {

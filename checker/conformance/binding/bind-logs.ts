@@ -13,7 +13,7 @@ import { Digest, LogProblem, isLogged, splitName } from '../logs/log.ts';
 import { unsentAccesses } from './lost-outputs.ts';
 import { Parts } from './parts.ts';
 import type { ProcessVariable, SharedVariable } from './process-variables.ts';
-import type { StepRunner } from './step-runner.ts';
+import type { StepRunner } from '../replay/event-replayer.ts';
 import type { TimelineEvent } from '../logs/timeline.ts';
 import { idNamesOf } from '../run-time-ids.ts';
 import { timelineOf } from '../logs/timeline.ts';

@@ -3,8 +3,8 @@ import { makeSet } from '../../../runtime/tla/index.ts';
 import { printed } from '../../../runtime/tla/printed.ts';
 import type { ElementUse, ModelledCrash } from '../../model/internals.ts';
 import { Digest } from '../logs/log.ts';
-import type { BoundLogs } from './bind-logs.ts';
-import type { BoundEvent, SharedAccess } from './bound-event.ts';
+import type { BoundLogs } from '../binding/bind-logs.ts';
+import type { BoundEvent, SharedAccess } from '../binding/bound-event.ts';
 
 /** The events that use equal messages of one mailbox. */
 interface Uses {

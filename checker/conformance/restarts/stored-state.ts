@@ -16,9 +16,9 @@ import { setFrames } from '../../model/machine/frames.ts';
 import type { LoggedSpec } from '../logged-spec.ts';
 import type { LogPlace, LoggedAccess } from '../logs/log.ts';
 import { Digest, LogProblem, splitName } from '../logs/log.ts';
-import { elementOf } from './locals.ts';
-import type { SharedVariable } from './process-variables.ts';
-import type { StepRunner } from './step-runner.ts';
+import { elementOf } from '../replay/locals.ts';
+import type { SharedVariable } from '../binding/process-variables.ts';
+import type { StepRunner } from '../replay/event-replayer.ts';
 
 /** A process of a spec, and the log that has its state. */
 export interface Owner {

@@ -8,15 +8,15 @@ import { afterModelledCrashes, modelledCrashes, recovered } from '../../model/in
 import type { LoggedSpec } from '../logged-spec.ts';
 import type { History } from '../logs/histories.ts';
 import { LogProblem } from '../logs/log.ts';
-import type { BoundLogs } from './bind-logs.ts';
-import type { BoundEvent, Change } from './bound-event.ts';
-import { Entries } from './entries.ts';
-import { resumedMismatch } from './locals.ts';
-import { MessageFates } from './message-fates.ts';
-import type { ProcessFates } from './process-fates.ts';
-import { processFates } from './process-fates.ts';
-import { unseenWrites } from './seen-events.ts';
-import type { StepRunner } from './step-runner.ts';
+import type { BoundLogs } from '../binding/bind-logs.ts';
+import type { BoundEvent, Change } from '../binding/bound-event.ts';
+import { Entries } from './entry-states.ts';
+import { resumedMismatch } from '../replay/locals.ts';
+import { MessageFates } from './message-uses.ts';
+import type { ProcessFates } from './restarted-processes.ts';
+import { processFates } from './restarted-processes.ts';
+import { unseenWrites } from './unseen-writes.ts';
+import type { StepRunner } from '../replay/event-replayer.ts';
 
 /** The effect of one restart. */
 interface Plan extends ProcessFates {

@@ -10,7 +10,7 @@ import type {
   RunnerStep,
 } from '../../model/internals.ts';
 import { Machine, Odometer, SectionRunner, noInitialState } from '../../model/internals.ts';
-import type { ProcessVariable } from './process-variables.ts';
+import type { ProcessVariable } from '../binding/process-variables.ts';
 import type { Script } from './script.ts';
 
 /** A reference whose reads and writes must be those of the script. */

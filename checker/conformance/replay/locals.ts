@@ -1,7 +1,7 @@
 import type { Value } from '../../../runtime/tla/index.ts';
 import { exceptPath, isFunctionLike, sameValue } from '../../../runtime/tla/index.ts';
 import { isLogged } from '../logs/log.ts';
-import type { BoundEvent, PrivateAccess } from './bound-event.ts';
+import type { BoundEvent, PrivateAccess } from '../binding/bound-event.ts';
 import type { Mismatch } from './mismatch.ts';
 
 /** `whole[i][j]`; undefined if there is no such element. */

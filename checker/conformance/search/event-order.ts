@@ -1,5 +1,5 @@
 import { firstWhere } from '../../../compiler/internals.ts';
-import type { BoundEvent } from './bound-event.ts';
+import type { BoundEvent } from '../binding/bound-event.ts';
 
 /** The positions of a process's events that touch a part, ascending. */
 interface Touches {

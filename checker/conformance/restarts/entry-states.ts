@@ -7,12 +7,12 @@ import { valueIn } from '../logs/formats/fields.ts';
 import type { History } from '../logs/histories.ts';
 import type { Entry, LoggedAccess, LoggedStart } from '../logs/log.ts';
 import { Digest, splitName } from '../logs/log.ts';
-import type { BoundLogs } from './bind-logs.ts';
-import type { BoundEvent } from './bound-event.ts';
-import type { MessageFates } from './message-fates.ts';
-import type { SharedVariable } from './process-variables.ts';
+import type { BoundLogs } from '../binding/bind-logs.ts';
+import type { BoundEvent } from '../binding/bound-event.ts';
+import type { MessageFates } from './message-uses.ts';
+import type { SharedVariable } from '../binding/process-variables.ts';
 import type { Outcome } from './restarts.ts';
-import type { StepRunner } from './step-runner.ts';
+import type { StepRunner } from '../replay/event-replayer.ts';
 import type { Owner } from './stored-state.ts';
 import { restoreProcess, setVariables, withFound } from './stored-state.ts';
 
