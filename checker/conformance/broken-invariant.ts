@@ -5,7 +5,7 @@ import type { LoggedSpec } from './logged-spec.ts';
 import type { Log } from './logs/log.ts';
 import type { ValidationOptions } from './options.ts';
 import { knownSlots } from './report/stored-data.ts';
-import type { Violation } from './report/warnings.ts';
+import type { Violation } from './report/report.ts';
 import { statesOf } from './search/behaviour.ts';
 import type { BoundEvent } from './binding/bound-event.ts';
 import { isReadingStart } from './binding/bound-event.ts';
@@ -40,7 +40,7 @@ function firstViolation(
   { layout }: LoggedSpec,
   explanation: Explanation,
 ): { readonly violation: Violation; readonly lost: readonly BoundEvent[] } | undefined {
-  const { start, moves, bound, restarts, runner } = explanation;
+  const { start, moves, bound, restarts, replayer } = explanation;
   const [first] = moves;
   if (start === undefined || first === undefined) return undefined;
   const violationAt = (
@@ -62,15 +62,15 @@ function firstViolation(
   /** By process, the number of its events that have changed the state, or that precede such an event. */
   const done = bound.events.map(() => 0);
   /** The locals of a process only stand in for the real ones until its start. */
-  const standIns = (): readonly number[] =>
+  const provisionalLocals = (): readonly number[] =>
     bound.events.flatMap((own, process) => {
       const next = own[done[process] as number];
-      return next !== undefined && isReadingStart(next) ? runner.localsOf(process) : [];
+      return next !== undefined && isReadingStart(next) ? replayer.localsOf(process) : [];
     });
   const hold = (state: SlotValues, before: SlotValues | undefined): boolean =>
     invariants.hold(state, before) ||
-    ((invariants.suspend(state, before, [...unsent.map(({ slot }) => slot), ...standIns()]) ||
-      (known !== undefined && invariants.excuse(state, before, known))) &&
+    ((invariants.suspend(state, before, [...unsent.map(({ slot }) => slot), ...provisionalLocals()]) ||
+      (known !== undefined && invariants.skipIfUndetermined(state, before, known))) &&
       hold(state, before));
   // Stored data are no initial state of the spec, and taking them is none of its steps.
   const beforeStart = known === undefined ? undefined : start;
@@ -84,7 +84,7 @@ function firstViolation(
   )) {
     const { process, position, restarted, shared } = event;
     done[process] = position + 1;
-    for (const { isUnsent, part } of runner.machine.losesUnsent ? shared : [])
+    for (const { isUnsent, part } of replayer.machine.losesUnsent ? shared : [])
       if (isUnsent === true) unsent.push({ process, slot: bound.parts.slotOf(part) });
     if (restarted !== undefined) {
       lost.push(...restarts.firstLost(event, change));
@@ -102,11 +102,11 @@ function firstViolation(
 
 /** The logs without some steps, and without the events of the same scheduler that depend on them. */
 function withoutSteps(steps: readonly BoundEvent[], { logs, bound }: Explanation): readonly Log[] {
-  const isRemoved = ({ logged, process, position, needs }: BoundEvent): boolean =>
+  const isRemoved = ({ logged, process, position, vectorClock }: BoundEvent): boolean =>
     steps.some(
       (step) =>
         step.logged.context.boot === logged.context.boot &&
-        step.position < (step.process === process ? position + 1 : (needs[step.process] as number)),
+        step.position < (step.process === process ? position + 1 : (vectorClock[step.process] as number)),
     );
   const removed = new Set(bound.timeline.filter(isRemoved).map(({ logged }) => logged));
   return logs.map((log) => ({ ...log, events: log.events.filter((event) => !removed.has(event)) }));

@@ -5,11 +5,11 @@ import { ExpressionProblem } from '../model/index.ts';
 import type { CompiledSafety, CompiledSpec, SlotValues } from '../model/internals.ts';
 import { Reasons } from '../model/internals.ts';
 import { quoted, shortened } from './report/reasons.ts';
-import type { Reason } from './report/report.ts';
-import type { Violation, Warnings } from './report/warnings.ts';
+import type { Reason, Violation } from './report/report.ts';
+import type { Warnings } from './report/warnings.ts';
 
 /** Its methods throw ExpressionProblem. */
-interface Compiler {
+interface FormulaCompiler {
   expression(text: string): (state: SlotValues) => Value;
   safety(text: string): CompiledSafety;
 }
@@ -33,7 +33,7 @@ const lenientSeconds = 5;
 export class Invariants {
   private names: readonly string[];
   private spec: CompiledSpec;
-  private compiler: Compiler;
+  private compiler: FormulaCompiler;
   /** Gives the index of the first false invariant, or "none". */
   private evaluate: ((state: SlotValues) => Value) | undefined;
   private properties: readonly (CompiledSafety & { readonly name: string })[];
@@ -48,7 +48,7 @@ export class Invariants {
   private millisecondsLeft: number;
 
   /** Throws LogProblem. */
-  constructor(config: Config, spec: CompiledSpec, compiler: Compiler, warnings: Warnings) {
+  constructor(config: Config, spec: CompiledSpec, compiler: FormulaCompiler, warnings: Warnings) {
     this.config = config;
     this.warnings = warnings;
     this.millisecondsLeft = warnings.isStrict ? Infinity : 1000 * lenientSeconds;
@@ -64,7 +64,7 @@ export class Invariants {
   }
 
   /** Goes on with the same spec for other processes. */
-  use(spec: CompiledSpec, compiler: Compiler): void {
+  use(spec: CompiledSpec, compiler: FormulaCompiler): void {
     this.spec = spec;
     this.compiler = compiler;
     this.skipped.clear();
@@ -78,12 +78,12 @@ export class Invariants {
   }
 
   /** Leaves out the formula for which `hold` is false, if it reads other slots than `known`. Returns true if so. */
-  excuse(state: SlotValues, before: SlotValues | undefined, known: ReadonlySet<number>): boolean {
+  skipIfUndetermined(state: SlotValues, before: SlotValues | undefined, known: ReadonlySet<number>): boolean {
     return this.skip(state, before, (slot) => !known.has(slot), this.everSkipped);
   }
 
   /**
-   * Like `excuse`, until `resume`, for a formula that reads a variable with unsent writes. As in the checker, a formula
+   * Like `skipIfUndetermined`, until `resume`, for a formula that reads a variable with unsent writes. As in the checker, a formula
    * on states may assume that an output arrives with its step, unless its node has crashed.
    */
   suspend(state: SlotValues, before: SlotValues | undefined, unsent: readonly number[]): boolean {

@@ -17,10 +17,10 @@ import {
   truncationNote,
   unreadNotes,
 } from './report/notes.ts';
-import type { Difference } from './report/report.ts';
+import type { Difference, Violation } from './report/report.ts';
 import { resumptionNotes } from './report/stored-data.ts';
 import { failureInSpec, missingDurability, volatileWrite } from './report/violations.ts';
-import type { Violation, Warnings } from './report/warnings.ts';
+import type { Warnings } from './report/warnings.ts';
 import type { Explanation } from './search/explanation.ts';
 import { explanationOf, isAttempt } from './search/explanation.ts';
 
@@ -37,7 +37,7 @@ export interface Judgement {
   readonly parameterNotes: readonly string[];
   readonly notes: readonly string[];
   /** The notes that explain the lack of a verdict. */
-  readonly doubts: readonly string[];
+  readonly noVerdictNotes: readonly string[];
 }
 
 interface Setting {
@@ -55,12 +55,12 @@ export function judgementOf(
   { options, invariants, warnings, hasLoggedIds }: Setting,
 ): Judgement {
   const explanation = explanationOf(spec, logs, options);
-  const { runner, bound, restarts, initial, judged, limit } = explanation;
+  const { replayer, bound, restarts, initial, judged, limit } = explanation;
   const { result, moves, start, blamed, gaveUpAssuming = false } = explanation;
   const unsafe =
     missingDurability(bound.histories, options.restarts) ??
     // A host may store and restore such a variable by its own means.
-    warnings.fatal(volatileWrite(bound, (process, variable) => restarts.isListed(process, variable)));
+    warnings.violationIfStrict(volatileWrite(bound, (process, variable) => restarts.isAssumedDurable(process, variable)));
   const isTruncated = logs.some(
     ({ unread, stops }) => unread !== undefined || stops.some(({ reason }) => reason === 'limit'),
   );
@@ -69,8 +69,8 @@ export function judgementOf(
   const mayNeedUnjudged = bound.unjudgedReads.some(
     ({ reader, part }) => blamed.has(part) && reader !== differences[0]?.process,
   );
-  const senders = unseenSenders(logs, bound, runner, { differences, blamed }, hasLoggedIds);
-  const doubts = {
+  const senders = unseenSenders(logs, bound, replayer, { differences, blamed }, hasLoggedIds);
+  const noVerdictNotes = {
     conforms: options.partial !== true && isPartlyJudged(logs, bound, judged) ? [partialNote] : [],
     undecided: [limitNote(limit)],
     differs: [
@@ -92,17 +92,17 @@ export function judgementOf(
     differences,
     isTruncated,
     // The lack of durability explains whatever the search stumbled over.
-    result: doubts.length > 0 || unsafe !== undefined ? 'undecided' : result,
+    result: noVerdictNotes.length > 0 || unsafe !== undefined ? 'undecided' : result,
     violation:
       unsafe ??
       failureInSpec(bound.histories, explained) ??
-      warnings.fatal(broken) ??
-      warnings.fatal(impossibleStart(late)),
+      warnings.violationIfStrict(broken) ??
+      warnings.violationIfStrict(impossibleStart(late)),
     isBroken: broken !== undefined,
-    parameterNotes: parameterNotes(bound, runner, spec, start ?? (initial[0] as SlotValues)),
+    parameterNotes: parameterNotes(bound, replayer, spec, start ?? (initial[0] as SlotValues)),
     notes: [
       ...(result === 'conforms' && assumed.length + bound.unjudged.length === 0
-        ? unreadNotes(bound, runner)
+        ? unreadNotes(bound, replayer)
         : []),
       ...lateStartNotes(late, explanation),
       ...assumed.map(
@@ -110,6 +110,6 @@ export function judgementOf(
           `Assumed: ${logged.context.name} took one more step after its log ends at ${placeText(logged.place)}.`,
       ),
     ],
-    doubts: [...(gaveUpAssuming ? [assumedStepsNote] : []), ...doubts],
+    noVerdictNotes: [...(gaveUpAssuming ? [assumedStepsNote] : []), ...noVerdictNotes],
   };
 }

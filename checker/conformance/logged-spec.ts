@@ -13,7 +13,7 @@ import type {
 } from '../model/internals.ts';
 import { CompiledSpec, FrontEnd, populationOf } from '../model/internals.ts';
 import type { LoggedContext } from './logs/log.ts';
-import { withNarrowedReads, withRangeMacros, withValidateOperators } from './replay/macro-hooks.ts';
+import { withMacroHooks, withRangeMacros, withValidateOperators } from './replay/macro-hooks.ts';
 
 /** The algorithm that recorded logs come from, compiled to the sections that the checker runs. */
 export interface LoggedSpec extends MachineSpec {
@@ -95,7 +95,7 @@ export function compileSpec(spec: SpecToCompile): PhaseResult<LoggedSpec | undef
   const loaded = compiled.program({ layout: withRangeMacros(compiled.layout) });
   if (loaded.value === undefined)
     return { value: undefined, diagnostics: [...diagnostics, ...loaded.diagnostics] };
-  const program = withNarrowedReads(loaded.value.program, compiled.layout);
+  const program = withMacroHooks(loaded.value.program, compiled.layout);
   let digest: string | undefined;
   let detailed: LoadedProgram | undefined;
   const code: Code = {

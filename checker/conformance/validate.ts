@@ -3,7 +3,7 @@ import type { Value } from '../../runtime/tla/index.ts';
 import { makeSet, sameValue } from '../../runtime/tla/index.ts';
 import { RunAudit } from './audit.ts';
 import { groupsOf } from './instances/groups.ts';
-import { separateNamesakes } from './instances/id-collisions.ts';
+import { separateIdCollisions } from './instances/id-collisions.ts';
 import { Sharing } from './instances/sharing.ts';
 import { instanceNotes, withEntries } from './instances/with-entries.ts';
 import { Invariants } from './invariants.ts';
@@ -140,7 +140,7 @@ export function validateLogs(
   const begin = performance.now();
   const warnings = new Warnings(options.strict);
   const invariants = new Invariants(spec.config, spec.compiled, spec, warnings);
-  const separated = separateNamesakes(spec, given);
+  const separated = separateIdCollisions(spec, given);
   const runs = separated.runs.map((own) => {
     const sharing = new Sharing(spec, own);
     return { sharing, ...withEntries(own, sharing, options.restarts?.rollback === true) };
@@ -151,37 +151,37 @@ export function validateLogs(
     spec,
     options.claimed,
   );
-  const parts = runs.flatMap((run) => partsOf(spec, run.logs, idNames, run.sharing));
+  const groups = runs.flatMap((run) => groupsToJudge(spec, run.logs, idNames, run.sharing));
   const judgements: Judgement[] = [];
   let skipped = 0;
-  for (const part of parts) {
+  for (const group of groups) {
     const last = judgements.at(-1);
     if (last !== undefined && isFailed(last)) {
-      skipped += part.logs.reduce((sum, { events }) => sum + events.length, 0);
+      skipped += group.logs.reduce((sum, { events }) => sum + events.length, 0);
       continue;
     }
-    const own = part.spec();
-    if (parts.length > 1) invariants.use(own.compiled, own);
+    const own = group.spec();
+    if (groups.length > 1) invariants.use(own.compiled, own);
     const setting = { options, invariants, warnings, hasLoggedIds: loggedIds !== false };
-    judgements.push(judgementOf(own, part.logs, setting));
+    judgements.push(judgementOf(own, group.logs, setting));
   }
   const explanations = judgements.map(({ explanation }) => explanation);
   const worst = judgements.find(isFailed) ?? judgements.find(({ result }) => result === 'undecided');
   const { result = 'conforms', differences = [] } = worst ?? {};
   const [loss] = runs.flatMap((run) => run.violation ?? []);
   const violation = loss ?? worst?.violation;
-  const doubt = result === 'differs' ? separated.doubt : undefined;
+  const noVerdictNote = result === 'differs' ? separated.noVerdictNote : undefined;
   const isPartial = runs.some(({ hasGaps }) => hasGaps) && options.partial !== true;
   const tally = new Tally();
   let offset = 0;
-  for (const { moves, runner } of explanations) {
+  for (const { moves, replayer } of explanations) {
     for (const { event, change } of moves.filter((move) => isAttempt(move.event)))
       tally.add({
         place: event.logged.place,
         step: event.logged.isAborted || event.step === undefined ? undefined : offset + event.step,
         known: change.known ?? [],
       });
-    offset += runner.sections.steps.length;
+    offset += replayer.sections.steps.length;
   }
   const judged = explanations.reduce((sum, one) => sum + one.judged, skipped);
   const unexplained = explanations.find((one) => one.result === 'differs');
@@ -190,13 +190,13 @@ export function validateLogs(
   const report = reportOf({
     spec: spec.name,
     // A lost step explains whatever the search stumbled over.
-    result: (loss ?? doubt) !== undefined || (isPartial && result === 'conforms') ? 'undecided' : result,
+    result: (loss ?? noVerdictNote) !== undefined || (isPartial && result === 'conforms') ? 'undecided' : result,
     judged,
     unjudged: explanations.flatMap(({ bound }) => bound.unjudged).reduce((sum, { count }) => sum + count, 0),
     isTruncated: judgements.some(({ isTruncated }) => isTruncated),
     tally,
-    steps: explanations.flatMap(({ runner }) => runner.sections.steps),
-    listed: options.knownDifferences ?? [],
+    steps: explanations.flatMap(({ replayer }) => replayer.sections.steps),
+    declaredDifferences: options.knownDifferences ?? [],
     differences,
     violation,
     warnings: warnings.texts,
@@ -207,7 +207,7 @@ export function validateLogs(
         ...fileNotes(given),
         ...instanceNotes(runs),
         ...separated.notes,
-        ...(parts.length > runs.length ? [groupsNote(parts.length, invariants)] : []),
+        ...(groups.length > runs.length ? [groupsNote(groups.length, invariants)] : []),
         ...assumptionNotes(explanations),
         ...scopeNotes(
           explanations.map(({ bound }) => bound),
@@ -216,8 +216,8 @@ export function validateLogs(
         ...outputNotes(explanations),
         ...judgements.flatMap(({ notes }) => notes),
         ...invariants.notes(isKept && judged > 0 && ignoredVariables(explanations).length === 0),
-        ...judgements.flatMap(({ doubts }) => doubts),
-        ...(doubt === undefined ? [] : [doubt]),
+        ...judgements.flatMap(({ noVerdictNotes }) => noVerdictNotes),
+        ...(noVerdictNote === undefined ? [] : [noVerdictNote]),
         ...(isPartial ? [partialNote] : []),
       ]),
     ],
@@ -230,7 +230,7 @@ function isFailed({ result, violation }: Judgement): boolean {
 }
 
 /** The groups of a run with many instances, each with a spec that has only its own. Any other run is one part. */
-function partsOf(
+function groupsToJudge(
   spec: LoggedSpec,
   logs: readonly Log[],
   loggedIds: readonly string[],

@@ -62,8 +62,8 @@ export function loggedMessage(
   return value instanceof Digest ? { name, args: loggedText(value) } : messageName(value, name, spec);
 }
 
-function follows({ needs }: TimelineEvent, { process, position }: TimelineEvent): boolean {
-  return (needs[process] as number) > position;
+function follows({ vectorClock }: TimelineEvent, { process, position }: TimelineEvent): boolean {
+  return (vectorClock[process] as number) > position;
 }
 
 /** The write that the reader's clock names, or else the oldest plausible one; -1 if there is none. */

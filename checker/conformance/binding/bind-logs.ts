@@ -3,17 +3,17 @@ import type { Value } from '../../../runtime/tla/index.ts';
 import { toTlaString } from '../../../runtime/tla/index.ts';
 import { digestOf } from '../../../runtime/tracing/index.ts';
 import type { Assumptions } from '../../config/assumptions.ts';
-import type { BoundEvent, PrivateAccess, SharedAccess } from './bound-event.ts';
+import type { BoundEvent, LocalAccess, SharedAccess } from './bound-event.ts';
 import type { LoggedSpec } from '../logged-spec.ts';
 import { Exemptions } from './exemptions.ts';
-import type { History } from '../logs/histories.ts';
+import type { History } from '../logs/history.ts';
 import { historiesOf } from '../logs/histories.ts';
 import type { Log, LogPlace, LoggedAccess, LoggedEvent } from '../logs/log.ts';
 import { Digest, LogProblem, isLogged, splitName } from '../logs/log.ts';
 import { unsentAccesses } from './lost-outputs.ts';
 import { Parts } from './parts.ts';
 import type { ProcessVariable, SharedVariable } from './process-variables.ts';
-import type { StepRunner } from '../replay/event-replayer.ts';
+import type { EventReplayer } from '../replay/event-replayer.ts';
 import type { TimelineEvent } from '../logs/timeline.ts';
 import { idNamesOf } from '../run-time-ids.ts';
 import { timelineOf } from '../logs/timeline.ts';
@@ -43,8 +43,8 @@ export interface BoundLogs {
 }
 
 /** The accesses of an event before parts are numbered. */
-interface Draft {
-  readonly privates: PrivateAccess[];
+interface SortedAccesses {
+  readonly localAccesses: LocalAccess[];
   readonly shared: { readonly access: LoggedAccess; readonly target: SharedVariable }[];
 }
 
@@ -57,10 +57,10 @@ const otherSpecHint = 'Check that the program was built from this version of the
 export function bindLogs(
   logs: readonly Log[],
   spec: LoggedSpec,
-  runner: StepRunner,
+  replayer: EventReplayer,
   assumptions: Assumptions,
 ): BoundLogs {
-  return new Binder(spec, runner, assumptions).bind(logs);
+  return new Binder(spec, replayer, assumptions).bind(logs);
 }
 
 export function isConsumed(variable: ProcessVariable | undefined): variable is SharedVariable {
@@ -69,11 +69,11 @@ export function isConsumed(variable: ProcessVariable | undefined): variable is S
 
 class Binder {
   private readonly spec: LoggedSpec;
-  private readonly runner: StepRunner;
+  private readonly replayer: EventReplayer;
   private readonly exemptions: Exemptions;
   private readonly parts = new Parts();
   /** For each process, the variable that each reference parameter of a procedure is currently bound to. */
-  private readonly handed: readonly Map<string, string>[];
+  private readonly procedureReferences: readonly Map<string, string>[];
   /** Inputs by digest: the recorder writes a long input in full only once. */
   private readonly inputs = new Map<string, Value>();
   private readonly replicated = new Set<number>();
@@ -82,15 +82,15 @@ class Binder {
   private unsent: ReadonlySet<LoggedAccess> = new Set();
   private isSetBack = false;
 
-  constructor(spec: LoggedSpec, runner: StepRunner, assumptions: Assumptions) {
+  constructor(spec: LoggedSpec, replayer: EventReplayer, assumptions: Assumptions) {
     this.spec = spec;
-    this.runner = runner;
-    this.handed = this.spec.processes.map(() => new Map());
-    const variables = runner.variables.flatMap((own) => [...own.values()]);
+    this.replayer = replayer;
+    this.procedureReferences = this.spec.processes.map(() => new Map());
+    const variables = replayer.variables.flatMap((own) => [...own.values()]);
     this.exemptions = new Exemptions(
       assumptions,
       variables.flatMap((variable) => (variable.kind === 'shared' ? variable.names : [])),
-      runner.sections.steps.map(({ label }) => label),
+      replayer.sections.steps.map(({ label }) => label),
     );
   }
 
@@ -102,8 +102,8 @@ class Binder {
     const { judged, unjudged } = withoutUnjudged(histories);
     for (const { events, stop } of judged) if (stop?.reason !== 'end') this.lastEvents.add(events.at(-1));
     const ordered = timelineOf(judged, this.spec.processes.length, (history) => this.processOf(history));
-    const drafts = ordered.map((event) => this.draftOf(event));
-    const timeline = ordered.map((event, index) => this.bound(event, drafts[index] as Draft));
+    const sortedAccesses = ordered.map((event) => this.sortAccesses(event));
+    const timeline = ordered.map((event, index) => this.bound(event, sortedAccesses[index] as SortedAccesses));
     const events = this.spec.processes.map((): BoundEvent[] => []);
     for (const event of timeline) events[event.process]?.push(event);
     const lives = new Map<number, History[]>();
@@ -119,7 +119,7 @@ class Binder {
       parts: this.parts,
       histories,
       lives,
-      absent: this.runner.names.filter((_, process) => !present.has(process)),
+      absent: this.replayer.names.filter((_, process) => !present.has(process)),
       idleInputs: [...this.exemptions.idleInputs],
       replicated: this.replicated,
     };
@@ -134,7 +134,7 @@ class Binder {
     const consumers = this.consumersByPart(histories);
     const incomplete = new Set(unjudged.flatMap(({ first, missing }) => [first.context, missing]));
     return [...incomplete].flatMap((context) =>
-      [...(this.runner.variables[this.spec.processOf(context)]?.values() ?? [])]
+      [...(this.replayer.variables[this.spec.processOf(context)]?.values() ?? [])]
         .filter(isConsumed)
         .flatMap(({ slot }) => this.parts.partsOf(slot))
         .filter((part) => consumers[part]?.has(context.name) ?? true)
@@ -145,7 +145,7 @@ class Binder {
   private consumersByPart(histories: readonly History[]): readonly ReadonlySet<string>[] {
     const consumers: Set<string>[] = [];
     for (const { context, events } of histories) {
-      const variables = this.runner.variables[this.spec.processOf(context)];
+      const variables = this.replayer.variables[this.spec.processOf(context)];
       for (const { kind, variable: name, indices } of events.flatMap(({ accesses }) => accesses)) {
         const variable = variables?.get(name);
         if (kind === 'read' && isConsumed(variable))
@@ -180,9 +180,9 @@ class Binder {
     );
   }
 
-  private draftOf({ logged, process }: TimelineEvent): Draft {
-    const variables = this.runner.variables[process] as ReadonlyMap<string, ProcessVariable>;
-    const draft: Draft = { privates: [], shared: [] };
+  private sortAccesses({ logged, process }: TimelineEvent): SortedAccesses {
+    const variables = this.replayer.variables[process] as ReadonlyMap<string, ProcessVariable>;
+    const sorted: SortedAccesses = { localAccesses: [], shared: [] };
     const [owner] = splitName(logged.label);
     const isInProcedure = owner !== logged.context.archetype;
     // PGo logs a call or a return as an access to the stack, followed by the variables of the procedure.
@@ -202,29 +202,29 @@ class Binder {
       // Our recorder logs a local variable only when a procedure uses it by reference.
       const isDirect =
         logged.context.life === '' && (isCalling || !isInProcedure || splitName(name)[0] === owner);
-      if (variable.kind === 'private' && isDirect) {
-        draft.privates.push({ ...access, slot: variable.slot });
-      } else if (variable.kind === 'handed' && isCalling) {
+      if (variable.kind === 'local' && isDirect) {
+        sorted.localAccesses.push({ ...access, slot: variable.slot });
+      } else if (variable.kind === 'procedureReference' && isCalling) {
         if (kind === 'write')
-          this.handed[process]?.set(name, typeof value === 'string' ? value.replace(/^&/, '') : '');
+          this.procedureReferences[process]?.set(name, typeof value === 'string' ? value.replace(/^&/, '') : '');
       } else {
         const target = variable.kind === 'shared' ? variable : this.targetOf(name, process, logged.place);
         this.parts.note(target.slot, access.indices);
-        draft.shared.push({ access, target });
+        sorted.shared.push({ access, target });
       }
     }
-    return draft;
+    return sorted;
   }
 
   /** Follows the reference parameters of procedures to the variable behind them. */
   private targetOf(name: string, process: number, place: LogPlace): SharedVariable {
     const chain = new Set([name]);
     for (const current of chain) {
-      const variable = this.runner.variables[process]?.get(current);
+      const variable = this.replayer.variables[process]?.get(current);
       if (variable?.kind === 'shared') return variable;
-      if (variable?.kind === 'private')
+      if (variable?.kind === 'local')
         return { kind: 'shared', slot: variable.slot, names: [current], isChangedByReads: false };
-      chain.add(this.handed[process]?.get(current) ?? current);
+      chain.add(this.procedureReferences[process]?.get(current) ?? current);
     }
     throw new LogProblem(
       place,
@@ -233,8 +233,8 @@ class Binder {
   }
 
   private bound(
-    { logged, process, position, causes, needs, restarted, isRerun, entered }: TimelineEvent,
-    draft: Draft,
+    { logged, process, position, causes, vectorClock, restarted, isRerun, entered }: TimelineEvent,
+    sorted: SortedAccesses,
   ): BoundEvent {
     const [owner, label] = splitName(logged.label);
     const { layout } = this.spec;
@@ -244,7 +244,7 @@ class Binder {
     if (proposed !== undefined) this.replicated.add(proposed);
     const slotInDoubt = this.lastEvents.has(logged) ? proposed : undefined;
     const isIgnored = logged.isUnconfirmed === true && slotInDoubt === undefined;
-    const shared = (isIgnored ? [] : draft.shared).map(
+    const shared = (isIgnored ? [] : sorted.shared).map(
       ({ access, target: { slot, names, isChangedByReads, isOutput = false, macro } }): SharedAccess => {
         const { kind, indices, isMessage, replica } = access;
         const part = this.parts.numberOf(slot, indices);
@@ -259,7 +259,7 @@ class Binder {
           : isModelled
             ? this.inFull(access)
             : access.value;
-        const known = this.exemptions.knownDifference(names, label, (listed) => isLogged(listed, value));
+        const known = this.exemptions.knownDifference(names, label, (declared) => isLogged(declared, value));
         return {
           kind,
           variable: names[0],
@@ -276,14 +276,14 @@ class Binder {
         };
       },
     );
-    const { sections } = this.runner;
+    const { sections } = this.replayer;
     const step = sections.stepAt(process, modelLabel(layout, owner, label));
     return {
       logged,
       process,
       position,
       causes,
-      needs,
+      vectorClock,
       restarted,
       isRerun,
       entered,
@@ -291,10 +291,10 @@ class Binder {
       label: modelLabel(layout, owner, label),
       next: logged.next === undefined ? undefined : modelLabel(layout, ...splitName(logged.next)),
       locals: (logged.locals ?? []).flatMap((access) => {
-        const slot = this.runner.variables[process]?.get(access.variable)?.slot;
+        const slot = this.replayer.variables[process]?.get(access.variable)?.slot;
         return slot === undefined ? [] : [{ ...access, slot }];
       }),
-      privates: draft.privates,
+      localAccesses: sorted.localAccesses,
       shared,
       touched: [...touched].map(([part, isWritten]) => ({ part, isWritten })),
       slotInDoubt,

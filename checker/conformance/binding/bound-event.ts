@@ -27,7 +27,7 @@ export interface SharedAccess {
 }
 
 /** A read or write of a local variable. */
-export interface PrivateAccess extends LoggedAccess {
+export interface LocalAccess extends LoggedAccess {
   readonly slot: number;
 }
 
@@ -42,8 +42,8 @@ export interface BoundEvent extends TimelineEvent {
   /** The label after the step; undefined for an aborted attempt. */
   readonly next: string | undefined;
   /** See `LoggedEvent.locals`. */
-  readonly locals: readonly PrivateAccess[];
-  readonly privates: readonly PrivateAccess[];
+  readonly locals: readonly LocalAccess[];
+  readonly localAccesses: readonly LocalAccess[];
   readonly shared: readonly SharedAccess[];
   touched: Touched;
   /** Set if a log ends with this proposal: the slot of the replicated variable, which it may still have changed. */

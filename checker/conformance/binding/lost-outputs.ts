@@ -1,5 +1,5 @@
-import type { History } from '../logs/histories.ts';
-import { ownCount } from '../logs/histories.ts';
+import type { History } from '../logs/history.ts';
+import { ownCount } from '../logs/history.ts';
 import type { Log, LoggedAccess, LoggedEvent } from '../logs/log.ts';
 
 /** The accesses whose outputs, if they have any, never reached the host. `histories` has the oldest first. */

@@ -18,21 +18,21 @@ export interface SharedVariable {
 }
 
 /** A variable that only its process has. */
-export interface PrivateVariable {
-  readonly kind: 'private';
+export interface LocalVariable {
+  readonly kind: 'local';
   readonly slot: number;
 }
 
 /** A reference parameter of a procedure. */
-export interface HandedVariable {
-  readonly kind: 'handed';
+export interface ProcedureReference {
+  readonly kind: 'procedureReference';
   readonly slot: number;
 }
 
-export type ProcessVariable = SharedVariable | PrivateVariable | HandedVariable;
+export type ProcessVariable = SharedVariable | LocalVariable | ProcedureReference;
 
 /** The library's macros whose writes leave the program, although the spec reads them too. */
-const answering = ['Endpoint', 'Task'];
+const outputMacros = ['Endpoint', 'Task'];
 
 const readByLayout = new WeakMap<ModelLayout, ReadonlySet<ModelVariable | undefined>>();
 
@@ -75,8 +75,8 @@ export function variablesOf(place: ProcessPlace, layout: ModelLayout): ReadonlyM
     for (const symbol of [...owner.params, ...owner.variables.map((variable) => variable.symbol)]) {
       const variable = layout.bySymbol.get(symbol);
       if (variable === undefined) continue;
-      const isHanded = owner !== body && symbol.kind === 'archetypeParameter' && symbol.ref;
-      const kind = isHanded ? 'handed' : 'private';
+      const isReference = owner !== body && symbol.kind === 'archetypeParameter' && symbol.ref;
+      const kind = isReference ? 'procedureReference' : 'local';
       found.set(`${owner.name}.${symbol.name}`, { kind, slot: slotOf(variable, place.base) });
     }
   }
@@ -96,7 +96,7 @@ export function variablesOf(place: ProcessPlace, layout: ModelLayout): ReadonlyM
       arity: parameter.arity,
       slot: slotOf(variable, place.base),
       isChangedByReads,
-      isOutput: answering.includes(macro?.name ?? '') || !read.has(variable),
+      isOutput: outputMacros.includes(macro?.name ?? '') || !read.has(variable),
     });
   });
   return found;

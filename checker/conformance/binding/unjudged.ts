@@ -1,4 +1,4 @@
-import type { History } from '../logs/histories.ts';
+import type { History } from '../logs/history.ts';
 import type { LoggedContext, LoggedEvent } from '../logs/log.ts';
 
 /** The end of a history that depends on an event which no log has. */
@@ -32,7 +32,7 @@ export function withoutUnjudged(histories: readonly History[]): {
   while (all.filter((cut) => shorten(cut, cuts)).length > 0);
   return {
     judged: all
-      .filter(({ previous }) => previous === undefined || !isLost(previous))
+      .filter(({ previous }) => previous === undefined || !endsInUnknownState(previous))
       .map((cut) => judgedPart(cut, cuts)),
     unjudged: all.flatMap(({ history: { events }, end, missing }) => {
       const first = events[end];
@@ -72,7 +72,7 @@ function initialCuts(histories: readonly History[]): ReadonlyMap<LoggedContext, 
   return cuts;
 }
 
-function isLost({ isBroken, seen, end }: Cut): boolean {
+function endsInUnknownState({ isBroken, seen, end }: Cut): boolean {
   return isBroken || seen > end;
 }
 
@@ -88,7 +88,7 @@ function shorten(cut: Cut, cuts: ReadonlyMap<LoggedContext, Cut>): boolean {
     .map((other) =>
       isEarlierBoot(other) ? other : other.history.context.life === context.life && other.previous,
     )
-    .find((earlier): earlier is Cut => typeof earlier === 'object' && isLost(earlier));
+    .find((earlier): earlier is Cut => typeof earlier === 'object' && endsInUnknownState(earlier));
   if (lost !== undefined && (cut.end > 0 || !cut.isBroken)) {
     Object.assign(cut, { end: 0, missing: lost.missing, isBroken: true });
     return true;

@@ -1,5 +1,5 @@
 import { toTlaString } from '../../../runtime/tla/index.ts';
-import type { History } from '../logs/histories.ts';
+import type { History } from '../logs/history.ts';
 import type { LoggedAccess, LoggedContext, LoggedStart } from '../logs/log.ts';
 import type { Sharing } from './sharing.ts';
 

@@ -7,11 +7,11 @@ export interface Separated {
   readonly runs: readonly (readonly Log[])[];
   readonly notes: readonly string[];
   /** Set if one part may have changed what another reads. A rejection then proves nothing. */
-  readonly doubt?: string;
+  readonly noVerdictNote?: string;
 }
 
 /** Two names of `node.instances`, or two nodes, may have the same archetype and id. Each later one becomes a run of its own. */
-export function separateNamesakes(spec: LoggedSpec, logs: readonly Log[]): Separated {
+export function separateIdCollisions(spec: LoggedSpec, logs: readonly Log[]): Separated {
   const headers = logs
     .flatMap(({ starts, deletions = [] }) => [...starts, ...deletions])
     .sort((a, b) => a.time - b.time);
@@ -56,7 +56,7 @@ export function separateNamesakes(spec: LoggedSpec, logs: readonly Log[]): Separ
       `${subject} were judged apart from the rest, because another name or node has the same archetype and id.`,
     ],
     ...(new Sharing(spec, logs, (context) => `${numbers.get(context)}`).hasCommonData && {
-      doubt: `${subject} may share a variable with the rest, but the spec has only one process for each id. Give the instances different ids.`,
+      noVerdictNote: `${subject} may share a variable with the rest, but the spec has only one process for each id. Give the instances different ids.`,
     }),
   };
 }

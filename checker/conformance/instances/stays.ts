@@ -4,8 +4,8 @@
  * tree has all confirmed steps, and the others were lost.
  */
 import { bootOf } from '../../../runtime/tracing/index.ts';
-import type { History } from '../logs/histories.ts';
-import { ownCount } from '../logs/histories.ts';
+import type { History } from '../logs/history.ts';
+import { ownCount } from '../logs/history.ts';
 import type { Entry, LoggedContext, LoggedEvent, LoggedStart } from '../logs/log.ts';
 
 /** Orders two stays whose clocks disagree. */
@@ -31,7 +31,7 @@ export interface Stay {
 /** Sorted by time. */
 type Tree = readonly [root: Stay, ...others: Stay[]];
 
-export interface Line {
+export interface StayChain {
   /** Oldest first. */
   readonly stays: readonly Stay[];
   /** A stay that has lost a confirmed step, and the one that goes on without it. */
@@ -43,7 +43,7 @@ export interface Line {
 }
 
 /** The facts about the whole run that a line depends on. */
-export interface Surroundings {
+export interface RunFacts {
   /** For each context, the number of its events that other nodes know of. */
   readonly seen: ReadonlyMap<LoggedContext, number>;
   readonly boots: ReadonlySet<string>;
@@ -54,8 +54,8 @@ export interface Surroundings {
 }
 
 /** `histories` are those of one instance, sorted by time. */
-export function lineOf(histories: readonly History[], surroundings: Surroundings): Line {
-  const { seen, boots, deletions, mayRollBack } = surroundings;
+export function chainOf(histories: readonly History[], facts: RunFacts): StayChain {
+  const { seen, boots, deletions, mayRollBack } = facts;
   const all = histories.map((history) => stayOf(history, seen.get(history.context) ?? 0));
   const byLife = new Map(all.map((stay) => [stay.history.context.life, stay]));
   // A state that was read, for a later stay or a deletion, has been on disk.
@@ -90,7 +90,7 @@ export function lineOf(histories: readonly History[], surroundings: Surroundings
     if (!real.includes(tree)) tree[0].kept = -1;
   }
   const orphans: Stay[] = [];
-  let fork: Line['fork'];
+  let fork: StayChain['fork'];
   let repeated: Stay | undefined;
   for (const [number, tree] of real.entries()) {
     const [root] = tree;
@@ -170,7 +170,7 @@ function originOf({ history: { start, context }, after }: Stay): string {
  * Sets `kept` in the stays of a tree. If that would cut a confirmed step, it cuts nothing.
  * @param next The root of the following tree.
  */
-function cutLost(tree: Tree, next: Stay | undefined): Line['fork'] {
+function cutLost(tree: Tree, next: Stay | undefined): StayChain['fork'] {
   const safest = tree.findLast(({ confirmed }) => confirmed >= 0);
   const extendsSafest = (tip: Stay): boolean => {
     let stay: Stay | undefined = tip;
@@ -180,20 +180,20 @@ function cutLost(tree: Tree, next: Stay | undefined): Line['fork'] {
   const tip =
     tree.findLast((stay) => stay.time < (next?.time ?? Infinity) && extendsSafest(stay)) ?? safest ?? tree[0];
   /** The stays on the path to the tip, by their parents. */
-  const heirs = new Map<Stay | undefined, Stay>();
-  for (let stay: Stay | undefined = tip; stay !== undefined; stay = stay.parent) heirs.set(stay.parent, stay);
-  const lost = tree.find((stay) => stay !== tip && stay.confirmed > (heirs.get(stay)?.after ?? -1));
+  const nextOnPath = new Map<Stay | undefined, Stay>();
+  for (let stay: Stay | undefined = tip; stay !== undefined; stay = stay.parent) nextOnPath.set(stay.parent, stay);
+  const lost = tree.find((stay) => stay !== tip && stay.confirmed > (nextOnPath.get(stay)?.after ?? -1));
   if (lost !== undefined) {
     let ancestor: Stay | undefined = lost;
-    while (!heirs.has(ancestor)) ancestor = ancestor?.parent;
-    return [lost, heirs.get(ancestor) as Stay];
+    while (!nextOnPath.has(ancestor)) ancestor = ancestor?.parent;
+    return [lost, nextOnPath.get(ancestor) as Stay];
   }
   for (const stay of tree) {
-    const heir = heirs.get(stay);
-    const sibling = heirs.get(stay.parent);
+    const successor = nextOnPath.get(stay);
+    const sibling = nextOnPath.get(stay.parent);
     if (stay === tip)
       stay.kept = next === undefined ? Infinity : keptBefore(stay, Math.max(stay.confirmed, 0), next);
-    else if (heir !== undefined) stay.kept = keptBefore(stay, heir.after, heir);
+    else if (successor !== undefined) stay.kept = keptBefore(stay, successor.after, successor);
     // A stay that only answers calls leaves the state to the next one.
     else if (sibling?.after === stay.after && stay.time < sibling.time && !storesAtStart(stay.history))
       stay.kept = keptBefore(stay, 0, sibling);

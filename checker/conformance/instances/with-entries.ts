@@ -1,20 +1,20 @@
-import type { History } from '../logs/histories.ts';
+import type { History } from '../logs/history.ts';
 import { historiesOf } from '../logs/histories.ts';
 import type { Log, LoggedContext, LoggedEvent, LoggedStart } from '../logs/log.ts';
 import { placeText } from '../logs/log.ts';
 import { counted } from '../report/report.ts';
-import type { Violation } from '../report/warnings.ts';
+import type { Violation } from '../report/report.ts';
 import { earlierData } from './earlier-data.ts';
 import type { Sharing } from './sharing.ts';
-import type { Line, Stay } from './stays.ts';
-import { countOf, entryOf, lineOf } from './stays.ts';
+import type { StayChain, Stay } from './stays.ts';
+import { countOf, entryOf, chainOf } from './stays.ts';
 
 export interface EnteredLogs {
   /** Their headers have an `entry` where one is needed, and the lost steps of instances are gone. */
   readonly logs: readonly Log[];
   readonly violation: Violation | undefined;
   /** One for each instance. */
-  readonly lines: readonly Line[];
+  readonly chains: readonly StayChain[];
   /** The number of steps that were left out. */
   readonly lost: number;
   /** The log of some stay is missing. */
@@ -27,7 +27,7 @@ export interface EnteredLogs {
  */
 export function withEntries(logs: readonly Log[], sharing: Sharing, mayRollBack: boolean): EnteredLogs {
   const isNeeded = logs.some(({ starts }) => starts.some((one) => (one.stay ?? one.recovered) !== undefined));
-  if (!isNeeded) return { logs, violation: undefined, lines: [], lost: 0, hasGaps: false };
+  if (!isNeeded) return { logs, violation: undefined, chains: [], lost: 0, hasGaps: false };
   const histories = historiesOf(logs);
   const changes = new Map<LoggedContext, Pick<LoggedStart, 'entry' | 'time'>>();
   const instances = new Map<string, History[]>();
@@ -44,14 +44,14 @@ export function withEntries(logs: readonly Log[], sharing: Sharing, mayRollBack:
     deletions.set(deletion.context.name, [...(deletions.get(deletion.context.name) ?? []), deletion]);
   const data = earlierData(histories, sharing);
   const events = logs.flatMap((log) => log.events);
-  const surroundings = {
+  const facts = {
     seen: seenElsewhere(events),
     boots: new Set(histories.map((one) => one.context.boot)),
     deletions,
     mayRollBack,
   };
-  const lines = [...instances.values()].map((own) => lineOf(own, surroundings));
-  const stays = new Map(lines.flatMap((line) => line.stays.map((stay) => [stay.history.context, stay])));
+  const chains = [...instances.values()].map((own) => chainOf(own, facts));
+  const stays = new Map(chains.flatMap((chain) => chain.stays.map((stay) => [stay.history.context, stay])));
   for (const [context, { entry, time }] of stays) changes.set(context, { entry, time });
   const keptOf = (context: LoggedContext): number => stays.get(context)?.kept ?? Infinity;
   if (stays.size > 0) keepSeenChanges(events, stays, sharing);
@@ -79,10 +79,10 @@ export function withEntries(logs: readonly Log[], sharing: Sharing, mayRollBack:
         })),
       };
     }),
-    violation: lines.flatMap((line) => violationIn(isCut ? { ...line, repeated: undefined } : line) ?? [])[0],
-    lines,
+    violation: chains.flatMap((chain) => violationIn(isCut ? { ...chain, repeated: undefined } : chain) ?? [])[0],
+    chains,
     lost,
-    hasGaps: !isCut && lines.some(({ orphans }) => orphans.length > 0),
+    hasGaps: !isCut && chains.some(({ orphans }) => orphans.length > 0),
   };
 }
 
@@ -117,7 +117,7 @@ function keepSeenChanges(
     }
 }
 
-function violationIn({ fork, repeated }: Line): Violation | undefined {
+function violationIn({ fork, repeated }: StayChain): Violation | undefined {
   const [lost, next = repeated] = fork ?? [];
   if (next === undefined) return undefined;
   const step = lost?.storing.find((event) => countOf(event) === lost.confirmed) ?? lost?.history;
@@ -142,13 +142,13 @@ function violationIn({ fork, repeated }: Line): Violation | undefined {
 }
 
 export function instanceNotes(runs: readonly EnteredLogs[]): readonly string[] {
-  const lines = runs.flatMap((run) => run.lines);
+  const chains = runs.flatMap((run) => run.chains);
   const lost = runs.reduce((sum, run) => sum + run.lost, 0);
-  if (lines.length === 0) return [];
-  const stays = lines.reduce((sum, line) => sum + line.stays.length, 0);
-  const orphans = lines.flatMap((line) => line.orphans);
+  if (chains.length === 0) return [];
+  const stays = chains.reduce((sum, chain) => sum + chain.stays.length, 0);
+  const orphans = chains.flatMap((chain) => chain.orphans);
   return [
-    `The run has ${counted(lines.length, 'instance')}, with ${counted(stays, 'stay')} in memory. Their value parameters are taken from the logs.`,
+    `The run has ${counted(chains.length, 'instance')}, with ${counted(stays, 'stay')} in memory. Their value parameters are taken from the logs.`,
     lost > 0 &&
       `Not judged: ${counted(lost, 'step')} of instances that never reached the disk, and had no effect.`,
     orphans[0] !== undefined &&

@@ -1,4 +1,4 @@
-import type { History } from './histories.ts';
+import type { History } from './history.ts';
 
 /** The start of a life that follows another. */
 export interface Restart {

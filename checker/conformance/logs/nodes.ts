@@ -1,4 +1,4 @@
-import type { History } from './histories.ts';
+import type { History } from './history.ts';
 
 /** The contexts of one scheduler, from the start of a node to its crash. */
 interface Boot {

@@ -155,16 +155,16 @@ export class LineParser {
     } else if (recorded !== undefined) {
       if (log.deletions?.at(-1) === recorded.start) return;
       if ('stopped' in fields) log.stops.push(recorded.stop(fields, place));
-      else if ('locals' in fields) recorded.begin(fields, place);
-      else if ('resumes' in fields) recorded.resume(fields, place);
-      else if ('found' in fields) recorded.find(fields, place);
-      else if ('resources' in fields) recorded.bind(fields, place);
-      else if ('lost' in fields) recorded.lose(fields, place);
-      else if ('skipped' in fields) recorded.skip(fields, place);
-      else if ('unchanged' in fields) recorded.keep(fields, place);
-      else if ('queued' in fields) recorded.queue('queued', fields, place);
-      else if ('taken' in fields) recorded.queue('taken', fields, place);
-      else if ('released' in fields) recorded.release(fields, place);
+      else if ('locals' in fields) recorded.readLocals(fields, place);
+      else if ('resumes' in fields) recorded.readResumedState(fields, place);
+      else if ('found' in fields) recorded.readFoundValue(fields, place);
+      else if ('resources' in fields) recorded.readResources(fields, place);
+      else if ('lost' in fields) recorded.readLoss(fields, place);
+      else if ('skipped' in fields) recorded.readSkippedLine(fields, place);
+      else if ('unchanged' in fields) recorded.readUnchanged(fields, place);
+      else if ('queued' in fields) recorded.readQueued('queued', fields, place);
+      else if ('taken' in fields) recorded.readQueued('taken', fields, place);
+      else if ('released' in fields) recorded.readRelease(fields, place);
       else log.events.push(recorded.event(fields, place));
     } else if ('csElements' in fields || 'archetypeName' in fields) {
       log.events.push(pgoEvent(fields, place, interner));

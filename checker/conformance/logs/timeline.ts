@@ -1,5 +1,5 @@
-import type { History } from './histories.ts';
-import { ownCount } from './histories.ts';
+import type { History } from './history.ts';
+import { ownCount } from './history.ts';
 import type { LoggedContext, LoggedEvent } from './log.ts';
 import { LogProblem, placeText } from './log.ts';
 import type { Restart } from './lives.ts';
@@ -14,7 +14,7 @@ export interface TimelineEvent {
   /** The events of other contexts that this one directly follows. */
   readonly causes: TimelineEvent[];
   /** The vector clock: for each process, the number of its events that precede this one. */
-  readonly needs: Int32Array;
+  readonly vectorClock: Int32Array;
   /** Set if this is a restart and not an attempt: the processes that it affects, whether or not they run afterwards. */
   readonly restarted: readonly number[] | undefined;
   /** The restart only runs some processes again, while their scheduler goes on. */
@@ -32,20 +32,20 @@ export function timelineOf(
   processCount: number,
   processOf: (history: History) => number,
 ): readonly TimelineEvent[] {
-  const lanes = Array.from({ length: processCount }, (): TimelineEvent[] => []);
+  const byProcess = Array.from({ length: processCount }, (): TimelineEvent[] => []);
   const add = (logged: LoggedEvent, process: number, restart?: Restart, entered?: History): TimelineEvent => {
-    const lane = lanes[process] as TimelineEvent[];
+    const own = byProcess[process] as TimelineEvent[];
     const event = {
       logged,
       process,
-      position: lane.length,
+      position: own.length,
       causes: [],
-      needs: new Int32Array(processCount),
+      vectorClock: new Int32Array(processCount),
       restarted: restart?.processes,
       isRerun: restart?.isRerun === true,
       entered,
     };
-    lane.push(event);
+    own.push(event);
     return event;
   };
   const numbered = new Map<LoggedContext, Map<number, TimelineEvent>>();
@@ -75,9 +75,9 @@ export function timelineOf(
       );
     }
   }
-  for (const lane of lanes) {
+  for (const own of byProcess) {
     const known = new Map<LoggedContext, number>();
-    for (const { logged, causes } of lane)
+    for (const { logged, causes } of own)
       for (const { context, count } of logged.clock) {
         if (context === logged.context || known.get(context) === count) continue;
         known.set(context, count);
@@ -85,7 +85,7 @@ export function timelineOf(
         if (cause !== undefined) causes.push(cause);
       }
   }
-  return sorted(lanes);
+  return sorted(byProcess);
 }
 
 function restartOf({ context, place, time }: History): LoggedEvent {
@@ -102,34 +102,34 @@ function restartOf({ context, place, time }: History): LoggedEvent {
   };
 }
 
-function sorted(lanes: readonly (readonly TimelineEvent[])[]): readonly TimelineEvent[] {
+function sorted(byProcess: readonly (readonly TimelineEvent[])[]): readonly TimelineEvent[] {
   const order: TimelineEvent[] = [];
-  const taken = new Int32Array(lanes.length);
+  const taken = new Int32Array(byProcess.length);
   const isPending = ({ process, position }: TimelineEvent): boolean => position >= (taken[process] as number);
-  const heads = new Set(lanes.flatMap((lane) => lane[0] ?? []));
+  const heads = new Set(byProcess.flatMap((own) => own[0] ?? []));
   while (heads.size > 0) {
     let next: TimelineEvent | undefined;
     for (const head of heads)
       if ((next === undefined || head.logged.time < next.logged.time) && !head.causes.some(isPending))
         next = head;
     if (next === undefined) throw cycleAmong([...heads], isPending);
-    const lane = lanes[next.process] as readonly TimelineEvent[];
-    inherit(next, lane[next.position - 1]);
+    const own = byProcess[next.process] as readonly TimelineEvent[];
+    inherit(next, own[next.position - 1]);
     for (const cause of next.causes) inherit(next, cause);
     order.push(next);
     taken[next.process] = next.position + 1;
     heads.delete(next);
-    const following = lane[next.position + 1];
+    const following = own[next.position + 1];
     if (following !== undefined) heads.add(following);
   }
   return order;
 }
 
-function inherit({ needs }: TimelineEvent, cause: TimelineEvent | undefined): void {
-  if (cause === undefined || (needs[cause.process] as number) > cause.position) return;
-  for (let process = 0; process < needs.length; process += 1)
-    needs[process] = Math.max(needs[process] as number, cause.needs[process] as number);
-  needs[cause.process] = cause.position + 1;
+function inherit({ vectorClock }: TimelineEvent, cause: TimelineEvent | undefined): void {
+  if (cause === undefined || (vectorClock[cause.process] as number) > cause.position) return;
+  for (let process = 0; process < vectorClock.length; process += 1)
+    vectorClock[process] = Math.max(vectorClock[process] as number, cause.vectorClock[process] as number);
+  vectorClock[cause.process] = cause.position + 1;
 }
 
 function cycleAmong(

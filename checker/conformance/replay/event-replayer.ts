@@ -9,12 +9,13 @@ import type { ProcessVariable } from '../binding/process-variables.ts';
 import { variablesOf } from '../binding/process-variables.ts';
 import { localMismatch, resumedMismatch } from './locals.ts';
 import type { Mismatch } from './mismatch.ts';
-import type { Outcome, Restarts } from '../restarts/restarts.ts';
+import type { RestartModel, RestartState } from './restart-model.ts';
 import { Script } from './script.ts';
-import { ScriptedSections, ScriptedMachine } from './scripted-machine.ts';
+import { ScriptedMachine } from './scripted-machine.ts';
+import { ScriptedSections } from './scripted-sections.ts';
 
 /** Holds a state of the spec and computes the successors that match an event. */
-export class StepRunner {
+export class EventReplayer {
   /** The variables that each process can name. */
   readonly variables: readonly ReadonlyMap<string, ProcessVariable>[];
   /** `AClient(1)` for each process. */
@@ -25,7 +26,7 @@ export class StepRunner {
   /** A copy of `state` that sections write to. */
   private readonly next: Value[] = [];
   readonly machine: ScriptedMachine;
-  restarts: Restarts | undefined = undefined;
+  restarts: RestartModel | undefined = undefined;
   acceptsKnownDifferences = false;
   private readonly script = new Script();
   private readonly ownSlots: readonly (readonly number[])[];
@@ -144,7 +145,7 @@ export class StepRunner {
     const early: Mismatch | undefined =
       step === undefined || (step !== event.step && !event.isAssumed)
         ? { kind: 'label', when: 'before', found: label }
-        : (resumedMismatch(event, state) ?? localMismatch(event.privates, state));
+        : (resumedMismatch(event, state) ?? localMismatch(event.localAccesses, state));
     if (early !== undefined) {
       report?.(early);
       return [];
@@ -186,7 +187,7 @@ export class StepRunner {
     const outcomes: Change[] = [];
     const unfit: Change[] = [];
     script.begin(isReadingStart(event) ? event : undefined, isLenient);
-    for (const outcome of (this.restarts as Restarts).statesAfter(event, state, this.initial)) {
+    for (const outcome of (this.restarts as RestartModel).statesAfter(event, state, this.initial)) {
       const { lost, starting, given, next: shown } = outcome;
       machine.choices.reset();
       do {
@@ -217,7 +218,7 @@ export class StepRunner {
   }
 
   /** May throw `noInitialState`. */
-  private startProcesses(event: BoundEvent, { starting, deferred = new Set() }: Outcome): void {
+  private startProcesses(event: BoundEvent, { starting, deferred = new Set() }: RestartState): void {
     const { sections } = this;
     sections.deferred = deferred;
     sections.followsScript = isReadingStart(event);
@@ -243,13 +244,13 @@ export class StepRunner {
   }
 
   private mismatchAfter(event: BoundEvent, pcSlot: number): Mismatch | undefined {
-    const { next, privates, logged, slotInDoubt } = event;
+    const { next, localAccesses, logged, slotInDoubt } = event;
     const { missing } = this.script;
     if (missing !== undefined) return { kind: 'missing', access: missing };
     if (logged.isAborted && slotInDoubt === undefined) return { kind: 'enabled' };
     const label = this.next[pcSlot] as string;
     if (next !== undefined && next !== label) return { kind: 'label', when: 'after', found: label };
-    return localMismatch(privates, this.state, this.next);
+    return localMismatch(localAccesses, this.state, this.next);
   }
 
   private changeOf(writes: readonly number[]): Change {

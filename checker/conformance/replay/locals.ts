@@ -1,7 +1,7 @@
 import type { Value } from '../../../runtime/tla/index.ts';
 import { exceptPath, isFunctionLike, sameValue } from '../../../runtime/tla/index.ts';
 import { isLogged } from '../logs/log.ts';
-import type { BoundEvent, PrivateAccess } from '../binding/bound-event.ts';
+import type { BoundEvent, LocalAccess } from '../binding/bound-event.ts';
 import type { Mismatch } from './mismatch.ts';
 
 /** `whole[i][j]`; undefined if there is no such element. */
@@ -15,17 +15,17 @@ export function elementOf(whole: Value, indices: readonly Value[]): Value | unde
 /** Compares the variables with which a durable archetype began. */
 export function resumedMismatch({ locals }: BoundEvent, state: readonly Value[]): Mismatch | undefined {
   const access = locals.find(({ slot, value }) => !isLogged(state[slot] as Value, value));
-  return access && { kind: 'private', when: 'before', access, found: state[access.slot] };
+  return access && { kind: 'local', when: 'before', access, found: state[access.slot] };
 }
 
 /** Replays the logged accesses to local variables on `before`, and compares the result with `after` if that is given. */
 export function localMismatch(
-  accesses: readonly PrivateAccess[],
+  accesses: readonly LocalAccess[],
   before: readonly Value[],
   after?: readonly Value[],
 ): Mismatch | undefined {
   if (accesses.length === 0) return undefined;
-  const replayed = new Map<number, { readonly access: PrivateAccess; readonly whole: Value }>();
+  const replayed = new Map<number, { readonly access: LocalAccess; readonly whole: Value }>();
   for (const access of accesses) {
     const { kind, slot, indices, old } = access;
     const value = access.value as Value;
@@ -33,7 +33,7 @@ export function localMismatch(
     const found = elementOf(whole, indices);
     const expected = kind === 'read' ? value : old;
     if (found === undefined || (expected !== undefined && !sameValue(found, expected)))
-      return { kind: 'private', when: 'before', access: { ...access, value: expected ?? value }, found };
+      return { kind: 'local', when: 'before', access: { ...access, value: expected ?? value }, found };
     replayed.set(slot, {
       access,
       whole: indices.length === 0 ? value : exceptPath(whole, indices, () => value),
@@ -42,7 +42,7 @@ export function localMismatch(
   for (const [slot, { access, whole }] of replayed) {
     const found = after?.[slot];
     if (found !== undefined && !sameValue(found, whole))
-      return { kind: 'private', when: 'after', access: { ...access, indices: [], value: whole }, found };
+      return { kind: 'local', when: 'after', access: { ...access, indices: [], value: whole }, found };
   }
   return undefined;
 }

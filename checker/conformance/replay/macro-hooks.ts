@@ -38,7 +38,7 @@ export function withRangeMacros(layout: ModelLayout): ModelLayout {
  * Makes the macros of a program follow the log. A read chooses only the logged element, and the operator `M_Validate`
  * runs before each access. The program was compiled from `withRangeMacros(layout)`.
  */
-export function withNarrowedReads(program: Program, { mappingMacros }: ModelLayout): Program {
+export function withMacroHooks(program: Program, { mappingMacros }: ModelLayout): Program {
   const ranges = program.mappings.slice(mappingMacros.length);
   const mappings = mappingMacros.map((macro, number): MappingBodies => {
     const [read, ...others] = program.mappings[number] as MappingBodies;

@@ -1,13 +1,13 @@
 import type { Value } from '../../../runtime/tla/index.ts';
-import type { PrivateAccess, SharedAccess } from '../binding/bound-event.ts';
+import type { LocalAccess, SharedAccess } from '../binding/bound-event.ts';
 
 /** The reason why one run of a section does not match an event. */
 export type Mismatch =
   /** A local variable has a different value, before or after the step. `found` is undefined if it has no such element. */
   | {
-      readonly kind: 'private';
+      readonly kind: 'local';
       readonly when: 'before' | 'after';
-      readonly access: PrivateAccess;
+      readonly access: LocalAccess;
       readonly found: Value | undefined;
     }
   /** The process is at a different label, before or after the step. */

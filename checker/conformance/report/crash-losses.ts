@@ -27,7 +27,7 @@ export function withCrashLoss(
 }
 
 function causeOf({ file, line }: Difference, explanation: Explanation): string | undefined {
-  const { bound, runner } = explanation;
+  const { bound, replayer } = explanation;
   const stuck = bound.timeline.find(
     ({ logged: { place }, restarted }) =>
       restarted === undefined && place.file === file && place.line === line,
@@ -36,7 +36,7 @@ function causeOf({ file, line }: Difference, explanation: Explanation): string |
     const loss = lossIn(part, explanation);
     if (loss === undefined) continue;
     const { sending, message, restart } = loss;
-    const variable = runner.variables[sending.process]?.get(message.variable);
+    const variable = replayer.variables[sending.process]?.get(message.variable);
     const macro = variable?.kind === 'shared' ? variable.macro : undefined;
     if (macro === undefined || isOfLibrary(macro.span.source)) continue;
     const lack =
@@ -79,7 +79,7 @@ function lossIn(part: number, { bound, prefixes: [furthest] }: Explanation): Los
     const restart = restarts.find(
       ({ restarted = [], process, position }) =>
         restarted.some((each) => each === sending.process || readers.has(each)) &&
-        (sending.needs[process] as number) <= position,
+        (sending.vectorClock[process] as number) <= position,
     );
     if (restart !== undefined) return { sending, message, restart };
   }

@@ -3,13 +3,13 @@ import { isReadingStart } from '../binding/bound-event.ts';
 import type { Explanation } from '../search/explanation.ts';
 import type { LoadedProgram } from '../../model/internals.ts';
 import type { LoggedSpec } from '../logged-spec.ts';
-import { Order } from '../search/event-order.ts';
+import { EventOrder } from '../search/event-order.ts';
 import type { Difference, Reason } from './report.ts';
 import { mergedDifferences } from './report.ts';
 import { distanceOf, reasonOf } from './reasons.ts';
 import type { Mismatch } from '../replay/mismatch.ts';
 import type { StuckPrefix } from '../search/furthest-prefixes.ts';
-import { StepRunner } from '../replay/event-replayer.ts';
+import { EventReplayer } from '../replay/event-replayer.ts';
 
 /** Explains the stuck events at the furthest points of a search. */
 export function differencesAt(
@@ -18,10 +18,10 @@ export function differencesAt(
 ): readonly Difference[] {
   if (prefixes.length === 0) return [];
   const detailed = spec.detailed();
-  const runner = new StepRunner(spec, detailed.program);
-  runner.acceptsKnownDifferences = true;
-  runner.restarts = restarts;
-  const points = prefixes.map((prefix) => diagnose(runner, detailed, events, prefix));
+  const replayer = new EventReplayer(spec, detailed.program);
+  replayer.acceptsKnownDifferences = true;
+  replayer.restarts = restarts;
+  const points = prefixes.map((prefix) => diagnose(replayer, detailed, events, prefix));
   // A wrong guess may be the longest prefix, only because unrelated processes ran further in it.
   const best = points.filter(
     (point) => !points.some((other) => overcomes(other, point) && !overcomes(point, other)),
@@ -41,25 +41,25 @@ function overcomes({ explained }: Diagnosis, { culprit }: Diagnosis): boolean {
 
 /** Takes all steps that need no choice, then lists the stuck events. An event that no other process can repair comes first. */
 function diagnose(
-  runner: StepRunner,
+  replayer: EventReplayer,
   detailed: LoadedProgram,
   events: readonly (readonly BoundEvent[])[],
   { explained, state, count }: StuckPrefix,
 ): Diagnosis {
-  const order = new Order(events);
+  const order = new EventOrder(events);
   order.explained.set(explained);
-  runner.begin(state);
+  replayer.begin(state);
   const ready = (): readonly BoundEvent[] =>
     events.flatMap((_, process) => {
-      const event = order.frontier(process);
-      if (event === undefined || order.awaited(event) !== undefined) return [];
+      const event = order.nextEventOf(process);
+      if (event === undefined || order.awaitedProcess(event) !== undefined) return [];
       return event.restarted === undefined || isReadingStart(event) ? [event] : [];
     });
   const takeCertain = (event: BoundEvent): boolean => {
-    if (order.rivals(event).length > 0) return false;
-    const [only, other] = runner.outcomesOf(event);
+    if (order.conflictingProcesses(event).length > 0) return false;
+    const [only, other] = replayer.outcomesOf(event);
     if (only === undefined || other !== undefined) return false;
-    runner.apply(only);
+    replayer.apply(only);
     (order.explained[event.process] as number) += 1;
     return true;
   };
@@ -75,13 +75,13 @@ function diagnose(
   const stuck = ready().flatMap((event) => {
     const found: { readonly reason: Reason; readonly progress: number; readonly distance: number }[] = [];
     let lightest = Infinity;
-    const outcomes = runner.outcomesOf(event, (mismatch) => {
+    const outcomes = replayer.outcomesOf(event, (mismatch) => {
       lightest = Math.min(lightest, weight(mismatch));
-      const reason = reasonOf(event, mismatch, runner, detailed, events);
-      found.push({ reason, progress: runner.progress, distance: distanceOf(mismatch) });
+      const reason = reasonOf(event, mismatch, replayer, detailed, events);
+      found.push({ reason, progress: replayer.progress, distance: distanceOf(mismatch) });
     });
     if (outcomes.length > 0) return [];
-    const isFinal = order.rivals(event, runner.blamed).length === 0;
+    const isFinal = order.conflictingProcesses(event, replayer.blamed).length === 0;
     found.sort((a, b) => b.progress - a.progress || a.distance - b.distance);
     const reasons = found.map(({ reason }) => reason);
     return [{ event, reasons, rank: (isFinal ? 0 : 10) + lightest }];

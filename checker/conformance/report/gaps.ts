@@ -1,7 +1,7 @@
 import type { Log } from '../logs/log.ts';
 import { loggedText } from '../logs/log.ts';
 import type { BoundLogs } from '../binding/bind-logs.ts';
-import type { StepRunner } from '../replay/event-replayer.ts';
+import type { EventReplayer } from '../replay/event-replayer.ts';
 import type { Difference } from './report.ts';
 
 /** True if too little of a run was judged to call it conforming. The user's own limits and short tails are excused. */
@@ -33,7 +33,7 @@ export function isPartlyJudged(
 export function unseenSenders(
   logs: readonly Log[],
   { timeline, lives, unjudged, parts }: BoundLogs,
-  { variables, names }: StepRunner,
+  { variables, names }: EventReplayer,
   stuck: { readonly differences: readonly Difference[]; readonly blamed: ReadonlySet<number> },
   hasUnknownIds: boolean,
 ): readonly string[] {

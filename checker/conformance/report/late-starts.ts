@@ -14,7 +14,7 @@ import { elementOf } from '../replay/locals.ts';
 import type { ProcessVariable } from '../binding/process-variables.ts';
 import { plainMacros } from '../restarts/stored-state.ts';
 import { shortened } from './reasons.ts';
-import type { Violation } from './warnings.ts';
+import type { Violation } from './report.ts';
 
 /** A read by an initial value that conflicts with an earlier event. */
 export interface LateRead {
@@ -34,7 +34,7 @@ interface Origin {
 }
 
 /** The late reads of an explained run, in order. */
-export function lateReadsIn({ start: first, moves, runner }: Explanation): readonly LateRead[] {
+export function lateReadsIn({ start: first, moves, replayer }: Explanation): readonly LateRead[] {
   if (first === undefined || !moves.some(({ event }) => isReadingStart(event))) return [];
   const late: LateRead[] = [];
   const state = first.slice();
@@ -48,7 +48,7 @@ export function lateReadsIn({ start: first, moves, runner }: Explanation): reado
     const isInstance = entered?.start?.stay !== undefined;
     const origin = (isInstance ? undefined : restartOf.get(process)) ?? { index: -1, state: first };
     for (const access of isReadingStart(event) ? shared : []) {
-      const variable = runner.variables[process]?.get(access.variable);
+      const variable = replayer.variables[process]?.get(access.variable);
       const isChanging = variable?.kind === 'shared' && variable.isChangedByReads;
       const last = (isChanging ? lastUse : lastChange)[access.part] ?? -1;
       const earlier = last > origin.index ? moves[last]?.event : undefined;

@@ -10,7 +10,7 @@ import type { LoggedSpec } from '../logged-spec.ts';
 import type { Log, LoggedStart } from '../logs/log.ts';
 import { Digest, accessName, placeText, splitName } from '../logs/log.ts';
 import type { SharedVariable } from '../binding/process-variables.ts';
-import type { StepRunner } from '../replay/event-replayer.ts';
+import type { EventReplayer } from '../replay/event-replayer.ts';
 import { nameIn } from '../run-time-ids.ts';
 import { shortened } from './reasons.ts';
 import { counted } from './report.ts';
@@ -85,7 +85,7 @@ export function scopeNotes(groups: readonly BoundLogs[], rules: RestartRules | u
 export function outputNotes(explanations: readonly Explanation[]): readonly string[] {
   const stepsThat = (areLost: boolean): number =>
     explanations
-      .filter(({ result, runner }) => result === 'conforms' && runner.machine.losesUnsent === areLost)
+      .filter(({ result, replayer }) => result === 'conforms' && replayer.machine.losesUnsent === areLost)
       .reduce((sum, { bound }) => sum + bound.timeline.filter(hasUnsent).length, 0);
   const lost = stepsThat(true);
   const needed = stepsThat(false);
@@ -98,7 +98,7 @@ export function outputNotes(explanations: readonly Explanation[]): readonly stri
 }
 
 /** A finite run cannot prove that a message was lost, but many unread ones suggest it. */
-export function unreadNotes({ timeline, parts }: BoundLogs, { variables }: StepRunner): readonly string[] {
+export function unreadNotes({ timeline, parts }: BoundLogs, { variables }: EventReplayer): readonly string[] {
   const taken = variables.map((own) => [...own.values()].filter(isConsumed).map(({ slot }) => slot));
   const boxes = new Map<number, { name: string; unread: number; isSentTo: boolean }>();
   const all = variables.flatMap((own) => [...own.values()].filter((one) => one.kind === 'shared'));
@@ -182,7 +182,7 @@ export function constantNotes(
 /** Lists the value parameters that the program and the instances of the spec disagree on. */
 export function parameterNotes(
   { lives }: BoundLogs,
-  { variables }: StepRunner,
+  { variables }: EventReplayer,
   { layout, population }: LoggedSpec,
   initial: SlotValues,
 ): readonly string[] {

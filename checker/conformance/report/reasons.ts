@@ -11,7 +11,7 @@ import { Digest, accessName, loggedText } from '../logs/log.ts';
 import type { Mismatch } from '../replay/mismatch.ts';
 import type { SharedVariable } from '../binding/process-variables.ts';
 import type { Reason } from './report.ts';
-import type { StepRunner } from '../replay/event-replayer.ts';
+import type { EventReplayer } from '../replay/event-replayer.ts';
 
 /** Longer values are compared part by part. */
 const longestValue = 100;
@@ -21,11 +21,11 @@ const mostDifferences = 4;
 export function reasonOf(
   event: BoundEvent,
   mismatch: Mismatch,
-  runner: StepRunner,
+  replayer: EventReplayer,
   { choices, refusals, waits }: LoadedProgram,
   events: readonly (readonly BoundEvent[])[],
 ): Reason {
-  const { machine, sections } = runner;
+  const { machine, sections } = replayer;
   const { noted, refusal, wait } = machine;
   const label = event.step === undefined ? undefined : sections.steps[event.step]?.span;
   const span = refusals[refusal ?? -1] ?? label;
@@ -33,17 +33,17 @@ export function reasonOf(
   // A wrong written value comes from the section. Other mismatches of values come from the variable.
   const isOfVariable =
     mismatch.kind === 'value' && (mismatch.access.kind === 'read' || mismatch.found === undefined);
-  const variable = isOfVariable ? runner.variables[event.process]?.get(mismatch.access.variable) : undefined;
+  const variable = isOfVariable ? replayer.variables[event.process]?.get(mismatch.access.variable) : undefined;
   const macro = variable?.kind === 'shared' ? variable.macro : undefined;
   const isFromOutside =
     mismatch.kind === 'value' &&
     mismatch.access.kind === 'read' &&
     variable?.kind === 'shared' &&
-    !isWritten(variable, events, runner, event.process);
+    !isWritten(variable, events, replayer, event.process);
   return {
     input: isFromOutside ? variable.names[0] : undefined,
     macro: macro && { name: macro.name, place: placeOf(macro.span) },
-    message: messageOf(event, mismatch),
+    message: mismatchMessage(event, mismatch),
     place: failurePlace(mismatch) ?? (span && placeOf(span)),
     condition: waited && {
       ...quoted(waited.expression.span),
@@ -63,7 +63,7 @@ export function reasonOf(
 function isWritten(
   { slot, macro }: SharedVariable,
   events: readonly (readonly BoundEvent[])[],
-  { variables }: StepRunner,
+  { variables }: EventReplayer,
   reader: number,
 ): boolean {
   return events.some(
@@ -91,7 +91,7 @@ export function distanceOf(mismatch: Mismatch): number {
   return differences(new Map([['', found]]), new Map([['', access.value]])).length;
 }
 
-function messageOf(event: BoundEvent, mismatch: Mismatch): string {
+function mismatchMessage(event: BoundEvent, mismatch: Mismatch): string {
   const { label } = event;
   switch (mismatch.kind) {
     case 'label':
@@ -100,7 +100,7 @@ function messageOf(event: BoundEvent, mismatch: Mismatch): string {
       if (event.step === undefined)
         return `the spec has no label ${event.logged.label}; the log may be from another version`;
       return `the process is at ${mismatch.found}; the log has a step of ${label}`;
-    case 'private': {
+    case 'local': {
       const { access, found, when } = mismatch;
       if (found === undefined) return `${accessName(access)} does not exist in the spec`;
       return contrast(accessName(access), when === 'before' ? 'is' : 'becomes', found, access.value);

@@ -6,7 +6,6 @@ import type { KnownDifference } from '../../config/assumptions.ts';
 import type { LogPlace } from '../logs/log.ts';
 import { placeText } from '../logs/log.ts';
 import type { Tally } from './tally.ts';
-import type { Violation } from './warnings.ts';
 
 export type ConformanceResult =
   /** Some behaviour of the spec explains all judged events. */
@@ -49,6 +48,12 @@ export interface Difference extends LogPlace {
   readonly reasons: readonly Reason[];
 }
 
+/** A fault of a run that the spec's steps do not rule out, such as a violated invariant. */
+export interface Violation extends Difference {
+  /** `the run violates the invariant Safe` */
+  readonly summary: string;
+}
+
 /** The number of committed events at a label. */
 export interface LabelEvents {
   readonly process: string;
@@ -85,23 +90,23 @@ export interface ConformanceReport {
 }
 
 /** The result of a search, for either kind of log. */
-export interface Findings extends Pick<
+export interface ReportInput extends Pick<
   ConformanceReport,
   'spec' | 'result' | 'judged' | 'unjudged' | 'differences' | 'warnings' | 'notes'
 > {
   readonly tally: Tally;
   readonly steps: readonly ModelStep[];
-  readonly listed: readonly KnownDifference[];
+  readonly declaredDifferences: readonly KnownDifference[];
   /** The end of some log was not read or not recorded. */
   readonly isTruncated: boolean;
   /** Fails the run, unless the search has found a difference already. */
   readonly violation: Violation | undefined;
 }
 
-export function reportOf(findings: Findings): Omit<ConformanceReport, 'seconds'> {
-  const { spec, judged, unjudged, warnings, notes, tally, listed, violation } = findings;
-  const result = judged === 0 ? 'nothing-checked' : findings.result;
-  let verdict = { result, message: messageOf({ ...findings, result }), differences: findings.differences };
+export function reportOf(input: ReportInput): Omit<ConformanceReport, 'seconds'> {
+  const { spec, judged, unjudged, warnings, notes, tally, declaredDifferences, violation } = input;
+  const result = judged === 0 ? 'nothing-checked' : input.result;
+  let verdict = { result, message: verdictMessage({ ...input, result }), differences: input.differences };
   if (violation !== undefined && result !== 'differs') {
     const { summary, ...difference } = violation;
     verdict = {
@@ -110,11 +115,11 @@ export function reportOf(findings: Findings): Omit<ConformanceReport, 'seconds'>
       differences: [difference],
     };
   }
-  const knownDifferences = listed.map((entry) => {
+  const knownDifferences = declaredDifferences.map((entry) => {
     const { count = 0, first } = tally.known.get(entry) ?? {};
     return { ...entry, count, first };
   });
-  const coverage = coverageOf(findings);
+  const coverage = coverageOf(input);
   return {
     spec,
     ...verdict,
@@ -133,7 +138,7 @@ export function counted(count: number, noun: string): string {
   return `${grouped(count)} ${noun}${count === 1 ? '' : 's'}`;
 }
 
-function messageOf({
+function verdictMessage({
   spec,
   result,
   judged,
@@ -141,7 +146,7 @@ function messageOf({
   tally: { events, excused },
   isTruncated,
   differences: [first],
-}: Findings): string {
+}: ReportInput): string {
   const isPartial = isTruncated || unjudged > 0;
   switch (result) {
     case 'nothing-checked':
@@ -160,7 +165,7 @@ function messageOf({
   }
 }
 
-function coverageOf({ steps, tally }: Findings): readonly LabelEvents[] {
+function coverageOf({ steps, tally }: ReportInput): readonly LabelEvents[] {
   const labels = new Map<string, LabelEvents & { events: number }>();
   const byStep = steps.map(({ owner, label, span }) => {
     const entry = labels.get(`${owner}.${label}`) ?? {

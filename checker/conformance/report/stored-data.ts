@@ -1,5 +1,5 @@
 /** The notes on a run that begins with stored data. */
-import type { History } from '../logs/histories.ts';
+import type { History } from '../logs/history.ts';
 import { accessName, placeText } from '../logs/log.ts';
 import type { Explanation } from '../search/explanation.ts';
 import { counted } from './report.ts';
@@ -57,7 +57,7 @@ export function ignoredVariables(explanations: readonly Explanation[]): readonly
 }
 
 /** The spec cannot explain a process whose first log starts from stored data that the log lacks. */
-export function resumptionNotes({ bound, runner, restarts: { entries } }: Explanation): readonly string[] {
+export function resumptionNotes({ bound, replayer, restarts: { entries } }: Explanation): readonly string[] {
   const { lives, histories, parts } = bound;
   // Older logs do not say which resources had data. A process that first runs after a restart finds what its node has stored during the run.
   const isLate = ({ node, context }: History): boolean =>
@@ -68,7 +68,7 @@ export function resumptionNotes({ bound, runner, restarts: { entries } }: Explan
     const { isDurable, isFresh, entry, recovered } = history.start;
     const hasState = isFresh === true || entry?.kind === 'assumed' || entry?.kind === 'started';
     if (isDurable === true && !hasState) return true;
-    const slots = recovered?.map((name) => runner.variables[process]?.get(name)?.slot ?? -1);
+    const slots = recovered?.map((name) => replayer.variables[process]?.get(name)?.slot ?? -1);
     return slots?.some((slot) => parts.isPart(slot) && !adopted.has(slot)) ?? !isLate(history);
   };
   const first = [...lives].find(([process, [oldest]]) => lacksData(oldest, process))?.[1][0];
@@ -85,7 +85,7 @@ export function resumptionNotes({ bound, runner, restarts: { entries } }: Explan
  */
 export function knownSlots({
   bound,
-  runner,
+  replayer,
   restarts: { entries },
 }: Explanation): ReadonlySet<number> | undefined {
   const starts = bound.histories.flatMap(({ start }) => start ?? []);
@@ -94,7 +94,7 @@ export function knownSlots({
   // Instances that have no log may have had their share in a stored variable.
   const stored = starts.some(({ stay }) => stay !== undefined) ? [] : [...entries.adopted];
   return new Set([
-    ...[...bound.lives.keys()].flatMap((process) => runner.localsOf(process)),
+    ...[...bound.lives.keys()].flatMap((process) => replayer.localsOf(process)),
     ...stored.map(({ variable }) => variable.slot),
   ]);
 }

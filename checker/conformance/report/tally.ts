@@ -11,7 +11,7 @@ export interface ExplainedEvent {
   readonly inferred?: readonly string[];
 }
 
-export interface Uses {
+export interface Occurrences {
   readonly count: number;
   readonly first: LogPlace;
 }
@@ -22,8 +22,8 @@ export class Tally {
   /** The number of events that rely on known differences. */
   excused: number;
   readonly byStep: Map<number, number>;
-  readonly known: Map<KnownDifference, Uses>;
-  readonly inferred: Map<string, Uses>;
+  readonly known: Map<KnownDifference, Occurrences>;
+  readonly inferred: Map<string, Occurrences>;
 
   constructor(earlier?: Tally) {
     this.events = earlier?.events ?? 0;
@@ -36,14 +36,14 @@ export class Tally {
   add({ place, step, known, inferred = [] }: ExplainedEvent): void {
     this.events += 1;
     if (step !== undefined) this.byStep.set(step, (this.byStep.get(step) ?? 0) + 1);
-    for (const label of inferred) use(this.inferred, label, place);
+    for (const label of inferred) countOccurrence(this.inferred, label, place);
     if (known.length === 0) return;
     this.excused += 1;
-    for (const entry of new Set(known)) use(this.known, entry, place);
+    for (const entry of new Set(known)) countOccurrence(this.known, entry, place);
   }
 }
 
-function use<K>(uses: Map<K, Uses>, key: K, place: LogPlace): void {
-  const { count = 0, first = place } = uses.get(key) ?? {};
-  uses.set(key, { count: count + 1, first });
+function countOccurrence<K>(occurrences: Map<K, Occurrences>, key: K, place: LogPlace): void {
+  const { count = 0, first = place } = occurrences.get(key) ?? {};
+  occurrences.set(key, { count: count + 1, first });
 }

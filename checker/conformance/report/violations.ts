@@ -1,9 +1,9 @@
 import type { RestartRules } from '../../config/assumptions.ts';
-import type { History } from '../logs/histories.ts';
+import type { History } from '../logs/history.ts';
 import { splitName } from '../logs/log.ts';
 import type { LoggedContext } from '../logs/log.ts';
 import type { BoundLogs } from '../binding/bind-logs.ts';
-import type { Violation } from './warnings.ts';
+import type { Violation } from './report.ts';
 
 const plain = { place: undefined, condition: undefined, choices: [] };
 

@@ -1,12 +1,6 @@
 import type { LogPlace } from '../logs/log.ts';
 import { LogProblem, placeText } from '../logs/log.ts';
-import type { Difference } from './report.ts';
-
-/** A fault of a run that the spec's steps do not rule out, such as a violated invariant. */
-export interface Violation extends Difference {
-  /** `the run violates the invariant Safe` */
-  readonly summary: string;
-}
+import type { Violation } from './report.ts';
 
 /** Collects the findings that fail only a strict validation. */
 export class Warnings {
@@ -24,7 +18,7 @@ export class Warnings {
   }
 
   /** Returns the violation if the validation is strict, and otherwise warns of it. */
-  fatal(violation: Violation | undefined): Violation | undefined {
+  violationIfStrict(violation: Violation | undefined): Violation | undefined {
     if (this.isStrict || violation === undefined) return violation;
     const causes = violation.reasons.map(({ message }) => message);
     this.add(violation, `${[violation.summary, ...causes].join(': ')}.`);

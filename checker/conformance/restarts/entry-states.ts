@@ -4,29 +4,29 @@ import type { SlotValues } from '../../model/internals.ts';
 import { afterModelledCrashes, modelledCrashes } from '../../model/internals.ts';
 import type { LoggedSpec } from '../logged-spec.ts';
 import { valueIn } from '../logs/formats/fields.ts';
-import type { History } from '../logs/histories.ts';
+import type { History } from '../logs/history.ts';
 import type { Entry, LoggedAccess, LoggedStart } from '../logs/log.ts';
 import { Digest, splitName } from '../logs/log.ts';
 import type { BoundLogs } from '../binding/bind-logs.ts';
 import type { BoundEvent } from '../binding/bound-event.ts';
-import type { MessageFates } from './message-uses.ts';
+import type { MessageUses } from './message-uses.ts';
 import type { SharedVariable } from '../binding/process-variables.ts';
-import type { Outcome } from './restarts.ts';
-import type { StepRunner } from '../replay/event-replayer.ts';
-import type { Owner } from './stored-state.ts';
+import type { RestartState } from '../replay/restart-model.ts';
+import type { EventReplayer } from '../replay/event-replayer.ts';
+import type { ProcessToRestore } from './stored-state.ts';
 import { restoreProcess, setVariables, withFound } from './stored-state.ts';
 
 /** What the restarts of nodes have worked out. */
-interface Facts {
+interface RestartFacts {
   /** The processes that touch each part. */
   readonly users: readonly ReadonlySet<number>[];
   /** The slots that the assumptions call durable. */
-  readonly listed: readonly number[];
-  readonly fates: MessageFates;
+  readonly assumedDurable: readonly number[];
+  readonly messageUses: MessageUses;
 }
 
 /** The value with which a durable resource was opened, before any logged event had used it. */
-export interface Found {
+export interface FoundValue {
   readonly variable: SharedVariable;
   readonly access: LoggedAccess;
 }
@@ -36,7 +36,7 @@ export interface Found {
  *
  * To the spec, the end of a stay is a crash of the instance alone. It affects only the resources that closed with it.
  */
-export class Entries {
+export class EntryStates {
   /** The processes whose first state comes from an entry, or from logged reads. */
   readonly deferred = new Set<number>();
   /** The histories that have started from data which the spec could not be given. */
@@ -46,22 +46,22 @@ export class Entries {
   /** The histories that found no stored state, although no crash can have lost it. Their processes keep that state. */
   readonly stillStored = new Set<History>();
   /** The stored values that the spec has been given. */
-  readonly adopted = new Set<Found>();
+  readonly adopted = new Set<FoundValue>();
   /** Those that it could not be given, because its macro keeps them in another form. */
-  readonly ignored = new Set<Found>();
+  readonly ignored = new Set<FoundValue>();
   private readonly spec: LoggedSpec;
   private readonly bound: BoundLogs;
-  private readonly runner: StepRunner;
-  private readonly facts: Facts;
-  private readonly found: readonly Found[];
+  private readonly replayer: EventReplayer;
+  private readonly facts: RestartFacts;
+  private readonly found: readonly FoundValue[];
   /** The parts that each process touches. */
   private readonly used: number[][];
 
   /** Sets the parts that each entry touches. */
-  constructor(spec: LoggedSpec, bound: BoundLogs, runner: StepRunner, facts: Facts) {
+  constructor(spec: LoggedSpec, bound: BoundLogs, replayer: EventReplayer, facts: RestartFacts) {
     this.spec = spec;
     this.bound = bound;
-    this.runner = runner;
+    this.replayer = replayer;
     this.facts = facts;
     this.used = spec.processes.map(() => []);
     facts.users.forEach((users, part) => users.forEach((process) => this.used[process]?.push(part)));
@@ -69,7 +69,7 @@ export class Entries {
       if ((first?.start?.entry ?? first?.initial) !== undefined) this.deferred.add(process);
     this.found = bound.histories.flatMap(({ context, start }) =>
       (start?.found ?? []).flatMap((access) => {
-        const variable = runner.variables[spec.processOf(context)]?.get(access.variable);
+        const variable = replayer.variables[spec.processOf(context)]?.get(access.variable);
         return variable?.kind === 'shared' ? [{ variable, access }] : [];
       }),
     );
@@ -103,7 +103,7 @@ export class Entries {
   }
 
   /** Throws LogProblem. */
-  statesAfter(event: BoundEvent, present: SlotValues, initial: SlotValues): readonly Outcome[] {
+  statesAfter(event: BoundEvent, present: SlotValues, initial: SlotValues): readonly RestartState[] {
     const { process, position } = event;
     const history = event.entered as History;
     const start = history.start as LoggedStart;
@@ -117,7 +117,7 @@ export class Entries {
     return states.map((state) => {
       this.restore(state, entry, process, history);
       if (entry.kind !== 'started') return { state, lost: 0, starting: [] };
-      const variables = this.runner.variables[process];
+      const variables = this.replayer.variables[process];
       const given = new Set(
         [...(start.params?.keys() ?? [])].map((name) => variables?.get(name)?.slot ?? -1),
       );
@@ -164,16 +164,16 @@ export class Entries {
   private afterStay(event: BoundEvent, present: SlotValues, initial: SlotValues): readonly Value[][] {
     const { layout, program, population } = this.spec;
     const { parts } = this.bound;
-    const { fates } = this.facts;
+    const { messageUses } = this.facts;
     const renewed = this.renewed(event);
     const crashes = modelledCrashes(
       { layout, program, places: population.places },
       [event.process],
       [event.process],
-      (slot, indices) => fates.usesOf(slot, indices),
+      (slot, indices) => messageUses.usesOf(slot, indices),
     )
       .filter((crash) => renewed.some(({ slot }) => slot === crash.slot))
-      .map((crash) => fates.inform(crash, event));
+      .map((crash) => messageUses.withLoggedUses(crash, event));
     const before = present.slice();
     for (const { slot, names } of renewed)
       if (
@@ -181,7 +181,7 @@ export class Entries {
         !crashes.some((one) => one.slot === slot)
       )
         this.reset(slot, event, initial, before);
-    return afterModelledCrashes(this.runner.machine, before, crashes).map((after) => {
+    return afterModelledCrashes(this.replayer.machine, before, crashes).map((after) => {
       const state = before.slice();
       for (const { part } of event.touched) parts.copy(part, after, state);
       return state;
@@ -198,11 +198,11 @@ export class Entries {
   private renewed({ process, entered }: BoundEvent): readonly SharedVariable[] {
     const { stay, stored = [] } = entered?.start ?? {};
     if (stay === undefined) return [];
-    return [...(this.runner.variables[process]?.values() ?? [])].filter(
+    return [...(this.replayer.variables[process]?.values() ?? [])].filter(
       (variable): variable is SharedVariable =>
         variable.kind === 'shared' &&
         ![...stay.shared, ...stored].includes(variable.names[0]) &&
-        !this.facts.listed.includes(variable.slot) &&
+        !this.facts.assumedDurable.includes(variable.slot) &&
         !this.bound.replicated.has(variable.slot),
     );
   }
@@ -211,11 +211,11 @@ export class Entries {
     return this.facts.users[part]?.size === 1;
   }
 
-  private ownerOf(process: number, { place }: History): Owner {
+  private ownerOf(process: number, { place }: History): ProcessToRestore {
     const usesAlone = (slot: number, index: Value): boolean => {
       const part = this.bound.parts.find(slot, [index]) ?? -1;
       return this.isOwn(part) && this.facts.users[part]?.has(process) === true;
     };
-    return { spec: this.spec, runner: this.runner, process, place, usesAlone };
+    return { spec: this.spec, replayer: this.replayer, process, place, usesAlone };
   }
 }

@@ -7,7 +7,7 @@ import type { BoundLogs } from '../binding/bind-logs.ts';
 import type { BoundEvent, SharedAccess } from '../binding/bound-event.ts';
 
 /** The events that use equal messages of one mailbox. */
-interface Uses {
+interface EqualMessages {
   writes: number;
   isTaken: boolean;
   /** For each process, the position of its last read. */
@@ -15,13 +15,13 @@ interface Uses {
 }
 
 /** The messages of each part, as `ToString` writes them. */
-type Messages = ReadonlyMap<number, ReadonlyMap<string, Uses>>;
+type Messages = ReadonlyMap<number, ReadonlyMap<string, EqualMessages>>;
 
 /**
  * Tells the restart operators of mailboxes what the logs say about each message. Otherwise they would list every
  * combination of losses, whose number is exponential in the number of senders and receivers.
  */
-export class MessageFates {
+export class MessageUses {
   private readonly bound: BoundLogs;
   private readonly uses = new Map<number, Map<string, ElementUse>>();
   private readonly bySlot = new Map<number, Messages>();
@@ -39,23 +39,23 @@ export class MessageFates {
    * Adds two sets to the record that a restart operator receives. `needed` has the messages that are sent once and are
    * received, and `unneeded` those that are not read after the restart.
    */
-  inform(modelled: ModelledCrash, { needs }: BoundEvent): ModelledCrash {
+  withLoggedUses(modelled: ModelledCrash, { vectorClock }: BoundEvent): ModelledCrash {
     const { slot } = modelled;
     const byPart = this.bySlot.get(slot) ?? this.messagesIn(slot);
     this.bySlot.set(slot, byPart);
     const isPast = ([process, position]: readonly [number, number]): boolean =>
-      position < (needs[process] as number);
+      position < (vectorClock[process] as number);
     return {
       ...modelled,
       after: (machine, value, indices, crash) => {
         const messages = [...(byPart.get(this.bound.parts.find(slot, indices) ?? -1) ?? [])];
-        const those = (test: (uses: Uses) => boolean): Value =>
+        const those = (test: (uses: EqualMessages) => boolean): Value =>
           makeSet(messages.filter(([, uses]) => test(uses)).map(([text]) => text));
-        const fates = {
+        const sets = {
           needed: those(({ writes, isTaken }) => writes === 1 && isTaken),
           unneeded: those(({ lastReads }) => [...lastReads].every(isPast)),
         };
-        return modelled.after(machine, value, indices, { ...crash, ...fates });
+        return modelled.after(machine, value, indices, { ...crash, ...sets });
       },
     };
   }
@@ -67,7 +67,7 @@ export class MessageFates {
 
   private messagesIn(slot: number): Messages {
     const { timeline, parts } = this.bound;
-    const byPart = new Map<number, Map<string, Uses>>();
+    const byPart = new Map<number, Map<string, EqualMessages>>();
     const opaque = new Set<number>();
     for (const { shared, logged, process, position } of timeline)
       for (const access of shared) {
@@ -75,7 +75,7 @@ export class MessageFates {
         if (parts.slotOf(part) !== slot) continue;
         if (isOpaque(access)) opaque.add(part);
         if (opaque.has(part)) continue;
-        const messages = byPart.get(part) ?? new Map<string, Uses>();
+        const messages = byPart.get(part) ?? new Map<string, EqualMessages>();
         const text = printed(value as Value);
         const uses = messages.get(text) ?? {
           writes: 0,

@@ -1,4 +1,4 @@
-import type { History } from '../logs/histories.ts';
+import type { History } from '../logs/history.ts';
 import type { BoundLogs } from '../binding/bind-logs.ts';
 import type { BoundEvent } from '../binding/bound-event.ts';
 
@@ -11,7 +11,7 @@ export interface Resumption {
 }
 
 /** What a restart does to each process of the node. One that has not run yet and does not start now is in no list. */
-export interface ProcessFates {
+export interface RestartedProcesses {
   readonly resumed: ReadonlyMap<number, Resumption>;
   /** The processes that begin at their first label. */
   readonly starting: readonly number[];
@@ -26,11 +26,11 @@ export interface ProcessFates {
 }
 
 /** `mayRollBack` is true if a later restart may undo more steps, so that the events after it show nothing about this one. */
-export function processFates(
+export function restartedProcesses(
   { logged: { context }, restarted = [] }: BoundEvent,
   { lives, events, histories: all }: BoundLogs,
   mayRollBack: boolean,
-): ProcessFates {
+): RestartedProcesses {
   const order = [...new Set(all.map((history) => history.context.life))];
   const earlier = new Set(order.slice(0, order.indexOf(context.life)));
   const resumed = new Map<number, Resumption>();

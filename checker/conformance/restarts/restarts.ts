@@ -6,20 +6,21 @@ import { ExpressionProblem } from '../../model/index.ts';
 import type { ModelledCrash, SlotValues } from '../../model/internals.ts';
 import { afterModelledCrashes, modelledCrashes, recovered } from '../../model/internals.ts';
 import type { LoggedSpec } from '../logged-spec.ts';
-import type { History } from '../logs/histories.ts';
+import type { History } from '../logs/history.ts';
 import { LogProblem } from '../logs/log.ts';
 import type { BoundLogs } from '../binding/bind-logs.ts';
 import type { BoundEvent, Change } from '../binding/bound-event.ts';
-import { Entries } from './entry-states.ts';
+import { EntryStates } from './entry-states.ts';
 import { resumedMismatch } from '../replay/locals.ts';
-import { MessageFates } from './message-uses.ts';
-import type { ProcessFates } from './restarted-processes.ts';
-import { processFates } from './restarted-processes.ts';
+import { MessageUses } from './message-uses.ts';
+import type { RestartedProcesses } from './restarted-processes.ts';
+import { restartedProcesses } from './restarted-processes.ts';
 import { unseenWrites } from './unseen-writes.ts';
-import type { StepRunner } from '../replay/event-replayer.ts';
+import type { EventReplayer } from '../replay/event-replayer.ts';
+import type { RestartModel, RestartState } from '../replay/restart-model.ts';
 
 /** The effect of one restart. */
-interface Plan extends ProcessFates {
+interface Plan extends RestartedProcesses {
   /** The parts that only the restarted processes use, and that survive. */
   readonly durable: ReadonlySet<number>;
   /** Their other parts. */
@@ -32,31 +33,16 @@ interface Plan extends ProcessFates {
   readonly unseen: readonly BoundEvent[];
 }
 
-/** A possible state after a restart. */
-export interface Outcome {
-  readonly state: SlotValues;
-  /** See `Change.lost`. */
-  readonly lost: number;
-  /** The processes that have yet to get their initial values. */
-  readonly starting: readonly number[];
-  /** The processes whose initial values only stand in for those of a later start. */
-  readonly deferred?: ReadonlySet<number>;
-  /** The slots of the value parameters that they have from the host, and not from the spec. */
-  readonly given?: ReadonlySet<number>;
-  /** An event that shows the initial values which they chose. */
-  readonly next?: BoundEvent | undefined;
-}
-
 /** Computes the state after a restart. A disk may lose its latest writes, but none that anyone has seen. */
-export class Restarts {
-  readonly entries: Entries;
+export class Restarts implements RestartModel {
+  readonly entries: EntryStates;
   private readonly spec: LoggedSpec;
   private readonly bound: BoundLogs;
-  private readonly runner: StepRunner;
+  private readonly replayer: EventReplayer;
   private readonly recovery: ((state: SlotValues) => Value) | undefined;
   /** The slots that the assumptions call durable. */
-  private readonly listed: readonly number[];
-  private readonly fates: MessageFates;
+  private readonly assumedDurable: readonly number[];
+  private readonly messageUses: MessageUses;
   private readonly plans = new Map<BoundEvent, Plan>();
   /** For each history that finds no stored state and has `initial` reads, the restart that must lose that state. */
   private readonly losing = new Map<History, BoundEvent>();
@@ -64,18 +50,18 @@ export class Restarts {
   private readonly before = new Map<BoundEvent, SlotValues>();
 
   /** Sets the parts that each restart touches. Throws LogProblem. */
-  constructor(spec: LoggedSpec, bound: BoundLogs, runner: StepRunner, rules: RestartRules | undefined) {
+  constructor(spec: LoggedSpec, bound: BoundLogs, replayer: EventReplayer, rules: RestartRules | undefined) {
     const { timeline } = bound;
     this.spec = spec;
     this.bound = bound;
-    this.runner = runner;
-    this.fates = new MessageFates(bound);
-    this.listed = rules?.durable?.flatMap((name) => this.slotsOf(name)) ?? [];
+    this.replayer = replayer;
+    this.messageUses = new MessageUses(bound);
+    this.assumedDurable = rules?.durable?.flatMap((name) => this.slotsOf(name)) ?? [];
     this.recovery = rules?.recovery === undefined ? undefined : this.compiled(rules.recovery);
     const users: Set<number>[] = [];
     for (const { process, touched } of timeline)
       for (const { part } of touched) (users[part] ??= new Set()).add(process);
-    this.entries = new Entries(spec, bound, runner, { users, listed: this.listed, fates: this.fates });
+    this.entries = new EntryStates(spec, bound, replayer, { users, assumedDurable: this.assumedDurable, messageUses: this.messageUses });
     for (const [index, restart] of timeline.entries()) {
       if (restart.restarted === undefined || restart.entered !== undefined) continue;
       const node = new Set(restart.restarted);
@@ -95,7 +81,7 @@ export class Restarts {
       this.noteFreshStarts(restart, plan, losable);
       const slots = [
         ...plan.crashes.map(({ slot }) => slot),
-        ...restart.restarted.flatMap((each) => runner.localsOf(each)),
+        ...restart.restarted.flatMap((each) => replayer.localsOf(each)),
       ];
       const others = slots.flatMap((slot) => (bound.parts.isPart(slot) ? bound.parts.partsOf(slot) : []));
       const touched = new Set([...plan.durable, ...plan.volatile, ...others]);
@@ -106,7 +92,7 @@ export class Restarts {
 
   private noteFreshStarts(
     restart: BoundEvent,
-    { deferred, resumed }: ProcessFates,
+    { deferred, resumed }: RestartedProcesses,
     losable: readonly BoundEvent[],
   ): void {
     for (const [process, history] of deferred) {
@@ -126,20 +112,20 @@ export class Restarts {
     const { logged, restarted: node = [] } = restart;
     const { layout, program, population } = this.spec;
     const { parts, replicated } = this.bound;
-    const fates = processFates(restart, this.bound, rules?.rollback === true);
-    const { resumed, histories, isRepeated } = fates;
+    const processes = restartedProcesses(restart, this.bound, rules?.rollback === true);
+    const { resumed, histories, isRepeated } = processes;
     const slotsCalled = (kind: 'stored' | 'volatile'): readonly number[] =>
       histories.flatMap(({ context, start }) => {
-        const variables = this.runner.variables[this.spec.processOf(context)];
+        const variables = this.replayer.variables[this.spec.processOf(context)];
         return start?.[kind]?.flatMap((name) => variables?.get(name)?.slot ?? []) ?? [];
       });
-    const stored = new Set([...this.listed, ...slotsCalled('stored')]);
+    const stored = new Set([...this.assumedDurable, ...slotsCalled('stored')]);
     const crashes = modelledCrashes(
       { layout, program, places: population.places },
       node,
       [...resumed.keys()],
-      (slot, indices) => this.fates.usesOf(slot, indices),
-    ).map((crash) => this.fates.inform(crash, restart));
+      (slot, indices) => this.messageUses.usesOf(slot, indices),
+    ).map((crash) => this.messageUses.withLoggedUses(crash, restart));
     if (rules === undefined && isRepeated && resumed.size + crashes.length === 0)
       throw new LogProblem(
         logged.place,
@@ -150,20 +136,20 @@ export class Restarts {
     const kept = new Set([...stored, ...crashes.map(({ slot }) => slot)]);
     const survives = (part: number): boolean => kept.has(parts.slotOf(part));
     // A local that a procedure uses by reference is a part too, but it shares the fate of its process.
-    const exempt = new Set([...replicated, ...node.flatMap((process) => this.runner.localsOf(process))]);
+    const exempt = new Set([...replicated, ...node.flatMap((process) => this.replayer.localsOf(process))]);
     const members = new Set(node);
-    const own = users.flatMap((processes, part) =>
-      [...processes].every((process) => members.has(process)) && !exempt.has(parts.slotOf(part))
+    const own = users.flatMap((partUsers, part) =>
+      [...partUsers].every((process) => members.has(process)) && !exempt.has(parts.slotOf(part))
         ? [part]
         : [],
     );
     const volatile = own.filter((part) => !survives(part) && inMemory?.has(parts.slotOf(part)) !== false);
-    return { ...fates, durable: new Set(own.filter(survives)), volatile, crashes, stored };
+    return { ...processes, durable: new Set(own.filter(survives)), volatile, crashes, stored };
   }
 
   /** True if the assumptions call this parameter of a process durable. */
-  isListed(process: number, variable: string): boolean {
-    return this.listed.includes(this.runner.variables[process]?.get(variable)?.slot ?? -1);
+  isAssumedDurable(process: number, variable: string): boolean {
+    return this.assumedDurable.includes(this.replayer.variables[process]?.get(variable)?.slot ?? -1);
   }
 
   /** Call this with the state in which an event is tried. */
@@ -172,7 +158,7 @@ export class Restarts {
   }
 
   /** The possible states after a restart, those that lose the fewest steps first. */
-  statesAfter(restart: BoundEvent, present: SlotValues, initial: SlotValues): readonly Outcome[] {
+  statesAfter(restart: BoundEvent, present: SlotValues, initial: SlotValues): readonly RestartState[] {
     if (restart.entered !== undefined) return this.entries.statesAfter(restart, present, initial);
     const { durable, volatile, crashes, resumed, starting, deferred, dropped, losable } = this.plans.get(
       restart,
@@ -186,7 +172,7 @@ export class Restarts {
         if (isWritten && durable.has(part)) parts.copy(part, before, state);
       for (const process of event.restarted ?? [event.process])
         if (resumed.has(process))
-          for (const slot of this.runner.slotsOf(process)) state[slot] = before[slot] as Value;
+          for (const slot of this.replayer.slotsOf(process)) state[slot] = before[slot] as Value;
       disks.push(state);
     }
     const outcomes = disks.map((state, lost) => {
@@ -203,7 +189,7 @@ export class Restarts {
           return this.losing.get(history) !== restart;
         return (
           next === undefined ||
-          (next.label === this.runner.labelOf(process, state) && resumedMismatch(next, state) === undefined)
+          (next.label === this.replayer.labelOf(process, state) && resumedMismatch(next, state) === undefined)
         );
       }),
     );
@@ -212,8 +198,8 @@ export class Restarts {
       const { state } = outcome;
       for (const part of volatile) parts.copy(part, initial, state);
       for (const process of dropped)
-        for (const slot of this.runner.localsOf(process)) state[slot] = initial[slot] as Value;
-      return afterModelledCrashes(this.runner.machine, state, crashes).map((after) => ({
+        for (const slot of this.replayer.localsOf(process)) state[slot] = initial[slot] as Value;
+      return afterModelledCrashes(this.replayer.machine, state, crashes).map((after) => ({
         ...outcome,
         deferred: new Set(deferred.keys()),
         state: this.withRecovery(after, volatile),
@@ -258,7 +244,7 @@ export class Restarts {
     const globals = variables.flatMap(({ name, place }) =>
       place.kind === 'shared' ? [{ names: [name], ...place }] : [],
     );
-    const parameters = this.runner.variables.flatMap((own) =>
+    const parameters = this.replayer.variables.flatMap((own) =>
       [...own.values()].filter((variable) => variable.kind === 'shared'),
     );
     const all = [...globals, ...parameters];

@@ -18,12 +18,12 @@ import type { LogPlace, LoggedAccess } from '../logs/log.ts';
 import { Digest, LogProblem, splitName } from '../logs/log.ts';
 import { elementOf } from '../replay/locals.ts';
 import type { SharedVariable } from '../binding/process-variables.ts';
-import type { StepRunner } from '../replay/event-replayer.ts';
+import type { EventReplayer } from '../replay/event-replayer.ts';
 
 /** A process of a spec, and the log that has its state. */
-export interface Owner {
+export interface ProcessToRestore {
   readonly spec: LoggedSpec;
-  readonly runner: StepRunner;
+  readonly replayer: EventReplayer;
   readonly process: number;
   readonly place: LogPlace;
   /** True if its events use this element of a variable, and no others do. */
@@ -37,7 +37,7 @@ export const plainMacros = ['Persistent', 'SharedVariable'];
  * Sets the label, the variables, the stack and the tasks of a process. Returns false if the spec cannot express all of
  * that. Throws LogProblem for a name that the spec lacks.
  */
-export function restoreProcess(state: Value[], stored: StoredState<Value>, owner: Owner): boolean {
+export function restoreProcess(state: Value[], stored: StoredState<Value>, owner: ProcessToRestore): boolean {
   const { spec, process } = owner;
   const { layout, population } = spec;
   // A tail call has left a variable behind, and the spec's stack has no frame for it.
@@ -53,10 +53,10 @@ export function setVariables(
   state: Value[],
   routine: string,
   values: readonly (readonly [name: string, value: Value])[],
-  owner: Owner,
+  owner: ProcessToRestore,
 ): void {
   for (const [name, value] of values) {
-    const variable = owner.runner.variables[owner.process]?.get(`${routine}.${name}`);
+    const variable = owner.replayer.variables[owner.process]?.get(`${routine}.${name}`);
     if (variable === undefined || variable.kind === 'shared')
       throw unknown(`the variable ${routine}.${name}`, owner);
     state[variable.slot] = value;
@@ -90,7 +90,7 @@ function storedForm(macro: SharedVariable['macro'], old: Value, value: Value): V
 }
 
 /** Interrupts the named tasks, and makes the process's others idle. Returns false if the macro Task lacks one of them. */
-function restoreTasks(state: Value[], names: readonly string[], owner: Owner): boolean {
+function restoreTasks(state: Value[], names: readonly string[], owner: ProcessToRestore): boolean {
   const missing = new Set(names);
   const restored = (value: Value, name: string, isOwn: (key: Value) => boolean): Value => {
     if (isRecord(value) && value.get('results') !== undefined)
@@ -107,7 +107,7 @@ function restoreTasks(state: Value[], names: readonly string[], owner: Owner): b
     }
     return whole;
   };
-  for (const [name, variable] of owner.runner.variables[owner.process] ?? []) {
+  for (const [name, variable] of owner.replayer.variables[owner.process] ?? []) {
     if (variable.kind !== 'shared' || variable.macro?.name !== 'Task') continue;
     const { slot } = variable;
     state[slot] = restored(state[slot] as Value, splitName(name)[1], (key) => owner.usesAlone(slot, key));
@@ -115,7 +115,7 @@ function restoreTasks(state: Value[], names: readonly string[], owner: Owner): b
   return missing.size === 0;
 }
 
-function unknown(what: string, { spec, place }: Owner): LogProblem {
+function unknown(what: string, { spec, place }: ProcessToRestore): LogProblem {
   return new LogProblem(
     place,
     `The log begins with ${what}, which ${spec.name} does not have. Check that the program was built from this version of the spec.`,

@@ -1,4 +1,4 @@
-import type { History } from '../logs/histories.ts';
+import type { History } from '../logs/history.ts';
 import type { TimelineEvent } from '../logs/timeline.ts';
 import type { BoundLogs } from '../binding/bind-logs.ts';
 import type { BoundEvent } from '../binding/bound-event.ts';
@@ -21,8 +21,8 @@ export function unseenWrites(
     lives.get(process)?.find(({ context }) => context === logged.context);
   /** By process, the number of its events that have been seen. */
   const seen = events.map(() => 0);
-  const see = ({ needs, process: own, position }: TimelineEvent): void => {
-    needs.forEach((count, process) => {
+  const see = ({ vectorClock, process: own, position }: TimelineEvent): void => {
+    vectorClock.forEach((count, process) => {
       seen[process] = Math.max(seen[process] as number, process === own ? position + 1 : count);
     });
   };

@@ -1,6 +1,6 @@
 import type { BoundLogs } from '../binding/bind-logs.ts';
 import type { BoundEvent } from '../binding/bound-event.ts';
-import type { StepRunner } from '../replay/event-replayer.ts';
+import type { EventReplayer } from '../replay/event-replayer.ts';
 
 /**
  * Adds an optional step after the end of each log, because a killed program may have taken one more step than it
@@ -9,7 +9,7 @@ import type { StepRunner } from '../replay/event-replayer.ts';
  */
 export function assumedSteps(
   { events, timeline, parts, lives }: BoundLogs,
-  runner: StepRunner,
+  replayer: EventReplayer,
 ): readonly BoundEvent[] {
   const onlyReads = timeline.some(({ causes }) => causes.length > 0);
   return events.flatMap((own, process): readonly BoundEvent[] => {
@@ -17,7 +17,7 @@ export function assumedSteps(
     if (last === undefined || last.next === 'Done' || lives.get(process)?.at(-1)?.stop !== undefined)
       return [];
     const touched = new Map<number, boolean>();
-    for (const variable of runner.variables[process]?.values() ?? [])
+    for (const variable of replayer.variables[process]?.values() ?? [])
       if (variable.kind === 'shared')
         for (const part of parts.partsOf(variable.slot))
           touched.set(part, !onlyReads || variable.isChangedByReads || touched.get(part) === true);
@@ -27,13 +27,13 @@ export function assumedSteps(
         logged: { ...last.logged, isAborted: false, isUnconfirmed: false, choices: [] },
         position: own.length,
         causes: [],
-        needs: last.needs.with(process, own.length),
+        vectorClock: last.vectorClock.with(process, own.length),
         restarted: undefined,
         entered: undefined,
         step: undefined,
         next: undefined,
         locals: [],
-        privates: [],
+        localAccesses: [],
         shared: [],
         touched: [...touched].map(([part, isWritten]) => ({ part, isWritten })),
         slotInDoubt: undefined,

@@ -1,9 +1,9 @@
 import type { Value } from '../../../runtime/tla/index.ts';
 import { hashOf, secondHashOf } from '../../../runtime/tla/index.ts';
 import type { BoundEvent } from '../binding/bound-event.ts';
-import type { Order } from './event-order.ts';
+import type { EventOrder } from './event-order.ts';
 import type { Parts } from '../binding/parts.ts';
-import type { StepRunner } from '../replay/event-replayer.ts';
+import type { EventReplayer } from '../replay/event-replayer.ts';
 
 /** Dead ends that blame the same parts. */
 interface Group {
@@ -21,17 +21,17 @@ const maxAge = 200;
  * recur, the search would fail again.
  */
 export class DeadEnds {
-  private readonly order: Order;
+  private readonly order: EventOrder;
   private readonly parts: Parts;
-  private readonly runner: StepRunner;
+  private readonly replayer: EventReplayer;
   private readonly undetermined: ReadonlySet<number>;
   private readonly groups = new Map<string, Group>();
 
   /** `undetermined` holds the processes whose local variables the logs do not determine. */
-  constructor(order: Order, parts: Parts, runner: StepRunner, undetermined: ReadonlySet<number>) {
+  constructor(order: EventOrder, parts: Parts, replayer: EventReplayer, undetermined: ReadonlySet<number>) {
     this.order = order;
     this.parts = parts;
-    this.runner = runner;
+    this.replayer = replayer;
     this.undetermined = undetermined;
   }
 
@@ -56,13 +56,13 @@ export class DeadEnds {
 
   private keyOf(parts: readonly number[]): string {
     const contents = parts.map((part) => {
-      const value = this.parts.valueOf(part, this.runner.state);
+      const value = this.parts.valueOf(part, this.replayer.state);
       return value === undefined ? '' : keyOfValue(value);
     });
     for (const process of this.undetermined) {
       contents.push(String(this.order.explained[process]));
-      for (const slot of this.runner.slotsOf(process))
-        contents.push(keyOfValue(this.runner.state[slot] as Value));
+      for (const slot of this.replayer.slotsOf(process))
+        contents.push(keyOfValue(this.replayer.state[slot] as Value));
     }
     return `${contents.join(' ')} ${this.order.nextTouches(parts).join(' ')}`;
   }

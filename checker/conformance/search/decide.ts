@@ -5,7 +5,7 @@ import { hasUnsent } from '../binding/bound-event.ts';
 import { FurthestPrefixes } from './furthest-prefixes.ts';
 import type { Move, SearchPrefix } from './search.ts';
 import { Search } from './search.ts';
-import type { StepRunner } from '../replay/event-replayer.ts';
+import type { EventReplayer } from '../replay/event-replayer.ts';
 
 export interface Decision {
   readonly result: 'conforms' | 'differs' | 'undecided';
@@ -22,37 +22,37 @@ export interface Decision {
 
 /** Counts unsent outputs as lost. If later events need one, a crash has only cut off the line which says that it left. */
 export function decide(
-  runner: StepRunner,
+  replayer: EventReplayer,
   bound: BoundLogs,
   initial: readonly SlotValues[],
   limit: number,
 ): Decision {
-  const { machine } = runner;
+  const { machine } = replayer;
   machine.losesUnsent = bound.timeline.some(hasUnsent);
-  const decision = searchInStages(runner, bound, initial, limit);
+  const decision = searchInStages(replayer, bound, initial, limit);
   if (decision.result !== 'differs' || !machine.losesUnsent) return decision;
-  machine.losesUnsent = runner.acceptsKnownDifferences = false;
-  return searchInStages(runner, bound, initial, limit);
+  machine.losesUnsent = replayer.acceptsKnownDifferences = false;
+  return searchInStages(replayer, bound, initial, limit);
 }
 
 /** Searches strictly first. Known differences and assumed steps are allowed only if that fails. */
 function searchInStages(
-  runner: StepRunner,
+  replayer: EventReplayer,
   bound: BoundLogs,
   initial: readonly SlotValues[],
   limit: number,
 ): Decision {
-  let decision = search(runner, bound, initial, limit);
+  let decision = search(replayer, bound, initial, limit);
   if (
     decision.result !== 'conforms' &&
     bound.timeline.some(({ shared }) => shared.some(({ known }) => known !== undefined))
   ) {
-    runner.acceptsKnownDifferences = true;
-    decision = search(runner, bound, initial, limit);
+    replayer.acceptsKnownDifferences = true;
+    decision = search(replayer, bound, initial, limit);
   }
   if (decision.result !== 'differs') return decision;
   const { blamed } = decision;
-  const assumed = assumedSteps(bound, runner);
+  const assumed = assumedSteps(bound, replayer);
   if (!assumed.some(({ touched }) => touched.some(({ part, isWritten }) => isWritten && blamed.has(part))))
     return decision;
   const events = bound.events.map((own, process) => [
@@ -60,7 +60,7 @@ function searchInStages(
     ...assumed.filter((event) => event.process === process),
   ]);
   const further = search(
-    runner,
+    replayer,
     { ...bound, events },
     initial,
     Math.min(limit, 10_000 + 10 * bound.timeline.length),
@@ -71,7 +71,7 @@ function searchInStages(
 }
 
 function search(
-  runner: StepRunner,
+  replayer: EventReplayer,
   { events, parts }: BoundLogs,
   initial: readonly SlotValues[],
   limit: number,
@@ -86,8 +86,8 @@ function search(
   });
   const budget = { attempts: limit };
   for (const state of initial) {
-    runner.begin(state);
-    const outcome = new Search(runner, events, parts, prefixes).run(budget);
+    replayer.begin(state);
+    const outcome = new Search(replayer, events, parts, prefixes).run(budget);
     if (outcome.kind === 'explained')
       return { result: 'conforms', moves: movesTo(outcome.last), start: state, prefixes: [], blamed };
     if (outcome.kind === 'undecided') return failure('undecided');

@@ -11,14 +11,14 @@ interface Touches {
  * Tracks which events may come next. Two events of different processes conflict if they touch the same part, one of
  * them changes it, and the clocks do not order them. Such events are called rivals. All other events commute.
  */
-export class Order {
+export class EventOrder {
   /** The number of explained events of each process. */
   readonly explained: Int32Array;
   private readonly events: readonly (readonly BoundEvent[])[];
   /** Indexed by part, then by process. */
   private readonly touches: Map<number, Touches>[] = [];
   /** For each process, the last rival found, and the position of the event that it conflicts with. */
-  private readonly lastRivals: ({ readonly position: number; readonly rival: BoundEvent } | undefined)[] = [];
+  private readonly lastConflicts: ({ readonly position: number; readonly conflict: BoundEvent } | undefined)[] = [];
 
   constructor(events: readonly (readonly BoundEvent[])[]) {
     this.events = events;
@@ -35,38 +35,38 @@ export class Order {
   }
 
   /** The next event of a process. */
-  frontier(process: number): BoundEvent | undefined {
+  nextEventOf(process: number): BoundEvent | undefined {
     return this.events[process]?.[this.explained[process] as number];
   }
 
   /** A process that must go first; undefined if the clocks allow the event next. */
-  awaited({ causes }: BoundEvent): number | undefined {
+  awaitedProcess({ causes }: BoundEvent): number | undefined {
     for (const { process, position } of causes)
       if (position >= (this.explained[process] as number)) return process;
     return undefined;
   }
 
   /** True if no conflicting event can come first. A rival stays one until it is explained, so the last one is cached. */
-  isAlone(event: BoundEvent): boolean {
+  isConflictFree(event: BoundEvent): boolean {
     const { process, position } = event;
-    const known = this.lastRivals[process];
+    const known = this.lastConflicts[process];
     if (
       known?.position === position &&
-      known.rival.position >= (this.explained[known.rival.process] as number)
+      known.conflict.position >= (this.explained[known.conflict.process] as number)
     )
       return false;
-    const [rival] = this.rivalsOf(event, undefined, true);
-    this.lastRivals[process] = rival && { position, rival };
-    return rival === undefined;
+    const [conflict] = this.firstConflicts(event, undefined, true);
+    this.lastConflicts[process] = conflict && { position, conflict };
+    return conflict === undefined;
   }
 
   /** The processes with a conflicting event that can come first. `parts` restricts the conflicts. */
-  rivals(event: BoundEvent, parts?: ReadonlySet<number>): readonly number[] {
-    return this.rivalsOf(event, parts, false).map(({ process }) => process);
+  conflictingProcesses(event: BoundEvent, parts?: ReadonlySet<number>): readonly number[] {
+    return this.firstConflicts(event, parts, false).map(({ process }) => process);
   }
 
   /** The first conflicting event of each rival. */
-  private rivalsOf(
+  private firstConflicts(
     event: BoundEvent,
     parts: ReadonlySet<number> | undefined,
     isOneEnough: boolean,
@@ -75,9 +75,9 @@ export class Order {
     for (const { part, isWritten } of event.touched) {
       if (parts?.has(part) === false) continue;
       for (const [process, { all, writes }] of this.touches[part] as Map<number, Touches>) {
-        if (process === event.process || found.some((rival) => rival.process === process)) continue;
+        if (process === event.process || found.some((conflict) => conflict.process === process)) continue;
         const next = this.nextOf(process, isWritten ? all : writes);
-        if (next === undefined || (next.needs[event.process] as number) > event.position) continue;
+        if (next === undefined || (next.vectorClock[event.process] as number) > event.position) continue;
         found.push(next);
         if (isOneEnough) return found;
       }
@@ -110,7 +110,7 @@ export class Order {
    * The number of accesses to the written parts before another process learns of the event. For a queue, this estimates the position of a
    * message.
    */
-  urgency(event: BoundEvent): number {
+  accessesUntilSeen(event: BoundEvent): number {
     let soonest = Infinity;
     for (const { part, isWritten } of event.touched) {
       if (!isWritten) continue;
@@ -119,7 +119,7 @@ export class Order {
         const from = firstFrom(all, this.explained[process] as number);
         const knows = (index: number): boolean => {
           const other = this.events[process]?.[all[index] as number] as BoundEvent;
-          return (other.needs[event.process] as number) > event.position;
+          return (other.vectorClock[event.process] as number) > event.position;
         };
         const first = firstWhere(from, all.length, knows);
         if (first < all.length) soonest = Math.min(soonest, first - from);

@@ -11,12 +11,12 @@ import type { Decision } from './decide.ts';
 import { decide } from './decide.ts';
 import { withLoggedIndices } from './map-domains.ts';
 import { Restarts } from '../restarts/restarts.ts';
-import { StepRunner } from '../replay/event-replayer.ts';
+import { EventReplayer } from '../replay/event-replayer.ts';
 
 /** The result of the search for one set of logs, with all that it was built from. */
 export interface Explanation extends Decision {
   readonly logs: readonly Log[];
-  readonly runner: StepRunner;
+  readonly replayer: EventReplayer;
   readonly bound: BoundLogs;
   readonly restarts: Restarts;
   readonly initial: readonly SlotValues[];
@@ -34,23 +34,23 @@ export function explanationOf(
   logs: readonly Log[],
   options: ValidationOptions,
 ): Explanation {
-  const runner = new StepRunner(spec);
-  const bound = bindLogs(logs, spec, runner, options);
-  const restarts = new Restarts(spec, bound, runner, options.restarts);
-  runner.restarts = restarts;
+  const replayer = new EventReplayer(spec);
+  const bound = bindLogs(logs, spec, replayer, options);
+  const restarts = new Restarts(spec, bound, replayer, options.restarts);
+  replayer.restarts = restarts;
   const widened = new Set<string>();
-  const initial = runner
+  const initial = replayer
     .initialStates(restarts.entries.deferred)
-    .map((state) => withLoggedIndices(state, bound, runner, widened))
+    .map((state) => withLoggedIndices(state, bound, replayer, widened))
     .map((state) => restarts.withRecovery(restarts.entries.withStoredData(state)));
   if (initial.length === 0)
     throw new LogProblem(spec.name, 'The spec has no initial state. Check its constants.');
   const judged = bound.timeline.filter(isAttempt).length;
   const limit = attemptLimit(options, judged);
   return {
-    ...decide(runner, bound, initial, limit),
+    ...decide(replayer, bound, initial, limit),
     logs,
-    runner,
+    replayer,
     bound,
     restarts,
     initial,

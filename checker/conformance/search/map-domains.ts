@@ -12,7 +12,7 @@ import {
 } from '../../../runtime/tla/index.ts';
 import type { SlotValues } from '../../model/internals.ts';
 import type { BoundLogs } from '../binding/bind-logs.ts';
-import type { StepRunner } from '../replay/event-replayer.ts';
+import type { EventReplayer } from '../replay/event-replayer.ts';
 
 /** A host creates these on demand, one for each piece of work. The values serve if the model has no element. */
 const onDemand = new Map<string | undefined, Value>([
@@ -28,7 +28,7 @@ const onDemand = new Map<string | undefined, Value>([
 export function withLoggedIndices(
   initial: SlotValues,
   { timeline, lives }: BoundLogs,
-  { variables }: StepRunner,
+  { variables }: EventReplayer,
   widened: Set<string>,
 ): SlotValues {
   const state = initial.slice();

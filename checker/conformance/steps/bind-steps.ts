@@ -11,7 +11,7 @@ import type { ValidationOptions } from '../options.ts';
 import { counted } from '../report/report.ts';
 import { Exemptions } from '../binding/exemptions.ts';
 import { elementAt, keyText, matchesJson, pathOf } from './json-values.ts';
-import { kindOf } from './streams.ts';
+import { kindKeyOf } from './streams.ts';
 
 /** One logged variable or element. */
 export interface Observation {
@@ -80,8 +80,8 @@ export class StepBinder {
         this.readerOf(name, logged, kind),
       );
       const known = this.exemptions.hasKnown
-        ? this.exemptions.knownDifference([pathOf(name, place).variable], splitName(label)[1], (listed) =>
-            matchesJson(listed, json, place),
+        ? this.exemptions.knownDifference([pathOf(name, place).variable], splitName(label)[1], (declared) =>
+            matchesJson(declared, json, place),
           )
         : undefined;
       return { name, json, known, valueIn };
@@ -90,7 +90,7 @@ export class StepBinder {
   };
 
   kindOf(logged: LoggedStep): StepKind {
-    return cached(this.kinds, kindOf(logged), () => this.newKind(logged));
+    return cached(this.kinds, kindKeyOf(logged), () => this.newKind(logged));
   }
 
   /** The labels of steps, and the names of all actions. */

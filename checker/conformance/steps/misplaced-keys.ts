@@ -4,7 +4,7 @@ import { splitName } from '../logs/log.ts';
 import type { Warnings } from '../report/warnings.ts';
 
 /** Warns of the values that a program logs for the spec, but under keys that validation ignores. */
-export function warnOfStrayKeys(logs: readonly Log[], model: BuiltModel, warnings: Warnings): void {
+export function warnOfMisplacedKeys(logs: readonly Log[], model: BuiltModel, warnings: Warnings): void {
   const seen = new Set<string>();
   for (const use of logs.flatMap(({ otherKeys }) => [...(otherKeys?.values() ?? [])])) {
     const problem = problemOf(use, model);

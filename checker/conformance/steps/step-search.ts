@@ -12,7 +12,7 @@ import { FurthestPrefixes } from '../search/furthest-prefixes.ts';
 import type { BoundStep, StepBinder } from './bind-steps.ts';
 import { contradicted } from './bind-steps.ts';
 import type { Survey } from './streams.ts';
-import { LaneWindow } from './streams.ts';
+import { StreamWindow } from './stream-window.ts';
 import type { Unlogged } from './unlogged.ts';
 
 /** A state that explains a prefix of each lane. */
@@ -65,7 +65,7 @@ export interface StepSearchSettings {
 export const windowLines = 1000;
 
 /** Counts the events up to a point, and lets go of the points before it. */
-export function settled(point: Point): Tally {
+export function tallyUpTo(point: Point): Tally {
   const events: ExplainedEvent[] = [];
   let at = point;
   for (; !(at.past instanceof Tally); at = at.past) events.push(at.event as ExplainedEvent);
@@ -86,10 +86,10 @@ export class StepSearch {
   /** The bound on unlogged steps has cut off a path. */
   wasBounded = false;
   /** The lanes whose lines were all explained on some path. */
-  readonly finishedLanes = new Set<number>();
+  readonly finishedStreams = new Set<number>();
   attempts = 0;
   private readonly problem: StepProblem;
-  private windows: readonly LaneWindow<BoundStep>[] = [];
+  private windows: readonly StreamWindow<BoundStep>[] = [];
   /** By the number of explained lines: the fewest unlogged steps with which each state and positions were reached. */
   private readonly visited = new Map<number, Map<string, number>>();
   private furthest = { count: 0, attempts: 0 };
@@ -117,10 +117,10 @@ export class StepSearch {
 
   private begin(): readonly Point[] {
     const { binder, survey } = this.problem;
-    this.windows = survey.lanes.map((lane) => new LaneWindow(lane, binder.bind));
+    this.windows = survey.streams.map((stream) => new StreamWindow(stream, binder.bind));
     this.visited.clear();
     this.furthest = { count: 0, attempts: this.attempts };
-    const explained = new Int32Array(survey.lanes.length);
+    const explained = new Int32Array(survey.streams.length);
     const start = { explained, count: 0, event: undefined, isInitial: true, violation: undefined };
     return binder.values
       .initialStates()
@@ -164,11 +164,11 @@ export class StepSearch {
 
   /** The points have explained the same number of lines. */
   private forgetBefore(points: readonly Point[]): void {
-    points.forEach(settled);
+    points.forEach(tallyUpTo);
     for (const count of this.visited.keys()) if (count < (points[0]?.count ?? 0)) this.visited.delete(count);
-    for (const [lane, window] of this.windows.entries())
+    for (const [stream, window] of this.windows.entries())
       window.forgetBefore(
-        points.reduce((least, { explained }) => Math.min(least, explained[lane] as number), Infinity),
+        points.reduce((least, { explained }) => Math.min(least, explained[stream] as number), Infinity),
       );
   }
 
@@ -177,19 +177,19 @@ export class StepSearch {
   }
 
   /** The lines that may come next, with their lanes. */
-  private ready({ explained }: Point): readonly (readonly [lane: number, line: BoundStep])[] {
+  private ready({ explained }: Point): readonly (readonly [stream: number, line: BoundStep])[] {
     const heads: (readonly [number, BoundStep])[] = [];
     let least: Decimal = Infinity;
-    this.windows.forEach((window, lane) => {
-      const line = window.at(explained[lane] as number);
-      if (line === undefined) this.finishedLanes.add(lane);
-      else heads.push([lane, line]);
-      const next = this.windows.length > 1 ? window.sequenceFrom(explained[lane] as number) : least;
+    this.windows.forEach((window, stream) => {
+      const line = window.at(explained[stream] as number);
+      if (line === undefined) this.finishedStreams.add(stream);
+      else heads.push([stream, line]);
+      const next = this.windows.length > 1 ? window.sequenceFrom(explained[stream] as number) : least;
       if (compareDecimals(next, least) < 0) least = next;
     });
     if (heads.length <= 1) return heads;
-    const share = (lane: number): number =>
-      (explained[lane] as number) / (this.windows[lane]?.lane.length ?? 1);
+    const share = (stream: number): number =>
+      (explained[stream] as number) / (this.windows[stream]?.stream.length ?? 1);
     // The files cover the same time, so the one that lags is most likely next.
     return heads
       .filter(([, { logged }]) => compareDecimals(logged.sequence ?? least, least) === 0)
@@ -250,7 +250,7 @@ export class StepSearch {
     const ready = this.ready(point);
     const excused: Point[] = [];
     for (const reached of this.reachable(point))
-      for (const [lane, line] of ready)
+      for (const [stream, line] of ready)
         for (const [step, state] of this.outcomes(point, reached, line)) {
           const wrong = contradicted(line, state);
           const known =
@@ -258,7 +258,7 @@ export class StepSearch {
           if (known.length < wrong.length || !this.isAdmitted(state, reached.state)) continue;
           const { inferred } = reached;
           const next: Point = {
-            explained: point.explained.with(lane, (point.explained[lane] as number) + 1),
+            explained: point.explained.with(stream, (point.explained[stream] as number) + 1),
             count: point.count + 1,
             state,
             event: { place: line.logged.place, step, known, inferred },

@@ -11,10 +11,9 @@ import { LogProblem } from '../logs/log.ts';
 import type { ValidationOptions } from '../options.ts';
 import { attemptLimit, unloggedLimits } from '../options.ts';
 import { fileNotes, limitNote, truncationNote } from '../report/notes.ts';
-import type { ConformanceReport } from '../report/report.ts';
+import type { ConformanceReport, Violation } from '../report/report.ts';
 import { counted, mergedDifferences, reportOf } from '../report/report.ts';
 import type { Tally } from '../report/tally.ts';
-import type { Violation } from '../report/warnings.ts';
 import { Warnings } from '../report/warnings.ts';
 import { withLoggedIds } from '../run-time-ids.ts';
 import { StepBinder, findProcess } from './bind-steps.ts';
@@ -23,14 +22,14 @@ import { surveyOf } from './streams.ts';
 import { StepDiagnosis, lineOf } from './step-diagnosis.ts';
 import { idsOfSteps } from './step-ids.ts';
 import type { Point, StepProblem, StepSearchSettings } from './step-search.ts';
-import { StepSearch, settled } from './step-search.ts';
-import { warnOfStrayKeys } from './misplaced-keys.ts';
+import { StepSearch, tallyUpTo } from './step-search.ts';
+import { warnOfMisplacedKeys } from './misplaced-keys.ts';
 import { Unlogged } from './unlogged.ts';
 
 /** By default, the search gives up after this many attempts that get no further, before it fills the memory. */
 const mostStalledAttempts = 1_500_000;
 
-interface Outcome {
+interface StepDecision {
   readonly end: Point | undefined;
   /** The search that found `end`, or else the first that got furthest. */
   readonly best: StepSearch;
@@ -79,7 +78,7 @@ function validate(
   options: ValidationOptions,
 ): Omit<ConformanceReport, 'seconds'> {
   const warnings = new Warnings(options.strict);
-  warnOfStrayKeys(logs, model, warnings);
+  warnOfMisplacedKeys(logs, model, warnings);
   const binder = new StepBinder(model, config.init?.text ?? 'Init', options);
   const unlogged = new Unlogged(binder, survey, options);
   const invariants = new Invariants(config, model.spec, binder.values, warnings);
@@ -89,7 +88,7 @@ function validate(
   const furthest = end ?? prefixes[0];
   if (furthest === undefined)
     throw new LogProblem(model.name, 'The spec has no initial state. Check its constants.');
-  const tally = settled(furthest);
+  const tally = tallyUpTo(furthest);
   if (end !== undefined) warnOfInferredSteps(tally, unlogged, warnings);
   const limits = end === undefined ? reasonsForNoVerdict(last, survey, options) : [];
   const diagnosis = prefixes.length > 0 ? new StepDiagnosis(problem, best.settings) : undefined;
@@ -102,13 +101,13 @@ function validate(
     isTruncated: logs.some(({ unread }) => unread !== undefined),
     tally,
     steps: model.steps,
-    listed: options.knownDifferences ?? [],
+    declaredDifferences: options.knownDifferences ?? [],
     differences: mergedDifferences(prefixes.flatMap((point) => diagnosis?.stuckLines(point) ?? [])),
-    violation: warnings.fatal(violationOf(problem, end)),
+    violation: warnings.violationIfStrict(violationOf(problem, end)),
     warnings: warnings.texts,
     notes: [
       ...fileNotes(logs),
-      ...survey.lanes.flatMap(({ logs: parts }) =>
+      ...survey.streams.flatMap(({ logs: parts }) =>
         parts.length > 1 ? [`Read as one log: ${parts.map(({ file }) => file).join(', ')}.`] : [],
       ),
       ...(judged > 0 ? inferenceNotes(problem, tally, last, options, end === undefined) : []),
@@ -119,30 +118,30 @@ function validate(
 }
 
 /** Raises the bound on unlogged steps while it cuts the search short. Known differences apply only if that fails. */
-function decide(problem: StepProblem, options: ValidationOptions): Outcome {
+function decide(problem: StepProblem, options: ValidationOptions): StepDecision {
   const maxAttempts = attemptLimit(options, problem.survey.total);
   const maxStalled = options.maxAttempts ?? mostStalledAttempts;
-  const run = (settings: StepSearchSettings): Outcome => {
+  const run = (settings: StepSearchSettings): StepDecision => {
     const search = new StepSearch(problem, settings);
     return { end: search.run(), best: search, last: search };
   };
   const countOf = ({ prefixes }: StepSearch): number => prefixes.furthest[0]?.count ?? 0;
-  let failure: Outcome | undefined;
+  let failure: StepDecision | undefined;
   for (const acceptsKnownDifferences of (options.knownDifferences ?? []).length > 0 ? [false, true] : [false])
     for (const maxUnlogged of unloggedLimits(options)) {
       const settings = { maxUnlogged, maxAttempts, maxStalled, acceptsKnownDifferences };
-      const outcome = run(settings);
-      const { end, last } = outcome;
+      const decision = run(settings);
+      const { end, last } = decision;
       if (end !== undefined) {
         // Another behaviour may explain the logs without the violation.
         const other = end.violation && run({ ...settings, keepsInvariants: true });
-        return other?.end === undefined ? outcome : other;
+        return other?.end === undefined ? decision : other;
       }
       failure =
-        failure === undefined || countOf(last) > countOf(failure.best) ? outcome : { ...failure, last };
+        failure === undefined || countOf(last) > countOf(failure.best) ? decision : { ...failure, last };
       if (!last.wasBounded || last.hasGivenUp) break;
     }
-  return failure as Outcome;
+  return failure as StepDecision;
 }
 
 function violationOf({ binder, invariants }: StepProblem, end: Point | undefined): Violation | undefined {
@@ -186,12 +185,12 @@ const boundNote = 'Longer runs of unlogged steps were not tried. Raise --max-unl
 /** A failed search proves nothing if a limit of ours stopped it, or it reached the end of a file that has lost lines. */
 function reasonsForNoVerdict(
   search: StepSearch,
-  { lanes }: Survey,
+  { streams }: Survey,
   options: ValidationOptions,
 ): readonly string[] {
   if (search.hasGivenUp) return [limitNote(search.attempts)];
   if (search.wasBounded && options.maxUnlogged === undefined) return [boundNote];
-  const finished = lanes.filter((_, lane) => search.finishedLanes.has(lane)).flatMap(({ logs }) => logs);
+  const finished = streams.filter((_, stream) => search.finishedStreams.has(stream)).flatMap(({ logs }) => logs);
   return finished.some(({ torn, unread }) => torn !== undefined || unread !== undefined)
     ? [truncationNote]
     : [];

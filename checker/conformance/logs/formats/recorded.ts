@@ -75,11 +75,11 @@ export class RecordedLines {
         namesIn(one, 'assumptions', place),
       ),
     };
-    if ('resources' in header) this.bind(header, place);
+    if ('resources' in header) this.readResources(header, place);
   }
 
   /** Reads the resources of the header, or a later element of a map. */
-  bind({ resources }: Fields, place: LogPlace): void {
+  readResources({ resources }: Fields, place: LogPlace): void {
     if (!isFields(resources)) throw badField('resources', 'an object', place);
     const known = (this.start.resources ??= new Map());
     for (const [parameter, list] of Object.entries(resources)) {
@@ -134,7 +134,7 @@ export class RecordedLines {
   }
 
   /** Reads the variables with which a durable archetype begins, and the accesses of any archetype's initial values. */
-  begin({ locals, initial }: Fields, place: LogPlace): void {
+  readLocals({ locals, initial }: Fields, place: LogPlace): void {
     if (initial !== undefined) {
       if (!isFields(initial)) throw badField('initial', 'an object', place);
       const label = `${this.start.context.archetype}.(start)`;
@@ -149,7 +149,7 @@ export class RecordedLines {
   }
 
   /** Reads the stored state from which it resumes. The first event must find the spec in that state too. */
-  resume({ resumes, migrated, anew }: Fields, place: LogPlace): void {
+  readResumedState({ resumes, migrated, anew }: Fields, place: LogPlace): void {
     // The spec computes the initial values itself.
     if (anew === true) {
       this.start.isAnew = true;
@@ -183,30 +183,30 @@ export class RecordedLines {
     this.locals = [...(this.locals ?? []), ...reads];
   }
 
-  find({ found }: Fields, place: LogPlace): void {
+  readFoundValue({ found }: Fields, place: LogPlace): void {
     this.start.found?.push(this.access(['read', ...listIn(found, 'found', place).slice(0, 3)], place));
   }
 
-  lose({ lost }: Fields, place: LogPlace): void {
+  readLoss({ lost }: Fields, place: LogPlace): void {
     this.start.loss ??= textIn(lost, 'lost', place);
   }
 
-  skip({ skipped }: Fields, place: LogPlace): void {
+  readSkippedLine({ skipped }: Fields, place: LogPlace): void {
     const first = this.start.skipped?.first ?? textIn(skipped, 'skipped', place);
     this.start.skipped = { first, count: (this.start.skipped?.count ?? 0) + 1 };
   }
 
-  keep({ unchanged }: Fields, place: LogPlace): void {
+  readUnchanged({ unchanged }: Fields, place: LogPlace): void {
     if (!isCount(unchanged)) throw badField('unchanged', 'the number of an event', place);
     this.start.unchanged?.push(unchanged);
   }
 
-  release({ released }: Fields, place: LogPlace): void {
+  readRelease({ released }: Fields, place: LogPlace): void {
     if (!isCount(released)) throw badField('released', 'the number of an event', place);
     this.start.released = released;
   }
 
-  queue(stage: 'queued' | 'taken', fields: Fields, place: LogPlace): void {
+  readQueued(stage: 'queued' | 'taken', fields: Fields, place: LogPlace): void {
     const [count, position] = listIn(fields[stage], stage, place);
     if (!isCount(count) || !isCount(position))
       throw badField(stage, 'the numbers of an event and of an access', place);

@@ -6,7 +6,7 @@ import { FurthestPrefixes } from '../../../../checker/conformance/search/furthes
 import { compileSpec } from '../../../../checker/conformance/index.ts';
 import type { LoggedSpec } from '../../../../checker/conformance/index.ts';
 import { Search } from '../../../../checker/conformance/search/search.ts';
-import { StepRunner } from '../../../../checker/conformance/replay/event-replayer.ts';
+import { EventReplayer } from '../../../../checker/conformance/replay/event-replayer.ts';
 import { sized } from '../../../bulk.ts';
 import { seededRandom } from '../../../seeded-random.ts';
 import type { Attempt } from '../log-lines.ts';
@@ -62,12 +62,12 @@ function randomRun(random: () => number): readonly Attempt[] {
 }
 
 function bruteForce(
-  runner: StepRunner,
+  replayer: EventReplayer,
   events: readonly (readonly BoundEvent[])[],
   done: readonly number[],
   seen: Set<string>,
 ): boolean {
-  const key = [...done, ...runner.state].join();
+  const key = [...done, ...replayer.state].join();
   if (seen.has(key)) return false;
   seen.add(key);
   const heads = events.flatMap((own, process) => own[done[process] as number] ?? []);
@@ -75,11 +75,11 @@ function bruteForce(
     heads.length === 0 ||
     heads.some(
       (event) =>
-        event.needs.every((count, process) => count <= (done[process] as number)) &&
-        runner.outcomesOf(event).some((change) => {
-          const undo = runner.apply(change);
-          const isExplained = bruteForce(runner, events, done.with(event.process, event.position + 1), seen);
-          runner.apply(undo);
+        event.vectorClock.every((count, process) => count <= (done[process] as number)) &&
+        replayer.outcomesOf(event).some((change) => {
+          const undo = replayer.apply(change);
+          const isExplained = bruteForce(replayer, events, done.with(event.process, event.position + 1), seen);
+          replayer.apply(undo);
           return isExplained;
         }),
     )
@@ -88,15 +88,15 @@ function bruteForce(
 
 it('the search of interleavings agrees with brute force on random logs', { timeout: 300_000 }, () => {
   const spec = compileSpec({ ...specOf('any', text), config: emptyConfig }).value as LoggedSpec;
-  const runner = new StepRunner(spec);
-  const [initial = []] = runner.initialStates();
+  const replayer = new EventReplayer(spec);
+  const [initial = []] = replayer.initialStates();
   const verdicts = new Set<boolean>();
   const first = Number(process.env['SEED'] ?? 1);
   for (let seed = first; seed < first + Number(process.env['COUNT'] ?? sized(150, 400)); seed += 1) {
-    const { events, parts } = bindLogs(parsed(logsOf(randomRun(seededRandom(seed)))), spec, runner, {});
-    runner.begin(initial);
-    const expected = bruteForce(runner, events, [0, 0, 0], new Set());
-    const { kind } = new Search(runner, events, parts, new FurthestPrefixes()).run({ attempts: Infinity });
+    const { events, parts } = bindLogs(parsed(logsOf(randomRun(seededRandom(seed)))), spec, replayer, {});
+    replayer.begin(initial);
+    const expected = bruteForce(replayer, events, [0, 0, 0], new Set());
+    const { kind } = new Search(replayer, events, parts, new FurthestPrefixes()).run({ attempts: Infinity });
     expect(kind, `seed ${seed}`).toBe(expected ? 'explained' : 'unexplained');
     verdicts.add(expected);
   }
