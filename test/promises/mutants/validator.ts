@@ -18,6 +18,18 @@ export const validatorMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'headers-keyed-by-constant-names',
+    promise: 'Validation evaluates each ASSUME with the constants of every context.',
+    file: 'checker/conformance/audit.ts',
+    edit: ['[...start.constants]', '[...start.constants.keys()]'],
+    caughtBy: [
+      [
+        'runtime/assumptions/constants.test.ts',
+        'validation rejects a run in which only the %s context breaks an assumption',
+      ],
+    ],
+  },
+  {
     name: 'next-label-unchecked',
     promise: 'A wrong next label is rejected.',
     file: 'checker/conformance/replay/event-replayer.ts',
@@ -266,7 +278,9 @@ export const validatorMutants: readonly CodeMutant[] = [
     promise: 'Only an invariant that reads a lost output may be false until the restart.',
     file: 'checker/conformance/invariants.ts',
     edit: ['unsent.includes(slot)', 'slot >= 0'],
-    caughtBy: [['checker/conformance/restarts/lost-steps.test.ts', 'excuses no invariant on other variables']],
+    caughtBy: [
+      ['checker/conformance/restarts/lost-steps.test.ts', 'excuses no invariant on other variables'],
+    ],
   },
   {
     name: 'second-name-unjudged',

@@ -78,6 +78,19 @@ it("validation prefers the program's constants, and completes them from the conf
   ]);
 });
 
+it.each([
+  ['first', [1, 2]],
+  ['second', [2, 1]],
+])('validation rejects a run in which only the %s context breaks an assumption', async (_, quorums) => {
+  const { newA, recorded, validate } = project(block.replace('= 1', '\\in 1..2'), majority);
+  const node = await testNode();
+  // Without N, the program cannot evaluate the assumption, so the two headers differ only in the value of Q.
+  for (const [index, Q] of quorums.entries())
+    await node.run(newA, { self: index + 1, constants: { Q } }, recorded);
+  const { result, differences } = await validate({ constants: ['N = 3'] });
+  expect([result, differences[0]?.process]).toEqual(['differs', `A(${quorums.indexOf(1) + 1})`]);
+});
+
 it("one context's waiver does not excuse another", async () => {
   const { newA, recorded, validate } = project(block.replace('= 1', '\\in 1..2'), majority);
   const node = await testNode();
