@@ -60,7 +60,9 @@ export function judgementOf(
   const unsafe =
     missingDurability(bound.histories, options.restarts) ??
     // A host may store and restore such a variable by its own means.
-    warnings.violationIfStrict(volatileWrite(bound, (process, variable) => restarts.isAssumedDurable(process, variable)));
+    warnings.violationIfStrict(
+      volatileWrite(bound, (process, variable) => restarts.isAssumedDurable(process, variable)),
+    );
   const isTruncated = logs.some(
     ({ unread, stops }) => unread !== undefined || stops.some(({ reason }) => reason === 'limit'),
   );

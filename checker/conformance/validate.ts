@@ -190,7 +190,8 @@ export function validateLogs(
   const report = reportOf({
     spec: spec.name,
     // A lost step explains whatever the search stumbled over.
-    result: (loss ?? noVerdictNote) !== undefined || (isPartial && result === 'conforms') ? 'undecided' : result,
+    result:
+      (loss ?? noVerdictNote) !== undefined || (isPartial && result === 'conforms') ? 'undecided' : result,
     judged,
     unjudged: explanations.flatMap(({ bound }) => bound.unjudged).reduce((sum, { count }) => sum + count, 0),
     isTruncated: judgements.some(({ isTruncated }) => isTruncated),

@@ -103,7 +103,9 @@ class Binder {
     for (const { events, stop } of judged) if (stop?.reason !== 'end') this.lastEvents.add(events.at(-1));
     const ordered = timelineOf(judged, this.spec.processes.length, (history) => this.processOf(history));
     const sortedAccesses = ordered.map((event) => this.sortAccesses(event));
-    const timeline = ordered.map((event, index) => this.bound(event, sortedAccesses[index] as SortedAccesses));
+    const timeline = ordered.map((event, index) =>
+      this.bound(event, sortedAccesses[index] as SortedAccesses),
+    );
     const events = this.spec.processes.map((): BoundEvent[] => []);
     for (const event of timeline) events[event.process]?.push(event);
     const lives = new Map<number, History[]>();
@@ -206,7 +208,10 @@ class Binder {
         sorted.localAccesses.push({ ...access, slot: variable.slot });
       } else if (variable.kind === 'procedureReference' && isCalling) {
         if (kind === 'write')
-          this.procedureReferences[process]?.set(name, typeof value === 'string' ? value.replace(/^&/, '') : '');
+          this.procedureReferences[process]?.set(
+            name,
+            typeof value === 'string' ? value.replace(/^&/, '') : '',
+          );
       } else {
         const target = variable.kind === 'shared' ? variable : this.targetOf(name, process, logged.place);
         this.parts.note(target.slot, access.indices);

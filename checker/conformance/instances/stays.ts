@@ -181,7 +181,8 @@ function cutLost(tree: Tree, next: Stay | undefined): StayChain['fork'] {
     tree.findLast((stay) => stay.time < (next?.time ?? Infinity) && extendsSafest(stay)) ?? safest ?? tree[0];
   /** The stays on the path to the tip, by their parents. */
   const nextOnPath = new Map<Stay | undefined, Stay>();
-  for (let stay: Stay | undefined = tip; stay !== undefined; stay = stay.parent) nextOnPath.set(stay.parent, stay);
+  for (let stay: Stay | undefined = tip; stay !== undefined; stay = stay.parent)
+    nextOnPath.set(stay.parent, stay);
   const lost = tree.find((stay) => stay !== tip && stay.confirmed > (nextOnPath.get(stay)?.after ?? -1));
   if (lost !== undefined) {
     let ancestor: Stay | undefined = lost;

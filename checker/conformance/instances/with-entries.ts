@@ -79,7 +79,9 @@ export function withEntries(logs: readonly Log[], sharing: Sharing, mayRollBack:
         })),
       };
     }),
-    violation: chains.flatMap((chain) => violationIn(isCut ? { ...chain, repeated: undefined } : chain) ?? [])[0],
+    violation: chains.flatMap(
+      (chain) => violationIn(isCut ? { ...chain, repeated: undefined } : chain) ?? [],
+    )[0],
     chains,
     lost,
     hasGaps: !isCut && chains.some(({ orphans }) => orphans.length > 0),

@@ -105,4 +105,3 @@ export class ScriptedMachine extends Machine {
     return new ScriptedReference(reference, this.script, name, this.changedByReads.has(reference));
   }
 }
-

@@ -33,7 +33,9 @@ export function reasonOf(
   // A wrong written value comes from the section. Other mismatches of values come from the variable.
   const isOfVariable =
     mismatch.kind === 'value' && (mismatch.access.kind === 'read' || mismatch.found === undefined);
-  const variable = isOfVariable ? replayer.variables[event.process]?.get(mismatch.access.variable) : undefined;
+  const variable = isOfVariable
+    ? replayer.variables[event.process]?.get(mismatch.access.variable)
+    : undefined;
   const macro = variable?.kind === 'shared' ? variable.macro : undefined;
   const isFromOutside =
     mismatch.kind === 'value' &&

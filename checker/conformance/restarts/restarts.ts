@@ -61,7 +61,11 @@ export class Restarts implements RestartModel {
     const users: Set<number>[] = [];
     for (const { process, touched } of timeline)
       for (const { part } of touched) (users[part] ??= new Set()).add(process);
-    this.entries = new EntryStates(spec, bound, replayer, { users, assumedDurable: this.assumedDurable, messageUses: this.messageUses });
+    this.entries = new EntryStates(spec, bound, replayer, {
+      users,
+      assumedDurable: this.assumedDurable,
+      messageUses: this.messageUses,
+    });
     for (const [index, restart] of timeline.entries()) {
       if (restart.restarted === undefined || restart.entered !== undefined) continue;
       const node = new Set(restart.restarted);

@@ -18,7 +18,9 @@ export class EventOrder {
   /** Indexed by part, then by process. */
   private readonly touches: Map<number, Touches>[] = [];
   /** For each process, the last rival found, and the position of the event that it conflicts with. */
-  private readonly lastConflicts: ({ readonly position: number; readonly conflict: BoundEvent } | undefined)[] = [];
+  private readonly lastConflicts: (
+    { readonly position: number; readonly conflict: BoundEvent } | undefined
+  )[] = [];
 
   constructor(events: readonly (readonly BoundEvent[])[]) {
     this.events = events;

@@ -292,7 +292,8 @@ export class Search {
     // Processes that share a clock or an endpoint must have read it in the order of real time.
     const isTimed = events.some((event) =>
       event.shared.some(
-        ({ isModelled, part }) => isModelled === true && this.order.conflictingProcesses(event, new Set([part])).length > 0,
+        ({ isModelled, part }) =>
+          isModelled === true && this.order.conflictingProcesses(event, new Set([part])).length > 0,
       ),
     );
     ranked.sort(

@@ -68,4 +68,3 @@ export function surveyOf(logs: readonly Log[]): Survey {
 export function* stepsIn(logs: readonly Log[]): Generator<LoggedStep> {
   for (const log of logs) yield* stepsOf(log);
 }
-

@@ -190,7 +190,9 @@ function reasonsForNoVerdict(
 ): readonly string[] {
   if (search.hasGivenUp) return [limitNote(search.attempts)];
   if (search.wasBounded && options.maxUnlogged === undefined) return [boundNote];
-  const finished = streams.filter((_, stream) => search.finishedStreams.has(stream)).flatMap(({ logs }) => logs);
+  const finished = streams
+    .filter((_, stream) => search.finishedStreams.has(stream))
+    .flatMap(({ logs }) => logs);
   return finished.some(({ torn, unread }) => torn !== undefined || unread !== undefined)
     ? [truncationNote]
     : [];

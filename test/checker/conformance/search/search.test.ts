@@ -78,7 +78,12 @@ function bruteForce(
         event.vectorClock.every((count, process) => count <= (done[process] as number)) &&
         replayer.outcomesOf(event).some((change) => {
           const undo = replayer.apply(change);
-          const isExplained = bruteForce(replayer, events, done.with(event.process, event.position + 1), seen);
+          const isExplained = bruteForce(
+            replayer,
+            events,
+            done.with(event.process, event.position + 1),
+            seen,
+          );
           replayer.apply(undo);
           return isExplained;
         }),
