@@ -1,5 +1,5 @@
 /** The settings of `make test`, with the switch for mutations, and with the files in the order of the task. */
-import type { TestUserConfig } from 'vitest/config';
+import type { TestUserConfig, ViteUserConfig } from 'vitest/config';
 import { BaseSequencer } from 'vitest/node';
 import type { TestSpecification } from 'vitest/node';
 import config, { ordinaryProject } from '../../../vitest.config.ts';
@@ -17,13 +17,15 @@ class GivenOrder extends BaseSequencer {
 
 const { projects: _, project: __, ...test } = config.test as TestUserConfig;
 
-export default {
+const campaignConfig: ViteUserConfig = {
   ...config,
   test: {
     ...test,
     ...ordinaryProject,
-    include: testFiles ?? ordinaryProject.include,
+    include: [...(testFiles ?? ordinaryProject.include)],
     setupFiles: ['test/promises/random/switch.ts', ...ordinaryProject.setupFiles],
     sequence: { sequencer: GivenOrder, setupFiles: 'list' },
   },
 };
+
+export default campaignConfig;
