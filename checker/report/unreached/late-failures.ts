@@ -31,7 +31,9 @@ import { stepText } from './scout.ts';
 
 export class LateFailures implements Lookout {
   readonly bounds: readonly Bound[];
-  readonly notes: Note[] = [];
+  private doubt: Note | undefined;
+  /** The first claim that has failed while a mailbox held more than its capacity in the model. */
+  private overfull: Note | undefined;
   private readonly model: ExecutableModel;
   private readonly checks: ReturnType<typeof safetyChecksOf>['always'];
   /** The names of the invariants and properties that mention the end of a clock. */
@@ -52,7 +54,12 @@ export class LateFailures implements Lookout {
   }
 
   get isSatisfied(): boolean {
-    return this.notes.length > 0;
+    return this.doubt !== undefined;
+  }
+
+  get notes(): readonly Note[] {
+    const found = this.doubt ?? this.overfull;
+    return found === undefined ? [] : [found];
   }
 
   trips(round: number): readonly (readonly Bound[])[] {
@@ -84,32 +91,39 @@ export class LateFailures implements Lookout {
     if (claim === undefined) return;
     const remedy = isLate ? 'Raise that end' : 'A real mailbox holds far more. Raise that capacity';
     const text = `Never reached, cut off by ${boundsText(passed)}: a state in which ${claim} fails. ${remedy} to see the trace`;
-    this.notes.push(note(isLate ? 'short-clock' : 'small-mailbox', text));
+    this.doubt ??= note(isLate ? 'short-clock' : 'small-mailbox', text);
   }
 
   /**
-   * A claim such as `UnreadCount(network[1]) <= 2` only describes the bound. So one that reads the mailboxes counts only
-   * once they fit their capacities again.
+   * A claim such as `UnreadCount(network[1]) <= 2` only describes the bound, and must not fail `requireCoverage`. So one that
+   * reads the mailboxes is doubted only if it fails once they fit their capacities again. If it fails only before that, it
+   * may still be a claim about the protocol, such as that no two messages in a mailbox are equal. Only the user knows, so
+   * the verdict names it.
    */
   private brokenInFull(state: State, passed: Position['passed']): string | undefined {
     const readsMailboxes = ({ reads }: (typeof this.checks)[number]): boolean =>
       passed.some(({ name }) => reads?.has(name ?? '') !== false);
-    const fitting = this.checks.some(readsMailboxes) ? this.withFirstCapacities(state) : undefined;
-    const check = this.checks.find((each) =>
-      readsMailboxes(each) ? fitting !== undefined && !each.holds(fitting) : !each.holds(state),
-    );
-    return check && `the ${check.kind} ${check.name}`;
+    const restored = this.checks.some(readsMailboxes) ? this.withFirstCapacities(state) : undefined;
+    for (const check of this.checks) {
+      const seen = restored !== undefined && readsMailboxes(check) ? restored : { state, isOverfull: false };
+      if ((seen.isOverfull && this.overfull !== undefined) || check.holds(seen.state)) continue;
+      if (!seen.isOverfull) return `the ${check.kind} ${check.name}`;
+      const text = `The ${check.kind} ${check.name} holds only because of ${boundsText(passed)}. A real mailbox holds far more, so the program can break it`;
+      this.overfull = note('scope', text);
+    }
+    return undefined;
   }
 
-  /** The state with the capacities of the model. Undefined if a mailbox holds more than that. */
-  private withFirstCapacities(state: State): State | undefined {
+  /** The state with the capacities of the model. `isOverfull` is true if a mailbox holds more than that. */
+  private withFirstCapacities(state: State): { readonly state: State; readonly isOverfull: boolean } {
     const values = this.model.valuesOf(state).slice();
-    for (const slot of this.bounds.flatMap(({ slots }) => [...(slots ?? [])])) {
-      const fitting = withCapacitiesOf(this.initial[slot] as Value, values[slot] as Value);
-      if (fitting === undefined) return undefined;
-      values[slot] = fitting;
-    }
-    return this.model.stateOf(values).slice();
+    let isOverfull = false;
+    const onOverfull = (): void => {
+      isOverfull = true;
+    };
+    for (const slot of this.bounds.flatMap(({ slots }) => [...(slots ?? [])]))
+      values[slot] = withCapacitiesOf(this.initial[slot] as Value, values[slot] as Value, onOverfull);
+    return { state: this.model.stateOf(values).slice(), isOverfull };
   }
 
   /** A claim such as `deadline \in 0..End` only describes the bound. It holds again without the late times. */
@@ -149,21 +163,18 @@ function passedLate(bound: Bound): Bound {
   };
 }
 
-/** Gives each mailbox of a variable the capacity that it has in `initial`. Undefined if one holds more than that. */
-function withCapacitiesOf(initial: Value, mailboxes: Value): Value | undefined {
+/** Gives each mailbox of a variable the capacity that it has in `initial`. Calls `onOverfull` if one holds more than that. */
+function withCapacitiesOf(initial: Value, mailboxes: Value, onOverfull: () => void): Value {
   if (!isFunctionLike(initial) || !isFunctionLike(mailboxes)) return mailboxes;
   const capacity = initial instanceof TlaRecord ? initial.get('capacity') : undefined;
   if (typeof capacity === 'number') {
     const queues = elements(fieldOf(mailboxes, 'unread'));
-    const fits = queues.every((queue) => asTuple(fieldOf(queue, 'messages')).size <= capacity);
-    return fits ? except(mailboxes, 'capacity', capacity) : undefined;
+    if (queues.some((queue) => asTuple(fieldOf(queue, 'messages')).size > capacity)) onOverfull();
+    return except(mailboxes, 'capacity', capacity);
   }
   let whole: Value = mailboxes;
-  for (const [key, part] of entriesOf(mailboxes)) {
-    const fitting = withCapacitiesOf(initial.get(key) ?? false, part);
-    if (fitting === undefined) return undefined;
-    whole = except(whole, key, fitting);
-  }
+  for (const [key, part] of entriesOf(mailboxes))
+    whole = except(whole, key, withCapacitiesOf(initial.get(key) ?? false, part, onOverfull));
   return whole;
 }
 

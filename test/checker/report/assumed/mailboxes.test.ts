@@ -227,6 +227,14 @@ describe('the capacity of a mailbox', () => {
     ]);
   });
 
+  it('is named if an invariant on the messages fails only while the mailbox holds more', async () => {
+    const close = tla`\A q \in network[2].unread : \A i, j \in DOMAIN q.messages : q.messages[i] - q.messages[j] < 2`;
+    expect(await notesOf('scope', claiming(close))).toEqual([
+      expect.stringMatching(/^The invariant .* holds only because of the capacity of `network`/su),
+    ]);
+    expect(await notesOf('scope', claiming('sent = got + UnreadCount(network[2])'))).toEqual([]);
+  });
+
   it('is doubted if an invariant that also reads the mailbox needs it', async () => {
     const algorithm = tla`archetype Producer(ref net[_], ref taken) variables sent = 0, wasAhead = FALSE; {
         p: while (sent < 4) { sent := sent + 1; net[2] := sent; wasAhead := wasAhead \/ sent > taken + 2 }
@@ -244,7 +252,7 @@ describe('the capacity of a mailbox', () => {
     'UnreadCount(network[2]) <= 2',
     tla`UnreadCount(network[2]) <= 2 /\ sent = got + UnreadCount(network[2])`,
     'network[2].capacity = 2',
-  ])('needs no note for %s', async (invariant) => {
+  ])('is not doubted for %s', async (invariant) => {
     expect(await notesOf('small-mailbox', claiming(invariant))).toEqual([]);
   });
 });
