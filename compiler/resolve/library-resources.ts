@@ -31,10 +31,13 @@ const hasRoom = tla`"capacity" \in DOMAIN $variable => Len(sent) < $variable.cap
 const withMessage = tla`[$variable EXCEPT !.unread =
           {one \in @ : one.from # self} \cup {[from |-> self, messages |-> Append(sent, $value)]}]`;
 
-/** A field `held` exists only during a step. It makes later reads of that step agree with the first. */
+/**
+ * A field `held` exists only during a step. It makes later reads of that step agree with the first. A read of FALSE keeps
+ * the other fields, because a check of liveness adds one to see whether the timer gets restarted.
+ */
 const timer = tla`read {
       with (expired \in IF "held" \in DOMAIN $variable THEN {$variable.expired} ELSE {$variable.expired, TRUE}) {
-        $variable := [expired |-> expired, held |-> TRUE];
+        $variable := [expired |-> expired, held |-> TRUE] @@ (IF expired THEN NewTimer ELSE $variable);
         yield expired;
       }
     }
@@ -297,14 +300,14 @@ LOCAL Clock_Validate(clock, access) ==
   LET stays == "held" \in DOMAIN clock \/ (access.value < clock.now /\ "isSetBack" \notin DOMAIN access)
   IN  {[clock EXCEPT !.now = time, !.end = time] : time \in {IF stays THEN clock.now ELSE access.value}}
 
-LOCAL Timer_Commit(timer) == [expired |-> timer.expired]
+LOCAL Timer_Commit(timer) == ${without('timer', 'held')}
 LOCAL Timer_Restart(timer, crash) == Becomes(timer, NewTimer, crash)
 \* A timer that is restarted again and again need not expire, so a write counts as well.
 LOCAL Timer_Fair(timer, access) == IF access.kind = "write" \/ access.value THEN {"expire"} ELSE {}
 LOCAL Timer_Refused(timer, accesses) == IF Last(accesses).after.expired THEN {[expired |-> TRUE]} ELSE {}
 LOCAL ElectionTimer_Refused(timer, accesses) == Timer_Refused(timer, accesses)
 LOCAL ElectionTimer_Fair(timer, access) == Timer_Fair(timer, access)
-LOCAL ElectionTimer_Commit(timer) == [expired |-> FALSE]
+LOCAL ElectionTimer_Commit(timer) == IF timer.expired THEN NewTimer ELSE ${without('timer', 'held')}
 
 LOCAL Channel_Commit(channel) == IF "written" \in DOMAIN channel THEN ${without('channel', 'written')} ELSE channel
 LOCAL Channel_Restart(channel, crash) == Becomes(channel, [NoneArrived(channel) EXCEPT !.values = <<>>], crash)

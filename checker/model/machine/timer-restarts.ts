@@ -8,10 +8,14 @@
  *
  * So if a step can change something only after such a timer has expired, it gets a wait in which the timer expires and the
  * step does not notice. The next restart undoes that. The two form a loop that the search can see.
+ *
+ * The holder of a lease restarts it only until it has expired, as in `while (~lease) { lease := FALSE }`. It could not undo
+ * that wait. So such a timer also has a wait that only adds a field, which the next restart removes.
  */
-import { fieldOf, makeRecordFromObject } from '../../../runtime/tla/index.ts';
+import { fieldOf, makeRecordFromObject, sameValue } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { isTimer } from '../plan/timer-uses.ts';
+import type { SharedTimers } from '../plan/timer-uses.ts';
 import type { Machine } from './machine.ts';
 import type { MappedElement } from './reference.ts';
 import { overlaps } from './reference.ts';
@@ -24,18 +28,23 @@ interface TimerAccess extends MappedElement {
   readonly fields: Readonly<Record<'kind' | 'value' | 'before', Value>>;
 }
 
+/** A run that restarts timers, and so changes nothing in the model. */
+interface RestartingRun {
+  /** Its writes to running timers. A timer that is restarted after its expiry holds nothing off. */
+  readonly restarts: readonly TimerAccess[];
+  /** Its reads of FALSE. The run is possible only while those timers are running. */
+  readonly earlyReads: readonly TimerAccess[];
+}
+
 /** Collects the complete runs of one step. */
 export class TimerRestarts {
-  private readonly sharedTimers: ReadonlySet<string>;
-  /** The writes to running timers, in the runs that change nothing. */
-  private readonly restarts: TimerAccess[] = [];
-  private needsRunningTimer = false;
+  private readonly shared: SharedTimers | undefined;
+  private readonly restartingRuns: RestartingRun[] = [];
   /** For each run that changes something, the reads at which a timer expires. */
   private readonly expiries: (readonly TimerAccess[])[] = [];
 
-  /** @param sharedTimers The names of the variables with timers that several processes use. */
-  constructor(sharedTimers: ReadonlySet<string>) {
-    this.sharedTimers = sharedTimers;
+  constructor(shared: SharedTimers | undefined) {
+    this.shared = shared;
   }
 
   addRun(accesses: readonly TimerAccess[], changesState: boolean): void {
@@ -44,29 +53,59 @@ export class TimerRestarts {
       this.expiries.push(ofTimers.filter(isExpiry));
       return;
     }
-    // A timer that is restarted after its expiry holds nothing off.
     const restarts = ofTimers.filter((access) => access.fields.kind === 'write' && isRunning(access));
-    this.restarts.push(...restarts);
-    this.needsRunningTimer ||= restarts.length > 0 && ofTimers.some(({ fields }) => isEarlyRead(fields));
+    const earlyReads = ofTimers.filter(({ fields }) => isEarlyRead(fields));
+    if (restarts.length > 0) this.restartingRuns.push({ restarts, earlyReads });
   }
 
-  /** The wait, if restarts can hold off every run that changes something. */
-  wait(machine: Machine): (() => void) | undefined {
-    const heldOff = this.expiries.map((run) => run.filter((expiry) => this.mayBeRestarted(expiry)));
-    if (heldOff.length === 0 || heldOff.some((run) => run.length === 0)) return undefined;
-    const timers = this.needsRunningTimer ? this.restarts : heldOff.flat();
-    const after = this.needsRunningTimer ? markedTimer : expiredTimer;
-    return () => {
-      for (const { reference, indices } of timers)
-        reference.asReader(machine, indices, (part) => part.set(machine, after));
+  /** Empty unless restarts can hold off every run that changes something. */
+  waits(machine: Machine): readonly (() => void)[] {
+    const runs = this.repeatableRuns();
+    const heldOff = this.expiries.map((run) => run.filter((expiry) => this.mayBeRestarted(expiry, runs)));
+    if (heldOff.length === 0 || heldOff.some((run) => run.length === 0)) return [];
+
+    const setting = ({ reference, indices }: TimerAccess, after: Value): (() => void) => {
+      return () => reference.asReader(machine, indices, (part) => part.set(machine, after));
     };
+    const timers = heldOff
+      .flat()
+      .filter((timer, position, all) => all.findIndex((other) => overlaps(other, timer)) === position);
+    const renewed = timers.filter((timer) => this.mayBeRenewed(timer, runs) && !isMarked(timer));
+    // Each wait changes one timer, since the restart of one may need the others to be running.
+    return [
+      ...timers.map((timer) => setting(timer, expiredTimer)),
+      ...renewed.map((timer) => setting(timer, markedTimer)),
+    ];
   }
 
-  private mayBeRestarted(timer: TimerAccess): boolean {
-    return (
-      this.sharedTimers.has(timer.reference.name) || this.restarts.some((restart) => overlaps(restart, timer))
-    );
+  /** Leaves out the runs that depend on a timer which nothing restarts, because that one will expire. */
+  private repeatableRuns(): readonly RestartingRun[] {
+    let runs: readonly RestartingRun[] = this.restartingRuns;
+    for (;;) {
+      const all = runs;
+      runs = all.filter(({ earlyReads }) => earlyReads.every((read) => this.mayBeRestarted(read, all)));
+      if (runs.length === all.length) return runs;
+    }
   }
+
+  private mayBeRestarted(timer: TimerAccess, runs: readonly RestartingRun[]): boolean {
+    return this.shared?.all.has(timer.reference.name) === true || isRestartedIn(runs, timer);
+  }
+
+  /** True if some restart of the timer may need it to read FALSE. */
+  private mayBeRenewed(timer: TimerAccess, runs: readonly RestartingRun[]): boolean {
+    if (this.shared?.renewed.has(timer.reference.name) === true) return true;
+    const isRead = runs.some(({ earlyReads }) => earlyReads.some((read) => overlaps(read, timer)));
+    return isRead && isRestartedIn(runs, timer);
+  }
+}
+
+function isRestartedIn(runs: readonly RestartingRun[], timer: TimerAccess): boolean {
+  return runs.some(({ restarts }) => restarts.some((restart) => overlaps(restart, timer)));
+}
+
+function isMarked({ fields }: TimerAccess): boolean {
+  return sameValue(fields.before, markedTimer);
 }
 
 function isRunning({ fields }: TimerAccess): boolean {

@@ -12,6 +12,7 @@
 import type { Value } from '../../../runtime/tla/index.ts';
 import { elements, makeRecordFromObject, makeTupleFrom, sameValue } from '../../../runtime/tla/index.ts';
 import { isTimer } from '../plan/timer-uses.ts';
+import type { SharedTimers } from '../plan/timer-uses.ts';
 import { Callers } from './callers.ts';
 import { clocksOf, laterClocks } from './clocks.ts';
 import { Detectors } from './detectors.ts';
@@ -32,7 +33,7 @@ export interface WaitSettings {
   /** True if a liveness property can see an open call. Calls then also arrive where no step reads them. */
   readonly watchesCalls?: boolean;
   /** With `checksLiveness`, the variables with timers that another process may keep from expiring. */
-  readonly sharedTimers?: ReadonlySet<string>;
+  readonly sharedTimers?: SharedTimers;
 }
 
 /** A read or write through a macro with `M_Refused`. */
@@ -96,7 +97,7 @@ export class Waits implements WaitRecorder {
     this.hasCompleted = false;
     this.forks = [];
     this.refused = [];
-    if (this.watchesTimers) this.timerRestarts = new TimerRestarts(this.settings.sharedTimers ?? new Set());
+    if (this.watchesTimers) this.timerRestarts = new TimerRestarts(this.settings.sharedTimers);
     this.passed = 0;
     this.isBlockedInMacro = false;
   }
@@ -176,8 +177,7 @@ export class Waits implements WaitRecorder {
     const { machine } = this;
     machine.waits = undefined;
     const waits = this.refused.flatMap((accesses) => this.waitsAfter(accesses, process));
-    const ofTimers = this.timerRestarts?.wait(machine);
-    if (ofTimers !== undefined) waits.push(ofTimers);
+    if (this.timerRestarts !== undefined) waits.push(...this.timerRestarts.waits(machine));
     if (this.settings.watchesTime)
       for (const { slot } of clocksOf(process))
         for (const later of laterClocks(this.touched(slot))) waits.push(() => (machine.next[slot] = later));

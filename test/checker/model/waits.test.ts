@@ -153,6 +153,47 @@ describe('a restart of a timer that changes nothing else', () => {
     expect(await resultOf(kicking('while (y < 2) { y := y + 1; r := FALSE }'), `<>(${done})`)).toBe('ok');
   });
 
+  describe.each(['Timer', 'ElectionTimer'])('of a lease that another process renews, as %s', (macro) => {
+    const waiters = ['await r', 'if (~r) { goto a }'];
+    const holders = ['while (~r) { r := FALSE }', 'while (TRUE) { await ~r; r := FALSE; y := 1 - y }'];
+
+    it.each(waiters.flatMap((waiter) => holders.map((holder) => [waiter, holder])))(
+      'keeps `%s` waiting for ever beside `%s`',
+      async (waiter, holder) => {
+        expect(await resultOf(system(macro, 'NewTimer', waiter, holder), `<>(${done})`)).toBe('property');
+      },
+    );
+
+    it.each(waiters)('lets `%s` end once the renewals end', async (waiter) => {
+      const holder = 'while (y < 2) { y := y + 1; if (~r) { r := FALSE } }';
+      expect(await resultOf(system(macro, 'NewTimer', waiter, holder), `<>(${done})`)).toBe('ok');
+    });
+  });
+
+  it.each(['await r; r := FALSE', 'if (r) { r := FALSE }', 'either { await r } or { r := FALSE }'])(
+    'keeps the type of a shared timer beside `%s`',
+    async (other) => {
+      const options = { properties: ['<>(pc[1] = "a")'], invariants: [tla`v \in [expired : BOOLEAN]`] };
+      const block = system('Timer', 'NewTimer', 'if (~r) { goto a }', `either { ${other} } or { skip }`);
+      expect((await check(block, options)).result).toBe('ok');
+    },
+  );
+
+  it.each([
+    ['a loop that polls it', 'while (~stop) { dog := FALSE }'],
+    ['the guard of the restart', 'either { await dog } or { await ~stop; dog := FALSE; goto a }'],
+  ])('does not hold off another timer in %s', async (name, body) => {
+    const other = name.includes('polls')
+      ? 'fair process (Q = 2) == instance B(ref limit) mapping limit via Timer;'
+      : '';
+    const block = tla`archetype A(ref stop, ref dog) { a: ${body} }
+      archetype B(ref stop) { b: stop := FALSE }
+      variables limit = NewTimer;
+      fair process (P = 1) == instance A(ref limit, NewTimer) mapping limit via Timer mapping @2 via Timer;
+      ${other}`;
+    expect(await resultOf(block, `<>(${done})`)).toBe('ok');
+  });
+
   it('keeps the type of the timer', async () => {
     const block = watching('Timer', 'or { r := FALSE; goto a }');
     const options = {
