@@ -311,8 +311,10 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   }
 
   private postponeInitialValues(): void {
-    this.parkedOn.push(...this.touched);
+    // A resource's `abort` may throw, and the context must then be parked on nothing.
+    const touched = [...this.touched];
     this.abortTouched();
+    this.parkedOn.push(...touched);
     this.park();
   }
 

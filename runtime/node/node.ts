@@ -360,11 +360,11 @@ export class SystemNode<Self = Plain> {
     this.allInstances.set(key, undefined);
     const open = async (): Promise<Instances> => {
       const id = toTlaString(toValue(this.self as Plain));
-      const trackOpening = await Instances.open(key, factory, { ...options } as never, services, id);
-      this.allInstances.set(key, trackOpening);
-      if (this.gracefulClosing !== undefined) trackOpening.hold();
-      if (this.closing !== undefined) await trackOpening.close();
-      return trackOpening;
+      const opened = await Instances.open(key, factory, { ...options } as never, services, id);
+      this.allInstances.set(key, opened);
+      if (this.gracefulClosing !== undefined) opened.hold();
+      if (this.closing !== undefined) await opened.close();
+      return opened;
     };
     try {
       return (await this.trackOpening(open())) as never;

@@ -50,15 +50,15 @@ const tableMaker = (schema: string): string => `
     create function ${schema}.create_instances(entry ${schema}.names) returns void
     language plpgsql security definer set search_path = pg_catalog, pg_temp as $function$
     declare
-      services text := (select typnamespace::regnamespace from pg_type where oid = pg_typeof(entry));
-      child text := services || '.instances_' || entry.number;
+      home text := (select typnamespace::regnamespace from pg_type where oid = pg_typeof(entry));
+      child text := home || '.instances_' || entry.number;
       kind text;
       given record;
     begin
-      execute format('select kind from %s.names where number = $1', services) into kind using entry.number;
+      execute format('select kind from %s.names where number = $1', home) into kind using entry.number;
       if kind is distinct from 'instances' then raise 'no name of instances has the number %', entry.number; end if;
-      execute format($table$${instanceTable('%1$s', '%2$s', true)}$table$, services, child);
-      for given in select (aclexplode(relacl)).* from pg_class where oid = (services || '.instances')::regclass loop
+      execute format($table$${instanceTable('%1$s', '%2$s', true)}$table$, home, child);
+      for given in select (aclexplode(relacl)).* from pg_class where oid = (home || '.instances')::regclass loop
         execute format('grant %s on %s to %s', given.privilege_type, child,
           coalesce(nullif(given.grantee, 0)::regrole::text, 'public'));
       end loop;
