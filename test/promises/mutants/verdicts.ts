@@ -35,6 +35,23 @@ export const verdictMutants: readonly CodeMutant[] = [
     caughtBy: [['checker/liveness/real-steps.test.ts', 'a property holds if %s']],
   },
   {
+    name: 'view-judged-on-merged-steps',
+    promise: 'A cycle of states that a VIEW has merged is no violation unless a behaviour follows it.',
+    file: 'checker/temporal-check.ts',
+    edit: ['model.hasSymmetry || model.hasView ? new RealSteps', 'model.hasSymmetry ? new RealSteps'],
+    caughtBy: [
+      ['checker/liveness/real-steps.test.ts', 'a property holds if %s'],
+      ['checker/liveness/real-steps.test.ts', 'a search without VIEW decides if %s'],
+    ],
+  },
+  {
+    name: 'lease-cannot-be-renewed',
+    promise: 'A timer may never expire while another process restarts it after reading FALSE.',
+    file: 'checker/model/machine/timer-restarts.ts',
+    edit: ['this.shared?.renewed.has(timer.reference.name) === true', 'false'],
+    caughtBy: [['checker/model/waits.test.ts', 'keeps `%s` waiting for ever beside `%s`']],
+  },
+  {
     name: 'idle-step-cut-off',
     promise: 'A step that changes nothing is not enabled for fairness, even if a constraint excludes it.',
     file: 'checker/search/explorer.ts',

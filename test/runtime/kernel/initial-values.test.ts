@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import * as rt from '../../../runtime/index.ts';
 import { Harness } from '../../../runtime/testing/index.ts';
 import { temporaryFolder } from '../../cli/harness.ts';
@@ -94,6 +94,23 @@ describe('the read of an initial value', () => {
     const source = inputOf(1);
     await expect(node.run(newAGreedy, { params: { source } })).rejects.toThrow('only a step can wait');
     expect([source.length, source.hasTaken]).toEqual([1, false]);
+  });
+
+  it('can be tried again if the abort of its resource has thrown', async () => {
+    const source = rt.newLocalSharedVariable(7);
+    const shown: rt.Plain[] = [];
+    const context = newATaker({ self: 1, params: { source, out: outputTo(shown) } });
+    vi.spyOn(source, 'read').mockImplementationOnce((attempt) => {
+      attempt.touch(source);
+      attempt.delay = { resource: source, work: 1 };
+      return undefined;
+    });
+    vi.spyOn(source, 'abort').mockImplementationOnce(() => {
+      throw new Error('the abort failed');
+    });
+    expect(() => context.run()).toThrow('the abort failed');
+    await context.run();
+    expect(shown).toEqual([[7, 7, 7]]);
   });
 
   it('waits for a file to load, also on a node that must first redo its logged writes', async () => {
