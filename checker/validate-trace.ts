@@ -1,3 +1,10 @@
+/**
+ * The entry to log validation: `validateTrace` for files, and `validateRun` for logs in memory.
+ *
+ * The folder conformance/ has no access to files. This file reads the spec and the logs for it, and checks the caller's
+ * options. It then completes the configuration with the options' formulas and the logs' constants, and chooses the
+ * validator for the kind of log. conformance/README.md explains the rest.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { PhaseResult } from '../compiler/internals.ts';

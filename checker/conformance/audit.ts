@@ -1,4 +1,14 @@
-/** Compares the constants and resources of a logged run with what the check assumed, by the rules of the runtime. */
+/**
+ * Compares the constants and resources of a logged run with what the model check assumed.
+ *
+ * A check proves something only for constants that satisfy the ASSUMEs, and for resources that behave like their
+ * mapping macros. A run can break either without one wrong step. With `ASSUME 2 * Q > N`, a program with N = 3 and Q =
+ * 1 follows the spec in every event, but the check says nothing about it.
+ *
+ * The headers of the logs have each context's constants and resources. They are judged by the rules that a node applies
+ * when it starts a context (runtime/kernel/assumptions/findings.ts). Validation sees more than a node does: the
+ * configuration's values for constants that a program omits, and the resources of all nodes together.
+ */
 import { assumptionsOf, Computable, mappedParameters } from '../../compiler/internals.ts';
 import type { AssumptionCode, Core, LoweredSpec, MappedParameter } from '../../compiler/internals.ts';
 import { unlessFailing } from '../../runtime/kernel/assumptions/declarations.ts';
@@ -22,6 +32,7 @@ import type { Log, LoggedStart, LogPlace } from './logs/log.ts';
 import { counted } from './report/report.ts';
 import type { ConformanceReport } from './report/report.ts';
 
+/** The ASSUMEs of a spec, and its `ref` parameters with their mappings. */
 interface Assumed {
   readonly assumptions: readonly AssumptionCode[];
   readonly parameters: readonly (MappedParameter & {
@@ -30,7 +41,7 @@ interface Assumed {
   })[];
 }
 
-/** A simulation validates many runs of one spec. */
+/** A cache, because a simulation validates many runs of one spec. */
 const assumedBy = new WeakMap<LoweredSpec, Assumed>();
 
 function assumedIn(spec: LoweredSpec): Assumed {
@@ -42,7 +53,8 @@ function assumedIn(spec: LoweredSpec): Assumed {
     name: `${one.instance.archetype}.${one.parameter.name}`,
     initial: one.mapping.macro === 'Crdt' ? computable.initially(one.argument) : undefined,
   }));
-  // A configuration may have replaced the constants of one by definitions.
+  // A configuration may have replaced all constants of an ASSUME by definitions. It is still judged if it can be
+  // evaluated.
   const assumptions = assumptionsOf(spec, computable).filter(
     ({ assumption }) => assumption.constants.length > 0 || assumption.obstacle === undefined,
   );
@@ -50,6 +62,7 @@ function assumedIn(spec: LoweredSpec): Assumed {
   return { assumptions, parameters };
 }
 
+/** The findings on one run. Step logs have no headers, so only the configuration's constants are judged for them. */
 export class RunAudit {
   private readonly spec: CompiledSpec;
   private readonly assumed: Assumed;
@@ -61,7 +74,7 @@ export class RunAudit {
     string,
     { readonly holders: Set<unknown>; readonly isWritten: boolean }
   >();
-  /** By their texts, each with the first context that had it. */
+  /** The distinct findings, each with the header of the first context that had it. */
   private readonly findings = new Map<
     string,
     { readonly finding: Finding; readonly start: LoggedStart | undefined }
@@ -83,6 +96,8 @@ export class RunAudit {
     this.starts = logs.flatMap(({ starts }) => starts);
     this.firstPlace = { file: logs[0]?.file ?? '', line: 1 };
     this.requireKnownWaivers();
+    // Thousands of instances may have equal headers, so each ASSUME is evaluated only for the first of each kind. The
+    // key must have the values of the constants: one context may break an ASSUME that the others keep.
     const keyOf = (start: LoggedStart): string =>
       JSON.stringify([[...start.constants], start.waived, start.assumptions]);
     const different = [...new Map(this.starts.toReversed().map((start) => [keyOf(start), start])).values()];
@@ -161,6 +176,10 @@ export class RunAudit {
     return rejected({ ...report, notes }, message, findingText(finding), start, this.firstPlace);
   }
 
+  /**
+   * Judges one ASSUME with the constants of one header. Those that it lacks come from other headers, and then from the
+   * configuration. Returns undefined if the ASSUME holds.
+   */
   private assume(
     { assumption, core }: AssumptionCode,
     start: LoggedStart | undefined,
@@ -168,7 +187,7 @@ export class RunAudit {
   ): Finding | undefined {
     if ([...this.waived, ...(start?.waived ?? [])].some((key) => waives(key, assumption)))
       return assumptionFinding(assumption, 'waived');
-    // Only the program has seen its constant operators.
+    // Only the program can evaluate its constant operators, so its own finding comes first.
     const [, status, reason] = start?.assumptions?.find(([key]) => key === assumption.text) ?? [];
     if (status === 'broken') return assumptionFinding(assumption, status, reason);
     const logged = new Map<string, Value>();
@@ -187,6 +206,7 @@ export class RunAudit {
       (name) => spec.constants[names.indexOf(name)],
     );
     const unlogged = assumption.constants.filter((name) => !logged.has(name));
+    // The real set of ids may be larger than the logged one, so an ASSUME on it cannot count as broken.
     const guessed = unlogged.find((name) => loggedIds.includes(name));
     if (finding?.status === 'broken' && guessed !== undefined)
       return {
@@ -202,7 +222,10 @@ export class RunAudit {
     );
   }
 
-  /** Each resource may satisfy its model, and still not be the same as that of another node. */
+  /**
+   * Notices a global variable of which several nodes may each have their own copy. Each resource then satisfies its
+   * model, but the spec has only one variable.
+   */
   private copyOf(
     name: string,
     mapping: MappedParameter['mapping'],
@@ -239,6 +262,7 @@ export class RunAudit {
     if (!this.findings.has(key)) this.findings.set(key, { finding, start });
   }
 
+  /** Throws LogProblem for a waiver that names nothing, since it is probably misspelt. */
   private requireKnownWaivers(): void {
     const { assumptions, parameters } = this.assumed;
     const names = parameters.flatMap(({ name, parameter }) => [name, parameter.name]);
@@ -276,7 +300,7 @@ function rejected<Report extends Omit<ConformanceReport, 'seconds'>>(
   };
 }
 
-/** Earlier versions logged only whether a resource was on disk. */
+/** The resources of a parameter in the log of an earlier release, which says only whether they were on disk. */
 function inferred(
   { volatile = [], stored = [] }: LoggedStart,
   name: string,

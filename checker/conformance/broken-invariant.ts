@@ -1,3 +1,13 @@
+/**
+ * Finds the first violation of an invariant or a property in an explained run.
+ *
+ * That is a walk over the states of the behaviour, except after a crash. A restart undoes lost steps only on their own
+ * node. Their messages and outputs never left it, but they stay in the spec's state, where a later receive may even
+ * take one for an equal message. An invariant may then be false in a state that the real system never had.
+ *
+ * In the spec, such a run is one that crashed before those steps. So the logs are explained again without them. A
+ * violation after a loss counts only if that shorter run has one too, or has no behaviour.
+ */
 import type { Value } from '../../runtime/tla/index.ts';
 import type { SlotValues } from '../model/internals.ts';
 import type { Invariants } from './invariants.ts';
@@ -12,13 +22,7 @@ import { isReadingStart } from './binding/bound-event.ts';
 import type { Explanation } from './search/explanation.ts';
 import { explanationOf } from './search/explanation.ts';
 
-/**
- * The first violation of an invariant or a property in an explained run.
- *
- * A restart undoes lost steps only on their own node. Their messages and outputs never left it, but they stay in the
- * state, where a later receive may even take one for an equal message. In the spec, such a run is one that crashed
- * before those steps. So a violation after a loss counts only if that shorter run has one too, or has no behaviour.
- */
+/** Undefined if the run keeps all invariants and properties that can be judged. */
 export function brokenInvariant(
   invariants: Invariants,
   spec: LoggedSpec,
@@ -34,7 +38,7 @@ export function brokenInvariant(
   }
 }
 
-/** `lost` has the first steps that each restart before the violation has undone. */
+/** The first violation in one behaviour. `lost` has the first steps that each restart before it has undone. */
 function firstViolation(
   invariants: Invariants,
   { layout }: LoggedSpec,
@@ -61,18 +65,23 @@ function firstViolation(
   let unsent: { readonly process: number; readonly slot: number }[] = [];
   /** By process, the number of its events that have changed the state, or that precede such an event. */
   const done = bound.events.map(() => 0);
-  /** The locals of a process only stand in for the real ones until its start. */
+  /** The slots of the locals that have only provisional values, because their process has not started yet. */
   const provisionalLocals = (): readonly number[] =>
     bound.events.flatMap((own, process) => {
       const next = own[done[process] as number];
       return next !== undefined && isReadingStart(next) ? replayer.localsOf(process) : [];
     });
-  const hold = (state: SlotValues, before: SlotValues | undefined): boolean =>
-    invariants.hold(state, before) ||
-    ((invariants.suspend(state, before, [...unsent.map(({ slot }) => slot), ...provisionalLocals()]) ||
-      (known !== undefined && invariants.skipIfUndetermined(state, before, known))) &&
-      hold(state, before));
-  // Stored data are no initial state of the spec, and taking them is none of its steps.
+  /** Sets aside the false formulas that read an incomplete variable, one by one. True if no other formula is false. */
+  const hold = (state: SlotValues, before: SlotValues | undefined): boolean => {
+    while (!invariants.hold(state, before)) {
+      const incomplete = [...unsent.map(({ slot }) => slot), ...provisionalLocals()];
+      if (invariants.suspend(state, before, incomplete)) continue;
+      if (known === undefined || !invariants.skipIfUndetermined(state, before, known)) return false;
+    }
+    return true;
+  };
+  // Stored data are not an initial state of the spec. Passing the state as its own predecessor skips the formulas on
+  // initial states, and makes a stuttering step for the others.
   const beforeStart = known === undefined ? undefined : start;
   if (!hold(start, beforeStart)) return { violation: violationAt(first.event, 0, start, beforeStart), lost };
   const before = start.slice();

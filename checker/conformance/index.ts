@@ -1,4 +1,9 @@
 /**
+ * Validates the logs of programs against a spec. README.md follows one log from its lines to the verdict, and says
+ * where to add things.
+ */
+
+/**
  * Validates the logs of programs against a spec.
  *
  * logs/ parses the lines. For recorded logs, search/ resolves names and looks for an order of the events, and report/

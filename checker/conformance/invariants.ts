@@ -1,3 +1,17 @@
+/**
+ * Evaluates the invariants and safety properties of a configuration on the states of a run.
+ *
+ * A check covers only a small model, so a real run is further evidence. Properties count as far as one state or step
+ * can refute them: their conjuncts `P`, `[]P` and `[][A]_v`.
+ *
+ * A false formula is not always the program's fault, because the spec's state may be incomplete:
+ *
+ * - After a start from stored data, the variables that record the past start empty (`skipIfUndetermined`).
+ * - Between a lost output and the restart of its node, the variable lacks that output (`suspend`).
+ *
+ * In both cases the formula runs again on a state that watches its reads. It is skipped only if it reads such a
+ * variable, and a note names it.
+ */
 import type { Value } from '../../runtime/tla/index.ts';
 import { TlaEvaluationError, asBoolean, toTlaString } from '../../runtime/tla/index.ts';
 import type { Config } from '../config/index.ts';
@@ -8,7 +22,7 @@ import { quoted, shortened } from './report/reasons.ts';
 import type { Reason, Violation } from './report/report.ts';
 import type { Warnings } from './report/warnings.ts';
 
-/** Its methods throw ExpressionProblem. */
+/** Compiles formulas for the states of one spec. Its methods throw ExpressionProblem. */
 interface FormulaCompiler {
   expression(text: string): (state: SlotValues) => Value;
   safety(text: string): CompiledSafety;
@@ -26,25 +40,26 @@ interface Fault {
 /** Invariants that scan a growing state can take far longer than the search. A mere warning is not worth that. */
 const lenientSeconds = 5;
 
-/**
- * The invariants of a configuration, and the parts of its properties that hold in each state or step, for a behaviour that
- * explains a run. Its methods take a state with the one before it, which an initial state lacks.
- */
+/** The methods take a state and the one before it. For an initial state, `before` is undefined. */
 export class Invariants {
+  /** The invariants. Empty if they do not compile. */
   private names: readonly string[];
   private spec: CompiledSpec;
   private compiler: FormulaCompiler;
   /** Gives the index of the first false invariant, or "none". */
   private evaluate: ((state: SlotValues) => Value) | undefined;
   private properties: readonly (CompiledSafety & { readonly name: string })[];
-  /** The formulas that are left out in the present group, and those that were in any. */
+  /** The formulas that are left out now, in the current group. */
   private readonly skipped = new Set<string>();
+  /** The formulas that `skipIfUndetermined` has left out in any group. */
   private readonly everSkipped = new Set<string>();
-  /** Those of `skipped` that wait for a restart, and those that have waited in vain. */
+  /** Those of `skipped` that count again after the next restart. */
   private readonly suspended = new Set<string>();
+  /** The formulas that were still suspended at the end of a run. */
   private readonly unresolved = new Set<string>();
   private readonly config: Config;
   private readonly warnings: Warnings;
+  /** The time left for evaluation. Once it is used up, `hold` is always true. */
   private millisecondsLeft: number;
 
   /** Throws LogProblem. */
@@ -63,7 +78,7 @@ export class Invariants {
     );
   }
 
-  /** Goes on with the same spec for other processes. */
+  /** Switches to the next group of a run: the same spec with other processes. */
   use(spec: CompiledSpec, compiler: FormulaCompiler): void {
     this.spec = spec;
     this.compiler = compiler;
@@ -72,19 +87,19 @@ export class Invariants {
     this.properties = this.properties.map(({ name }) => ({ ...compiler.safety(name), name }));
   }
 
-  /** One violation is enough for a run. */
+  /** Stops all evaluation, because one violation is enough for a run. */
   stop(): void {
     this.millisecondsLeft = 0;
   }
 
-  /** Leaves out the formula for which `hold` is false, if it reads other slots than `known`. Returns true if so. */
+  /** Leaves out the formula for which `hold` is false, if it reads a slot outside `known`. Returns true if it did. */
   skipIfUndetermined(state: SlotValues, before: SlotValues | undefined, known: ReadonlySet<number>): boolean {
     return this.skip(state, before, (slot) => !known.has(slot), this.everSkipped);
   }
 
   /**
-   * Like `skipIfUndetermined`, until `resume`, for a formula that reads a variable with unsent writes. As in the checker, a formula
-   * on states may assume that an output arrives with its step, unless its node has crashed.
+   * Like `skipIfUndetermined`, but only until `resume`, and for a formula that reads a variable with unsent writes. As
+   * in the checker, a formula on states may assume that an output arrives with its step, unless its node has crashed.
    */
   suspend(state: SlotValues, before: SlotValues | undefined, unsent: readonly number[]): boolean {
     return (
@@ -94,7 +109,10 @@ export class Invariants {
     );
   }
 
-  /** @param isFinal The run has ended, so the suspended formulas stay without a verdict. */
+  /**
+   * Judges the suspended formulas again.
+   * @param isFinal The run has ended, so they stay without a verdict.
+   */
   resume(isFinal = false): void {
     if (this.suspended.size === 0) return;
     for (const name of this.suspended) {
@@ -105,6 +123,9 @@ export class Invariants {
     this.evaluate = this.firstFalse();
   }
 
+  /**
+   * Finds the first false formula. If it has read a slot for which `isOpen` holds, adds it to `skipped` and to `names`.
+   */
   private skip(
     state: SlotValues,
     before: SlotValues | undefined,
@@ -140,7 +161,10 @@ export class Invariants {
     return true;
   }
 
-  /** Each expression costs a compilation of the spec, so there is only one. */
+  /**
+   * Compiles all invariants into one CASE that gives the index of the first false one. Each expression costs a
+   * compilation of the spec.
+   */
   private firstFalse(): ((state: SlotValues) => Value) | undefined {
     const arms = this.names.flatMap((name, index) => (this.skipped.has(name) ? [] : `~${name} -> ${index}`));
     return arms.length === 0
@@ -157,7 +181,10 @@ export class Invariants {
     return [...this.names, ...this.properties.flatMap(({ name, parts }) => (parts.length > 0 ? name : []))];
   }
 
-  /** Names the formulas of the configuration that are not judged, and those that a behaviour has kept. */
+  /**
+   * Names the formulas of the configuration that are not judged. If `wereKept`, it also names those that the run
+   * satisfies.
+   */
   notes(wereKept: boolean): readonly string[] {
     const { constraints, actionConstraints, postconditions, possible } = this.config;
     const open = this.properties.filter(({ isWhole }) => !isWhole);
@@ -183,6 +210,7 @@ export class Invariants {
     ].filter((note) => note !== false);
   }
 
+  /** True if no formula that is being judged is false in the state, or in the step to it. */
   hold(state: SlotValues, before: SlotValues | undefined): boolean {
     if (this.millisecondsLeft <= 0) return true;
     const begin = performance.now();

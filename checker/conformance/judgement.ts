@@ -1,3 +1,11 @@
+/**
+ * Turns the result of one search into a verdict.
+ *
+ * The search only says whether it found a behaviour, and that is not the whole answer. An explained run may still
+ * violate an invariant, or have stopped at a failed assertion. A failed search proves nothing if a log is missing that
+ * might explain the stuck event. So a `Judgement` adds the violations, and becomes `undecided` if there is any reason
+ * to doubt the search.
+ */
 import type { SlotValues } from '../model/internals.ts';
 import { brokenInvariant } from './broken-invariant.ts';
 import type { Invariants } from './invariants.ts';
@@ -29,10 +37,13 @@ export interface Judgement {
   readonly spec: LoggedSpec;
   readonly explanation: Explanation;
   readonly result: Explanation['result'];
+  /** The stuck events, the most likely culprit first. Empty if the search found a behaviour. */
   readonly differences: readonly Difference[];
+  /** A fault that fails the run even if its events are explained. */
   readonly violation: Violation | undefined;
   /** An invariant or a property is violated, even if that is only a warning. */
   readonly isBroken: boolean;
+  /** The end of some log was not read or not recorded. */
   readonly isTruncated: boolean;
   readonly parameterNotes: readonly string[];
   readonly notes: readonly string[];
@@ -93,7 +104,8 @@ export function judgementOf(
     explanation,
     differences,
     isTruncated,
-    // The lack of durability explains whatever the search stumbled over.
+    // If the program lacks the assumed durability, a failed search is only a consequence. The violation names the
+    // cause.
     result: noVerdictNotes.length > 0 || unsafe !== undefined ? 'undecided' : result,
     violation:
       unsafe ??

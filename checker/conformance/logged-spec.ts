@@ -1,3 +1,12 @@
+/**
+ * Compiles a spec for the replay of recorded logs.
+ *
+ * The result has the checker's own sections and mapping macros, with hooks that make them follow a log. It also finds a
+ * process by the name that logs give it, such as `AClient(1)`.
+ *
+ * Compiling costs more than validating a short run, and a simulation validates many runs with different ids. So the
+ * code is kept apart from the processes, and `withIds` gives the same code another population.
+ */
 import type { FindModule, LoweredSpec, ModelSection, PhaseResult, Source } from '../../compiler/internals.ts';
 import { checkWithUnits, errorAt, specDigest } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
@@ -58,7 +67,10 @@ export class SpecCompiler {
     return (this.written ??= checkWithUnits(spec.source, spec, []).value?.spec);
   }
 
-  /** `ids` are those values of the configuration that change from run to run. */
+  /**
+   * Compiles the spec, or reuses the code of an earlier call.
+   * @param ids Those values of the configuration that change from run to run. They are not part of the cache's key.
+   */
   compile(
     spec: SpecToCompile,
     ids: ReadonlyMap<string, Value> = new Map(),
@@ -118,6 +130,7 @@ export function compileSpec(spec: SpecToCompile): PhaseResult<LoggedSpec | undef
 /** The parts of a spec that do not depend on the ids of its processes. */
 type Code = Pick<LoggedSpec, 'name' | 'program' | 'config' | 'digest' | 'detailed' | 'withIds'>;
 
+/** Adds the processes, and all that depends on them, to the compiled code. */
 function populated(
   code: Code,
   compiled: CompiledSpec,

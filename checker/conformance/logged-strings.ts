@@ -1,6 +1,10 @@
 /**
- * A program has the string `"s1"` where its configuration has the model value `s1`. The logs show for which model values
- * that is so, and validation then gives the spec those strings too.
+ * A program has no model values. It has the string `"s1"` where its configuration has the model value `s1`, and the
+ * spec would never find the two equal.
+ *
+ * The logs show which model values were replaced, and validation gives the spec those strings too. The strings of a
+ * launched program also sort and print as the model values did (runtime/tla/stand-ins.ts), so the same rules apply
+ * while it is validated.
  */
 import { isModelValue, parseTlaValue, TlaParseError } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
@@ -10,7 +14,10 @@ import { setStandIns, withMixedKinds } from '../../runtime/tla/stand-ins.ts';
 import type { Config } from '../config/index.ts';
 import type { Log } from './logs/log.ts';
 
-/** Calls `validate` with the configuration that the program has had. */
+/**
+ * Calls `validate` with the configuration as the program had it. `validate` must be synchronous, because the stand-ins
+ * are global.
+ */
 export function withLoggedStrings<Result>(
   config: Config,
   logs: readonly Log[],
@@ -47,7 +54,7 @@ function asLogged({ name, value }: Config['values'][number], starts: Log['starts
   return parsed(value.name)[0] ?? value;
 }
 
-/** A large value is logged as a digest. */
+/** The value of a logged text, or none. A large value is logged as a digest, which does not parse. */
 function parsed(text: string): Value[] {
   try {
     return [withMixedKinds(() => parseTlaValue(text))];

@@ -1,3 +1,4 @@
+/** The options of a validation, and the limits of the searches that follow from them. */
 import type { Assumptions } from '../config/assumptions.ts';
 import { LogProblem } from './logs/log.ts';
 
@@ -18,6 +19,7 @@ export interface ValidationOptions extends Assumptions {
   readonly unlogged?: readonly string[] | undefined;
 }
 
+/** The budget of a search for a run with that many events. Throws LogProblem. */
 export function attemptLimit({ maxAttempts }: ValidationOptions, events: number): number {
   return atLeast(1, 'maxAttempts', maxAttempts ?? 500_000 + 50 * events);
 }

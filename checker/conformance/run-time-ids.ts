@@ -1,3 +1,17 @@
+/**
+ * Sets the spec's sets of process ids to the ids that a run has used.
+ *
+ * A configuration has a few made-up ids, but a program often chooses its own when it starts:
+ *
+ *   process (Customer \in Customers) == instance ACustomer(...)
+ *   configuration   Customers = {1, 2}
+ *   logs            ACustomer(17), ACustomer(40)
+ *   validation      Customers = {17, 40}
+ *
+ * A constant is set if the user asks for that, if the configuration omits it, or if its configured ids only stand in
+ * for the real ones. With `Members \cup Guests`, the logs do not say which set has an id. One set then gets all ids
+ * that the others lack, and a tie is an error.
+ */
 import type { Core, LoweredSpec } from '../../compiler/internals.ts';
 import { Source } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
@@ -23,7 +37,7 @@ export interface NamedIds {
   readonly labels: readonly string[];
 }
 
-/** The ids that a kind of log has. */
+/** Finds the ids in one kind of log. Recordings and step logs each have their own. */
 export interface IdSource {
   /** The ids that the logs give to a constant or to the sets that it shares its processes with, each once. */
   idsOf(name: string, declarations: readonly NamedIds[], spec: LoweredSpec): readonly Value[];
@@ -35,7 +49,7 @@ export interface IdSource {
 
 export interface LoggedIds {
   readonly spec: SpecToCompile;
-  /** The constants that were set. */
+  /** The constants that were set, with their values. */
   readonly taken: ReadonlyMap<string, Value>;
   readonly note: string;
 }
@@ -107,7 +121,10 @@ interface SharedSet {
   readonly ids: readonly Value[];
   /** It gets a value even if no id is left for it. */
   readonly isNeeded: boolean;
-  /** The lowest gets the ids: a set that the user names, then one without a value, an empty one, and stand-ins. */
+  /**
+   * The set with the lowest rank gets the ids: 0 if the user names it, 1 if it has no value, 2 if it is empty, and 3 if
+   * it has stand-ins.
+   */
   readonly rank: number;
 }
 
@@ -120,17 +137,20 @@ function sharesOf(
 ): readonly (readonly [name: string, ids: Value])[] {
   if (sets.length === 0) return [];
   const emptied = new Map([...taken, ...sets.map(({ name }) => [name, makeSet([])] as const)]);
+  // With all these sets empty, the spec has exactly the processes that come from elsewhere.
   const rest = compiler.compile(withValues(spec, emptied), emptied).value;
   const keyOf = (id: Value): string => toTlaString(id instanceof ModelValue ? toTlaString(id) : id);
   return sets.flatMap(({ name, bodies, ids, isNeeded, rank }) => {
     const others = rest?.processes.filter(({ archetype }) => bodies.includes(archetype));
     const placed = new Set(others?.map(({ self }) => keyOf(self)));
-    const rivals = sets.filter((one) => one.rank <= rank && one.bodies.some((body) => bodies.includes(body)));
-    const left = rivals.some((one) => one.rank < rank) ? [] : ids.filter((id) => !placed.has(keyOf(id)));
-    if (left.length > 0 && (rivals.length > 1 || (rest === undefined && rank === 0)))
+    const competitors = sets.filter(
+      (one) => one.rank <= rank && one.bodies.some((body) => bodies.includes(body)),
+    );
+    const left = competitors.some((one) => one.rank < rank) ? [] : ids.filter((id) => !placed.has(keyOf(id)));
+    if (left.length > 0 && (competitors.length > 1 || (rest === undefined && rank === 0)))
       throw new LogProblem(
         spec.source.name,
-        `The logs do not say which of the ids ${shortened(toTlaString(makeSet(left)))} are in ${rivals.map((one) => one.name).join(', and which in ')}. List those of ${name} with --const '${name}={...}'${rank === 0 ? ` instead of --ids ${name}` : `, or give it all with --ids ${name}`}.`,
+        `The logs do not say which of the ids ${shortened(toTlaString(makeSet(left)))} are in ${competitors.map((one) => one.name).join(', and which in ')}. List those of ${name} with --const '${name}={...}'${rank === 0 ? ` instead of --ids ${name}` : `, or give it all with --ids ${name}`}.`,
       );
     return rest !== undefined && (isNeeded || left.length > 0) ? [[name, makeSet(left)] as const] : [];
   });
@@ -153,7 +173,9 @@ export function idNamesOf(spec: LoweredSpec, archetype: string): readonly string
   return [...new Set(own.map(({ name }) => name))];
 }
 
-/** Follows unions and definitions, except the `overridden` ones. */
+/**
+ * The names in the id expressions of all declarations. It follows unions and definitions, except the `overridden` ones.
+ */
 function namedIdsOf(
   { algorithm, operators }: LoweredSpec,
   overridden: readonly string[],

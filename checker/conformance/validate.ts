@@ -1,3 +1,17 @@
+/**
+ * Validates recorded logs: those of our own runtime, and PGo's.
+ *
+ * The core of the work is one search, in judgement.ts. But a real run seldom fits a spec as it stands. It has ids that
+ * the configuration lacks, stored data, and perhaps thousands of instances. This file prepares the run, and joins the
+ * verdicts:
+ *
+ * 1. Take the ids of processes from the logs, if the configuration lacks them (run-time-ids.ts).
+ * 2. Decide how each context gets its first state, and split the run into independent groups (instances/).
+ * 3. Judge one group after another, until one fails.
+ * 4. Add the audit of constants and resources (audit.ts), and write the report.
+ *
+ * Step logs take another way, which begins in steps/validate-steps.ts.
+ */
 import type { PhaseResult } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { makeSet, sameValue } from '../../runtime/tla/index.ts';
@@ -28,6 +42,7 @@ import { Tally } from './report/tally.ts';
 import { Warnings } from './report/warnings.ts';
 import type { IdSource } from './run-time-ids.ts';
 import { nameIn, withLoggedIds } from './run-time-ids.ts';
+import type { Explanation } from './search/explanation.ts';
 import { isAttempt } from './search/explanation.ts';
 
 /** A run with more instances is split into groups, because each event costs time for every process beside it. */
@@ -79,7 +94,10 @@ export function validateRecordings(
   }
 }
 
-/** A spec may model a resource by a mapping macro, and then has no process for the archetypes inside it. */
+/**
+ * Leaves out the logs of nested archetypes that the spec has no process for. A spec may model such a resource by a
+ * mapping macro instead.
+ */
 function withoutForeignNested(
   logs: readonly Log[],
   spec: LoggedSpec | undefined,
@@ -105,7 +123,10 @@ function withoutForeignNested(
   return [judged, `Not judged: the spec has no instance of the nested archetype ${[...names].join(' or ')}.`];
 }
 
-/** `unlisted` has the archetypes with instances that the configured spec lacks, or with too many to judge together. */
+/**
+ * The ids of the logged contexts.
+ * @param unlisted The archetypes with instances that the configured spec lacks, or with too many to judge together.
+ */
 function idsOfContexts(contexts: readonly LoggedContext[], unlisted: ReadonlySet<string>): IdSource {
   const has = (ids: readonly Value[], id: Value): boolean => ids.some((other) => sameValue(other, id));
   return {
@@ -128,8 +149,8 @@ function instancesIn(logs: readonly Log[]): readonly LoggedContext[] {
 }
 
 /**
- * Decides whether one behaviour of the spec explains all recorded logs, ours or PGo's. `loggedIds` are the constants that
- * were taken from the logs. Throws LogProblem.
+ * Decides whether one behaviour of the spec explains all recorded logs. Throws LogProblem.
+ * @param loggedIds The constants that were taken from the logs, or false if the configuration has named all processes.
  */
 export function validateLogs(
   spec: LoggedSpec,
@@ -153,6 +174,7 @@ export function validateLogs(
   );
   const groups = runs.flatMap((run) => groupsToJudge(spec, run.logs, idNames, run.sharing));
   const judgements: Judgement[] = [];
+  // The events of the groups after the first that fails. They count as judged, but not as explained.
   let skipped = 0;
   for (const group of groups) {
     const last = judgements.at(-1);
@@ -172,24 +194,14 @@ export function validateLogs(
   const violation = loss ?? worst?.violation;
   const noVerdictNote = result === 'differs' ? separated.noVerdictNote : undefined;
   const isPartial = runs.some(({ hasGaps }) => hasGaps) && options.partial !== true;
-  const tally = new Tally();
-  let offset = 0;
-  for (const { moves, replayer } of explanations) {
-    for (const { event, change } of moves.filter((move) => isAttempt(move.event)))
-      tally.add({
-        place: event.logged.place,
-        step: event.logged.isAborted || event.step === undefined ? undefined : offset + event.step,
-        known: change.known ?? [],
-      });
-    offset += replayer.sections.steps.length;
-  }
+  const tally = tallyOf(explanations);
   const judged = explanations.reduce((sum, one) => sum + one.judged, skipped);
   const unexplained = explanations.find((one) => one.result === 'differs');
   const isKept =
     explanations.every((one) => one.result === 'conforms') && judgements.every((one) => !one.isBroken);
   const report = reportOf({
     spec: spec.name,
-    // A lost step explains whatever the search stumbled over.
+    // If the storage has lost a step, a failed search is only a consequence. `reportOf` then reports the violation.
     result:
       (loss ?? noVerdictNote) !== undefined || (isPartial && result === 'conforms') ? 'undecided' : result,
     judged,
@@ -226,11 +238,27 @@ export function validateLogs(
   return { ...audit.appliedTo(report), seconds: (performance.now() - begin) / 1000 };
 }
 
+/** Counts the explained events. The steps of each group are numbered after those of the groups before it. */
+function tallyOf(explanations: readonly Explanation[]): Tally {
+  const tally = new Tally();
+  let offset = 0;
+  for (const { moves, replayer } of explanations) {
+    for (const { event, change } of moves.filter((move) => isAttempt(move.event)))
+      tally.add({
+        place: event.logged.place,
+        step: event.logged.isAborted || event.step === undefined ? undefined : offset + event.step,
+        known: change.known ?? [],
+      });
+    offset += replayer.sections.steps.length;
+  }
+  return tally;
+}
+
 function isFailed({ result, violation }: Judgement): boolean {
   return result === 'differs' || violation !== undefined;
 }
 
-/** The groups of a run with many instances, each with a spec that has only its own. Any other run is one part. */
+/** The groups of a run with many instances, each with a spec that has only its own ids. Any other run is one group. */
 function groupsToJudge(
   spec: LoggedSpec,
   logs: readonly Log[],
@@ -241,7 +269,7 @@ function groupsToJudge(
   const archetypes = new Set(instances.map(({ archetype }) => archetype));
   const declarations = spec.layout.declarations.filter(({ body }) => archetypes.has(body.name));
   const names = declarations.map(({ id, relation }) => (relation === '=' ? '' : (nameIn(id) ?? '')));
-  // The code of an archetype may depend on the set of all ids.
+  // The set of ids may shrink only if the program was not given it as a constant, since its code may depend on all ids.
   const isFree = (name: string): boolean =>
     loggedIds.includes(name) &&
     !logs.some(({ starts }) => starts.some(({ constants }) => constants.has(name)));

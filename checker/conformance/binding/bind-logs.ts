@@ -1,3 +1,17 @@
+/**
+ * Resolves the names in logs against a spec, once, so that the search works on numbers.
+ *
+ *   in the log              in a `BoundEvent`
+ *   ASender("a")            the index of a process
+ *   ASender.send            the index of a step
+ *   a write to net["box"]   the part boxes["box"], marked as changed
+ *
+ * Binding takes two passes over the timeline. The first sorts each event's accesses into local and shared ones, and
+ * notes how each variable is indexed. Only then can parts be numbered, which the second does.
+ *
+ * A process or a variable that the spec lacks is an error in the input, and throws LogProblem. An unknown label is left
+ * to the replay, which rejects the event.
+ */
 import { modelLabel } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { toTlaString } from '../../../runtime/tla/index.ts';
@@ -48,7 +62,10 @@ interface SortedAccesses {
   readonly shared: { readonly access: LoggedAccess; readonly target: SharedVariable }[];
 }
 
-/** Others use these during a slow commit, so the section's read may be older than the state in which it commits. */
+/**
+ * Other sections use these resources during a slow commit, so a read may be older than the state in which its section
+ * commits. A read that the log marks as overtaken is taken as given, like an input.
+ */
 const neverLocked = new Set<string | undefined>(['Clock', 'Timer', 'ElectionTimer', 'FailureDetector']);
 
 const otherSpecHint = 'Check that the program was built from this version of the spec.';
@@ -63,6 +80,7 @@ export function bindLogs(
   return new Binder(spec, replayer, assumptions).bind(logs);
 }
 
+/** True for a variable that a read changes, such as a mailbox. */
 export function isConsumed(variable: ProcessVariable | undefined): variable is SharedVariable {
   return variable?.kind === 'shared' && variable.isChangedByReads;
 }
@@ -77,8 +95,9 @@ class Binder {
   /** Inputs by digest: the recorder writes a long input in full only once. */
   private readonly inputs = new Map<string, Value>();
   private readonly replicated = new Set<number>();
-  /** The last event of each log that does not end in good order. */
+  /** The last event of each log that lacks a normal end. */
   private readonly lastEvents = new Set<LoggedEvent | undefined>();
+  /** The accesses whose outputs never reached the host; see lost-outputs.ts. */
   private unsent: ReadonlySet<LoggedAccess> = new Set();
   private isSetBack = false;
 
@@ -144,6 +163,7 @@ class Binder {
     );
   }
 
+  /** By part, the names of the processes whose logs show a read that changes it. */
   private consumersByPart(histories: readonly History[]): readonly ReadonlySet<string>[] {
     const consumers: Set<string>[] = [];
     for (const { context, events } of histories) {
@@ -247,7 +267,9 @@ class Binder {
     const proposed =
       logged.proposes === undefined ? undefined : this.targetOf(logged.proposes, process, logged.place).slot;
     if (proposed !== undefined) this.replicated.add(proposed);
+    // A later line gives the outcome of a proposal. If the log ends first, the proposal may or may not have committed.
     const slotInDoubt = this.lastEvents.has(logged) ? proposed : undefined;
+    // The reads of an unconfirmed attempt may be stale, so they prove nothing.
     const isIgnored = logged.isUnconfirmed === true && slotInDoubt === undefined;
     const shared = (isIgnored ? [] : sorted.shared).map(
       ({ access, target: { slot, names, isChangedByReads, isOutput = false, macro } }): SharedAccess => {
@@ -259,11 +281,9 @@ class Binder {
         const changes = (!logged.isAborted || slot === slotInDoubt) && (kind === 'write' || isChangedByReads);
         if (!isInput) touched.set(part, changes || touched.get(part) === true);
         const isModelled = kind === 'read' && isMessage !== true && macro?.validate !== undefined;
-        const value = isInput
-          ? this.inputOf(access, logged.place)
-          : isModelled
-            ? this.inFull(access)
-            : access.value;
+        let { value } = access;
+        if (isInput) value = this.inputOf(access, logged.place);
+        else if (isModelled) value = this.inFull(access);
         const known = this.exemptions.knownDifference(names, label, (declared) => isLogged(declared, value));
         return {
           kind,
@@ -308,13 +328,17 @@ class Binder {
     };
   }
 
-  /** The operator `M_Validate` needs the value of a read, if the log has had it in full. */
+  /**
+   * The value of a read, with a digest replaced by the value if an earlier read had it in full. `M_Validate` needs
+   * that.
+   */
   private inFull({ value }: LoggedAccess): LoggedAccess['value'] {
     if (value instanceof Digest) return this.inputs.get(value.text) ?? value;
     if (typeof value !== 'number') this.inputs.set(digestOf(value), value);
     return value;
   }
 
+  /** The value of an input. The spec cannot compute it, so a digest without an earlier full value throws LogProblem. */
   private inputOf({ variable, value }: LoggedAccess, place: LogPlace): Value {
     if (!(value instanceof Digest)) {
       this.inputs.set(digestOf(value), value);

@@ -1,3 +1,4 @@
+/** The events that the search orders and the replayer runs. bind-logs.ts makes them from logged events. */
 import type { Value } from '../../../runtime/tla/index.ts';
 import type { KnownDifference } from '../../config/assumptions.ts';
 import type { LoggedAccess, LoggedValue } from '../logs/log.ts';
@@ -12,6 +13,7 @@ export interface SharedAccess {
   readonly value: LoggedValue;
   /** The part of the state that it uses; see `Parts`. */
   readonly part: number;
+  /** A read that may give any value. The replay takes it from the log, and does not run the mapping macro. */
   readonly isInput: boolean;
   /** A read, not of a message, whose value the operator `M_Validate` takes from the log. */
   readonly isModelled?: boolean;
@@ -23,6 +25,7 @@ export interface SharedAccess {
   readonly isMessage: boolean | undefined;
   /** Further fields for the operator `M_Validate`. */
   readonly facts?: Readonly<Record<string, Value>> | undefined;
+  /** The user's known difference that may excuse this access, if any. */
   readonly known: KnownDifference | undefined;
 }
 
@@ -36,25 +39,31 @@ export type Touched = readonly { readonly part: number; readonly isWritten: bool
 
 /** An event whose names have been resolved in the spec. `process` is an index into the spec's population. */
 export interface BoundEvent extends TimelineEvent {
-  /** Undefined if the process has no such label. */
+  /** The index of the spec's step. Undefined if the process has no such label, and for an assumed step. */
   readonly step: number | undefined;
   readonly label: string;
   /** The label after the step; undefined for an aborted attempt. */
   readonly next: string | undefined;
-  /** See `LoggedEvent.locals`. */
+  /** For the first event of a durable archetype, the values of its variables before the event. */
   readonly locals: readonly LocalAccess[];
+  /** The accesses to local variables. Only PGo logs them. */
   readonly localAccesses: readonly LocalAccess[];
+  /** The accesses through references, in the logged order. They are the script of the replay. */
   readonly shared: readonly SharedAccess[];
+  /**
+   * The parts on which this event may conflict with others. `Restarts` sets those of restarts and entries, before the
+   * search.
+   */
   touched: Touched;
   /** Set if a log ends with this proposal: the slot of the replicated variable, which it may still have changed. */
   readonly slotInDoubt?: number | undefined;
-  /** An optional step after the end of a log. */
+  /** An optional step after the end of a log; see search/assumed-steps.ts. */
   readonly isAssumed: boolean;
   /** The assumed step writes nothing through references. */
   readonly onlyReads: boolean;
 }
 
-/** The effect of an event: slots with their new values. */
+/** One outcome of an event: the slots that it changes, with their new values in the same order. */
 export interface Change {
   readonly slots: readonly number[];
   readonly values: readonly Value[];
@@ -69,6 +78,7 @@ export function isReadingStart({ entered }: BoundEvent): boolean {
   return entered?.initial !== undefined;
 }
 
+/** True if a write of the event never left its node. */
 export function hasUnsent({ shared }: BoundEvent): boolean {
   return shared.some(({ isUnsent }) => isUnsent);
 }

@@ -1,10 +1,16 @@
+/**
+ * Users may exempt some values from the comparison with the spec. An *input* may give any value. A *known difference*
+ * accepts a value that the spec rules out, for a stated reason.
+ *
+ * This looks up the exemptions that apply to an access. Users may name a variable as a parameter (`AClient.net`) or as
+ * a global (`network`), so each lookup takes all its names.
+ */
 import type { Value } from '../../../runtime/tla/index.ts';
 import type { Assumptions, KnownDifference } from '../../config/assumptions.ts';
 import { suggestion } from '../../config/assumptions.ts';
 import { valueIn } from '../logs/formats/fields.ts';
 import { LogProblem } from '../logs/log.ts';
 
-/** Looks up the inputs and known differences that apply to an access. A variable may go by several names. */
 export class Exemptions {
   private readonly inputs: readonly string[];
   /** The inputs that no read has used so far. */
@@ -36,6 +42,7 @@ export class Exemptions {
     return this.known.length > 0;
   }
 
+  /** Also removes the names from `idleInputs`, so call it only for reads. */
   isInput(names: readonly string[]): boolean {
     if (this.idleInputs.size > 0) for (const name of names) this.idleInputs.delete(name);
     return names.some((name) => this.inputs.includes(name));

@@ -1,3 +1,10 @@
+/**
+ * Finds the outputs that a step wrote, but that never reached the host.
+ *
+ * An output may wait twice after its step has committed: for the disk (`held`, until a line `released`), and then for
+ * the host (`queued`, until a line `taken`). A crash loses it in either place. The checker models that with the
+ * operator `M_Unsent`, and the replay applies the same operator to the accesses found here.
+ */
 import type { History } from '../logs/history.ts';
 import { ownCount } from '../logs/history.ts';
 import type { Log, LoggedAccess, LoggedEvent } from '../logs/log.ts';
@@ -7,6 +14,7 @@ export function unsentAccesses(
   histories: readonly History[],
   logs: readonly Log[],
 ): ReadonlySet<LoggedAccess> {
+  // If the end of a file was not read, its `released` and `taken` lines may be there.
   const cut = new Set(
     logs.flatMap(({ unread, starts }) => (unread === undefined ? [] : starts.map(({ context }) => context))),
   );
@@ -31,6 +39,7 @@ function unreleasedIn({ events, released, stop }: History): readonly LoggedEvent
     : events.filter((event) => event.isHeld === true && (ownCount(event) ?? 0) > released);
 }
 
+/** The writes that were queued for the host, and that it never took. */
 function untakenIn({ events, starts, stop }: History): readonly LoggedAccess[] {
   const taken = new Set(starts.flatMap((start) => start.taken ?? []).map(String));
   const left = starts.flatMap(({ queued = [] }) => queued).filter((write) => !taken.has(String(write)));

@@ -1,11 +1,20 @@
+/**
+ * Divides the state into *parts*, the units on which events conflict and which a dead end blames.
+ *
+ * A network is usually one variable with a mailbox for each process. If that were one part, all sends would conflict
+ * with each other. So a variable that the logs always index has a part for each first index: `net[1]` and `net[2]` are
+ * independent. A single access without an index makes the whole variable one part.
+ */
 import type { Value } from '../../../runtime/tla/index.ts';
 import { toTlaString } from '../../../runtime/tla/index.ts';
 import type { StatePart } from '../../model/internals.ts';
 import { partIn, setPart } from '../../model/internals.ts';
 
-/** Numbers the parts of the state. A part is one element of a variable that the logs always index, and otherwise a whole variable. */
+/** Numbers the parts from 0, in the order of their first use. */
 export class Parts {
+  /** The slots that events use through references. */
   private readonly slots = new Set<number>();
+  /** Those of `slots` that some access uses without an index. */
   private readonly whole = new Set<number>();
   private readonly numbers = new Map<string, number>();
   private readonly places: StatePart[] = [];

@@ -1,3 +1,14 @@
+/**
+ * Finds the variable of the spec behind each name in a log.
+ *
+ * A log has the archetype's name for a variable. Which variable that is depends on the process, and its `instance` line
+ * says so. With
+ *
+ *   process (Sender \in Senders) == instance ASender(ref boxes[_]) mapping boxes[_] via Fifo;
+ *
+ * `ASender.net` is the global `boxes` behind the macro `Fifo`, and the local `ASender.sent` is another slot in each
+ * sender.
+ */
 import type { ModelLayout, ModelVariable } from '../../../compiler/internals.ts';
 import { anyCore, slotOf, stepExpressions, stepsWithin } from '../../../compiler/internals.ts';
 import type { ProcessPlace } from '../../model/internals.ts';
@@ -13,7 +24,10 @@ export interface SharedVariable {
   readonly arity?: number;
   /** True if a read changes the variable, for example by taking a message. */
   readonly isChangedByReads: boolean;
-  /** True if writes are meant for the world outside the spec. */
+  /**
+   * True if writes are meant for the world outside the spec: no archetype reads the variable, or it has one of
+   * `outputMacros`.
+   */
   readonly isOutput?: boolean;
 }
 
@@ -23,7 +37,7 @@ export interface LocalVariable {
   readonly slot: number;
 }
 
-/** A reference parameter of a procedure. */
+/** A reference parameter of a procedure. Each call decides which variable it stands for. */
 export interface ProcedureReference {
   readonly kind: 'procedureReference';
   readonly slot: number;

@@ -1,3 +1,13 @@
+/**
+ * Cuts off the events that cannot be judged, because they depend on an event that no log has.
+ *
+ * If B's fifth event received a message from A's ninth, and A's log ends after eight, the spec has no such message.
+ * Rejecting B would blame a correct program. So B's history is cut after four events, and so is every history that
+ * depends on the rest of B's. The cuts shrink until none changes.
+ *
+ * A crash normally loses a few last lines that no other node has seen, and the next life is still judged. If more is
+ * missing, the state after the restart is unknown, and the later lives of that node are cut off entirely.
+ */
 import type { History } from '../logs/history.ts';
 import type { LoggedContext, LoggedEvent } from '../logs/log.ts';
 
@@ -9,12 +19,14 @@ export interface Unjudged {
   readonly missing: LoggedContext;
 }
 
+/** The place at which one history is cut. */
 interface Cut {
   readonly history: History;
   /** The previous life of the same process. */
   readonly previous: Cut | undefined;
-  /** The number of events to judge. */
+  /** The number of events to judge. It only ever shrinks. */
   end: number;
+  /** The context whose missing event causes the cut. */
   missing: LoggedContext;
   /** The number of its events that other nodes know of. */
   seen: number;
@@ -76,7 +88,7 @@ function endsInUnknownState({ isBroken, seen, end }: Cut): boolean {
   return isBroken || seen > end;
 }
 
-/** Returns true if the cut changed. */
+/** Moves a cut before the first event that depends on something beyond another cut. Returns true if the cut changed. */
 function shorten(cut: Cut, cuts: ReadonlyMap<LoggedContext, Cut>): boolean {
   const { context, events, node, time } = cut.history;
   const isEarlierBoot = ({ history }: Cut): boolean =>
@@ -84,11 +96,14 @@ function shorten(cut: Cut, cuts: ReadonlyMap<LoggedContext, Cut>): boolean {
     history.node === node &&
     history.context.boot !== context.boot &&
     history.time < time;
+  // This life builds on the earlier boots of its node, and on the previous life of each process that started with it.
+  const predecessorVia = (other: Cut): Cut | undefined => {
+    if (isEarlierBoot(other)) return other;
+    return other.history.context.life === context.life ? other.previous : undefined;
+  };
   const lost = [...cuts.values()]
-    .map((other) =>
-      isEarlierBoot(other) ? other : other.history.context.life === context.life && other.previous,
-    )
-    .find((earlier): earlier is Cut => typeof earlier === 'object' && endsInUnknownState(earlier));
+    .map(predecessorVia)
+    .find((earlier) => earlier !== undefined && endsInUnknownState(earlier));
   if (lost !== undefined && (cut.end > 0 || !cut.isBroken)) {
     Object.assign(cut, { end: 0, missing: lost.missing, isBroken: true });
     return true;

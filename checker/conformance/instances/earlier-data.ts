@@ -1,12 +1,16 @@
+/**
+ * Tells the data that were stored before the logs begin from those that the run itself has stored.
+ *
+ * Every context logs the values that it finds on disk. Only the earliest are news to the spec, and go into its initial
+ * state. A value that is found after a restart must follow from the logged events, and taking it as given would hide a
+ * lost write.
+ */
 import { toTlaString } from '../../../runtime/tla/index.ts';
 import type { History } from '../logs/history.ts';
 import type { LoggedAccess, LoggedContext, LoggedStart } from '../logs/log.ts';
 import type { Sharing } from './sharing.ts';
 
-/**
- * Narrows `recovered` and `found` to the data that were stored before the logs begin. The others follow from the events.
- * `histories` are sorted by time.
- */
+/** For each context, `recovered` and `found` with only the earlier data. `histories` must be sorted by time. */
 export function earlierData(
   histories: readonly History[],
   sharing: Sharing,

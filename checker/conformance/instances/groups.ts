@@ -1,3 +1,12 @@
+/**
+ * Splits a run with many instances into groups that can be judged alone.
+ *
+ * Each event costs time for every process beside it, so one search over thousands of instances takes quadratic time.
+ * But most instances share nothing. A union-find joins the processes that sharing.ts links, and each resulting group
+ * gets its own copy of the logs.
+ *
+ * The price is that a formula which relates two instances is tested only within a group.
+ */
 import { toTlaString } from '../../../runtime/tla/index.ts';
 import type { Log, LoggedContext, LoggedStart } from '../logs/log.ts';
 import type { Sharing } from './sharing.ts';
@@ -45,7 +54,8 @@ export function groupsOf(logs: readonly Log[], sharing: Sharing): readonly Group
     for (const leader of new Set(log.starts.map(({ context }) => leaderOf(context.name)))) {
       const isOwn = ({ context }: { readonly context: LoggedContext }): boolean =>
         leaderOf(context.name) === leader;
-      // Groups are ordered only by the clock, or by an output. A process without any log may have done anything.
+      // Drop the clock entries for other groups, which only the clock or an output can have caused. Keep those for a
+      // process without any log, since it may have done anything.
       const matters = (entry: { readonly context: LoggedContext }): boolean =>
         isOwn(entry) || !contexts.has(entry.context.name);
       groups.get(leader)?.logs.push({

@@ -1,16 +1,23 @@
+/**
+ * Separates instances that are different in the program, but would be one process in the spec.
+ *
+ * Two names of `node.instances`, or two nodes with their own storage, may each run `AOrder(1)`. The spec has only one
+ * such process, so their events would look like one impossible history. Each later name that collides therefore becomes
+ * a run of its own. That is exact only if the runs share no variable.
+ */
 import type { LoggedSpec } from '../logged-spec.ts';
 import type { Log, LoggedContext } from '../logs/log.ts';
 import { Sharing } from './sharing.ts';
 
-/** A run in parts that each have at most one instance for a process of the spec. */
+/** A run, divided so that each of `runs` has at most one instance for a process of the spec. */
 export interface Separated {
   readonly runs: readonly (readonly Log[])[];
   readonly notes: readonly string[];
-  /** Set if one part may have changed what another reads. A rejection then proves nothing. */
+  /** Set if one of the runs may have changed what another reads. A rejection then proves nothing. */
   readonly noVerdictNote?: string;
 }
 
-/** Two names of `node.instances`, or two nodes, may have the same archetype and id. Each later one becomes a run of its own. */
+/** Returns the logs as a single run if no ids collide. */
 export function separateIdCollisions(spec: LoggedSpec, logs: readonly Log[]): Separated {
   const headers = logs
     .flatMap(({ starts, deletions = [] }) => [...starts, ...deletions])
@@ -33,6 +40,7 @@ export function separateIdCollisions(spec: LoggedSpec, logs: readonly Log[]): Se
     else for (const process of own) taken.add(process);
   if (apart.length === 0) return { runs: [logs], notes: [] };
 
+  // The run of each context: 0 for the main one, and then one for each name in `apart`.
   const numbers = new Map(headers.map(({ context }) => [context, apart.indexOf(names.get(context)) + 1]));
   const runs = Array.from({ length: apart.length + 1 }, (_, number) => {
     const isOwn = ({ context }: { readonly context: LoggedContext }): boolean =>

@@ -1,10 +1,17 @@
+/**
+ * Finds the global variables through which the processes of a run affect each other.
+ *
+ * The spec cannot tell, since all instances name the same variables. The logs can: order 1 uses only `work[1]`, and
+ * order 2 only `work[2]`. A variable, or an element of one, *links* its users if there are several, and it is both
+ * changed and read. An output that nobody reads links nothing, and neither does a table that nobody changes.
+ */
 import { toTlaString } from '../../../runtime/tla/index.ts';
 import type { LoggedSpec } from '../logged-spec.ts';
 import type { Log, LoggedAccess, LoggedContext, LoggedEvent } from '../logs/log.ts';
 import type { ProcessVariable, SharedVariable } from '../binding/process-variables.ts';
 import { variablesOf } from '../binding/process-variables.ts';
 
-/** The library's macros whose reads are taken from the log. One reader tells another nothing through them. */
+/** The library's macros whose reads are taken from the log. Two readers cannot affect each other through them. */
 const sources = ['Clock', 'InputChannel'];
 
 /** The accesses of a run to a global variable, or to one of its elements. */
@@ -16,7 +23,6 @@ interface Uses {
   isChanged: boolean;
 }
 
-/** Finds the global variables through which the processes of a run affect each other. */
 export class Sharing {
   private readonly spec: LoggedSpec;
   private readonly variables = new Map<string, ReadonlyMap<string, ProcessVariable>>();

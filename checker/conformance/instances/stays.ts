@@ -1,7 +1,19 @@
 /**
- * Puts the stays of one instance into a line. Each stay names the event that stored its first state, so they form a
- * tree. An owner that was replaced may go on for a while, but nothing that it stores reaches the disk. So one path of the
- * tree has all confirmed steps, and the others were lost.
+ * Puts the stays of one instance into a chain, and finds the steps that were lost.
+ *
+ * An instance may move between machines, whose clocks disagree. An owner that was replaced may also go on for a while,
+ * although nothing that it stores reaches the disk. So times cannot order the stays. Instead, each stay names the event
+ * that stored its first state, which makes a tree:
+ *
+ *   stay 1   start - 1 - 2 - 3 - 4      its owner is replaced after storing event 2
+ *                        |
+ *   stay 2               1 - 2 - 3      resumes after event 2, so events 3 and 4 of stay 1 are lost
+ *
+ * One path of the tree must have all *confirmed* steps: those known to be on disk, because something that depends on
+ * them has left the node or a later stay has read them. If event 3 of stay 1 was confirmed too, the chain has a *fork*,
+ * and the run is rejected.
+ *
+ * An instance that is deleted and started again has several trees, one after another.
  */
 import { bootOf } from '../../../runtime/tracing/index.ts';
 import type { History } from '../logs/history.ts';
@@ -15,11 +27,11 @@ export interface Stay {
   readonly history: History;
   /** Undefined if no logged stay has stored its first state. */
   parent: Stay | undefined;
-  /** The number of the parent's event that did. */
+  /** The number of the parent's event that stored that state. */
   readonly after: number;
-  /** Its start, moved behind that of its parent. */
+  /** The time of its start, moved after that of its parent if the clocks disagree. */
   time: number;
-  /** The number of its events that took effect. -1 if even its start has not. */
+  /** The number of its events that took effect. -1 if even its start was lost, and Infinity if nothing was. */
   kept: number;
   entry: Entry | undefined;
   /** The commits that changed the stored state. */
@@ -28,7 +40,7 @@ export interface Stay {
   confirmed: number;
 }
 
-/** Sorted by time. */
+/** The stays that go back to one state, sorted by time. */
 type Tree = readonly [root: Stay, ...others: Stay[]];
 
 export interface StayChain {
@@ -42,18 +54,18 @@ export interface StayChain {
   readonly repeated: Stay | undefined;
 }
 
-/** The facts about the whole run that a line depends on. */
+/** The facts about the whole run that a chain depends on. */
 export interface RunFacts {
   /** For each context, the number of its events that other nodes know of. */
   readonly seen: ReadonlyMap<LoggedContext, number>;
   readonly boots: ReadonlySet<string>;
-  /** By the names of their instances. */
+  /** The logs that delete an instance, by its name. */
   readonly deletions: ReadonlyMap<string, readonly LoggedStart[]>;
   /** The assumptions allow the loss of confirmed steps. */
   readonly mayRollBack: boolean;
 }
 
-/** `histories` are those of one instance, sorted by time. */
+/** Orders the stays of one instance, and sets their `entry` and `kept`. `histories` must be sorted by time. */
 export function chainOf(histories: readonly History[], facts: RunFacts): StayChain {
   const { seen, boots, deletions, mayRollBack } = facts;
   const all = histories.map((history) => stayOf(history, seen.get(history.context) ?? 0));
@@ -156,6 +168,7 @@ function stayOf(history: History, seen: number): Stay {
   return { history, parent: undefined, after, time, kept: Infinity, entry: undefined, storing, confirmed };
 }
 
+/** True if the stay writes to the disk before its first step, as a new or migrated instance does. */
 function storesAtStart({ start, starts }: History): boolean {
   return start?.isFresh === true || starts.some(({ resumed }) => resumed?.isMigrated === true);
 }
@@ -167,10 +180,12 @@ function originOf({ history: { start, context }, after }: Stay): string {
 }
 
 /**
- * Sets `kept` in the stays of a tree. If that would cut a confirmed step, it cuts nothing.
+ * Chooses the path of a tree that took effect, and sets `kept` in all its stays. If that would cut a confirmed step, it
+ * cuts nothing and returns the fork.
  * @param next The root of the following tree.
  */
 function cutLost(tree: Tree, next: Stay | undefined): StayChain['fork'] {
+  // The path must contain the latest confirmed step. Its tip is the latest stay that builds on that step.
   const safest = tree.findLast(({ confirmed }) => confirmed >= 0);
   const extendsSafest = (tip: Stay): boolean => {
     let stay: Stay | undefined = tip;

@@ -1,3 +1,12 @@
+/**
+ * Prepares a run that has instances or begins with stored data, so that the search need not guess.
+ *
+ * It gives each context an `Entry` where one is needed, which says how the context gets its first state. It also
+ * removes the steps of instances that never reached the disk, since the spec's run is then one that crashed before
+ * them. stays.ts finds those steps from the headers alone.
+ *
+ * If the storage has lost a confirmed step, no removal can repair the run, and the result has a violation.
+ */
 import type { History } from '../logs/history.ts';
 import { historiesOf } from '../logs/histories.ts';
 import type { Log, LoggedContext, LoggedEvent, LoggedStart } from '../logs/log.ts';
@@ -21,10 +30,7 @@ export interface EnteredLogs {
   readonly hasGaps: boolean;
 }
 
-/**
- * Decides how each durable archetype gets its first state. Leaves out the steps that an instance has lost, since the
- * spec's run is then one that crashed before them. Throws LogProblem.
- */
+/** Returns the logs unchanged if no header mentions instances or stored data. Throws LogProblem. */
 export function withEntries(logs: readonly Log[], sharing: Sharing, mayRollBack: boolean): EnteredLogs {
   const isNeeded = logs.some(({ starts }) => starts.some((one) => (one.stay ?? one.recovered) !== undefined));
   if (!isNeeded) return { logs, violation: undefined, chains: [], lost: 0, hasGaps: false };
@@ -88,6 +94,7 @@ export function withEntries(logs: readonly Log[], sharing: Sharing, mayRollBack:
   };
 }
 
+/** For each context, the number of its events that other nodes know of. */
 function seenElsewhere(events: readonly LoggedEvent[]): ReadonlyMap<LoggedContext, number> {
   const seen = new Map<LoggedContext, number>();
   for (const event of events)
@@ -123,16 +130,14 @@ function violationIn({ fork, repeated }: StayChain): Violation | undefined {
   const [lost, next = repeated] = fork ?? [];
   if (next === undefined) return undefined;
   const step = lost?.storing.find((event) => countOf(event) === lost.confirmed) ?? lost?.history;
-  const [summary, message] =
+  const summary =
     step === undefined
-      ? [
-          'the storage has lost an instance',
-          'it starts again although it was stored, and no log deletes it. Record each run into its own folder, and keep the logs of all processes',
-        ]
-      : [
-          'the storage has lost a step of an instance, or two processes ran it at once',
-          `the step at ${placeText(step.place)} was confirmed, but this stay resumed from a state without it`,
-        ];
+      ? 'the storage has lost an instance'
+      : 'the storage has lost a step of an instance, or two processes ran it at once';
+  const message =
+    step === undefined
+      ? 'it starts again although it was stored, and no log deletes it. Record each run into its own folder, and keep the logs of all processes'
+      : `the step at ${placeText(step.place)} was confirmed, but this stay resumed from a state without it`;
   return {
     ...next.history.place,
     summary,

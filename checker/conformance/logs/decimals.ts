@@ -1,3 +1,10 @@
+/**
+ * Compares the numbers of a log without rounding them.
+ *
+ * A step log may order its lines by a time in nanoseconds, such as 1700000000000000001. A double cannot tell that from
+ * its neighbours, so such a number stays a text.
+ */
+
 /** A number of a log. One that a double cannot hold is kept as its text. */
 export type Decimal = number | string;
 

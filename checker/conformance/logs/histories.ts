@@ -1,3 +1,9 @@
+/**
+ * Regroups the files of a run by context, and refuses logs that are damaged.
+ *
+ * Each event has its own number in its clock. The numbers put rotated files into order, and reveal repeated, reordered
+ * and missing lines. A missing line is only noted as a `gap`, since the events before it can still be judged.
+ */
 import type { History } from './history.ts';
 import { ownCount } from './history.ts';
 import type { Log, LogPlace, LoggedContext, LoggedEvent } from './log.ts';
@@ -9,23 +15,22 @@ export function historiesOf(logs: readonly Log[]): readonly History[] {
   const histories = new Map<LoggedContext, History>();
   const historyOf = ({ context, place, time }: Pick<History, 'context' | 'place' | 'time'>): History => {
     let history = histories.get(context);
-    if (history === undefined)
-      histories.set(
+    if (history === undefined) {
+      history = {
         context,
-        (history = {
-          context,
-          place,
-          time,
-          events: [],
-          start: undefined,
-          starts: [],
-          initial: undefined,
-          stop: undefined,
-          released: 0,
-          gap: undefined,
-          node: undefined,
-        }),
-      );
+        place,
+        time,
+        events: [],
+        start: undefined,
+        starts: [],
+        initial: undefined,
+        stop: undefined,
+        released: 0,
+        gap: undefined,
+        node: undefined,
+      };
+      histories.set(context, history);
+    }
     return history;
   };
   for (const { starts, events, stops } of logs) {
@@ -54,6 +59,7 @@ export function historiesOf(logs: readonly Log[]): readonly History[] {
   return sorted;
 }
 
+/** Throws LogProblem unless the events' numbers rise. `areOrdered` says which neighbours to compare. */
 function checkOrder(events: readonly LoggedEvent[], areOrdered: (a: LogPlace, b: LogPlace) => boolean): void {
   for (const [position, event] of events.entries()) {
     const before = events[position - 1];
@@ -76,6 +82,7 @@ function checkOrder(events: readonly LoggedEvent[], areOrdered: (a: LogPlace, b:
   }
 }
 
+/** Throws LogProblem if an entry of the clock falls from one event to a later one. */
 function checkClocks(events: readonly LoggedEvent[]): void {
   const known = new Map<LoggedContext, number>();
   for (const { clock, place } of events)

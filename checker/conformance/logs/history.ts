@@ -1,3 +1,7 @@
+/**
+ * A file is not the unit of a run: a context may fill several files, and a file may have several contexts. A `History`
+ * is one context's part of the run. histories.ts builds them.
+ */
 import type { LogPlace, LoggedContext, LoggedEvent, LoggedStart, LoggedStop } from './log.ts';
 
 /** The events of one context from all files, in order. */

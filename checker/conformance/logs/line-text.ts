@@ -1,13 +1,21 @@
+/**
+ * Works on the text of a line, where `JSON.parse` is not enough.
+ *
+ * A logger may put text around the object, as in `12:00:01 INFO {"action": "Build"}`. `JSON.parse` also rounds long
+ * numbers and drops repeated keys without a word, and either could make a wrong log conform.
+ */
 import { decimalOf } from './decimals.ts';
 import type { Fields } from './formats/fields.ts';
 import { isFields } from './formats/fields.ts';
 
 /** A key of a step, also as `console.log` or Python print it. */
 const stepKey = /(?:[{,]\s*['"\\]*|^['"])(?:action|label|vars)['"\\]*\s*:/;
+/** The most opening braces of a line that are tried as the start of its object. */
 const mostBraces = 8;
 
 /** A string, a number, or a bracket of JSON. A colon after a string makes it a key. */
 const token = /("[^"\\]*(?:\\.[^"\\]*)*")(\s*:)?|-?\d[\d.eE+-]*|[{}[\]]/g;
+/** Matches a number with at least 16 characters, or with an exponent. */
 const mayBeRounded = /[:,[]\s*-?(?:[\d.]{16}|[\d.]+[eE])/;
 
 /** A JSON object with its text. */
@@ -50,6 +58,7 @@ export function exactFields({ fields, text }: JsonObject): Fields {
 
 /** The keys that an object of the text has twice, each with the outermost key above it. `JSON.parse` keeps only the last. */
 export function repeatedKeys({ fields, text }: JsonObject): readonly (readonly [key: string, top: string])[] {
+  // Most lines repeat no key, so first compare the number of keys in the text with the number that were parsed.
   let written = 0;
   for (const keyEnd = /"\s*:/g; keyEnd.test(text);) written += 1;
   const objects: object[] = [fields];

@@ -1,3 +1,14 @@
+/**
+ * Finds the restarts of a run. No log has a line for a crash, so a restart shows only as a new life that follows
+ * another.
+ *
+ *   earlier life          new life                   the restart affects
+ *   boot 9f2c of a node   boot 41be of that node     all processes of the node, also those that finished or start later
+ *   9f2c                  9f2c_2, of that scheduler  the members of the new life: a *rerun*
+ *   a log without a node  the same process again     the members of the new life
+ *
+ * A new stay of an instance is no restart here, because its entry takes that place.
+ */
 import type { History } from './history.ts';
 
 /** The start of a life that follows another. */
@@ -14,11 +25,7 @@ interface Life {
   readonly restart: Restart | undefined;
 }
 
-/**
- * Groups histories by life, oldest first. The restart of a node affects all its processes, also those that have finished
- * or start later. If the logs name no node, or its scheduler goes on, a restart affects the members of the new life.
- * The entry of a stay takes the place of such a restart.
- */
+/** Groups histories by life, oldest first, each with the restart that precedes it. */
 export function* livesOf(
   histories: readonly History[],
   processOf: (history: History) => number,
@@ -28,17 +35,22 @@ export function* livesOf(
   const homes = new Map<number, number | undefined>();
   for (const history of histories) {
     const { life } = history.context;
-    if (lives.get(life)?.push(history) === undefined) lives.set(life, [history]);
+    const members = lives.get(life);
+    if (members === undefined) lives.set(life, [history]);
+    else members.push(history);
     if (!homes.has(processOf(history))) homes.set(processOf(history), history.node);
   }
+  // The latest boot of each node and of each process so far.
   const nodeBoots = new Map<number | undefined, string>();
   const processBoots = new Map<number, string>();
+  // The boots whose restart of a whole node has been yielded. It covers all earlier boots of their processes.
   const rebooted = new Set<string>();
   for (const members of lives.values()) {
     const first = members[0] as History;
     const { node } = first;
     const { boot } = first.context;
     const processes = members.map(processOf);
+    // A member whose process has run before, and that no earlier restart covers.
     const again = members.find((history) => {
       const last = processBoots.get(processOf(history));
       return rebooted.has(boot) ? last === boot : last !== undefined;

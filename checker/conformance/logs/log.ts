@@ -1,3 +1,12 @@
+/**
+ * The contents of a log, in one form for all formats.
+ *
+ * There are two kinds. A *recording* comes from our runtime or from PGo. It has `events`, each with every access of one
+ * attempt at a label. A *step log* comes from any program. It has `steps`, each with a label and perhaps some values.
+ *
+ * Names are still text here, and nothing depends on a spec. docs/testing/recording.md and docs/testing/step-logs.md
+ * describe the lines. Users can reach these types through `Log`, so their fields keep their names.
+ */
 import type { ResourceDescription } from '../../../runtime/kernel/assumptions/findings.ts';
 import type { StoredState } from '../../../runtime/kernel/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
@@ -21,7 +30,7 @@ export class Digest {
 
 export type LoggedValue = Value | Digest;
 
-/** True if a value of the spec matches the logged one. */
+/** True if a value of the spec equals the logged one, or has its digest. */
 export function isLogged(value: Value, logged: LoggedValue): boolean {
   if (!(logged instanceof Digest)) return sameValue(value, logged);
   return (logged.text.startsWith('##') ? fullDigestOf(value) : digestOf(value)) === logged.text;
@@ -63,13 +72,16 @@ export interface LoggedContext {
   readonly self: Value;
   /** `AClient(1)` */
   readonly name: string;
-  /** Shared by the contexts that crash together. Empty in PGo's logs. */
+  /** Shared by the contexts that start and crash together. Empty in PGo's logs. */
   readonly life: string;
-  /** Shared by the lives of one scheduler. It has several if it runs a process more than once. */
+  /**
+   * Shared by the lives of one scheduler. A scheduler has several lives if it runs a process more than once: `9f2c` and
+   * `9f2c_2` both have the boot `9f2c`.
+   */
   readonly boot: string;
 }
 
-/** The first `count` events of a context came earlier. */
+/** Says that the first `count` events of a context came before an event. */
 export interface ClockEntry {
   readonly context: LoggedContext;
   readonly count: number;
@@ -81,6 +93,7 @@ export interface LoggedEvent {
   readonly place: LogPlace;
   /** `AClient.start` */
   readonly label: string;
+  /** The label after the step. Undefined for an aborted attempt. */
   readonly next: string | undefined;
   /** The attempt was abandoned and changed nothing. */
   readonly isAborted: boolean;
@@ -97,7 +110,7 @@ export interface LoggedEvent {
   /** The variables that another section has used between this one's read and its commit. */
   readonly overtaken?: readonly unknown[] | undefined;
   readonly accesses: readonly LoggedAccess[];
-  /** May omit entries that follow from earlier events. */
+  /** The event's own number, and its causes. It may omit entries that follow from earlier events. */
   readonly clock: readonly ClockEntry[];
   /** The branches of `either` and the elements of `with`, from 0. Empty if the log does not have them. */
   readonly choices: readonly number[];
@@ -105,7 +118,10 @@ export interface LoggedEvent {
   readonly time: number;
 }
 
-/** The header of a recorded file. */
+/**
+ * The header of a recorded file, with the facts that its later lines add. The reader sets the mutable fields from
+ * those.
+ */
 export interface LoggedStart {
   readonly context: LoggedContext;
   readonly place: LogPlace;
@@ -147,12 +163,13 @@ export interface LoggedStart {
   readonly recovered?: readonly string[] | undefined;
   /** Set for a stay of one of a node's instances in memory. */
   readonly stay?: LoggedStay | undefined;
-  /** Set by `withEntries`. */
+  /** Not in the file. instances/with-entries.ts works it out from the whole run. */
   readonly entry?: Entry | undefined;
   /** The number of the last event whose messages or outputs have left, according to this file. */
   released?: number;
-  /** The released writes that had to wait for the host, and those that it then took. */
+  /** The released writes that had to wait for the host. */
   queued?: (readonly [event: number, access: number])[];
+  /** Those of `queued` that the host then took. */
   taken?: LoggedStart['queued'];
   /** The state from which a durable archetype resumed. Older programs do not log it. */
   resumed?: { readonly state: StoredState<Value>; readonly isMigrated: boolean };
@@ -166,12 +183,16 @@ export interface LoggedStart {
   readonly unchanged?: number[];
 }
 
+/** The header fields of a stay: one period that a stored instance spends in memory. */
 export interface LoggedStay {
   /** The name that the host gave to `node.instances`. Older programs do not log it. */
   readonly name?: string | undefined;
   /** The id of the node whose own storage has the instances. Undefined if nodes share that. */
   readonly owner?: string | undefined;
-  /** The event that stored the state from which it resumed. Undefined if that program did not record. */
+  /**
+   * The event that stored the state from which the stay resumed. Undefined if the program that stored it did not
+   * record.
+   */
   readonly after: { readonly life: string; readonly count: number } | undefined;
   /** The parameters whose resources are older than the stay. */
   readonly shared: readonly string[];

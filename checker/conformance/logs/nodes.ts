@@ -1,3 +1,10 @@
+/**
+ * Recognises the same node before and after a crash.
+ *
+ * A restart affects all archetypes of a node, so validation must know which lives belong to one. The headers name the
+ * node, but that name changes with the data directory. So a boot continues a node that has fallen silent and has the
+ * same name. Failing that, it continues a silent node that ran some of its processes.
+ */
 import type { History } from './history.ts';
 
 /** The contexts of one scheduler, from the start of a node to its crash. */
@@ -10,11 +17,7 @@ interface Boot {
   end: number;
 }
 
-/**
- * Sets `node` in the histories whose headers name one. They must be sorted by time. A boot continues a node that has
- * fallen silent and has the same name. Failing that, it continues one that ran some of its processes, because the name
- * changes with the data directory.
- */
+/** Sets `node` in the histories whose headers name one. They must be sorted by time. */
 export function assignNodes(histories: readonly History[]): void {
   /** The latest boot of each node, and the processes of all its boots. */
   const nodes: { last: Boot; readonly processes: Set<string> }[] = [];

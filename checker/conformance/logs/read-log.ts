@@ -1,3 +1,13 @@
+/**
+ * Reads log files line by line, and recognises their format.
+ *
+ * Users do not say which format a file has, so each line's keys decide: a header of our recorder, an event of PGo, or a
+ * step. A step log may share its file with other output, which is skipped and counted. But skipping a damaged step
+ * would weaken the check in silence, so a line that only resembles one is an error.
+ *
+ * The one exception is the last line, which a crash may have cut off. It is kept as `torn`, and becomes an error only
+ * if another line follows.
+ */
 import { guarded } from '../../../runtime/option-faults.ts';
 import type { Policy } from '../../../runtime/option-faults.ts';
 import { traceFormat } from '../../../runtime/tracing/index.ts';
@@ -51,6 +61,7 @@ export class LogReader {
     return parser.log;
   }
 
+  /** Begins a file whose lines the caller adds one by one. */
   open(file: string): LineParser {
     return new LineParser(file, this.interner, this.options);
   }
@@ -59,10 +70,12 @@ export class LogReader {
 /** Builds the log of one file line by line. */
 export class LineParser {
   readonly log: Log;
+  /** The number of lines so far, including empty ones. */
   lines = 0;
   private readonly interner: Interner;
   private readonly options: LogReaderOptions;
   private readonly stepLines: StepLines;
+  /** The reader for the lines after the latest header of our recorder, if there was one. */
   private recorded: RecordedLines | undefined = undefined;
   /** The last line was cut off, and may have been an event. */
   private isEventTorn = false;
@@ -98,6 +111,7 @@ export class LineParser {
     const place = { file: log.file, line: this.lines };
     if (this.options.toSteps === undefined) this.addText(text, place);
     else this.addConverted(line.replace(/\r$/, ''), place);
+    // A recorder writes nothing else into its files, so a skipped line in a recording is damage.
     if (log.skipped !== undefined && log.events.length + log.starts.length > 0)
       throw notJson(log.skipped.first);
   }
@@ -121,6 +135,7 @@ export class LineParser {
     };
   }
 
+  /** Unwraps a line down to its JSON object, or decides what to do without one. */
   private addText(text: string, place: LogPlace, { stepKey } = this.options): void {
     const object = objectIn(text);
     const printed = object && printedLine(object.fields, place);
@@ -134,6 +149,7 @@ export class LineParser {
     else this.skip(place);
   }
 
+  /** Reads the step that a logger has put under `stepKey`. */
   private addWrapped(object: JsonObject, stepKey: string, place: LogPlace): void {
     const fields = exactFields(object);
     const path = Object.hasOwn(fields, stepKey) ? [stepKey] : stepKey.split('.');
@@ -145,6 +161,7 @@ export class LineParser {
     if (this.log.steps.length > count) refuseRepeatedKeys(object, (key) => key === path[0], place);
   }
 
+  /** Passes an object to the reader of its format. */
   private addObject(object: JsonObject, place: LogPlace): void {
     const { fields } = object;
     const { log, interner, recorded } = this;
@@ -197,6 +214,9 @@ export class LineParser {
     return step !== undefined;
   }
 
+  /**
+   * Reads a line through the user's `toSteps`. The results pass through JSON, so that they behave like parsed lines.
+   */
   private addConverted(line: string, place: LogPlace): void {
     let given: readonly unknown[];
     try {

@@ -1,3 +1,9 @@
+/**
+ * Puts the files that a logger has rotated back into order.
+ *
+ * The lines of different files may interleave freely. `app.log.2`, `app.log.1` and `app.log` are one log, though, and
+ * reading them as three would accept orders that never happened.
+ */
 import type { Decimal } from './decimals.ts';
 import { compareDecimals } from './decimals.ts';
 import type { Log } from './log.ts';
@@ -17,6 +23,7 @@ export function isLogName(name: string): boolean {
 export function rotatedTogether(logs: readonly Log[]): readonly (readonly Log[])[] {
   const groups = new Map<string, { log: Log; number: number; date: string }[]>();
   for (const log of logs) {
+    // A tilde sorts after every date, so the file without a suffix comes last.
     const [, base = log.file, number = '0', date = '~'] = logName.exec(log.file) ?? [];
     // A caller may give several texts the same name.
     const isRepeated = groups.get(base)?.some((other) => other.log.file === log.file) === true;

@@ -1,3 +1,13 @@
+/**
+ * Merges the histories of a run into one causal order.
+ *
+ * A logged clock has only an event's new direct causes, and it counts the events of contexts. The search needs full
+ * vector clocks, over the processes of the spec and across their restarts. So this file joins the lives of each
+ * process, adds an event for each restart, links each event to its causes, and computes the clocks in a topological
+ * sort.
+ *
+ * The result is one possible order, with ties broken by time. The search is bound only by the causes.
+ */
 import type { History } from './history.ts';
 import { ownCount } from './history.ts';
 import type { LoggedContext, LoggedEvent } from './log.ts';
@@ -19,7 +29,10 @@ export interface TimelineEvent {
   readonly restarted: readonly number[] | undefined;
   /** The restart only runs some processes again, while their scheduler goes on. */
   readonly isRerun: boolean;
-  /** Set if the restart is the `entry` of this history, or has its `initial` reads. It then affects only its process. */
+  /**
+   * Set if this event begins a history that has an `entry` or `initial` reads. It counts as a restart of that process
+   * alone.
+   */
   readonly entered?: History | undefined;
 }
 
@@ -88,6 +101,7 @@ export function timelineOf(
   return sorted(byProcess);
 }
 
+/** An event without accesses that stands for the restart before a history. */
 function restartOf({ context, place, time }: History): LoggedEvent {
   return {
     context,
@@ -102,6 +116,7 @@ function restartOf({ context, place, time }: History): LoggedEvent {
   };
 }
 
+/** A topological sort that always takes the earliest ready event. It fills in the vector clocks on the way. */
 function sorted(byProcess: readonly (readonly TimelineEvent[])[]): readonly TimelineEvent[] {
   const order: TimelineEvent[] = [];
   const taken = new Int32Array(byProcess.length);
@@ -125,6 +140,7 @@ function sorted(byProcess: readonly (readonly TimelineEvent[])[]): readonly Time
   return order;
 }
 
+/** Adds a cause, and all that it depends on, to the vector clock of an event. */
 function inherit({ vectorClock }: TimelineEvent, cause: TimelineEvent | undefined): void {
   if (cause === undefined || (vectorClock[cause.process] as number) > cause.position) return;
   for (let process = 0; process < vectorClock.length; process += 1)

@@ -1,3 +1,22 @@
+/**
+ * Replays one logged event against the spec: is there a step from the current state that does what the event says?
+ *
+ * The event names a process and a label, so only one section has to run. It is the checker's own compiled code, but its
+ * references follow a `Script` of the logged accesses, and the run stops at the first deviation. For example:
+ *
+ *   spec    take: with (m = net[self]) { sum := sum + m; };
+ *   event   take -> take, received 1 from net["box"]
+ *
+ *   state                  the mapping macro    result
+ *   boxes["box"] = <<1>>   yields 1             one outcome: the box becomes empty, and `sum` grows by 1
+ *   boxes["box"] = <<2>>   yields 2             no outcome, and the part boxes["box"] is blamed
+ *   boxes["box"] = <<>>    blocks               no outcome, and the same part is blamed
+ *
+ * The log does not have the choices inside mapping macros, so the section runs once for each combination of them. An
+ * event can therefore have several outcomes: a lossy network may have kept a message, or dropped it.
+ *
+ * The replayer judges one event in one state. The order of the events is the job of search/search.ts.
+ */
 import type { Value } from '../../../runtime/tla/index.ts';
 import { TlaEvaluationError, asEvaluationError, sameValue, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Program } from '../../model/internals.ts';
@@ -23,14 +42,17 @@ export class EventReplayer {
   readonly sections: ScriptedSections;
   /** The current state. */
   readonly state: Value[] = [];
-  /** A copy of `state` that sections write to. */
+  /** A copy of `state` that sections write to. Between two runs of a section, the two are equal. */
   private readonly next: Value[] = [];
   readonly machine: ScriptedMachine;
+  /** Must be set before a restart or an entry is replayed. It is built later, because it needs the bound logs. */
   restarts: RestartModel | undefined = undefined;
+  /** If true, an event without a strict outcome is tried again with the user's known differences. */
   acceptsKnownDifferences = false;
   private readonly script = new Script();
   private readonly ownSlots: readonly (readonly number[])[];
   private readonly pcSlots: readonly number[];
+  /** The state that `begin` was given. A restart resets volatile variables to their values in it. */
   private initial: readonly Value[] = [];
 
   constructor(spec: LoggedSpec, program: Program = spec.program) {
@@ -61,7 +83,10 @@ export class EventReplayer {
     });
   }
 
-  /** The `deferred` processes get their variables later, so each takes only the first choices that work here. */
+  /**
+   * The initial states of the spec. The `deferred` processes get their real variables from a later event, so each takes
+   * only the first choices that work here.
+   */
   initialStates(deferred: ReadonlySet<number> = new Set()): readonly (readonly Value[])[] {
     const states: (readonly Value[])[] = [];
     this.script.begin(undefined);
@@ -71,6 +96,7 @@ export class EventReplayer {
     return states;
   }
 
+  /** Makes `state` the current state, and the initial one for restarts. */
   begin(state: readonly Value[]): void {
     this.initial = state;
     state.forEach((value, slot) => {
@@ -132,6 +158,7 @@ export class EventReplayer {
     return outcomes(true);
   }
 
+  /** Replays an attempt at a label. */
   private stepOutcomes(
     event: BoundEvent,
     isLenient: boolean,
@@ -140,17 +167,20 @@ export class EventReplayer {
     const { script, machine, sections, next, state } = this;
     script.begin(event, isLenient);
     machine.beginRun();
+    // Before anything runs, the process must be at the logged label, with the logged values in its locals.
     const label = this.labelOf(event.process, state);
     const step = sections.stepAt(event.process, label);
-    const early: Mismatch | undefined =
+    const mismatchBefore: Mismatch | undefined =
       step === undefined || (step !== event.step && !event.isAssumed)
         ? { kind: 'label', when: 'before', found: label }
         : (resumedMismatch(event, state) ?? localMismatch(event.localAccesses, state));
-    if (early !== undefined) {
-      report?.(early);
+    if (mismatchBefore !== undefined) {
+      report?.(mismatchBefore);
       return [];
     }
     const { slotInDoubt, logged } = event;
+    // An unconfirmed attempt may have read stale values, so it is accepted without a run and changes nothing. If the
+    // log ends with its proposal, that may still have committed, which the run below adds as a further outcome.
     const outcomes: Change[] = logged.isUnconfirmed === true ? [this.changeOf([])] : [];
     if (outcomes.length > 0 && slotInDoubt === undefined) return outcomes;
     const { process, own } = sections.prepare(step as number);
@@ -159,6 +189,7 @@ export class EventReplayer {
     machine.state = state;
     machine.next = next;
     machine.choices.reset();
+    // Run the section once for each combination of the choices that the log leaves open.
     do {
       script.beginRun();
       machine.beginRun();
@@ -169,15 +200,21 @@ export class EventReplayer {
         add(outcomes, this.changeOf(slotInDoubt === undefined ? own.writes : [slotInDoubt]));
         return true;
       });
-      // A resource may abort an attempt anywhere after its last logged access.
+      // An aborted attempt changes nothing, and a resource may abort it anywhere after its last logged access. But if
+      // the program says that it waited for a condition, the spec must be blocked too.
       if (isAborted && script.isComplete && (!isWaiting || script.mismatch === undefined))
         add(outcomes, this.changeOf([]));
       else if (!isMatch) report?.(script.mismatch ?? { kind: 'blocked' });
+      // Undo this run's writes for the next one.
       for (const slot of own.writes) next[slot] = state[slot] as Value;
     } while (machine.choices.advance() && !(isAborted && outcomes.length > 0));
     return outcomes;
   }
 
+  /**
+   * Replays a restart or an entry: `restarts` lists the possible states, and each starting process then computes its
+   * initial values there.
+   */
   private restartOutcomes(
     event: BoundEvent,
     isLenient: boolean,
@@ -206,6 +243,7 @@ export class EventReplayer {
             return false;
           }
           const change = { slots, values, lost, known };
+          // With `x \in S`, there is a choice of initial values. The process's first event shows the one that it took.
           if (shown === undefined || resumedMismatch(shown, next) === undefined) add(outcomes, change);
           else unfit.push(change);
           return true;
@@ -213,11 +251,11 @@ export class EventReplayer {
         if (!isMatch) report?.(script.mismatch ?? { kind: 'blocked' });
       } while (machine.choices.advance());
     }
-    // If none fits, the next event shows the difference.
+    // If no state fits that event, keep one anyway. The event then fails, and the report names the wrong variable.
     return outcomes.length > 0 ? outcomes : unfit.slice(0, 1);
   }
 
-  /** May throw `noInitialState`. */
+  /** Computes the initial values of the starting processes. Throws `noInitialState` if one of them has none. */
   private startProcesses(event: BoundEvent, { starting, deferred = new Set() }: RestartState): void {
     const { sections } = this;
     sections.deferred = deferred;
@@ -243,6 +281,7 @@ export class EventReplayer {
     }
   }
 
+  /** Compares a completed run with the rest of the event: unmade accesses, the next label and the locals. */
   private mismatchAfter(event: BoundEvent, pcSlot: number): Mismatch | undefined {
     const { next, localAccesses, logged, slotInDoubt } = event;
     const { missing } = this.script;
@@ -253,6 +292,7 @@ export class EventReplayer {
     return localMismatch(localAccesses, this.state, this.next);
   }
 
+  /** The slots among `writes` that the run has changed. Their lazy values are forced, so that an error shows now. */
   private changeOf(writes: readonly number[]): Change {
     const slots = writes.filter((slot) => this.next[slot] !== this.state[slot]);
     const values = slots.map((slot) => this.next[slot] as Value);
@@ -268,6 +308,7 @@ function keeping(state: Value[], slots: ReadonlySet<number>): Value[] {
   });
 }
 
+/** Adds a change unless an equal one is there. Different choices often lead to the same state. */
 function add(outcomes: Change[], change: Change): void {
   const isKnown = outcomes.some(
     ({ slots, values }) =>

@@ -1,3 +1,10 @@
+/**
+ * Compares the local variables of a process with a log.
+ *
+ * Sections use their locals directly, so a script cannot watch those accesses. Our recorder does not log them either,
+ * since validation computes them. But PGo logs every access, and a durable archetype logs the values with which it
+ * begins. Both are compared with the states before and after the section.
+ */
 import type { Value } from '../../../runtime/tla/index.ts';
 import { exceptPath, isFunctionLike, sameValue } from '../../../runtime/tla/index.ts';
 import { isLogged } from '../logs/log.ts';
@@ -12,7 +19,7 @@ export function elementOf(whole: Value, indices: readonly Value[]): Value | unde
   return value;
 }
 
-/** Compares the variables with which a durable archetype began. */
+/** Compares the variables with which a durable archetype began with the spec's state before its first event. */
 export function resumedMismatch({ locals }: BoundEvent, state: readonly Value[]): Mismatch | undefined {
   const access = locals.find(({ slot, value }) => !isLogged(state[slot] as Value, value));
   return access && { kind: 'local', when: 'before', access, found: state[access.slot] };

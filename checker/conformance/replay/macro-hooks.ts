@@ -1,3 +1,17 @@
+/**
+ * Makes mapping macros follow the log, where trying all their choices would be too slow or would not find the logged
+ * value.
+ *
+ * Three hooks wrap the compiled macros:
+ *
+ * - Many macros read as `with (m \in S) { ...; yield m }`. The log names m, so the other elements need no run. Without
+ *   this shortcut, every read would try every message that a network has lost so far. To learn S, the spec is compiled
+ *   with a further *range macro* that only yields S.
+ * - The operator `M_Validate` of a macro M runs before each logged access. It gets the logged value, and gives the
+ *   values that the variable may have taken since. A clock, for example, has no step of the spec that moves it to the
+ *   logged time.
+ * - The operator `M_Unsent` replaces the effect of a write that a crash kept from leaving its node.
+ */
 import type { ModelLayout } from '../../../compiler/internals.ts';
 import { stepsWithin } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
@@ -6,13 +20,10 @@ import type { MappingBodies, Program, ReferenceMachine } from '../../model/inter
 import { Digest } from '../logs/log.ts';
 import type { ScriptedMachine } from './scripted-machine.ts';
 
-// Many mapping macros read as `with (m \in S) { ...; yield m }`. The log names m, so the other elements need no run.
-// Without this shortcut every read would try every message that a network has lost so far.
-
 type MappingMacro = ModelLayout['mappingMacros'][number];
 type Target = Parameters<MappingBodies[0]>[1];
 
-/** For a macro of that form, a macro that yields S. */
+/** For a macro that reads as `with (m \in S) { ...; yield m }`, a macro that yields S. */
 function rangeMacro(macro: MappingMacro): MappingMacro | undefined {
   const [first] = macro.read;
   if (first?.kind !== 'choose') return undefined;
@@ -34,10 +45,7 @@ export function withRangeMacros(layout: ModelLayout): ModelLayout {
   };
 }
 
-/**
- * Makes the macros of a program follow the log. A read chooses only the logged element, and the operator `M_Validate`
- * runs before each access. The program was compiled from `withRangeMacros(layout)`.
- */
+/** Adds all three hooks to a program that was compiled from `withRangeMacros(layout)`. */
 export function withMacroHooks(program: Program, { mappingMacros }: ModelLayout): Program {
   const ranges = program.mappings.slice(mappingMacros.length);
   const mappings = mappingMacros.map((macro, number): MappingBodies => {

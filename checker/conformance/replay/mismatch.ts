@@ -1,3 +1,4 @@
+/** The ways in which a replay can fail, as data. report/reasons.ts turns each into a sentence. */
 import type { Value } from '../../../runtime/tla/index.ts';
 import type { LocalAccess, SharedAccess } from '../binding/bound-event.ts';
 

@@ -1,18 +1,21 @@
+/**
+ * All that the replayer needs to know about restarts. The folder restarts/ implements it, and builds on the replayer.
+ */
 import type { SlotValues } from '../../model/internals.ts';
 import type { BoundEvent } from '../binding/bound-event.ts';
 
 /** A possible state after a restart. */
 export interface RestartState {
   readonly state: SlotValues;
-  /** See `Change.lost`. */
+  /** The number of durable steps that the restart undoes. */
   readonly lost: number;
   /** The processes that have yet to get their initial values. */
   readonly starting: readonly number[];
-  /** The processes whose initial values only stand in for those of a later start. */
+  /** The processes that get provisional initial values here, because a later event has their real start. */
   readonly deferred?: ReadonlySet<number>;
-  /** The slots of the value parameters that they have from the host, and not from the spec. */
+  /** The slots of the value parameters that the starting processes have from the host, and not from the spec. */
   readonly given?: ReadonlySet<number>;
-  /** An event that shows the initial values which they chose. */
+  /** The first event of the starting process, which shows the initial values that it chose. */
   readonly next?: BoundEvent | undefined;
 }
 

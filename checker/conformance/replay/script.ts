@@ -1,3 +1,16 @@
+/**
+ * Forces a running section to make exactly the accesses of one logged event.
+ *
+ * Each read and write through a `ref` parameter comes here first. The script finds the next logged access to that
+ * element, lets the mapping macro run, and compares the values. At the first deviation it records a `Mismatch` and
+ * blocks the access, which ends the run as a false `await` would.
+ *
+ * Accesses to one element must come in the logged order. Different variables and elements may be accessed in any order.
+ *
+ * The script also tells the search why an event failed. A read of a wrong value *blames* the part of the state that it
+ * read, because another order of the earlier events may change that part. A write of a wrong value blames nothing: the
+ * section has computed it from reads that all matched.
+ */
 import { firstWhere } from '../../../compiler/internals.ts';
 import type { Site, Value } from '../../../runtime/tla/index.ts';
 import { compare, elementAt, elementCount, sameValue } from '../../../runtime/tla/index.ts';
@@ -7,9 +20,9 @@ import type { BoundEvent, SharedAccess } from '../binding/bound-event.ts';
 import { Digest, isLogged } from '../logs/log.ts';
 import type { Mismatch } from './mismatch.ts';
 
-/** One run of a section. */
+/** One run of a section, with one combination of choices. */
 interface Run {
-  /** The choices outside mapping macros that the log left open. */
+  /** The choices that the log left open, outside the macros of logged accesses, such as `0,1,`. */
   path: string;
   /** The number of logged accesses that it made. */
   progress: number;
@@ -17,22 +30,24 @@ interface Run {
   blamed: number | undefined;
 }
 
-/**
- * Forces a section to make exactly the accesses of an event. Different variables and elements may be accessed in any
- * order.
- */
+/** Call `begin` for each event, and `beginRun` for each combination of choices. */
 export class Script {
+  /** The deviation that ended the current run, if any. */
   mismatch: Mismatch | undefined = undefined;
   /** The known differences that the current run has used. */
   known: KnownDifference[] = [];
-  /** Undefined while initial values are computed. */
+  /** Undefined while initial values are computed whose reads are not in the log. Reads then pass unchecked. */
   private event: BoundEvent | undefined = undefined;
   private accesses: readonly SharedAccess[] = [];
   private isLenient = false;
+  /** For each of `accesses`, true once the current run has made it. */
   private readonly isDone: boolean[] = [];
+  /** The number of logged choices that the current run has used. */
   private choiceCount = 0;
+  /** All runs of the current event. `run` is the last of them. */
   private runs: Run[] = [];
   private run: Run = { path: '', progress: 0, blamed: undefined };
+  /** A mapping macro is running, possibly for a read that the log lacks. The log never has a macro's choices. */
   private isMapping = false;
   /** The logged access whose mapping macro is running. */
   private mapped: SharedAccess | undefined = undefined;
@@ -63,7 +78,10 @@ export class Script {
     this.mismatch = { kind: 'failure', error };
   }
 
-  /** The parts whose contents ruled the event out. An access is not to blame if another run got past it on the same path. */
+  /**
+   * The parts whose contents ruled the event out. An access is not to blame if another run got past it on the same
+   * path: a macro that yields a wrong value with one choice and the right one with another is not the obstacle.
+   */
   get blamed(): ReadonlySet<number> {
     const furthest = new Map<string, number>();
     for (const { path, progress } of this.runs)
@@ -113,7 +131,10 @@ export class Script {
     return chosen;
   }
 
-  /** The running macro will yield an element of `set`. Returns false if none matches the log. */
+  /**
+   * Restricts the running macro's next choice from `set` to the logged value. Returns false if the set lacks it. See
+   * macro-hooks.ts.
+   */
   narrow(set: Value): boolean {
     if (this.mapped === undefined || this.isLenient) return true;
     const { value } = this.mapped;
@@ -126,6 +147,10 @@ export class Script {
     return this.narrowed.length > 0;
   }
 
+  /**
+   * Returns the value that was read, or undefined to block the section. `hasEffects` is true if a read changes the
+   * variable, as taking a message does.
+   */
   read(
     machine: Machine,
     reference: Reference,
@@ -157,6 +182,7 @@ export class Script {
     return undefined;
   }
 
+  /** Returns false to block the section. */
   write(
     machine: Machine,
     reference: Reference,
@@ -173,14 +199,13 @@ export class Script {
       this.mismatch = { kind: 'unlogged', access: { kind: 'write', variable, indices }, value };
       return false;
     }
-    const written = isLogged(value, access.value)
-      ? value
-      : this.isExcused(access)
-        ? this.excuse(access)
-        : undefined;
-    if (written === undefined) {
-      this.mismatch = { kind: 'value', access, found: value };
-      return false;
+    let written = value;
+    if (!isLogged(value, access.value)) {
+      if (!this.isExcused(access)) {
+        this.mismatch = { kind: 'value', access, found: value };
+        return false;
+      }
+      written = this.excuse(access);
     }
     this.enterMacro(access);
     const isWritten = reference.write(machine, indices, written, site);
@@ -202,12 +227,17 @@ export class Script {
     );
   }
 
+  /** Marks a logged access as made, and passes `result` on. */
   private done<T>(at: number, result: T): T {
     this.isDone[at] = true;
     this.run.progress += 1;
     return result;
   }
 
+  /**
+   * True if a known difference allows the logged value. A digest cannot be excused, since the spec needs the value
+   * itself.
+   */
   private isExcused(access: SharedAccess | undefined): access is ExcusedAccess {
     return this.isLenient && access?.known !== undefined && !(access.value instanceof Digest);
   }

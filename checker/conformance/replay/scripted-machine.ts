@@ -1,3 +1,9 @@
+/**
+ * Connects the checker's machine to a `Script`.
+ *
+ * A compiled section asks its `Machine` for every choice, and uses a `Reference` for every `ref` parameter. Replacing
+ * those two is enough to make the checker's own code follow a log, so validation has no interpreter of its own.
+ */
 import type { Site, Value } from '../../../runtime/tla/index.ts';
 import { TlaTuple, elementAt, elementCount } from '../../../runtime/tla/index.ts';
 import type { MachineSpec, Odometer, Reference } from '../../model/internals.ts';
@@ -34,9 +40,9 @@ class ScriptedReference implements Reference {
 /** A machine whose references and choices follow a script. */
 export class ScriptedMachine extends Machine {
   readonly script: Script;
-  /** Maps the index of a variable to its name in the logs. */
+  /** By the index of a variable, its name in the logs. */
   private readonly names = new Map<number, string>();
-  /** The archetype whose section runs. */
+  /** The name of the archetype whose section is running. */
   archetype = '';
   /** References whose reads change something. */
   readonly changedByReads = new Set<Reference>();
@@ -44,9 +50,9 @@ export class ScriptedMachine extends Machine {
   wait: { readonly number: number; readonly values: readonly unknown[] } | undefined;
   /** The read or write that blocked the current run. */
   refusal: number | undefined;
-  /** If this is set, it makes all choices, so that they add no outcomes. */
+  /** While this is set, it makes all choices in place of `choices`, so that they add no outcomes. */
   provisionalChoices: Odometer | undefined = undefined;
-  /** `M_Unsent` applies to the writes that never left their node. Otherwise they count as delivered. */
+  /** If true, `M_Unsent` applies to the writes that never left their node. Otherwise they count as delivered. */
   losesUnsent = false;
 
   constructor(spec: MachineSpec, script: Script) {

@@ -1,3 +1,10 @@
+/**
+ * Runs single sections, and computes initial values, on a scripted machine.
+ *
+ * The spec computes all initial values before the first step. A real process may start much later, and read resources
+ * or stored data then. Such a process is *deferred*: it gets provisional values at first, so that the state is
+ * complete, and its real ones when the log says that it started.
+ */
 import type { ModelDeclaration, ModelLayout, ModelSection } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import type { ProcessPlace, Program, Reference, RunnerProcess, RunnerStep } from '../../model/internals.ts';
@@ -5,11 +12,12 @@ import { Odometer, SectionRunner, noInitialState } from '../../model/internals.t
 import type { ProcessVariable } from '../binding/process-variables.ts';
 import type { ScriptedMachine } from './scripted-machine.ts';
 
-/** Runs single sections of processes on a scripted machine. */
 export class ScriptedSections extends SectionRunner {
-  /** The processes whose initial values only stand in for later ones. They take the first choices that work, and change no resource. */
+  /**
+   * The processes that get provisional initial values. They take the first choices that work, and change no resource.
+   */
   deferred: ReadonlySet<number> = new Set();
-  /** The reads of initial values must be those of the script. */
+  /** If true, the reads of initial values must be those of the script. */
   followsScript = false;
   private readonly scripted: ScriptedMachine;
   /** The archetype of each process declaration. */
@@ -82,6 +90,7 @@ export class ScriptedSections extends SectionRunner {
     throw noInitialState;
   }
 
+  /** The references of a process, each wrapped so that it follows the script. */
   private wrapped(process: RunnerProcess, number: number): readonly (Reference | undefined)[] {
     const body = this.bodies[process.declaration];
     return process.references.map((reference, position) => {

@@ -1,4 +1,10 @@
-/** A real mailbox loses messages in a crash. A user's macro that keeps them then blocks a later, innocent read. */
+/**
+ * Explains a rejection that is caused by a message lost in a crash.
+ *
+ * A real mailbox loses messages in a crash. If the user's own macro keeps them, the spec still has the lost message at
+ * the head of the queue, and a later, innocent read fails. The plain mismatch would point at that read. This names the
+ * lost message and the restart instead.
+ */
 import { isOfLibrary } from '../../../compiler/internals.ts';
 import { accessName, loggedText, placeText } from '../logs/log.ts';
 import type { BoundEvent, SharedAccess } from '../binding/bound-event.ts';

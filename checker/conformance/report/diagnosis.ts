@@ -1,3 +1,13 @@
+/**
+ * Finds the event to blame for a rejection.
+ *
+ * When a search fails, many processes are stuck, and most only wait for the one that went wrong. The search also keeps
+ * no reasons, since that would slow it down. So the stuck events at its furthest points are replayed again, on a slower
+ * program that reports each choice and false condition.
+ *
+ * The events are then ranked. One that no other process can repair comes first, and a read that merely blocks comes
+ * last.
+ */
 import type { BoundEvent } from '../binding/bound-event.ts';
 import { isReadingStart } from '../binding/bound-event.ts';
 import type { Explanation } from '../search/explanation.ts';
@@ -35,6 +45,7 @@ interface Diagnosis {
   readonly differences: readonly Difference[];
 }
 
+/** True if the first diagnosis gets past the culprit of the second. */
 function overcomes({ explained }: Diagnosis, { culprit }: Diagnosis): boolean {
   return culprit === undefined || (explained[culprit.process] as number) > culprit.position;
 }
@@ -63,6 +74,7 @@ function diagnose(
     (order.explained[event.process] as number) += 1;
     return true;
   };
+  // The report counts only logged attempts, and not restarts.
   const attempts =
     count -
     events
@@ -98,7 +110,10 @@ function diagnose(
   return { explained: order.explained, culprit: stuck[0]?.event, differences };
 }
 
-/** Higher if another event is more likely to be the cause. */
+/**
+ * 0 if the event itself is wrong, 1 for a different value, and 2 for a blocked access. The higher, the more likely
+ * another event is the cause.
+ */
 function weight(mismatch: Mismatch): number {
   if (mismatch.kind !== 'value') return 0;
   return mismatch.found === undefined ? 2 : 1;

@@ -1,3 +1,10 @@
+/**
+ * Decides whether missing events rule out a verdict.
+ *
+ * Incomplete logs can mislead in both directions. A run may seem to conform because most of it was cut off, or seem to
+ * differ because the log of a sender is missing. Either case must be `undecided`. But a crash always cuts off a few
+ * lines, and that must not cost the verdict.
+ */
 import type { Log } from '../logs/log.ts';
 import { loggedText } from '../logs/log.ts';
 import type { BoundLogs } from '../binding/bind-logs.ts';
@@ -23,6 +30,7 @@ export function isPartlyJudged(
     if (history === undefined || history.stop !== undefined || history.gap !== undefined) return true;
     tail += count;
   }
+  // A tail is short if it has at most 5 % of the judged events, or at most 25 % and ten events.
   return tail > Math.max(judged / 20, Math.min(10, judged / 4));
 }
 

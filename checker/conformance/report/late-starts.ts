@@ -1,6 +1,12 @@
 /**
+ * Reports initial values that were read later than the spec reads them.
+ *
  * The spec computes all initial values before any step, and those of a restarted node in its restart. A real process
- * reads its resources when its host starts it. Validation follows the real order, and reports where that may matter.
+ * reads its resources when its host starts it, and others may have used them by then. With `variables seen = count`,
+ * the spec always has the first value of `count`, but a late process may read 5.
+ *
+ * The search follows the real order, so it explains such a run. The model check has never covered it, though. So each
+ * late read gets a note, and one that no behaviour of the spec can have is a violation.
  */
 import type { Value } from '../../../runtime/tla/index.ts';
 import { toTlaString } from '../../../runtime/tla/index.ts';
@@ -70,7 +76,7 @@ export function lateReadsIn({ start: first, moves, replayer }: Explanation): rea
   return late;
 }
 
-/** The value of a variable whose read involves no choice, unless the access has read just that. */
+/** The value that the spec would have read, if the read involves no choice and the log has another. */
 function otherValue(
   { indices, value }: SharedAccess,
   variable: ProcessVariable | undefined,

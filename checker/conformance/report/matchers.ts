@@ -1,3 +1,6 @@
+/**
+ * Assertions on a report, for users' tests. They fail with the full explanation, and never pass for a missing verdict.
+ */
 import { CheckerError } from '../../errors.ts';
 import { conformanceText } from './report-text.ts';
 import type { ConformanceReport } from './report.ts';

@@ -1,3 +1,7 @@
+/**
+ * The notes of a report. "Conforms" is worth only as much as was compared, so each thing that validation skipped,
+ * assumed or took from the log gets a sentence here.
+ */
 import { anyCore, stepExpressions, stepsWithin } from '../../../compiler/internals.ts';
 import { sameValue, toTlaString } from '../../../runtime/tla/index.ts';
 import type { RestartRules } from '../../config/assumptions.ts';
@@ -97,8 +101,12 @@ export function outputNotes(explanations: readonly Explanation[]): readonly stri
   ].filter((note) => note !== false);
 }
 
-/** A finite run cannot prove that a message was lost, but many unread ones suggest it. */
+/**
+ * Counts the messages that were sent but never received. A finite run cannot prove that one was lost, but many suggest
+ * it.
+ */
 export function unreadNotes({ timeline, parts }: BoundLogs, { variables }: EventReplayer): readonly string[] {
+  // By process, the slots from which it takes messages.
   const taken = variables.map((own) => [...own.values()].filter(isConsumed).map(({ slot }) => slot));
   const boxes = new Map<number, { name: string; unread: number; isSentTo: boolean }>();
   const all = variables.flatMap((own) => [...own.values()].filter((one) => one.kind === 'shared'));
@@ -133,7 +141,7 @@ export function unreadNotes({ timeline, parts }: BoundLogs, { variables }: Event
   return total === 0 ? [] : [`Sent, but never received: ${counted(total, 'message')} (${list.join(', ')}).`];
 }
 
-/** A timer's macro ignores the value that is written. */
+/** True if the variable stores the values that are written to it. A timer's macro, for example, ignores them. */
 function keepsWrites({ macro }: SharedVariable): boolean {
   return (
     macro === undefined ||

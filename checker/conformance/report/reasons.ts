@@ -1,3 +1,9 @@
+/**
+ * Turns a `Mismatch` into a `Reason`: a sentence in the user's terms, with its place in the spec and the choices that
+ * led there. For example:
+ *
+ *   ARelay.net[1] is 7 in the spec; the log has 8
+ */
 import type { Span } from '../../../compiler/internals.ts';
 import { spanText } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
@@ -17,7 +23,10 @@ import type { EventReplayer } from '../replay/event-replayer.ts';
 const longestValue = 100;
 const mostDifferences = 4;
 
-/** Describes the mismatch that the runner has just reported. The runner must use a detailed program. */
+/**
+ * Describes the mismatch that the replayer has just reported. The replayer must use a detailed program, and must not
+ * have run anything since.
+ */
 export function reasonOf(
   event: BoundEvent,
   mismatch: Mismatch,
@@ -141,6 +150,7 @@ function mismatchMessage(event: BoundEvent, mismatch: Mismatch): string {
   }
 }
 
+/** Sets the spec's value against the logged one. For long values, it names only the parts that differ. */
 function contrast(name: string, verb: string, found: Value, logged: LoggedValue): string {
   const texts = [found, logged].map(loggedText);
   if (texts.every(({ length }) => length <= longestValue))

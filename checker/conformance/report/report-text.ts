@@ -1,3 +1,7 @@
+/**
+ * Renders a report for a terminal. The verdict comes after the notes, followed by the reasons for the most likely
+ * culprit.
+ */
 import { grouped } from '../../../compiler/internals.ts';
 import { checkOptions } from '../../errors.ts';
 import type { Painter } from '../../trace/index.ts';

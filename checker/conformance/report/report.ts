@@ -1,3 +1,7 @@
+/**
+ * The result of a validation, as plain data that `--json` prints. Both kinds of log end in `reportOf`, so that they
+ * word their verdicts alike.
+ */
 import { grouped } from '../../../compiler/internals.ts';
 import type { ModelStep } from '../../model/index.ts';
 import { placeOf } from '../../trace/index.ts';
@@ -96,6 +100,7 @@ export interface ReportInput extends Pick<
 > {
   readonly tally: Tally;
   readonly steps: readonly ModelStep[];
+  /** The known differences that the user has declared, whether or not the run needed them. */
   readonly declaredDifferences: readonly KnownDifference[];
   /** The end of some log was not read or not recorded. */
   readonly isTruncated: boolean;
@@ -103,6 +108,7 @@ export interface ReportInput extends Pick<
   readonly violation: Violation | undefined;
 }
 
+/** A violation becomes the verdict, unless the search has found an event that the spec rules out. */
 export function reportOf(input: ReportInput): Omit<ConformanceReport, 'seconds'> {
   const { spec, judged, unjudged, warnings, notes, tally, declaredDifferences, violation } = input;
   const result = judged === 0 ? 'nothing-checked' : input.result;
@@ -165,6 +171,7 @@ function verdictMessage({
   }
 }
 
+/** The committed events at each label, summed over the processes that have it. */
 function coverageOf({ steps, tally }: ReportInput): readonly LabelEvents[] {
   const labels = new Map<string, LabelEvents & { events: number }>();
   const byStep = steps.map(({ owner, label, span }) => {

@@ -1,4 +1,10 @@
-/** The notes on a run that begins with stored data. */
+/**
+ * The notes on a run that begins with stored data.
+ *
+ * Validation takes such data from the logs, although nothing shows that the spec can reach that state. The report must
+ * say so. If some data could not be taken, a rejection proves nothing, and neither does a false invariant on the
+ * unknown variables.
+ */
 import type { History } from '../logs/history.ts';
 import { accessName, placeText } from '../logs/log.ts';
 import type { Explanation } from '../search/explanation.ts';
@@ -56,7 +62,7 @@ export function ignoredVariables(explanations: readonly Explanation[]): readonly
   return [...new Set(all.map(({ access }) => accessName(access)))];
 }
 
-/** The spec cannot explain a process whose first log starts from stored data that the log lacks. */
+/** Names a process that started from stored data which the spec could not be given. A rejection is then `undecided`. */
 export function resumptionNotes({ bound, replayer, restarts: { entries } }: Explanation): readonly string[] {
   const { lives, histories, parts } = bound;
   // Older logs do not say which resources had data. A process that first runs after a restart finds what its node has stored during the run.
@@ -80,8 +86,8 @@ export function resumptionNotes({ bound, replayer, restarts: { entries } }: Expl
 }
 
 /**
- * The slots whose values are known although the run has an unlogged past. Others hold that past, such as the calls of an
- * endpoint. Undefined if the run has none.
+ * The slots whose values are known although the run has an unlogged past. The other slots may lack that past, such as
+ * the earlier calls of an endpoint. Undefined if the run has no such past.
  */
 export function knownSlots({
   bound,

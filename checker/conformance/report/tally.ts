@@ -1,3 +1,7 @@
+/**
+ * The counts that a report needs. A step log may have more lines than fit into memory, so its search keeps only these
+ * for old events.
+ */
 import type { KnownDifference } from '../../config/assumptions.ts';
 import type { LogPlace } from '../logs/log.ts';
 
@@ -21,10 +25,13 @@ export class Tally {
   events: number;
   /** The number of events that rely on known differences. */
   excused: number;
+  /** By the index of a step, the number of its committed events. */
   readonly byStep: Map<number, number>;
   readonly known: Map<KnownDifference, Occurrences>;
+  /** The unlogged steps, by label. */
   readonly inferred: Map<string, Occurrences>;
 
+  /** Starts as a copy of `earlier`, if that is given. */
   constructor(earlier?: Tally) {
     this.events = earlier?.events ?? 0;
     this.excused = earlier?.excused ?? 0;

@@ -1,3 +1,7 @@
+/**
+ * The faults that the headers and last lines of logs reveal. They can fail a run even if the spec explains all its
+ * events.
+ */
 import type { RestartRules } from '../../config/assumptions.ts';
 import type { History } from '../logs/history.ts';
 import { splitName } from '../logs/log.ts';

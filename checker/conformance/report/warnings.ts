@@ -1,3 +1,7 @@
+/**
+ * Some findings, such as a violated invariant, fail a validation only with `strict`. They all pass through `Warnings`,
+ * which either collects them or makes them fail.
+ */
 import type { LogPlace } from '../logs/log.ts';
 import { LogProblem, placeText } from '../logs/log.ts';
 import type { Violation } from './report.ts';

@@ -1,3 +1,14 @@
+/**
+ * Computes the state in which one context begins, if that is neither the spec's initial state nor a restart of its
+ * node.
+ *
+ * A host starts an instance whenever it likes, drops it from memory, and loads it again. A run may also begin with data
+ * that an unrecorded program has stored. The spec has no step for any of these. So the timeline has an *entry* before
+ * the first event of such a context (see `Entry`), and this file gives its effect. A context with logged reads in its
+ * initial values gets such an event too.
+ *
+ * To the spec, the end of a stay is a crash of the instance alone. It affects only the resources that closed with it.
+ */
 import { anyCore } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import type { SlotValues } from '../../model/internals.ts';
@@ -16,7 +27,7 @@ import type { EventReplayer } from '../replay/event-replayer.ts';
 import type { ProcessToRestore } from './stored-state.ts';
 import { restoreProcess, setVariables, withFound } from './stored-state.ts';
 
-/** What the restarts of nodes have worked out. */
+/** The facts about the whole run that `Restarts` shares with `EntryStates`. */
 interface RestartFacts {
   /** The processes that touch each part. */
   readonly users: readonly ReadonlySet<number>[];
@@ -31,11 +42,7 @@ export interface FoundValue {
   readonly access: LoggedAccess;
 }
 
-/**
- * Computes the state in which a context with an `Entry` or with `initial` reads begins, and the stored data with which a run begins.
- *
- * To the spec, the end of a stay is a crash of the instance alone. It affects only the resources that closed with it.
- */
+/** Most public sets record what had to be assumed, for the notes of the report. */
 export class EntryStates {
   /** The processes whose first state comes from an entry, or from logged reads. */
   readonly deferred = new Set<number>();
@@ -47,7 +54,7 @@ export class EntryStates {
   readonly stillStored = new Set<History>();
   /** The stored values that the spec has been given. */
   readonly adopted = new Set<FoundValue>();
-  /** Those that it could not be given, because its macro keeps them in another form. */
+  /** The stored values that the spec could not be given, because their macros keep them in another form. */
   readonly ignored = new Set<FoundValue>();
   private readonly spec: LoggedSpec;
   private readonly bound: BoundLogs;
@@ -102,7 +109,7 @@ export class EntryStates {
     return state;
   }
 
-  /** Throws LogProblem. */
+  /** The possible states after an entry. Throws LogProblem. */
   statesAfter(event: BoundEvent, present: SlotValues, initial: SlotValues): readonly RestartState[] {
     const { process, position } = event;
     const history = event.entered as History;
@@ -125,12 +132,16 @@ export class EntryStates {
     });
   }
 
+  /** Gives the spec the stored state of an entry, if it has one. */
   private restore(state: Value[], entry: Entry, process: number, history: History): void {
     if ('state' in entry && !restoreProcess(state, entry.state, this.ownerOf(process, history)))
       this.incomplete.add(history);
   }
 
-  /** Sets the value parameters. If the initial values read resources, and the log lacks the reads, it sets these too and returns true. */
+  /**
+   * Sets the value parameters of a new instance. The log of an earlier release lacks the reads of initial values. If
+   * the archetype has such reads, this also takes its locals from the log, and returns true.
+   */
   private start(state: Value[], { process, entered }: BoundEvent, next: BoundEvent | undefined): boolean {
     const history = entered as History;
     const { start, context, place } = history;
@@ -154,13 +165,17 @@ export class EntryStates {
     return true;
   }
 
-  /** An instance that starts has the resources of no earlier one. */
+  /** The state for a new instance, whose resources keep nothing of an earlier instance with its id. */
   private asNew(event: BoundEvent, present: SlotValues, initial: SlotValues): Value[] {
     const state = present.slice();
     for (const { slot } of this.renewed(event)) this.reset(slot, event, initial, state);
     return state;
   }
 
+  /**
+   * The states after the previous stay has ended: its own resources crash as their macros say, or are reset if
+   * volatile.
+   */
   private afterStay(event: BoundEvent, present: SlotValues, initial: SlotValues): readonly Value[][] {
     const { layout, program, population } = this.spec;
     const { parts } = this.bound;
@@ -207,6 +222,7 @@ export class EntryStates {
     );
   }
 
+  /** True if only one process touches the part. */
   private isOwn(part: number): boolean {
     return this.facts.users[part]?.size === 1;
   }

@@ -1,3 +1,10 @@
+/**
+ * Tells the restart operators of mailboxes what the logs say about each message.
+ *
+ * A crash may lose messages in transit. Left alone, `M_Restart` would list every combination of losses, and their
+ * number is exponential in the number of senders and receivers. But the logs show the future. A message that is sent
+ * once and received was not lost, and one that is never read again may as well be.
+ */
 import type { Value } from '../../../runtime/tla/index.ts';
 import { makeSet } from '../../../runtime/tla/index.ts';
 import { printed } from '../../../runtime/tla/printed.ts';
@@ -6,9 +13,11 @@ import { Digest } from '../logs/log.ts';
 import type { BoundLogs } from '../binding/bind-logs.ts';
 import type { BoundEvent, SharedAccess } from '../binding/bound-event.ts';
 
-/** The events that use equal messages of one mailbox. */
+/** The events that use equal messages of one mailbox. The logs cannot tell such messages apart. */
 interface EqualMessages {
+  /** The number of committed sends. */
   writes: number;
+  /** A committed step has read one. */
   isTaken: boolean;
   /** For each process, the position of its last read. */
   readonly lastReads: Map<number, number>;
@@ -17,10 +26,6 @@ interface EqualMessages {
 /** The messages of each part, as `ToString` writes them. */
 type Messages = ReadonlyMap<number, ReadonlyMap<string, EqualMessages>>;
 
-/**
- * Tells the restart operators of mailboxes what the logs say about each message. Otherwise they would list every
- * combination of losses, whose number is exponential in the number of senders and receivers.
- */
 export class MessageUses {
   private readonly bound: BoundLogs;
   private readonly uses = new Map<number, Map<string, ElementUse>>();
@@ -60,11 +65,12 @@ export class MessageUses {
     };
   }
 
-  /** The accesses that the logs have to an element. They show which node it is in. */
+  /** The processes that read or write an element in the logs. They show which node the element belongs to. */
   usesOf(slot: number, indices: readonly Value[]): readonly ElementUse[] {
     return [...(this.uses.get(this.bound.parts.find(slot, indices) ?? -1)?.values() ?? [])];
   }
 
+  /** The messages of each mailbox of a variable. A mailbox with an opaque access is left out. */
   private messagesIn(slot: number): Messages {
     const { timeline, parts } = this.bound;
     const byPart = new Map<number, Map<string, EqualMessages>>();

@@ -1,12 +1,21 @@
+/**
+ * Sorts the processes of a restarted node by what becomes of them.
+ *
+ * A host need not run the same archetypes after a restart as before it. The headers of each process's earlier and later
+ * logs show whether it resumes from its disk, starts from the beginning, or does not run again.
+ */
 import type { History } from '../logs/history.ts';
 import type { BoundLogs } from '../binding/bind-logs.ts';
 import type { BoundEvent } from '../binding/bound-event.ts';
 
 /** A durable archetype that keeps its label and its variables in a restart. */
 export interface Resumption {
-  /** Its next event, which shows the steps that were lost. */
+  /** The archetype's next event, whose label and variables show which steps were lost. */
   readonly next: BoundEvent | undefined;
-  /** Set if it next finds no stored state. That is right only if the restart undoes these steps. */
+  /**
+   * Set if the archetype finds no stored state the next time that it runs. That is right only if the restart undoes
+   * these steps.
+   */
   readonly mustUndo: readonly BoundEvent[] | undefined;
 }
 
@@ -60,6 +69,7 @@ export function restartedProcesses(
           0,
         ),
       );
+      // The later lives that can show which state this restart leaves.
       const shown = own.slice(past.length, mayRollBack ? past.length + Number(startsNow) : undefined);
       const end = shown.findIndex(
         ({ start }) => start?.isDurable !== true || (start.entry?.kind ?? 'continued') !== 'continued',

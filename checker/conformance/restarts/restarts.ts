@@ -1,3 +1,19 @@
+/**
+ * Computes the states that the spec may be in after a node restarts.
+ *
+ * A restart is not in the spec's code, and no log says what the crash has lost. A node commits steps in memory and
+ * syncs them later, so its disk may lack the last few. For a durable counter:
+ *
+ *   count := 1    another node has received a message that depends on it
+ *   count := 2    nobody has seen it
+ *   count := 3    nobody has seen it
+ *   crash         the counter may resume with 3, 2 or 1, but not with 0
+ *
+ * Before the search, each restart gets a `Plan`: the parts that survive, the parts that are reset, and the steps that
+ * may be lost (unseen-writes.ts). During the search, `statesAfter` gives a state for each number of lost steps, and
+ * keeps those that fit the next events of the resumed archetypes. The operators `M_Restart` of mapping macros then
+ * apply, by the checker's own code.
+ */
 import type { Value } from '../../../runtime/tla/index.ts';
 import { TlaEvaluationError } from '../../../runtime/tla/index.ts';
 import type { RestartRules } from '../../config/assumptions.ts';
@@ -23,22 +39,22 @@ import type { RestartModel, RestartState } from '../replay/restart-model.ts';
 interface Plan extends RestartedProcesses {
   /** The parts that only the restarted processes use, and that survive. */
   readonly durable: ReadonlySet<number>;
-  /** Their other parts. */
+  /** The parts that only the restarted processes use, and that return to their initial values. */
   readonly volatile: readonly number[];
   /** The variables whose mapping macros define what a crash does. */
   readonly crashes: readonly ModelledCrash[];
   /** The durable steps that the crash may have lost, newest first. */
   readonly losable: readonly BoundEvent[];
-  /** The first of them, which nobody has seen. Only the assumption `rollback` allows others. */
+  /** Those of `losable` that nobody has seen. That is all of them, unless the assumption `rollback` allows more. */
   readonly unseen: readonly BoundEvent[];
 }
 
-/** Computes the state after a restart. A disk may lose its latest writes, but none that anyone has seen. */
 export class Restarts implements RestartModel {
   readonly entries: EntryStates;
   private readonly spec: LoggedSpec;
   private readonly bound: BoundLogs;
   private readonly replayer: EventReplayer;
+  /** The user's `restarts.recovery`: a record with the values that a node computes from its disk when it starts. */
   private readonly recovery: ((state: SlotValues) => Value) | undefined;
   /** The slots that the assumptions call durable. */
   private readonly assumedDurable: readonly number[];
@@ -58,6 +74,7 @@ export class Restarts implements RestartModel {
     this.messageUses = new MessageUses(bound);
     this.assumedDurable = rules?.durable?.flatMap((name) => this.slotsOf(name)) ?? [];
     this.recovery = rules?.recovery === undefined ? undefined : this.compiled(rules.recovery);
+    // By part, the processes that touch it.
     const users: Set<number>[] = [];
     for (const { process, touched } of timeline)
       for (const { part } of touched) (users[part] ??= new Set()).add(process);
@@ -70,6 +87,8 @@ export class Restarts implements RestartModel {
       if (restart.restarted === undefined || restart.entered !== undefined) continue;
       const node = new Set(restart.restarted);
       const plan = this.planOf(restart, users, rules);
+      // The node's earlier events that changed something on its disk: a durable part, or a durable archetype's own
+      // state.
       const writes = timeline
         .slice(0, index)
         // The restart of another node also touches the mailboxes that only this node uses.
@@ -94,6 +113,10 @@ export class Restarts implements RestartModel {
     }
   }
 
+  /**
+   * A durable archetype that finds no stored state must have lost all its steps. Notes the restart that has to lose
+   * them, and marks the history as `stillStored` if that restart cannot.
+   */
   private noteFreshStarts(
     restart: BoundEvent,
     { deferred, resumed }: RestartedProcesses,
@@ -168,6 +191,7 @@ export class Restarts implements RestartModel {
       restart,
     ) as Plan;
     const { parts } = this.bound;
+    // `disks[n]` is the state with the last n losable steps undone.
     const disks = [present.slice()];
     for (const event of losable) {
       const state = (disks.at(-1) as Value[]).slice();
@@ -179,11 +203,13 @@ export class Restarts implements RestartModel {
           for (const slot of this.replayer.slotsOf(process)) state[slot] = before[slot] as Value;
       disks.push(state);
     }
+    // A durable archetype that has lost all its steps starts afresh.
     const outcomes = disks.map((state, lost) => {
       const undone = new Set(losable.slice(0, lost));
       const fresh = [...resumed].filter(([, { mustUndo }]) => mustUndo?.every((step) => undone.has(step)));
       return { state, lost, starting: [...starting, ...fresh.map(([process]) => process)] };
     });
+    // Each resumed archetype must be at the label, and have the variables, that its next event shows.
     const fitting = outcomes.filter(({ state, starting }) =>
       [...resumed].every(([process, { next, mustUndo }]) => {
         if (starting.includes(process)) return true;
@@ -197,7 +223,8 @@ export class Restarts implements RestartModel {
         );
       }),
     );
-    // If none fits, the next event shows the difference.
+    // If no state fits, keep the one that loses nothing. The next event then fails, and the report names the
+    // difference.
     return (fitting.length > 0 ? fitting : outcomes.slice(0, 1)).flatMap((outcome) => {
       const { state } = outcome;
       for (const part of volatile) parts.copy(part, initial, state);
@@ -233,6 +260,7 @@ export class Restarts implements RestartModel {
     }
   }
 
+  /** Compiles `restarts.recovery`. Throws LogProblem. */
   private compiled(text: string): (state: SlotValues) => Value {
     try {
       return this.spec.expression(text);
@@ -241,7 +269,7 @@ export class Restarts implements RestartModel {
     }
   }
 
-  /** The slots of a durable variable, or none for an archetype. */
+  /** The slots of a name in `restarts.durable`, or none if it names an archetype. Throws LogProblem. */
   private slotsOf(name: string): readonly number[] {
     const { variables, declarations } = this.spec.layout;
     const archetypes = declarations.map(({ body }) => body.name);

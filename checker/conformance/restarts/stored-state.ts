@@ -1,4 +1,10 @@
-/** Gives the spec the data that a program had stored. */
+/**
+ * Gives the spec the data that a program had stored before its logs begin.
+ *
+ * A program stores a label, variables by name, and the plain values of its resources. The spec has slots, and a mapping
+ * macro may keep a value in any form. The translation works for the forms that it knows. For any other, it returns
+ * false or undefined, and the report says that the data could not be used.
+ */
 import type { StoredState } from '../../../runtime/kernel/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import {

@@ -1,12 +1,24 @@
+/**
+ * Decides which durable steps a crash may have lost.
+ *
+ * The runtime holds a step's messages and outputs back until the step is on disk. A validation that let a crash lose
+ * any step would accept a program that breaks this promise. So a step may be lost only if it has not been *seen*, which
+ * means one of these:
+ *
+ * - An event of another node or life depends on it.
+ * - An output that depends on it has left the process.
+ * - Its context has since ended normally.
+ *
+ * The disk takes writes in order, so a stored step that was seen also protects all earlier ones.
+ */
 import type { History } from '../logs/history.ts';
 import type { TimelineEvent } from '../logs/timeline.ts';
 import type { BoundLogs } from '../binding/bind-logs.ts';
 import type { BoundEvent } from '../binding/bound-event.ts';
 
 /**
- * The last of `writes` that nobody has seen, so that the crash before `restart` may have lost them. An event has been
- * seen if another node or life depends on it, if an output that depends on it has left, or if its context then ended in
- * good order. `stored` has the slots on disk, which are no outputs.
+ * The last of `writes` that nobody has seen, oldest first. `stored` has the slots on disk, whose writes are not
+ * outputs.
  */
 export function unseenWrites(
   writes: readonly BoundEvent[],
@@ -14,6 +26,7 @@ export function unseenWrites(
   { timeline, events, lives, parts }: BoundLogs,
   stored: ReadonlySet<number>,
 ): readonly BoundEvent[] {
+  // A rerun ends only one life. Any other restart ends all lives of the scheduler.
   const key = restart.isRerun ? 'life' : 'boot';
   const crashed = writes.at(-1)?.logged.context[key];
   const hasCrashed = ({ logged }: TimelineEvent): boolean => logged.context[key] === crashed;
@@ -21,6 +34,7 @@ export function unseenWrites(
     lives.get(process)?.find(({ context }) => context === logged.context);
   /** By process, the number of its events that have been seen. */
   const seen = events.map(() => 0);
+  /** Marks an event as seen, with all that it depends on. */
   const see = ({ vectorClock, process: own, position }: TimelineEvent): void => {
     vectorClock.forEach((count, process) => {
       seen[process] = Math.max(seen[process] as number, process === own ? position + 1 : count);
@@ -47,6 +61,7 @@ export function unseenWrites(
   const isStored = (event: BoundEvent): boolean =>
     historyOf(event)?.start?.isDurable === true ||
     event.touched.some(({ part, isWritten }) => isWritten && stored.has(parts.slotOf(part)));
+  // The last write that must be on disk: one from before the crashed life, a stored one that was seen, or a restart.
   const lastSafe = writes.findLastIndex(
     (event) =>
       !hasCrashed(event) ||

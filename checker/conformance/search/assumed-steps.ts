@@ -1,12 +1,16 @@
+/**
+ * A killed program may have taken one more step than it logged. It may, for example, have taken a message from a full
+ * queue, which let a sender continue. Without that step, the sender's next write looks impossible.
+ *
+ * So the search may add one *assumed step* after each log that ends without a stop line. The step has no script, and
+ * may do whatever the spec allows. If the logs have clocks, it may only read: any process that saw one of its writes
+ * would have it in its clock.
+ */
 import type { BoundLogs } from '../binding/bind-logs.ts';
 import type { BoundEvent } from '../binding/bound-event.ts';
 import type { EventReplayer } from '../replay/event-replayer.ts';
 
-/**
- * Adds an optional step after the end of each log, because a killed program may have taken one more step than it
- * logged. If the logs have clocks, that step may only read: any process that saw one of its writes would have it in its
- * clock.
- */
+/** One optional step for each process that may have been killed. */
 export function assumedSteps(
   { events, timeline, parts, lives }: BoundLogs,
   replayer: EventReplayer,
@@ -16,6 +20,7 @@ export function assumedSteps(
     const last = own.at(-1);
     if (last === undefined || last.next === 'Done' || lives.get(process)?.at(-1)?.stop !== undefined)
       return [];
+    // The step is unknown, so it may touch every part that its process can name.
     const touched = new Map<number, boolean>();
     for (const variable of replayer.variables[process]?.values() ?? [])
       if (variable.kind === 'shared')

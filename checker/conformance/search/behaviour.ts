@@ -1,3 +1,10 @@
+/**
+ * Turns the moves of a search into the sequence of states on which invariants are judged.
+ *
+ * The search puts independent events into any order, and may run one process far ahead of the others. An invariant
+ * could fail in such a state although the real run never had it. So the moves are sorted by their logged times, as far
+ * as conflicts and causes allow.
+ */
 import type { Value } from '../../../runtime/tla/index.ts';
 import type { SlotValues } from '../../model/internals.ts';
 import { hasUnsent } from '../binding/bound-event.ts';
@@ -5,9 +12,8 @@ import type { Parts } from '../binding/parts.ts';
 import type { Move } from './search.ts';
 
 /**
- * Yields each move that changes the state, restarts or loses an output,
- * with the state after it and the number of events before it. The array is
- * scratch. The search puts independent events into any order, so they are sorted by time to show what happened.
+ * Yields each move that changes the state, restarts or loses an output, with the state after it and the number of
+ * events before it. All states are one array, so copy any that you keep.
  */
 export function* statesOf(
   initial: SlotValues,
@@ -21,7 +27,8 @@ export function* statesOf(
     const { event, change } = move;
     change.slots.forEach((slot, index) => {
       after[slot] = change.values[index] as Value;
-      // The other elements of a variable are as the search's order left them.
+      // A change has the whole variable, with the other elements as the search's order left them. Copy only the parts
+      // that this event touches.
       const own = slot < sharedSize ? event.touched.filter(({ part }) => parts.slotOf(part) === slot) : [];
       if (own.length === 0) state[slot] = after[slot];
       for (const { part } of own) parts.copy(part, after, state);
@@ -31,7 +38,7 @@ export function* statesOf(
   }
 }
 
-/** Keeps the order of events that conflict, and that of causes and effects. */
+/** Sorts by time, after delaying each move until its causes and the earlier moves that it conflicts with. */
 function inTimeOrder(moves: readonly Move[]): readonly Move[] {
   const byProcess: number[][] = [];
   const lastWrite: number[] = [];

@@ -1,3 +1,12 @@
+/**
+ * Remembers dead ends, so that the search does not walk into the same one by another path.
+ *
+ * A set of visited states would seldom help, since unrelated processes make each state different. So a dead end is
+ * stored by its cause alone: the contents of the blamed parts, and the remaining events that touch them. If both recur,
+ * the search would fail again. Constraint solvers call this a *nogood*.
+ *
+ * Values are compared by two hashes, and not in full.
+ */
 import type { Value } from '../../../runtime/tla/index.ts';
 import { hashOf, secondHashOf } from '../../../runtime/tla/index.ts';
 import type { BoundEvent } from '../binding/bound-event.ts';
@@ -8,6 +17,7 @@ import type { EventReplayer } from '../replay/event-replayer.ts';
 /** Dead ends that blame the same parts. */
 interface Group {
   readonly parts: ReadonlySet<number>;
+  /** The keys of the dead ends; see `keyOf`. */
   readonly known: Set<string>;
   /** The largest number of events that had been explained at one of them. */
   latest: number;
@@ -16,10 +26,6 @@ interface Group {
 /** A dead end is unlikely to recur this many events later, so it is no longer looked up. */
 const maxAge = 200;
 
-/**
- * Caches dead ends by their cause: the contents of the blamed parts, and the remaining events that touch them. If both
- * recur, the search would fail again.
- */
 export class DeadEnds {
   private readonly order: EventOrder;
   private readonly parts: Parts;
@@ -35,7 +41,7 @@ export class DeadEnds {
     this.undetermined = undetermined;
   }
 
-  /** `count` is the number of explained events. */
+  /** Records the current state as a dead end that blames `parts`. `count` is the number of explained events. */
   add(parts: ReadonlySet<number>, count: number): void {
     const sorted = [...parts].sort((a, b) => a - b);
     const name = sorted.join(' ');

@@ -1,3 +1,15 @@
+/**
+ * Decides whether a run conforms, by searching again with more and more concessions.
+ *
+ * Each concession widens the search and must be named in the report, so it is made only after the search without it has
+ * failed:
+ *
+ * 1. The logs exactly as they are.
+ * 2. With the user's known differences, if some access has one.
+ * 3. With one more step of each killed process, if such a step could change a blamed part (assumed-steps.ts).
+ *
+ * All three first count unsent outputs as lost. If they fail, they run again with those outputs delivered.
+ */
 import type { SlotValues } from '../../model/internals.ts';
 import { assumedSteps } from './assumed-steps.ts';
 import type { BoundLogs } from '../binding/bind-logs.ts';
@@ -9,10 +21,11 @@ import type { EventReplayer } from '../replay/event-replayer.ts';
 
 export interface Decision {
   readonly result: 'conforms' | 'differs' | 'undecided';
-  /** The behaviour, or the longest prefix. */
+  /** The behaviour if the run conforms, and otherwise the longest prefix. */
   readonly moves: readonly Move[];
   /** The initial state of the behaviour, if there is one. */
   readonly start?: SlotValues;
+  /** The furthest points at which the search got stuck. Empty if the run conforms. */
   readonly prefixes: readonly SearchPrefix[];
   /** The parts of the state that ruled out every behaviour. */
   readonly blamed: ReadonlySet<number>;
@@ -20,7 +33,10 @@ export interface Decision {
   readonly gaveUpAssuming?: boolean;
 }
 
-/** Counts unsent outputs as lost. If later events need one, a crash has only cut off the line which says that it left. */
+/**
+ * A crash may cut off the line which says that an output has left. So if the run fails with its unsent outputs lost, it
+ * gets a second chance with them delivered. `limit` is the budget of attempts for each search.
+ */
 export function decide(
   replayer: EventReplayer,
   bound: BoundLogs,
@@ -70,6 +86,7 @@ function searchInStages(
     : { ...decision, gaveUpAssuming: further.result === 'undecided' };
 }
 
+/** Searches from each initial state in turn, with one budget for all. */
 function search(
   replayer: EventReplayer,
   { events, parts }: BoundLogs,

@@ -1,3 +1,17 @@
+/**
+ * Tracks which events may come next, and which of them have to be tried in several orders.
+ *
+ * Two events of different processes *conflict* if they touch the same part of the state, one of them changes it, and
+ * the clocks do not order them. All other events commute, so one order of them is as good as any.
+ *
+ *   A writes net[1], B writes net[2]                   no conflict: different parts
+ *   A reads x, B reads x                               no conflict: neither changes it
+ *   A writes net[1], B's clock has that event          no conflict: A is first
+ *   A writes net[1], B writes net[1], no clock entry   a conflict
+ *
+ * The logs say in advance which parts each event touches, so conflicts are looked up in an index, and nothing has to
+ * run.
+ */
 import { firstWhere } from '../../../compiler/internals.ts';
 import type { BoundEvent } from '../binding/bound-event.ts';
 
@@ -7,17 +21,15 @@ interface Touches {
   readonly writes: number[];
 }
 
-/**
- * Tracks which events may come next. Two events of different processes conflict if they touch the same part, one of
- * them changes it, and the clocks do not order them. Such events are called rivals. All other events commute.
- */
 export class EventOrder {
-  /** The number of explained events of each process. */
+  /** The number of explained events of each process. The caller updates it as it takes and undoes events. */
   readonly explained: Int32Array;
   private readonly events: readonly (readonly BoundEvent[])[];
   /** Indexed by part, then by process. */
   private readonly touches: Map<number, Touches>[] = [];
-  /** For each process, the last rival found, and the position of the event that it conflicts with. */
+  /**
+   * For each process, the last conflicting event that was found, and the position of its own event in that conflict.
+   */
   private readonly lastConflicts: (
     { readonly position: number; readonly conflict: BoundEvent } | undefined
   )[] = [];
@@ -36,19 +48,22 @@ export class EventOrder {
         }
   }
 
-  /** The next event of a process. */
+  /** The first event of a process that is not explained yet. */
   nextEventOf(process: number): BoundEvent | undefined {
     return this.events[process]?.[this.explained[process] as number];
   }
 
-  /** A process that must go first; undefined if the clocks allow the event next. */
+  /** A process with an unexplained cause of the event. Undefined if the clocks allow the event next. */
   awaitedProcess({ causes }: BoundEvent): number | undefined {
     for (const { process, position } of causes)
       if (position >= (this.explained[process] as number)) return process;
     return undefined;
   }
 
-  /** True if no conflicting event can come first. A rival stays one until it is explained, so the last one is cached. */
+  /**
+   * True if no conflicting event can come first. A conflict lasts until the other event is explained, so the last one
+   * is cached.
+   */
   isConflictFree(event: BoundEvent): boolean {
     const { process, position } = event;
     const known = this.lastConflicts[process];
@@ -67,7 +82,9 @@ export class EventOrder {
     return this.firstConflicts(event, parts, false).map(({ process }) => process);
   }
 
-  /** The first conflicting event of each rival. */
+  /**
+   * The first conflicting event of each other process. With `isOneEnough`, it stops at the first process that has one.
+   */
   private firstConflicts(
     event: BoundEvent,
     parts: ReadonlySet<number> | undefined,
@@ -79,6 +96,7 @@ export class EventOrder {
       for (const [process, { all, writes }] of this.touches[part] as Map<number, Touches>) {
         if (process === event.process || found.some((conflict) => conflict.process === process)) continue;
         const next = this.nextOf(process, isWritten ? all : writes);
+        // If the clocks put that event after this one, they do the same for the rest of its process.
         if (next === undefined || (next.vectorClock[event.process] as number) > event.position) continue;
         found.push(next);
         if (isOneEnough) return found;
@@ -109,8 +127,8 @@ export class EventOrder {
   }
 
   /**
-   * The number of accesses to the written parts before another process learns of the event. For a queue, this estimates the position of a
-   * message.
+   * The number of accesses that another process makes to the written parts before its clock includes the event. For a
+   * queue, this estimates the position of the message. Infinity if no process learns of the event there.
    */
   accessesUntilSeen(event: BoundEvent): number {
     let soonest = Infinity;

@@ -1,3 +1,4 @@
+/** Joins the stages for one set of logs: bind the names, plan the restarts, compute the initial states, and search. */
 import type { SlotValues } from '../../model/internals.ts';
 import type { LoggedSpec } from '../logged-spec.ts';
 import type { Log } from '../logs/log.ts';
@@ -19,6 +20,7 @@ export interface Explanation extends Decision {
   readonly replayer: EventReplayer;
   readonly bound: BoundLogs;
   readonly restarts: Restarts;
+  /** The spec's initial states, with the data that the logs begin with. Never empty. */
   readonly initial: readonly SlotValues[];
   /** The parameters whose maps have been given elements that the model lacks. */
   readonly widened: ReadonlySet<string>;
@@ -60,6 +62,7 @@ export function explanationOf(
   };
 }
 
+/** True for an event that is a logged attempt at a label, and not a restart, an entry or an assumed step. */
 export function isAttempt({ isAssumed, restarted }: BoundEvent): boolean {
   return !isAssumed && restarted === undefined;
 }

@@ -1,9 +1,14 @@
+/**
+ * A failed search has backtracked to its start, so its final state says nothing about the wrong event. This keeps the
+ * few points at which it got furthest, and the report explains the events that are stuck there. Both kinds of log use
+ * it.
+ */
 import type { Value } from '../../../runtime/tla/index.ts';
 import { sameValue } from '../../../runtime/tla/index.ts';
 
 /** A point that a search reached and could not leave. */
 export interface StuckPrefix {
-  /** The number of explained events of each process. */
+  /** The number of explained events of each process, or of each stream of step logs. */
   readonly explained: Int32Array;
   readonly count: number;
   readonly state: readonly Value[];
@@ -16,7 +21,7 @@ export class FurthestPrefixes<T extends StuckPrefix = StuckPrefix> {
   /** Longest first. */
   furthest: readonly T[] = [];
 
-  /** `make` must copy whatever the search will change. */
+  /** Offers a point. `make` is called only if the point is kept, and must copy whatever the search will change. */
   add({ explained, count, state }: StuckPrefix, make: () => T): void {
     if (count <= (this.furthest[mostPrefixes - 1]?.count ?? -1)) return;
     const isKnown = (other: StuckPrefix): boolean =>
@@ -28,6 +33,7 @@ export class FurthestPrefixes<T extends StuckPrefix = StuckPrefix> {
   }
 }
 
+/** True if `a` explains every event that `b` explains. */
 function covers(a: Int32Array, b: Int32Array): boolean {
   return a.every((count, process) => count >= (b[process] as number));
 }

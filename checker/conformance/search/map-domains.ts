@@ -1,3 +1,11 @@
+/**
+ * A model has a few fixed indices in each map, but a real run uses its own. The spec may have tasks for the orders 1
+ * and 2, while the program starts one for order 7. That access would fail, since the element does not exist.
+ *
+ * So the maps of an initial state are widened to the indices that the run uses. A new element starts like those of the
+ * model, if they all start alike. This applies to the maps of instances, and to tasks and timers. Any other unknown
+ * index is still a mismatch.
+ */
 import type { Value } from '../../../runtime/tla/index.ts';
 import {
   TlaEvaluationError,
@@ -21,8 +29,7 @@ const onDemand = new Map<string | undefined, Value>([
 ]);
 
 /**
- * Value parameters, requests and results come from the logs, and so do the indices that follow from them. This gives the
- * maps of an initial state the elements that the run uses, if all elements of the model start alike.
+ * An initial state whose maps also have the elements that the run uses.
  * @param widened Receives the names of the parameters that needed one.
  */
 export function withLoggedIndices(
@@ -87,6 +94,7 @@ function patternIn(map: Value, index: Value, hasTasks: boolean): Value | undefin
   return first;
 }
 
+/** TLA+ cannot compare values of different kinds, such as a logged string and the model's integer. */
 function unlessIncomparable(compute: () => Value | undefined): Value | undefined {
   try {
     return compute();

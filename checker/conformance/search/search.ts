@@ -1,3 +1,23 @@
+/**
+ * Searches for an order of the logged events that is a behaviour of the spec.
+ *
+ * Logs order the events of one process, and their clocks order some events of different processes. All other orders are
+ * open, and there are exponentially many. The search is depth-first, with three ways to avoid most of them:
+ *
+ * - *Partial-order reduction.* Only events that conflict on a part of the state are tried in several orders
+ *   (event-order.ts). The candidates at each point are a persistent set.
+ * - *Conflict-directed backjumping.* An event that fails blames some parts. The search jumps back to the last choice
+ *   that affects those parts, and skips the alternatives in between.
+ * - *Nogood learning.* A dead end is remembered by the contents of the blamed parts alone (dead-ends.ts).
+ *
+ * For example, A and B each append to one queue, and C later receives B's message first:
+ *
+ *   A sends, B sends, ...500 events on other parts..., C receives   fails, and blames the queue
+ *   B sends, A sends, ...                                           is tried next; the 500 are not reordered
+ *
+ * The problem stays exponential in the worst case, so the search has a budget of attempts. Its result is `undecided`
+ * when that runs out.
+ */
 import type { Value } from '../../../runtime/tla/index.ts';
 import { sameValue } from '../../../runtime/tla/index.ts';
 import type { BoundEvent, Change } from '../binding/bound-event.ts';
@@ -14,6 +34,7 @@ export interface Move {
   readonly previous: Move | undefined;
 }
 
+/** A point at which the search got stuck, with the moves that led there. */
 export interface SearchPrefix extends StuckPrefix {
   readonly last: Move | undefined;
 }
@@ -25,36 +46,38 @@ export type SearchResult =
 
 /** A point on the current path, with its alternatives. */
 interface ChoicePoint {
-  /** If any order explains the rest of the logs, then one that starts with a candidate does. */
+  /** The events to try here. If any order explains the rest of the logs, then one that starts with a candidate does. */
   readonly candidates: BoundEvent[];
+  /** The index of the current candidate, or -1 before the first. */
   index: number;
   /** The outcomes of the current candidate. */
   outcomes: readonly Change[];
+  /** The index of the current outcome. */
   outcome: number;
+  /** The inverse of the current outcome. It is set exactly while that outcome is applied to the state. */
   undo: Change | undefined;
   /** The parts that ruled out the alternatives tried so far. */
   readonly blamed: Set<number>;
 }
 
-/**
- * Searches depth-first for an order of all events that is a behaviour of the spec. Only conflicting events are tried in several orders. A dead end
- * blames parts of the state, and the search jumps back to the last choice that affects them.
- */
+/** One search from one initial state. It changes the replayer's state as it goes. */
 export class Search {
   private readonly replayer: EventReplayer;
   private readonly order: EventOrder;
   private readonly deadEnds: DeadEnds;
+  /** The number of events to explain. Assumed steps are optional, so neither this nor `count` includes them. */
   private readonly total: number;
+  /** The number of events that the current path explains. */
   private count = 0;
   private budget = { attempts: 0 };
   private last: Move | undefined = undefined;
-  /** All processes, the most recently stuck first. */
+  /** All processes, the most recently stuck first. Trying those first finds a repeated failure early. */
   private readonly recentlyStuck: number[];
   private readonly prefixes: FurthestPrefixes<SearchPrefix>;
-  /** The parts that decided the last dead end. */
+  /** The parts that the last dead end blamed. */
   private lastBlamed: ReadonlySet<number> | undefined;
   private readonly parts: Parts;
-  /** Processes whose local variables the logs do not determine. */
+  /** The processes whose local variables depend on a choice that the logs do not show. `deadEnds` shares this set. */
   private readonly undetermined = new Set<number>();
 
   constructor(
@@ -72,12 +95,13 @@ export class Search {
     this.recentlyStuck = events.map((_, process) => process);
   }
 
-  /** Starts in the runner's state. Each event tried takes one attempt from the budget. */
+  /** Starts in the replayer's state. Each event tried takes one attempt from the budget. */
   run(budget: { attempts: number }): SearchResult {
     this.budget = budget;
     const path: ChoicePoint[] = [];
     while (this.count < this.total) {
       path.push(this.newChoicePoint());
+      // Take one more event, backtracking as often as necessary.
       for (;;) {
         const point = path.at(-1) as ChoicePoint;
         if (budget.attempts <= 0) {
@@ -94,11 +118,15 @@ export class Search {
     return { kind: 'explained', last: this.last };
   }
 
-  /** Takes the next alternative of a node. Returns the blamed parts if none is left. */
+  /**
+   * Takes the next alternative of a choice point: another outcome of its current event, or else another event. Returns
+   * undefined on success, and the blamed parts if no alternative is left.
+   */
   private advance(point: ChoicePoint): ReadonlySet<number> | undefined {
     for (;;) {
       const event = point.candidates[point.index];
       const change = point.outcomes[point.outcome];
+      // Apply the current outcome, unless it leads to a known dead end.
       if (event !== undefined && change !== undefined) {
         this.take(point, event, change);
         const known = this.deadEnds.find(event, this.count);
@@ -109,6 +137,7 @@ export class Search {
         point.outcome += 1;
         continue;
       }
+      // All outcomes of this event have failed. Another event helps only if it can change the blamed parts first.
       if (event !== undefined && point.outcomes.length > 0 && this.isInevitable(event, point.blamed))
         return point.blamed;
       point.index += 1;
@@ -128,6 +157,7 @@ export class Search {
       }
       if (point.outcomes.length > 1) this.noteUndetermined(next, point.outcomes);
       if (point.outcomes.length > 0) continue;
+      // The spec rules this event out in the current state.
       const blamed = next.isAssumed ? new Set(next.touched.map(({ part }) => part)) : this.replayer.blamed;
       this.markStuck(next.process);
       if (this.isInevitable(next, blamed)) {
@@ -145,11 +175,11 @@ export class Search {
     return outcomes.filter(({ slots }) => slots.some((slot) => this.parts.isPart(slot)));
   }
 
-  /** Backtracks to the last node with an alternative that may help. Returns false if there is none. */
+  /** Backtracks to the last choice point with an alternative that may help. Returns false if there is none. */
   private backtrack(path: ChoicePoint[], blamed: ReadonlySet<number>): boolean {
     for (let point = path.at(-1); point !== undefined; point = path.at(-1)) {
       const event = point.candidates[point.index] as BoundEvent;
-      // The blamed parts have not changed since this event.
+      // The blamed parts have not changed since this event, so the dead end began here.
       if (leadsTo(event, blamed)) this.deadEnds.add(blamed, this.count);
       this.undo(point, event);
       if (!this.canJumpOver(point, event, blamed)) {
@@ -201,12 +231,14 @@ export class Search {
     if (!event.isAssumed) this.count -= 1;
   }
 
+  /** Moves a process to the front of `recentlyStuck`. */
   private markStuck(process: number): void {
     const index = this.recentlyStuck.indexOf(process);
     this.recentlyStuck.copyWithin(1, 0, index);
     this.recentlyStuck[0] = process;
   }
 
+  /** Offers the current point to `prefixes`, from which a rejection is explained. */
   private noteStuck(): void {
     const { count, last } = this;
     const { explained } = this.order;
@@ -232,6 +264,7 @@ export class Search {
     };
   }
 
+  /** The events to try next: one without a conflict if there is one, and otherwise the smallest persistent set. */
   private candidates(): readonly BoundEvent[] {
     const { order } = this;
     const ready: BoundEvent[] = [];
@@ -264,7 +297,10 @@ export class Search {
     );
   }
 
-  /** A persistent set: the next event of a process, those of its rivals, and so on. */
+  /**
+   * A persistent set: the next event of a process, those of the processes that it conflicts with, and so on. An event
+   * that must wait for a cause is left out, and the process of that cause joins instead.
+   */
   private persistentSet(first: number): readonly BoundEvent[] {
     const { order } = this;
     const processes = [first];

@@ -1,3 +1,15 @@
+/**
+ * Resolves the names in a line of a step log against the model.
+ *
+ *   {"process": 1, "label": "enter", "vars": {"hasLock[1]": true}}
+ *
+ * The process and the label give a `StepKind`: the steps of the model that the line may stand for. Each key of "vars"
+ * gives an `Observation`, which is compared with the state after the step. Lines repeat the same names, so both are
+ * cached.
+ *
+ * A label may also name an action inside a step, such as `OnAdd` in `Receive(m) == OnAdd(m) \/ OnClear(m)`. The model
+ * reports the actions and arguments that each branch passes through, and only the matching branches count.
+ */
 import { levelOf } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { toTlaString } from '../../../runtime/tla/index.ts';
@@ -23,6 +35,7 @@ export interface Observation {
 
 /** The meaning of a process and a label. */
 export interface StepKind {
+  /** Undefined if the line or the spec names no process. */
   readonly process: number | undefined;
   /** The steps of the model that the line may stand for. */
   readonly steps: readonly number[];

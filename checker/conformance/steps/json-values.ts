@@ -1,3 +1,10 @@
+/**
+ * Compares the JSON of a log with values of the spec.
+ *
+ * JSON has fewer kinds than TLA+: `[1, 2]` may be a sequence or a set, and `"ann"` a string or a model value. So JSON
+ * is never converted to a value. The spec's value leads the comparison, and decides how each part is read.
+ * docs/testing/step-logs.md#values has the rules.
+ */
 import { isPlainMap, isPlainSet } from '../../../runtime/tla/host/plain.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import {
@@ -17,8 +24,8 @@ import type { LogPlace } from '../logs/log.ts';
 import { LogProblem } from '../logs/log.ts';
 
 /**
- * Compares JSON with a value of the spec. The spec's value decides whether an array is a sequence or a set. Data from a
- * program in this process may also hold Sets, Maps and values. Throws LogProblem.
+ * True if the JSON stands for the value. Data from a program in this process may also hold Sets, Maps and values.
+ * Throws LogProblem.
  */
 export function matchesJson(value: Value, json: unknown, place: LogPlace): boolean {
   if (json === null) return value === defaultInitValue;
@@ -65,7 +72,7 @@ export function matchesJson(value: Value, json: unknown, place: LogPlace): boole
   return taken.size === value.size;
 }
 
-/** True if each value finds an item of its own. */
+/** True if each value finds an item of its own. Each takes the first free item that matches. */
 function pairUp<T, Item>(
   values: readonly T[],
   items: readonly Item[],
@@ -130,6 +137,7 @@ export function elementAt(whole: Value, indices: readonly Value[]): Value | unde
   }, whole);
 }
 
+/** The text of a value, in which a string and the model value of that name look alike. */
 function unquoted(value: Value): string {
   return toTlaString(value).replace(/"([A-Za-z_]\w*)"/g, '$1');
 }

@@ -1,9 +1,15 @@
+/**
+ * Warns of values that a program logs for the spec, but under keys that validation ignores.
+ *
+ * `{"action": "Add", "count": 1}` conforms whatever the count is, because only values inside "vars" are compared. The
+ * reader has collected all such keys, and this file picks those that name something in the spec.
+ */
 import type { BuiltModel } from '../../model/index.ts';
 import type { Log, OtherKey } from '../logs/log.ts';
 import { splitName } from '../logs/log.ts';
 import type { Warnings } from '../report/warnings.ts';
 
-/** Warns of the values that a program logs for the spec, but under keys that validation ignores. */
+/** Warns once for each name. Throws LogProblem if the validation is strict. */
 export function warnOfMisplacedKeys(logs: readonly Log[], model: BuiltModel, warnings: Warnings): void {
   const seen = new Set<string>();
   for (const use of logs.flatMap(({ otherKeys }) => [...(otherKeys?.values() ?? [])])) {

@@ -1,3 +1,10 @@
+/**
+ * Explains why a line of a step log is stuck.
+ *
+ * A line may stand for many steps, after many sequences of unlogged steps, and all of them have failed. Listing them
+ * all would hide the cause. So each gets a distance from the line, and only the closest are reported. A step with a few
+ * wrong values is closest, then one that is disabled, and last a process that is at another label.
+ */
 import type { Span } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { toTlaString } from '../../../runtime/tla/index.ts';
@@ -28,7 +35,7 @@ const mostAttempts = 50_000;
 /** The distance of a step without successors: further than any wrong values. */
 const disabled = 1000;
 
-/** The place, process and label of a line. */
+/** The place, process and label of a line, as a report shows them. */
 export function lineOf(
   { model }: StepBinder,
   { logged, kind }: BoundStep,
@@ -123,6 +130,10 @@ export class StepDiagnosis {
     });
   }
 
+  /**
+   * Explains a step without a matching branch: its process is at another label, an `await` blocks it, or a guard is
+   * false.
+   */
   private whyDisabled(line: BoundStep, state: SlotValues, step: number, base: Base): Candidate {
     const { model, values } = this.binder;
     const { process, label } = model.steps[step] as ModelStep;
@@ -171,6 +182,7 @@ export class StepDiagnosis {
   }
 }
 
+/** Compares a line with a state. The distance is the number of wrong values that no known difference excuses. */
 function valuesAfter(line: BoundStep, state: SlotValues, base: Base): Candidate {
   const wrong = contradicted(line, state);
   const message = (): string =>

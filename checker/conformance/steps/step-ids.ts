@@ -1,3 +1,13 @@
+/**
+ * Finds the ids of a run in step logs, for run-time-ids.ts.
+ *
+ * A plain TLA+ spec has no processes, so ids show only in how the spec uses their set. For the constant `Reviewers`,
+ * they are:
+ *
+ * - the `process` of a line, if that process is declared with `\in Reviewers`
+ * - the arguments that an action gets from `\E r \in Reviewers`
+ * - the indices of a variable that starts as `[r \in Reviewers |-> ...]`
+ */
 import type { Core, CoreArgument, LoweredSpec } from '../../../compiler/internals.ts';
 import { boundSymbols, coreChildren } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
@@ -10,7 +20,6 @@ import { nameIn } from '../run-time-ids.ts';
 import { keyText, pathOf } from './json-values.ts';
 import { stepsIn } from './streams.ts';
 
-/** Finds ids in step logs: as processes, as arguments of actions, and as indices of variables. */
 export function idsOfSteps(logs: readonly Log[]): IdSource {
   return {
     idsOf(name, declarations, spec) {

@@ -1,3 +1,18 @@
+/**
+ * Searches for a behaviour that explains step logs, which may be longer than fits into memory.
+ *
+ * Three things are open at each point: the stream whose line comes next, the unlogged steps before that line, and the
+ * values that the line omits. The search tries the fewest unlogged steps first.
+ *
+ * It begins depth-first, because the first guess is usually right, and forgets all but the last `windowLines` lines or
+ * more. A wrong guess may show only much later, though:
+ *
+ *   line 1      the spec may choose x = 1 or x = 2, and the line does not say; the search takes 1
+ *   line 5000   says that x = 2
+ *
+ * If the search fails after it has forgotten an alternative, it starts again breadth-first. That pass carries all
+ * possible states from line to line, so it never has to go back.
+ */
 import type { Value } from '../../../runtime/tla/index.ts';
 import { hashOf, secondHashOf } from '../../../runtime/tla/index.ts';
 import { StepFailure } from '../../model/index.ts';
@@ -15,8 +30,9 @@ import type { Survey } from './streams.ts';
 import { StreamWindow } from './stream-window.ts';
 import type { Unlogged } from './unlogged.ts';
 
-/** A state that explains a prefix of each lane. */
+/** A state that explains a prefix of each stream. */
 export interface Point extends StuckPrefix {
+  /** The line that led here. Undefined at the start. */
   readonly event: ExplainedEvent | undefined;
   /** The point before the event, or a summary of all events up to and including this one. */
   past: Point | Tally;
@@ -40,6 +56,7 @@ export interface StuckPoint extends Point {
 /** A state after some unlogged steps. */
 export interface Reached {
   readonly state: SlotValues;
+  /** The labels of those steps, in order. */
   readonly inferred: readonly string[];
   readonly previous: Reached | undefined;
 }
@@ -64,7 +81,7 @@ export interface StepSearchSettings {
 /** The search can go back at least this many lines. Older ones are forgotten. */
 export const windowLines = 1000;
 
-/** Counts the events up to a point, and lets go of the points before it. */
+/** Counts the events up to a point. The point then keeps only that tally, so that the earlier points can be freed. */
 export function tallyUpTo(point: Point): Tally {
   const events: ExplainedEvent[] = [];
   let at = point;
@@ -75,23 +92,23 @@ export function tallyUpTo(point: Point): Tally {
   return tally;
 }
 
-/**
- * Searches for a behaviour that explains step logs. Before each line it tries the fewest unlogged steps first. It goes
- * depth-first, and forgets old lines as it goes. If it then fails and has forgotten an alternative, it starts again
- * and carries all alternatives from line to line.
- */
+/** One search with fixed limits. */
 export class StepSearch {
   readonly settings: StepSearchSettings;
   readonly prefixes = new FurthestPrefixes<StuckPoint>();
   /** The bound on unlogged steps has cut off a path. */
   wasBounded = false;
-  /** The lanes whose lines were all explained on some path. */
+  /** The streams whose lines were all explained on some path. */
   readonly finishedStreams = new Set<number>();
   attempts = 0;
   private readonly problem: StepProblem;
   private windows: readonly StreamWindow<BoundStep>[] = [];
-  /** By the number of explained lines: the fewest unlogged steps with which each state and positions were reached. */
+  /**
+   * By the number of explained lines, and then by state and positions in the streams: the fewest unlogged steps that
+   * led there.
+   */
   private readonly visited = new Map<number, Map<string, number>>();
+  /** The most lines explained so far, and the value of `attempts` when that was reached. */
   private furthest = { count: 0, attempts: 0 };
   private hasForgottenAlternatives = false;
 
@@ -143,6 +160,7 @@ export class StepSearch {
       if (point.count === this.problem.survey.total) return point;
       stack.push({ point, next: this.continuations(point) });
       if (stack.length < 2 * windowLines) continue;
+      // Forget the older half of the path, and note whether it had an alternative left.
       for (const old of stack.splice(0, windowLines))
         this.hasForgottenAlternatives ||= old.next.next().done !== true;
       this.forgetBefore([stack[0]?.point as Point]);
@@ -150,6 +168,7 @@ export class StepSearch {
     return undefined;
   }
 
+  /** The breadth-first pass. */
   private lineByLine(): Point | undefined {
     let points = this.begin();
     for (let count = 0; count < this.problem.survey.total && points.length > 0; count += 1) {
@@ -162,7 +181,7 @@ export class StepSearch {
     return points.find(({ violation }) => violation === undefined) ?? points[0];
   }
 
-  /** The points have explained the same number of lines. */
+  /** Frees all that lies before some points, which must have explained the same number of lines. */
   private forgetBefore(points: readonly Point[]): void {
     points.forEach(tallyUpTo);
     for (const count of this.visited.keys()) if (count < (points[0]?.count ?? 0)) this.visited.delete(count);
@@ -176,7 +195,10 @@ export class StepSearch {
     this.prefixes.add(point, () => ({ ...point, ready: this.ready(point).map(([, line]) => line) }));
   }
 
-  /** The lines that may come next, with their lanes. */
+  /**
+   * The lines that may come next, with their streams. A line with `seq` must wait while another stream has a lower one
+   * ahead.
+   */
   private ready({ explained }: Point): readonly (readonly [stream: number, line: BoundStep])[] {
     const heads: (readonly [number, BoundStep])[] = [];
     let least: Decimal = Infinity;
@@ -245,6 +267,7 @@ export class StepSearch {
     return this.settings.keepsInvariants !== true || this.problem.invariants.hold(state, before);
   }
 
+  /** The points that explain one more line. Those that need a known difference come last. */
   private *continuations(point: Point): Generator<Point> {
     if (point.count > this.furthest.count) this.furthest = { count: point.count, attempts: this.attempts };
     const ready = this.ready(point);
@@ -287,6 +310,7 @@ export class StepSearch {
     }
   }
 
+  /** The first violation in the unlogged steps before a line, or in the line's own step. */
   private violationOnWay(
     { count }: Point,
     reached: Reached,

@@ -1,10 +1,13 @@
+/**
+ * A sliding window on a stream, so that a long log need not fit into memory. Lines are parsed and bound when the search
+ * first asks for them, and dropped when it can no longer go back to them.
+ */
 import type { Decimal } from '../logs/decimals.ts';
 import type { LoggedStep } from '../logs/log.ts';
 import { LogProblem } from '../logs/log.ts';
 import type { Stream } from './streams.ts';
 import { stepsIn } from './streams.ts';
 
-/** The part of a lane that a search may still need. */
 export class StreamWindow<T extends { readonly logged: LoggedStep }> {
   readonly stream: Stream;
   private readonly bind: (step: LoggedStep) => T;
@@ -12,6 +15,7 @@ export class StreamWindow<T extends { readonly logged: LoggedStep }> {
   private readonly lines: T[] = [];
   /** `sequenceFrom` for the first lines. */
   private readonly sequences: Decimal[] = [];
+  /** The position in the stream of `lines[0]` and `sequences[0]`. No earlier position may be asked for. */
   private start = 0;
 
   constructor(stream: Stream, bind: (step: LoggedStep) => T) {
@@ -20,7 +24,7 @@ export class StreamWindow<T extends { readonly logged: LoggedStep }> {
     this.steps = stepsIn(stream.logs);
   }
 
-  /** Undefined at the end. Throws LogProblem. */
+  /** The line at a position, or undefined at the end of the stream. Throws LogProblem. */
   at(position: number): T | undefined {
     if (position >= this.stream.length) return undefined;
     while (position >= this.start + this.lines.length) {

@@ -1,10 +1,20 @@
+/**
+ * The first pass over step logs.
+ *
+ * The search holds only the latest lines, but some facts are needed before it starts. The model must be built to report
+ * the actions that the logs name, and a step may be inferred if its label is in no log. So all lines are read once for
+ * a `Survey`, and again for the search.
+ */
 import type { Decimal } from '../logs/decimals.ts';
 import { compareDecimals } from '../logs/decimals.ts';
 import type { Log, LoggedStep } from '../logs/log.ts';
 import { LogProblem, stepsOf } from '../logs/log.ts';
 import { rotatedTogether } from '../logs/rotation.ts';
 
-/** Steps that are in order: those of one file, or of the files that a logger rotated. */
+/**
+ * Steps whose order is known: those of one file, or of the files that a logger rotated. Streams interleave freely,
+ * unless `seq` orders them.
+ */
 export interface Stream {
   readonly logs: readonly Log[];
   readonly length: number;
@@ -25,6 +35,7 @@ export interface Survey {
 /** A plain spec ignores `process`, so a program may put any number of names there. */
 const mostKinds = 100_000;
 
+/** A text that is equal for the steps with the same process and label. */
 export function kindKeyOf({ process, label }: LoggedStep): string {
   return process === undefined ? ` ${label}` : JSON.stringify([process, label]);
 }

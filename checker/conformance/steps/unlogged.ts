@@ -1,3 +1,10 @@
+/**
+ * Decides which steps of the spec may happen without a line in the log.
+ *
+ * If any step could, the search might invent the very step that a faulty program has skipped. So only two kinds may:
+ * those that the user allows with `unlogged`, and those whose label or process appears in no log. The second kind is a
+ * guess, which gives a warning, and which a strict validation does not make.
+ */
 import { suggestion } from '../../config/assumptions.ts';
 import type { ModelStep } from '../../model/index.ts';
 import type { Branch } from '../../model/internals.ts';
@@ -6,14 +13,14 @@ import type { ValidationOptions } from '../options.ts';
 import type { StepBinder } from './bind-steps.ts';
 import type { Survey } from './streams.ts';
 
-/** Decides which steps may happen without a line. */
 export class Unlogged {
-  /** The steps of which some branch may. */
+  /** The steps of which some branch may happen without a line. */
   readonly steps: readonly number[];
   /** The labels that no log has, and that the user did not allow. Only a lenient validation infers them. */
   readonly unannounced: readonly string[];
   private readonly all: readonly ModelStep[];
   private readonly allowed: readonly string[];
+  /** The steps whose label or process is in no log. Empty in a strict validation. */
   private readonly guessed: ReadonlySet<number>;
   /** The inner actions that the logs name. */
   private readonly inner: ReadonlySet<string | undefined>;

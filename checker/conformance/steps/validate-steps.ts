@@ -1,3 +1,13 @@
+/**
+ * Validates step logs, which come from programs that we did not generate.
+ *
+ * A line such as `{"action": "Add", "vars": {"count": 1}}` has no accesses, so there is no script to replay. The search
+ * takes whole steps of the model instead, and keeps the successors that agree with the line. That works for any spec,
+ * also for plain TLA+.
+ *
+ * The program may log only some of its steps. The search infers the others, up to a bound before each line. A large
+ * bound is costly, so it starts at 4 and rises only while it cuts the search short.
+ */
 import type { PhaseResult } from '../../../compiler/internals.ts';
 import { emptyConfig } from '../../config/index.ts';
 import type { Config } from '../../config/index.ts';
@@ -30,9 +40,11 @@ import { Unlogged } from './unlogged.ts';
 const mostStalledAttempts = 1_500_000;
 
 interface StepDecision {
+  /** The end of a behaviour that explains every line, if a search found one. */
   readonly end: Point | undefined;
   /** The search that found `end`, or else the first that got furthest. */
   readonly best: StepSearch;
+  /** The last search, whose limits decide whether a failure is a verdict. */
   readonly last: StepSearch;
 }
 
@@ -50,6 +62,7 @@ export function validateSteps(
   const begin = performance.now();
   const { unlogged = [], ids: wanted = [] } = options;
   const survey = surveyOf(logs);
+  // The model reports the calls of these actions in each step, with their arguments if some line has those.
   const notedActions = new Map([...unlogged.map((label) => [label, false] as const), ...survey.labels]);
   const build = (given: SpecToCompile): PhaseResult<BuiltModel | undefined> =>
     buildModel({ ...given, config: behavioursOf(given.config), notedActions });
@@ -65,7 +78,10 @@ export function validateSteps(
   return { value: { ...report, notes, seconds: (performance.now() - begin) / 1000 }, diagnostics };
 }
 
-/** A view or a symmetry would merge states that the logs distinguish, and constraints bound only a check. */
+/**
+ * Keeps only what defines the behaviours. A view or a symmetry would merge states that the logs distinguish, and
+ * constraints bound only a check.
+ */
 function behavioursOf({ source, values, replacements, specification, init, next }: Config): Config {
   return { ...emptyConfig, source, values, replacements, specification, init, next };
 }

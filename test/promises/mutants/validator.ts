@@ -47,7 +47,7 @@ export const validatorMutants: readonly CodeMutant[] = [
     name: 'written-value-unchecked',
     promise: 'A wrong write is rejected.',
     file: 'checker/conformance/replay/script.ts',
-    edit: ['const written = isLogged(value, access.value)', 'const written = true'],
+    edit: ['if (!isLogged(value, access.value)) {', 'if (value === undefined) {'],
     caughtBy: [['checker/conformance/rejections.test.ts', 'is rejected if it %s']],
   },
   {

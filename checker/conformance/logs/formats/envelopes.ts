@@ -1,3 +1,4 @@
+/** Docker and the journal wrap each line that a program prints in JSON of their own. This takes the line out again. */
 import type { LogPlace } from '../log.ts';
 import { LogProblem } from '../log.ts';
 import type { Fields } from './fields.ts';

@@ -1,3 +1,4 @@
+/** The helpers that all formats share: checks of JSON fields, and a cache of parsed values and names. */
 import type { Value } from '../../../../runtime/tla/index.ts';
 import { toTlaString } from '../../../../runtime/tla/index.ts';
 import { withMixedKinds } from '../../../../runtime/tla/stand-ins.ts';
@@ -11,9 +12,12 @@ export type { Fields } from '../../../config/json-fields.ts';
 
 const mostCachedValues = 100_000;
 
-/** Shares values, names and contexts between the lines of a run, which repeat them often. */
+/**
+ * Shares values, names and contexts between the lines of a run, which repeat them often. Contexts are compared by
+ * identity, so all files of a run need the same interner.
+ */
 export class Interner {
-  /** Set once a log names stand-ins. */
+  /** Set once a log names stand-ins. A set may then have those strings beside values of other kinds. */
   allowsMixedKinds = false;
   private readonly values = new Map<unknown, Value>();
   private readonly names = new Map<unknown, string>();

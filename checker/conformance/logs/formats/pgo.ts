@@ -1,3 +1,9 @@
+/**
+ * Reads the logs of programs that PGo has compiled.
+ *
+ * They have no header, no lives and no choices. Each line is one attempt with all its accesses, also those to local
+ * variables. The label is a read of the variable `.pc`, and the next label is a write to it.
+ */
 import type { Value } from '../../../../runtime/tla/index.ts';
 import type { ClockEntry, LogPlace, LoggedAccess, LoggedEvent } from '../log.ts';
 import { LogProblem } from '../log.ts';

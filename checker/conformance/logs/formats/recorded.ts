@@ -1,3 +1,12 @@
+/**
+ * Reads the files of our own recorder, which docs/testing/recording.md describes.
+ *
+ * A file has a header, and then a line for each attempt. Other lines add facts that the recorder learns later, such as
+ * the release of an output. Those are collected in the header's `LoggedStart`, so that later stages find all facts
+ * about a context in one place.
+ *
+ * Logs of earlier releases must stay readable, so every field that was added later is optional.
+ */
 import { storedStateOf } from '../../../../runtime/kernel/index.ts';
 import type { StoredState } from '../../../../runtime/kernel/index.ts';
 import type { Value } from '../../../../runtime/tla/index.ts';
@@ -12,10 +21,12 @@ import { badField, isCount, isFields, listIn, textIn } from './fields.ts';
 /** Reads the lines that follow one header of our own recorder. */
 export class RecordedLines {
   readonly start: LoggedStart;
+  /** The program's start in Unix milliseconds. The times of the lines count from it. */
   private readonly origin: number;
   /** The context's key in clocks. */
   private readonly key: string;
   private readonly interner: Interner;
+  /** The values of the variables before the next event, which takes them over. */
   private locals: readonly LoggedAccess[] | undefined = undefined;
 
   constructor(header: Fields, place: LogPlace, interner: Interner) {
@@ -148,7 +159,7 @@ export class RecordedLines {
     );
   }
 
-  /** Reads the stored state from which it resumes. The first event must find the spec in that state too. */
+  /** Reads the stored state from which the context resumes. Its first event must find the spec in that state too. */
   readResumedState({ resumes, migrated, anew }: Fields, place: LogPlace): void {
     // The spec computes the initial values itself.
     if (anew === true) {
@@ -183,29 +194,35 @@ export class RecordedLines {
     this.locals = [...(this.locals ?? []), ...reads];
   }
 
+  /** Reads the value with which a durable resource was opened. */
   readFoundValue({ found }: Fields, place: LogPlace): void {
     this.start.found?.push(this.access(['read', ...listIn(found, 'found', place).slice(0, 3)], place));
   }
 
+  /** Reads that the node has refused a message. */
   readLoss({ lost }: Fields, place: LogPlace): void {
     this.start.loss ??= textIn(lost, 'lost', place);
   }
 
+  /** Reads that the program has skipped a line of its input. */
   readSkippedLine({ skipped }: Fields, place: LogPlace): void {
     const first = this.start.skipped?.first ?? textIn(skipped, 'skipped', place);
     this.start.skipped = { first, count: (this.start.skipped?.count ?? 0) + 1 };
   }
 
+  /** Reads the number of an event that stored nothing. */
   readUnchanged({ unchanged }: Fields, place: LogPlace): void {
     if (!isCount(unchanged)) throw badField('unchanged', 'the number of an event', place);
     this.start.unchanged?.push(unchanged);
   }
 
+  /** Reads the number of the last event whose messages and outputs have left. */
   readRelease({ released }: Fields, place: LogPlace): void {
     if (!isCount(released)) throw badField('released', 'the number of an event', place);
     this.start.released = released;
   }
 
+  /** Reads that an output waits for the host, or has reached it. */
   readQueued(stage: 'queued' | 'taken', fields: Fields, place: LogPlace): void {
     const [count, position] = listIn(fields[stage], stage, place);
     if (!isCount(count) || !isCount(position))
@@ -246,6 +263,7 @@ export class RecordedLines {
     };
   }
 
+  /** The facts for a CRDT's `M_Validate`: the id of this event, and the writing events that its replica had merged. */
   private replica(seen: unknown, count: unknown, place: LogPlace): LoggedAccess['replica'] {
     if (!isFields(seen) || !Object.values(seen).every(isCount) || !isCount(count))
       throw badField('accesses', 'a list in which a fifth part is an object of counts', place);

@@ -1,3 +1,10 @@
+/**
+ * Reads the lines of a step log, which any program can print.
+ *
+ * Every key of a step is optional, and loggers add keys of their own. So a mistake in a key does not fail: with `"var"`
+ * for `"vars"`, nothing is compared and the run conforms. This reader therefore refuses a key that resembles one of
+ * ours. It also collects all other keys, which steps/misplaced-keys.ts compares with the names in the spec.
+ */
 import { closest } from '../../../../compiler/internals.ts';
 import { isDecimal } from '../decimals.ts';
 import type { JsonObject } from '../line-text.ts';
@@ -36,8 +43,9 @@ const mostUsesOfKey = 200;
 export class StepLines {
   /** The keys that are not ours, such as a logger's `time` and `level`. */
   readonly otherKeys = new Map<string, OtherKey>();
-  /** For each such key, the key of ours that it resembles. */
+  /** For each other key, the key of ours that it resembles, if any. */
   private readonly resembled = new Map<string, string | undefined>();
+  /** For each other key, the number of its entries in `otherKeys`. */
   private readonly useCounts = new Map<string, number>();
 
   /** Returns undefined for a line that is not a step. */
@@ -68,6 +76,7 @@ export class StepLines {
     };
   }
 
+  /** Records a key that validation ignores, once for each distinct way in which it is used. */
   private noteOtherKey(
     key: string,
     fields: Fields,
