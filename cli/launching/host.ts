@@ -11,9 +11,9 @@ import { archetypesIn } from '../../runtime/launch/planning/deployment.ts';
 import { claimsIn, requireClaimable } from '../../runtime/launch/planning/description.ts';
 import { Settings } from '../../runtime/launch/planning/settings.ts';
 import { readSources, yamlLayer } from '../../runtime/launch/planning/sources.ts';
-import { at, Refusal, reportRefusal, say } from '../../runtime/launch/refusal.ts';
+import { orRefuse, Refusal, reportRefusal, say } from '../../runtime/launch/refusal.ts';
 import { supervise } from '../../runtime/launch/running/supervisor.ts';
-import type { Outcome } from '../../runtime/launch/running/supervisor.ts';
+import type { RunResult } from '../../runtime/launch/running/supervisor.ts';
 import { isPlainObject } from '../../runtime/tla/host/plain.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { textAsChecked } from '../../runtime/tla/printed.ts';
@@ -41,7 +41,7 @@ export async function runSpec(
   spec: string,
   flags: Flags,
   configure: (compilation: Compilation) => ConfiguredSpec,
-): Promise<Outcome & { readonly constants: readonly string[] }> {
+): Promise<RunResult & { readonly constants: readonly string[] }> {
   try {
     const sources = readSources(flags);
     const settings = await settingsFrom(sources);
@@ -158,7 +158,7 @@ export function programFor(
       standIns: standIns.names,
       standInRecords: standIns.records,
     };
-    return at(spec, () => programOutline(spec, exported, specifier, values, own));
+    return orRefuse(spec, () => programOutline(spec, exported, specifier, values, own));
   } catch (error) {
     return { problem: (error as Refusal).message };
   }

@@ -3,7 +3,7 @@ import type { OutlinedEntry, OutlinedSetting, ProgramOutline } from '../../compi
 import type { CompiledMapping, MPCalArchetype } from '../../runtime/kernel/archetype.ts';
 import { linkedArchetypes, withConstants } from '../../runtime/kernel/setup/typed-bindings.ts';
 import { archetypesIn } from '../../runtime/launch/planning/deployment.ts';
-import { defaultMilliseconds, hasDuration } from '../../runtime/launch/planning/parameters.ts';
+import { defaultMilliseconds, hasDuration } from '../../runtime/launch/planning/resource-options.ts';
 import type { LaunchSettings } from '../../runtime/launch/types.ts';
 import { isPlainObject } from '../../runtime/tla/host/plain.ts';
 import { fromValue, ModelValue, toTlaString } from '../../runtime/tla/index.ts';

@@ -13,7 +13,7 @@ import {
 import type { Settings } from '../../runtime/launch/planning/settings.ts';
 import { adoptStandIns, standInsAmong, withoutStandIns } from '../../runtime/launch/planning/stand-ins.ts';
 import type { StandInNames } from '../../runtime/launch/planning/stand-ins.ts';
-import { at, listed } from '../../runtime/launch/refusal.ts';
+import { formatList, orRefuse } from '../../runtime/launch/refusal.ts';
 import type { FormOfIds } from '../../runtime/node/inventory.ts';
 import { defaultInitValue, encodeValue, isModelValue } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
@@ -37,7 +37,7 @@ export interface RunConstants {
 
 export function encoded(values: Values): Encoded {
   return Object.fromEntries(
-    Object.entries(values).map(([name, one]) => [name, at(name, () => encodeValue(one))]),
+    Object.entries(values).map(([name, one]) => [name, orRefuse(name, () => encodeValue(one))]),
   );
 }
 
@@ -71,7 +71,7 @@ export function runConstants(
     // The settings have replaced all stand-ins, so both forms store the same.
     if (names.length === 0) return constantsIn('strings', configured, archetype, settings);
     notes.push(
-      `The stored data have ${listed(names)} as model values, so this run keeps them. With --node, every machine needs keepModelValues: true in the file of --settings.`,
+      `The stored data have ${formatList(names)} as model values, so this run keeps them. With --node, every machine needs keepModelValues: true in the file of --settings.`,
     );
   }
   return { ...constants, notes: [...constants.notes, ...notes] };
@@ -106,7 +106,7 @@ export function constantsIn(
 
 /** The program computes the same with strings. But a peer that was made for release 0.3.0 may not. */
 function noteOnStrings(names: readonly string[], settings: Settings, isAlone: boolean): string {
-  const fact = `program has strings for the model values ${listed(names)}.`;
+  const fact = `program has strings for the model values ${formatList(names)}.`;
   if (isAlone || !mayPredateStrings(settings)) return `The ${fact}`;
   return `warning: the ${fact} A node that runs release 0.3.0 or has its data takes them for other ids. ${formOfIdsRemedy}`;
 }

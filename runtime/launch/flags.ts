@@ -1,4 +1,7 @@
-/** The flags that `mpcal-ts run` and a written program share, with their help. Each takes a value. */
+/**
+ * The flags that `mpcal-ts run` and the program of `compile --program` share, with their help texts. Each takes a
+ * value.
+ */
 export const launchFlags = {
   settings: 'YAML file with addresses, durations, constants and TLS',
   module: 'JavaScript or TypeScript module with your tasks and resources',

@@ -1,9 +1,11 @@
+/** The settings that a program passes to `launch`. planning/settings.ts checks the same shape at run time. */
 import type { PlainOperator } from '../kernel/config.ts';
 import type { MPCalContext, MPCalContextConfig } from '../kernel/index.ts';
 import type { HostParams } from '../node/binding/types.ts';
 import type { DurableOptions, SystemNode } from '../node/index.ts';
 import type { Plain } from '../tla/index.ts';
 
+/** The generated function that creates a context of one archetype, such as `newAShop`. */
 export type Factory = (bindings: never, ...configs: MPCalContextConfig[]) => MPCalContext;
 
 /** Creates the resource of one parameter, once for each process, on its node. */
@@ -46,12 +48,15 @@ export interface LaunchSettings<Factories extends Record<string, Factory> = Reco
     };
   };
   readonly nodes?: Readonly<Record<string, NodeSettings>>;
-  /** The claims with which the module was compiled, for the sake of their options. */
+  /** The claims with which the module was compiled. The module lacks their options, so they are repeated here. */
   readonly macros?: Readonly<Record<string, string | ({ readonly via: string } & Record<string, unknown>)>>;
   readonly tls?: TlsFiles;
   /** The folder that has a data directory for each node. */
   readonly data?: string;
-  /** Without `data`, that folder lies beside the program's package.json, or in this folder from there, and not in the current one. */
+  /**
+   * Places that folder if `data` is not given. `true` puts it beside the program's package.json, and a path puts it in
+   * that folder, relative to the package.json. Default: the current folder.
+   */
   readonly dataInProject?: boolean | string;
   /** The program refuses to start without `--settings`, because its own constants are those of the model. */
   readonly needsSettings?: boolean;
@@ -65,8 +70,13 @@ export interface LaunchSettings<Factories extends Record<string, Factory> = Reco
   readonly keepModelValues?: boolean;
   /** The strings among the constants that the check had as model values. `ToString` writes them without quotes. */
   readonly standIns?: readonly string[];
-  /** The spec's records in which a field has the name of one of those, each as its list of fields, such as `from,s1`. */
+  /**
+   * The spec's records in which a field has the name of one of those, each as its list of fields, such as `from,s1`.
+   */
   readonly standInRecords?: readonly string[];
-  /** A text that may be a string or the marker of that name is the string if its type allows that, and else refused. By default it is the marker, with a warning. */
+  /**
+   * Decides a text that could be a string or the marker of that name. With `true`, it is the string if its type allows
+   * that, and is otherwise refused. By default it is the marker, with a warning.
+   */
   readonly refuseAmbiguousTexts?: boolean;
 }

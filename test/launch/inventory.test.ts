@@ -10,7 +10,7 @@ import { requireStoredForm, storedFormOfIds } from '../../runtime/launch/plannin
 import { Settings } from '../../runtime/launch/planning/settings.ts';
 import { yamlLayer } from '../../runtime/launch/planning/sources.ts';
 import {
-  listContents,
+  recordContents,
   requireAllResumed,
   forgottenSettingsWarnings,
 } from '../../runtime/launch/planning/stored-state.ts';
@@ -56,7 +56,7 @@ class Site {
     requireAllResumed(deployment);
     for (const planned of deployment.nodes) {
       const node = await testNode({ self: planned.self as Plain, directory: planned.directory });
-      await listContents(deployment, planned, node, () => true);
+      await recordContents(deployment, planned, node, () => true);
       await node.close();
     }
   }

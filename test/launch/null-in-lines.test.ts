@@ -1,6 +1,6 @@
 /** The refusal of `null` names only remedies that the type accepts. */
 import { expect, it } from 'vitest';
-import { JsonReader } from '../../runtime/launch/json.ts';
+import { JsonReader } from '../../runtime/launch/json-reader.ts';
 import { schema } from '../../runtime/generated.ts';
 import { modelValue } from '../../runtime/tla/index.ts';
 

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { checkWithUnits, Source } from '../../compiler/internals.ts';
 import { SearchBounds } from '../../compiler/launch/search-bounds.ts';
-import { JsonReader } from '../../runtime/launch/json.ts';
+import { JsonReader } from '../../runtime/launch/json-reader.ts';
 import { anyValue } from '../../runtime/schema/index.ts';
 import type { Schema as SchemaOf } from '../../runtime/schema/index.ts';
 import {

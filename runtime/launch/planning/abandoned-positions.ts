@@ -1,7 +1,16 @@
-/** The operator's way out when a durable archetype has stored a value on which every start fails. */
+/**
+ * A durable archetype may have stored a value on which every start fails. Two flags let the operator move it past that
+ * step, and keep all other data:
+ *
+ *     --resume-at 'A(1).take'    continue at this label, with the stored variables
+ *     --start-anew 'A(1)'        begin at the first label, with the initial values
+ *
+ * This file parses them. Both drop the archetype's running tasks, so it refuses a label that could wait for one for
+ * ever. That test ignores conditions, and may refuse a harmless label.
+ */
 import { shortName } from '../../kernel/setup/binding.ts';
 import type { Flags } from '../flags.ts';
-import { listed, Refusal, requireAmong, shellWord } from '../refusal.ts';
+import { formatList, Refusal, requireAmong, shellWord } from '../refusal.ts';
 import type { BoundProcess } from './parameters.ts';
 
 /** A durable archetype that does not resume at its stored label. */
@@ -53,12 +62,14 @@ function requireResumable(process: BoundProcess, label: string): void {
   requireAmong(label, labelsOf(process), `label of ${process.title}`, '--resume-at');
   const tasks = tasksAwaitedAt(label, process);
   if (tasks.length === 0) return;
-  const problem = `--resume-at: from ${label}, ${process.title} may wait for ever for ${listed(tasks)}, because the flag drops its running tasks. Use this instead:`;
-  throw new Refusal([problem, ...waysOut(process)].join('\n  '));
+  const problem = `--resume-at: from ${label}, ${process.title} may wait for ever for ${formatList(tasks)}, because the flag drops its running tasks. Use this instead:`;
+  throw new Refusal([problem, ...recoveryAdvice(process)].join('\n  '));
 }
 
-/** The lines of a message that name the flags. */
-export function waysOut(process: BoundProcess): readonly string[] {
+/**
+ * The lines of a message that offer the two flags for this process, with the labels that `--resume-at` would accept.
+ */
+export function recoveryAdvice(process: BoundProcess): readonly string[] {
   const { title } = process;
   const labels = labelsOf(process).filter((label) => tasksAwaitedAt(label, process).length === 0);
   const anew = `--start-anew ${shellWord(title)} gives its variables their initial values, and so loses their data.`;
@@ -68,21 +79,21 @@ export function waysOut(process: BoundProcess): readonly string[] {
       'Each of its labels may wait for a task. To keep its variables, raise version and set the label in migrate.',
     ];
   return [
-    `--resume-at ${shellWord(`${title}.LABEL`)} keeps its variables. LABEL is one of ${listed(labels, Infinity)}. Prefer the top of its loop.`,
+    `--resume-at ${shellWord(`${title}.LABEL`)} keeps its variables. LABEL is one of ${formatList(labels, Infinity)}. Prefer the top of its loop.`,
     anew,
   ];
 }
 
 /** The parameters whose task the archetype may read from this label on, before it has started that task. */
 function tasksAwaitedAt(label: string, { references, archetype }: BoundProcess): readonly string[] {
-  // A module of an earlier compiler does not say. Its first label at least begins without tasks.
+  // A module of an earlier compiler lacks `awaitedAt`. There only the first label is known to be safe.
   const isLater = label !== shortName(archetype.label);
   return references
     .filter(({ mapping }) => mapping.awaitedAt?.includes(label) ?? (mapping.macro === 'Task' && isLater))
     .map(({ name }) => name);
 }
 
-/** Leaves out those of procedures, which need a call. */
+/** The archetype's own labels. It cannot resume inside a procedure, which needs a caller to return to. */
 function labelsOf({ archetype }: BoundProcess): readonly string[] {
   return archetype.jumpTable.flatMap(({ name }) =>
     name.startsWith(`${archetype.name}.`) ? shortName(name) : [],

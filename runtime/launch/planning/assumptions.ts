@@ -1,3 +1,10 @@
+/**
+ * A check proves nothing about constants that break the spec's ASSUMEs. A strict node refuses those when it starts a
+ * process, but by then the nodes have been forked and their directories created. So the planner runs the kernel's audit
+ * early, and words the refusal for the settings.
+ *
+ * No resource exists yet, so only the constants are judged here. The node compares the resources with the check.
+ */
 import { Audit } from '../../kernel/assumptions/audit.ts';
 import { bindConstants } from '../../kernel/setup/binding.ts';
 import { settingsOf } from '../../kernel/config.ts';
@@ -9,12 +16,15 @@ import {
 } from '../../kernel/index.ts';
 import type { MPCalArchetype } from '../../kernel/index.ts';
 import { constantConfigs } from '../../kernel/setup/typed-bindings.ts';
-import { at, Refusal } from '../refusal.ts';
-import type { BoundProcess, Planning } from './parameters.ts';
+import { orRefuse, Refusal } from '../refusal.ts';
+import type { BoundProcess, PlanningContext } from './parameters.ts';
 import { constantRemedy } from './placement.ts';
 import type { Settings } from './settings.ts';
 
-/** The `waive` of one start. The settings name a parameter together with its archetype. */
+/**
+ * The `waive` of one archetype's start. The settings have one list for all archetypes, and name a parameter with its
+ * owner. So `[Small, A.net, B.net]` gives `Small` and `net` for `A`.
+ */
 export function waiversOf({ name, module }: MPCalArchetype, settings: Settings): string[] {
   return (settings.get<readonly string[]>('waive')?.value ?? []).flatMap((key) => {
     const [, owner, parameter = ''] = /^(\w+)\.(\w+)$/.exec(key) ?? [];
@@ -26,7 +36,7 @@ export function waiversOf({ name, module }: MPCalArchetype, settings: Settings):
 /** Throws a Refusal where a strict node would refuse the constants of a process. */
 export function requireAssumptions(
   { archetype, declaration, self, values }: BoundProcess,
-  { settings, constants }: Planning,
+  { settings, constants }: PlanningContext,
 ): void {
   const { module, optionalConstantNames: optional = module.optionalConstantNames ?? [] } = archetype;
   const missing = [...module.constantNames, ...module.constantOperatorNames].filter(
@@ -49,7 +59,7 @@ export function requireAssumptions(
   const iface = { ...bindConstants(archetype, given), self, memo: [] };
   // The node itself warns of what is unchecked.
   const silent = new Scheduler({ ...nodeEnvironment(), warn: () => undefined });
-  const audit = at(
+  const audit = orRefuse(
     settings.get('waive')?.place ?? declaration.place,
     () => new Audit(archetype, iface as never, given, silent),
   );

@@ -1,3 +1,14 @@
+/**
+ * Reads the constants that the settings give. YAML has only lists and texts, where TLA+ has sets, sequences, strings
+ * and model values. A constant's type annotation says which is meant. Without one, we follow the value that it has in
+ * the model:
+ *
+ *     the model               the settings           the program
+ *     Quorums = {{1, 2}}      Quorums: [[4, 3]]      {{3, 4}}
+ *     Order = <<1, 2>>        Order: [4, 3]          <<4, 3>>
+ *
+ * That is a guess, so doubtful cases get a warning. `!tla '<<4, 3>>'` states the form exactly.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { MPCalArchetype } from '../../kernel/archetype.ts';
 import type { PlainOperator } from '../../kernel/config.ts';
@@ -8,21 +19,22 @@ import { emptySet, isFunctionLike, isSet, isTuple, toValue } from '../../tla/ind
 import type { Plain, TlaFunctionLike, Value } from '../../tla/index.ts';
 import { modelValueNamesIn, stringsIn } from '../../tla/leaves.ts';
 import { isListable } from '../../tla/value.ts';
-import { JsonReader } from '../json.ts';
-import { at, Refusal, requireAmong } from '../refusal.ts';
+import { JsonReader } from '../json-reader.ts';
+import { orRefuse, Refusal, requireAmong } from '../refusal.ts';
 import { mayBeForRelease030 } from './form-of-ids.ts';
 import type { Settings } from './settings.ts';
 import { keptAmong } from './stand-ins.ts';
 
 export type Constants = Readonly<Record<string, Value | PlainOperator>>;
 
+/** Leaves out the operators. */
 export function valuesAmong(constants: Constants): Record<string, Value> {
   return Object.fromEntries(
     Object.entries(constants).filter(([, one]) => typeof one !== 'function'),
   ) as never;
 }
 
-interface Reading {
+interface ReadingOptions {
   /** See the setting `keepModelValues`. */
   readonly keepsModelValues?: boolean;
   /** The model's values of constants such as `Order <- MCOrder`. */
@@ -30,12 +42,15 @@ interface Reading {
   readonly warn?: (warning: string) => void;
 }
 
-/** The constants that the settings give. `given` has the values that they replace, which tell how to read JSON. */
+/**
+ * The constants that the settings give, and no others. Throws a Refusal.
+ * @param given The model's constants, which show how to read the YAML that replaces them.
+ */
 export function constantsOf(
   archetype: MPCalArchetype,
   settings: Settings,
   given: Constants,
-  { keepsModelValues = false, computed = {}, warn }: Reading = {},
+  { keepsModelValues = false, computed = {}, warn }: ReadingOptions = {},
 ): Constants {
   const { module, schemas } = archetype;
   const { constantNames, constantOperatorNames } = module;
@@ -54,13 +69,19 @@ export function constantsOf(
       own[name] = value as PlainOperator;
       continue;
     }
-    own[name] = at(place, () => {
+    own[name] = orRefuse(place, () => {
       const schema = schemas?.(withConstants(module, { ...model, ...own }))[name];
+      // A program or a module gives JavaScript values, which need no guessing.
       if (folder === undefined) return schema?.toValue(value, name) ?? toValue(value as Plain, name);
       if (schema !== undefined) return reader.setting(value, name, schema);
       const json = withSetsAsIn(values[name] ?? emptySet, value);
       const read = reader.setting(json, name);
-      const doubt = doubtOfMarker(name, values[name], read, new JsonReader([], { kept }).setting(json, name));
+      const doubt = ambiguousMarkerWarning(
+        name,
+        values[name],
+        read,
+        new JsonReader([], { kept }).setting(json, name),
+      );
       if (doubt !== undefined) {
         if (settings.get('refuseAmbiguousTexts')?.value === true) throw new Refusal(`${place}: ${doubt}`);
         warn?.(`${place}: warning: ${doubt}`);
@@ -79,11 +100,11 @@ export function constantsOf(
 }
 
 /**
- * In the settings, a text with the name of a marker is that marker. That may be a mistake if the model has strings there and
- * not the marker, as with `Users: [ann, Nil]` for `Users = {"a", "b"}`.
+ * In the settings, a text with the name of a marker is that marker. That may be a mistake if the model has strings
+ * there and not the marker, as with `Users: [ann, Nil]` for `Users = {"a", "b"}`.
  * @param asTexts The same setting, read without markers.
  */
-function doubtOfMarker(
+function ambiguousMarkerWarning(
   name: string,
   example: Value | undefined,
   read: Value,
@@ -99,7 +120,10 @@ function doubtOfMarker(
   );
 }
 
-/** JSON has no sets. So a list becomes one wherever the model's value has a set, as in `{{a1, a2}}` for `[[a, b]]`. */
+/**
+ * Turns a list into a `Set` wherever the model's value has a set, as in `{{a1, a2}}` for `[[a, b]]`.
+ * @param isWhole True for the constant itself. There a list is a set unless the model has a sequence.
+ */
 function withSetsAsIn(example: Value | undefined, json: unknown, isWhole = true): unknown {
   const inner = (part: Value | undefined, given: unknown): unknown => withSetsAsIn(part, given, false);
   if (example === undefined) return json;
@@ -110,7 +134,7 @@ function withSetsAsIn(example: Value | undefined, json: unknown, isWhole = true)
     return new Set(json.map((part) => inner(element, part)));
   }
   if (!isPlainObject(json) || '#tla' in json || !isFunctionLike(example)) return json;
-  // A record has the model's fields, and a further one may be of any form.
+  // If a key matches the model's, we take this for a record. A field that the model lacks then has no example.
   const isRecord = Object.keys(json).some((key) => example.get(key) !== undefined);
   const entries = Object.entries(json).map(([key, part]) => [
     key,
@@ -119,7 +143,10 @@ function withSetsAsIn(example: Value | undefined, json: unknown, isWhole = true)
   return Object.fromEntries(entries);
 }
 
-/** The real keys often differ from the model's, whose first result then serves for all. */
+/**
+ * The example for one key of a function. The real keys often differ from the model's, so its first result is the
+ * default.
+ */
 function partOf(example: TlaFunctionLike, key: Value): Value | undefined {
   if (!isListable(example) || example.size === 0) return undefined;
   return example.get(key) ?? example.valueAt(0);

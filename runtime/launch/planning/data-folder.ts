@@ -1,6 +1,12 @@
 /**
- * Finds the folder with the nodes' directories, and what these say of themselves. Neither may depend on where the command
- * is typed, or on which process of a node comes first.
+ * A run that looks for its data in the wrong place starts from the initial values, and nobody may notice. So the place
+ * must not depend on where the command is typed, or on which process of a node comes first.
+ *
+ *     till.data/          the *data folder*, by default beside the spec
+ *       front/            the *directory* of the node `front`: one LevelDB database
+ *
+ * This file finds the data folder, and reads the inventory of each directory (node/inventory.ts). It takes no lock and
+ * writes nothing, so it also works while other nodes are running there.
  */
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
@@ -9,7 +15,7 @@ import { readInventory } from '../../node/inventory.ts';
 import type { Inventory } from '../../node/inventory.ts';
 import { openLevelReader } from '../../resources/durable/level-reader.ts';
 import { hasCode } from '../../resources/errors.ts';
-import { at, Refusal } from '../refusal.ts';
+import { orRefuse, Refusal } from '../refusal.ts';
 import type { Settings } from './settings.ts';
 
 /** Release 0.3.0 lists the contents of a directory in this file. */
@@ -31,11 +37,14 @@ export interface DataFolder {
   readonly notes: readonly string[];
 }
 
+/** A data folder that is empty, or does not exist yet. */
 export function noStoredData(path: string): DataFolder {
   return { path, directories: [], notes: [] };
 }
 
-/** The name of a node's directory. */
+/**
+ * The name of a node's directory. It is never empty, has no slash, and does not begin with a dot, whatever the id is.
+ */
 export function folderNameOf(node: string): string {
   return encodeURIComponent(node).replace(/^\./, '%2E') || '%';
 }
@@ -46,7 +55,7 @@ export function storedDirectoryOf({ directories }: DataFolder, node: string): St
 }
 
 /**
- * Throws a Refusal.
+ * Finds the data folder of the spec `module`, and reads its directories. Rejects with a Refusal.
  * @param home The folder that holds the data unless the settings name another.
  */
 export async function findDataFolder(settings: Settings, module: string, home: string): Promise<DataFolder> {
@@ -54,7 +63,8 @@ export async function findDataFolder(settings: Settings, module: string, home: s
   const usual = resolve(home, `${module}.data`);
   const earlier = resolve(`${module}.data`);
   if (given === undefined && existsSync(earlier) && !isSameFolder(earlier, usual)) {
-    // Release 0.3.0 kept the data in the current folder. Later data there belong to another spec of the same name.
+    // Release 0.3.0 kept the data in the current folder, so we use those if that release wrote them. Data of a later
+    // release in that place belong to another spec of the same name.
     const directories = await directoriesIn(earlier);
     const isEarlier = ({ name, contents }: StoredDirectory): boolean =>
       contents === undefined || existsSync(join(earlier, name, contentsFile));
@@ -81,24 +91,30 @@ function isSameFolder(existing: string, other: string): boolean {
   return existsSync(other) && realpathSync(existing) === realpathSync(other);
 }
 
-/** The nearest folder with a package.json. A build may empty the program's own, so that is only the last resort. */
+/**
+ * The nearest folder with a package.json, outside `node_modules`. The program's own folder is only the last resort,
+ * because a build may empty it.
+ */
 export function projectOf(folderOfProgram: string): string {
   for (let folder = folderOfProgram; folder !== dirname(folder); folder = dirname(folder))
     if (existsSync(join(folder, 'package.json')) && !folder.includes('node_modules')) return folder;
   return folderOfProgram;
 }
 
-/** The folder may have other things too, such as `lost+found`. Every LevelDB database has the file CURRENT. */
+/**
+ * The names of the nodes' directories. The folder may have other things too, such as `lost+found`. Every LevelDB
+ * database has the file CURRENT.
+ */
 function storesIn(path: string): readonly string[] {
-  const names = existsSync(path) ? at('--data', () => readdirSync(path), 'Name another folder.') : [];
+  const names = existsSync(path) ? orRefuse('--data', () => readdirSync(path), 'Name another folder.') : [];
   return names
     .filter((name) => ['CURRENT', contentsFile].some((file) => existsSync(join(path, name, file))))
     .sort();
 }
 
 /**
- * Reading needs no lock, but fails if a running node keeps replacing the files. We then try again, since that node has data,
- * and this run must agree with it on their ids.
+ * Reading needs no lock, but fails if a running node keeps replacing the files. We then try again, since that node has
+ * data, and this run must agree with it on their ids.
  */
 async function inspect(directory: string): Promise<Omit<StoredDirectory, 'name'>> {
   for (let attempt = 1; attempt <= mostAttempts; attempt += 1)
@@ -117,7 +133,7 @@ async function inspect(directory: string): Promise<Omit<StoredDirectory, 'name'>
 async function inventoryIn(directory: string): Promise<Inventory> {
   const file = join(directory, contentsFile);
   const text = existsSync(file)
-    ? at('--data', () => readFileSync(file, 'utf8'), 'Name another folder.')
+    ? orRefuse('--data', () => readFileSync(file, 'utf8'), 'Name another folder.')
     : undefined;
   const reader = await openLevelReader(directory);
   try {

@@ -1,4 +1,15 @@
-/** Plans a whole run. */
+/**
+ * A spec says which processes exist, but not where they run or what their resources are. `planDeployment` decides all
+ * of that before anything starts, so that a mistake is refused while there is still nothing to clean up:
+ *
+ *     1. list the processes of the `instance` lines          placement.ts
+ *     2. bind their parameters, and group them into nodes    parameters.ts, catalogue/placement.ts
+ *     3. give each node its id, addresses and directory
+ *     4. check the ASSUMEs, and that no two nodes share      assumptions.ts, sharing.ts
+ *
+ * It creates nothing and opens no file. It cannot see what a user's `create` will return, so each node checks that
+ * later.
+ */
 import { join } from 'node:path';
 import { nodesOf, tiesAmong } from '../../../catalogue/placement.ts';
 import type { MPCalArchetype, MPCalSystem } from '../../kernel/archetype.ts';
@@ -7,8 +18,9 @@ import { linkedArchetypes, withConstants } from '../../kernel/setup/typed-bindin
 import { parseTlaValue } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { stringsIn } from '../../tla/leaves.ts';
-import { JsonReader, nameOf } from '../json.ts';
-import { at, listed, Refusal, requireAmong } from '../refusal.ts';
+import { JsonReader } from '../json-reader.ts';
+import { nameOf } from '../json.ts';
+import { formatList, orRefuse, Refusal, requireAmong } from '../refusal.ts';
 import type { TlsFiles } from '../types.ts';
 import { requireAssumptions } from './assumptions.ts';
 import { valuesAmong } from './constants.ts';
@@ -19,32 +31,44 @@ import type { DataFolder } from './data-folder.ts';
 import { mayPredateStrings } from './form-of-ids.ts';
 import { migrationAdvice, migrationNames } from './migration.ts';
 import { notesOn } from './notes.ts';
-import { bindProcess, isMaker } from './parameters.ts';
-import type { BoundProcess, Planning } from './parameters.ts';
+import { bindProcess } from './parameters.ts';
+import type { BoundProcess, PlanningContext } from './parameters.ts';
 import { constantRemedy, listedHomes, listProcesses } from './placement.ts';
 import type { ListedProcess } from './placement.ts';
 import { Problems } from './problems.ts';
+import { isMaker } from './resource-options.ts';
 import type { Settings } from './settings.ts';
 import { holdingsOf, sharingProblem, usesByVariable } from './sharing.ts';
-import type { Use } from './sharing.ts';
+import type { VariableUse } from './sharing.ts';
 import { keptAmong } from './stand-ins.ts';
 
 export interface PlannedNode {
   readonly name: string;
-  /** Its replicas and its directory have this id. It is that of a process, and stays once the node has stored data. */
+  /**
+   * The id of its replicas, and the owner of its directory. It begins as the id of one of its processes. Once the node
+   * has stored data, it never changes, even if that process leaves.
+   */
   readonly self: Value;
+  /** Never empty. */
   readonly processes: readonly BoundProcess[];
+  /** The ids of the mailboxes that the settings list for it. */
   readonly mailboxes: readonly Value[];
+  /** This and the next two are as in `NodeSettings`. Undefined if the settings give none. */
   readonly address: string | undefined;
   readonly listen: string | undefined;
   readonly monitor: string | undefined;
+  /** Undefined if none of its processes can store anything. */
   readonly directory: string | undefined;
+  /** Either all nodes have it, or none. */
   readonly tls: Required<TlsFiles> | undefined;
 }
 
-export interface Deployment extends Omit<Planning, 'problems'> {
+/** The plan of a whole run. It contains functions, so it cannot be sent to another process. */
+export interface Deployment extends Omit<PlanningContext, 'problems'> {
+  /** All nodes, including those that run on other machines. */
   readonly nodes: readonly PlannedNode[];
-  readonly uses: ReadonlyMap<string, readonly Use[]>;
+  /** By global variable, the parameters that refer to it. */
+  readonly uses: ReadonlyMap<string, readonly VariableUse[]>;
   /** The folder of the nodes' directories, as it was before the run. */
   readonly folder: DataFolder;
   /** True if it has model values as ids, as at release 0.3.0, and no strings in their place. */
@@ -53,6 +77,7 @@ export interface Deployment extends Omit<Planning, 'problems'> {
   readonly mayPredateStrings: boolean;
   /** The strings among its constants that were checked as model values. */
   readonly standIns: readonly string[];
+  /** True if some process has a failure detector. Every node then runs a monitor, which answers it. */
   readonly hasMonitors: boolean;
   /** False if some processes of the spec do not run. */
   readonly isComplete: boolean;
@@ -73,7 +98,7 @@ export interface PlanningOptions {
 
 export type Archetypes = readonly [MPCalArchetype, ...MPCalArchetype[]];
 
-/** The archetypes of the generated factories among `exported`. */
+/** The archetypes of the generated factories among `exported`. Throws a Refusal if their spec has no instance. */
 export function archetypesIn(exported: object, place: string): Archetypes {
   const [first, ...others] = Object.values(exported).flatMap(
     (one) => linkedArchetypes.get(one as object) ?? [],
@@ -84,7 +109,7 @@ export function archetypesIn(exported: object, place: string): Archetypes {
   );
 }
 
-/** Throws a Refusal. */
+/** Throws a Refusal, which lists several problems together where it can. */
 export function planDeployment(
   archetypes: Archetypes,
   settings: Settings,
@@ -104,7 +129,11 @@ export function planDeployment(
   for (const name of leftOut)
     requireAmong(name, [...declared, ...removed], 'name of a process declaration', place);
   requireKnownArchetypes(settings, archetypes);
-  const scope = at(module.name, () => withConstants(module, constants, schemas, 'the run'), constantRemedy);
+  const scope = orRefuse(
+    module.name,
+    () => withConstants(module, constants, schemas, 'the run'),
+    constantRemedy,
+  );
   const declarations = system.processes.filter(({ name }) => !leftOut.includes(name));
   const all = listProcesses(declarations, archetypes, scope);
   if (all.length === 0)
@@ -152,20 +181,26 @@ export function planDeployment(
 }
 
 /**
- * Binds each process on its node. The variables that a process shares depend on its value parameters, which a node's settings may give.
- * So it is first bound on the node that it would have by itself, and again if it must join another.
+ * Places each process on a node, and binds it there. The two depend on each other. The node depends on the elements
+ * that the process shares, those may depend on its value parameters, and the settings of a node may give those
+ * parameters.
+ *
+ * So each process is first bound on the node that it would have by itself. That shows what it shares. It is bound again
+ * only if it must join another node, or if the first pass met a problem.
+ *
+ * @returns With the processes, the variables that have forced some of them onto one node.
  */
 function bindAll(
   all: readonly ListedProcess[],
-  planning: Planning,
+  planning: PlanningContext,
   folder: DataFolder,
 ): { readonly processes: readonly BoundProcess[]; readonly sharedVariables: readonly string[] } {
   const homes = listedHomes(all, planning.settings);
   const bind = ({ process }: ListedProcess, node: string, problems: Problems): BoundProcess =>
     bindProcess({ ...process, node }, mailboxesOf(node, planning), { ...planning, problems });
   const apart = nodesOf(all, homes, []);
-  const trial = new Problems();
-  const bound = new Map(all.map((one) => [one, bind(one, apart.get(one) as string, trial)]));
+  const firstProblems = new Problems();
+  const bound = new Map(all.map((one) => [one, bind(one, apart.get(one) as string, firstProblems)]));
   const holdings = [...bound].flatMap(([one, process]) => holdingsOf(one, process));
   const ties = tiesAmong(holdings);
   const joining = ties.filter(({ first, second }) => apart.get(first) !== apart.get(second));
@@ -173,12 +208,16 @@ function bindAll(
   const processes = [...bound].map(([one, process]) => {
     const node = nodes.get(one) as string;
     // The settings of the final node may solve a problem, so only a second binding reports it.
-    return node === process.node && trial.isEmpty ? process : bind(one, node, planning.problems);
+    return node === process.node && firstProblems.isEmpty ? process : bind(one, node, planning.problems);
   });
   return { processes, sharedVariables: joining.map(({ variable }) => variable) };
 }
 
-/** A node that the settings do not name may grow or shrink. It then keeps the name of its directory. */
+/**
+ * Keeps a node's name, and so its directory, when the node grows or shrinks. For example, the node `m` has stored data.
+ * A second process of `P` now shares its variable, so the node would be called `P` and start empty. It stays `m`
+ * instead. This applies only to nodes that the settings do not name.
+ */
 function withStoredNames(
   nodes: ReadonlyMap<ListedProcess, string>,
   homes: ReadonlyMap<ListedProcess, string>,
@@ -198,11 +237,12 @@ function withStoredNames(
   return new Map([...nodes].map(([process, node]) => [process, renamed.get(node) ?? node]));
 }
 
-function mailboxesOf(node: string, { settings, reader }: Planning): readonly Value[] | undefined {
+function mailboxesOf(node: string, { settings, reader }: PlanningContext): readonly Value[] | undefined {
   const given = settings.get<readonly unknown[]>('nodes', node, 'mailboxes');
-  return given?.value.map((id) => at(given.place, () => reader.setting(id, 'the id of a mailbox')));
+  return given?.value.map((id) => orRefuse(given.place, () => reader.setting(id, 'the id of a mailbox')));
 }
 
+/** An ordinary PlusCal process never runs. That is a problem if archetypes read a variable that it changes. */
 function refuseEnvironment(
   environment: MPCalSystem['environment'],
   all: readonly ListedProcess[],
@@ -216,7 +256,7 @@ function refuseEnvironment(
     );
     if (read.length > 0)
       problems.add(
-        `${place}: ${name} is no archetype, so it cannot run, but archetypes read its changes to ${listed(read)}.\n  Make it an archetype. To run without it, add leaveOut: [${name}] to the file of --settings.`,
+        `${place}: ${name} is no archetype, so it cannot run, but archetypes read its changes to ${formatList(read)}.\n  Make it an archetype. To run without it, add leaveOut: [${name}] to the file of --settings.`,
       );
   }
 }
@@ -235,6 +275,7 @@ function requireKnownArchetypes(settings: Settings, archetypes: Archetypes): voi
   }
 }
 
+/** Throws a Refusal if `archetypes.OWNER.params` or `nodes.OWNER.params` has a name that none of the archetypes has. */
 function requireParameters(
   settings: Settings,
   section: string,
@@ -245,6 +286,7 @@ function requireParameters(
     [...one.requiredRefParams, ...one.requiredValParams].map(shortName),
   );
   for (const [name, { place }] of settings.entries(section, owner, 'params')) {
+    // A module's `export const A = { migrate }` arrives here as a parameter. Say where it belongs.
     if (!names.includes(name) && [...migrationNames, 'durable'].includes(name)) {
       const durable = name === 'durable' ? `Set archetypes.${owner}.durable in the settings. ` : '';
       throw new Refusal(
@@ -255,7 +297,9 @@ function requireParameters(
   }
 }
 
-/** The id that a node has until it has stored data. */
+/**
+ * The id of a node without stored data: that of the process with the node's name, or else that of its first process.
+ */
 export function firstIdOf({ name, processes }: Pick<PlannedNode, 'name' | 'processes'>): Value {
   return ((processes.find((one) => nameOf(one.self) === name) ?? processes[0]) as BoundProcess).self;
 }
@@ -263,7 +307,7 @@ export function firstIdOf({ name, processes }: Pick<PlannedNode, 'name' | 'proce
 function planNode(
   name: string,
   processes: readonly BoundProcess[],
-  planning: Planning,
+  planning: PlanningContext,
   folder: DataFolder,
 ): PlannedNode {
   const { settings } = planning;
@@ -276,6 +320,7 @@ function planNode(
   const [address, listen, monitor] = ['address', 'listen', 'monitor'].map(
     (key) => settings.get<string>('nodes', name, key)?.value,
   );
+  // A user's `create` may ask the node for a stored resource, so it needs a directory too.
   const hasDisk = processes.some(
     ({ durable, references }) =>
       durable !== false || references.some(({ plan, given }) => plan?.isStored === true || isMaker(given)),
@@ -294,19 +339,15 @@ function planNode(
   };
 }
 
-/** If one node has TLS, all need it. */
+/** The TLS files of a node. If any node has TLS, all need it, so this throws a Refusal if a file is not given. */
 function tlsOf(node: string, settings: Settings): PlannedNode['tls'] {
-  const any =
-    settings.get('tls') ??
-    settings
-      .entries('nodes')
-      .map(([name]) => settings.get('nodes', name, 'tls'))
-      .find(Boolean);
-  if (any === undefined) return undefined;
+  const ofNodes = settings.entries('nodes').map(([name]) => settings.get('nodes', name, 'tls'));
+  const anyTls = settings.get('tls') ?? ofNodes.find(Boolean);
+  if (anyTls === undefined) return undefined;
   const pathOf = (key: string): string => {
     const given = settings.get<string>('nodes', node, 'tls', key) ?? settings.get<string>('tls', key);
     if (given === undefined)
-      throw new Refusal(`${any.place}: the node ${node} has no tls.${key}. Give the path of a PEM file.`);
+      throw new Refusal(`${anyTls.place}: the node ${node} has no tls.${key}. Give the path of a PEM file.`);
     return given.value.replaceAll('{node}', node);
   };
   return { ca: pathOf('ca'), cert: pathOf('cert'), key: pathOf('key') };

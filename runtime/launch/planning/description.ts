@@ -1,4 +1,12 @@
-/** Reads the parts of the settings that the checker and validation need too. They need no compiled module. */
+/**
+ * A check is worth little if it explores another program than the one that runs. So one file of settings describes the
+ * program, and `run`, the checker and validation all read it through these functions. They give the nodes, the durable
+ * archetypes, and the *claims*. A claim says which built-in resource stands behind a mapping macro of the user's:
+ *
+ *     macros: { ReliableFIFOLink: TcpMailbox }
+ *
+ * Nothing here needs a compiled module, because the claims are an input of the compiler.
+ */
 import type { ListedNode } from '../../../catalogue/placement.ts';
 import { modelTraits } from '../../../catalogue/resource-models.ts';
 import type { BindableModel, Claim } from '../../../catalogue/resource-models.ts';
@@ -11,7 +19,7 @@ export interface ClaimWithOptions extends Claim {
   readonly options: Readonly<Record<string, unknown>>;
 }
 
-/** Throws a Refusal. */
+/** The entries of `macros`. Throws a Refusal if one names no built-in macro. */
 export function claimsIn(settings: Settings): readonly ClaimWithOptions[] {
   return settings.entries('macros').map(([subject, { value, place }]) => {
     const { via, ...options } = isPlainObject(value) ? value : { via: value };
@@ -38,6 +46,7 @@ export function requireKeysOfDurable(durable: Setting | undefined): void {
     requireAmong(key, ['version', 'migrate'], 'key of durable', durable.place);
 }
 
+/** The entries of `nodes`, as catalogue/placement.ts takes them. */
 export function listedNodesIn(settings: Settings): readonly ListedNode[] {
   return settings.entries('nodes').map(([name, { place }]) => {
     const listed = settings.get<readonly unknown[]>('nodes', name, 'processes');

@@ -1,12 +1,18 @@
-/** A program has the configuration's ids as strings, or as model values like release 0.3.0. Its stored data must agree. */
+/**
+ * With `Tills = {t1}`, release 0.3.0 ran and stored the model value `t1`. Later releases have the string `"t1"`. The
+ * two are unequal, so a program that resumed data of the other *form* would not find `served[t1]`.
+ *
+ * Each store therefore records its form of ids. `run` adopts the stored form, unless the setting `keepModelValues` asks
+ * for one. A program whose form differs from that of its data is refused. Nothing converts stored data.
+ */
 import type { FormOfIds } from '../../node/inventory.ts';
-import { listed, Refusal } from '../refusal.ts';
+import { formatList, Refusal } from '../refusal.ts';
 import type { DataFolder } from './data-folder.ts';
 import type { Settings } from './settings.ts';
 
 export interface ProgramIds {
   readonly form: FormOfIds;
-  /** Those among its constants. Without any, both forms store the same. */
+  /** The ids among its constants. Without any, both forms store the same. */
   readonly names: readonly string[];
   /** The constants are written in the program, so no setting changes their form. */
   readonly isFixed: boolean;
@@ -17,6 +23,7 @@ export function preferredFormOfIds(settings: Settings, folder: DataFolder): Form
   return wantedFormOfIds(settings) ?? storedFormOfIds(folder) ?? 'strings';
 }
 
+/** Undefined unless the settings have `keepModelValues`. */
 export function wantedFormOfIds(settings: Settings): FormOfIds | undefined {
   const keeps = settings.get<boolean>('keepModelValues')?.value;
   if (keeps === undefined) return undefined;
@@ -40,7 +47,7 @@ export function requireStoredForm(
 ): void {
   const stored = storedFormOfIds(folder) ?? form;
   if (stored === form || names.length === 0) return;
-  const problem = `the data in ${folder.path} have ${listed(names)} as ${stored}`;
+  const problem = `the data in ${folder.path} have ${formatList(names)} as ${stored}`;
   if (!isFixed)
     throw new Refusal(
       `${settings.get('keepModelValues')?.place}: ${problem}. Remove keepModelValues, or pass --data with a new folder.`,
@@ -57,21 +64,24 @@ export function requireStoredForm(
 }
 
 /**
- * A check does not see the data, so only the settings can tell it which form of ids to hand to `migrate`. Throws a Refusal
- * if it would choose the other form.
+ * A check does not see the data, so only the settings can tell it which form of ids to hand to `migrate`. Throws a
+ * Refusal if it would choose the other form.
  */
 export function requireCheckableForm({ form, names }: ProgramIds, settings: Settings): void {
   if (settings.migration.migrate === undefined || names.length === 0) return;
   if (form === 'strings' || wantedFormOfIds(settings) === form) return;
   throw new Refusal(
-    `${settings.get('module')?.place}: migrate would get ${listed(names)} as model values, but check --from gives it strings. Add keepModelValues: true to the file of --settings, and check the deployment again.`,
+    `${settings.get('module')?.place}: migrate would get ${formatList(names)} as model values, but check --from gives it strings. Add keepModelValues: true to the file of --settings, and check the deployment again.`,
   );
 }
 
 export const formOfIdsRemedy =
   'Set keepModelValues in the file of --settings: true for model values, false for strings.';
 
-/** Release 0.3.0 refuses these. It also refuses `leaveBehind` and `keepModelValues: true`, but an upgrade may need those. */
+/**
+ * Release 0.3.0 refuses these keys, so settings with one of them were written later. It also refuses `leaveBehind` and
+ * `keepModelValues: true`, but those prove nothing, because an old program may need them for its upgrade.
+ */
 const newKeys = [
   'macros',
   'standIns',
@@ -90,7 +100,7 @@ export function mayBeForRelease030(settings: Settings): boolean {
   );
 }
 
-/** False if the settings show that the user knows of the strings. */
+/** True if the user may still expect model values as ids, and so needs the warnings about strings. */
 export function mayPredateStrings(settings: Settings): boolean {
   return wantedFormOfIds(settings) === undefined && mayBeForRelease030(settings);
 }

@@ -1,4 +1,8 @@
-/** The exports `version` and `migrate` of a user's module. `run`, `check --from` and `state` read them alike. */
+/**
+ * When a spec changes, the stored state of its durable archetypes must be converted. The user's module exports
+ * `version` and `migrate` for that. `run`, `check --from` and `state` all read them here, so the migration that was
+ * checked is the one that runs. The kernel does the converting.
+ */
 import { relative } from 'node:path';
 import type { DurableStateOptions } from '../../kernel/index.ts';
 import { isPlainObject } from '../../tla/host/plain.ts';
@@ -7,7 +11,7 @@ import type { Settings } from './settings.ts';
 
 export const migrationNames: readonly string[] = ['version', 'migrate'];
 
-/** Throws a Refusal. */
+/** Picks the two out of a module's exports. Throws a Refusal if one has the wrong type. */
 export function migrationIn(exports: Readonly<Record<string, unknown>>, place: string): DurableStateOptions {
   const { version, migrate } = exports as DurableStateOptions;
   if (version !== undefined && !Number.isSafeInteger(version))
@@ -37,7 +41,7 @@ export function durabilityOf(archetype: string, settings: Settings): DurableStat
   return { ...own, ...settings.migration };
 }
 
-/** Tells the user where a run finds the two. */
+/** Tells the user where to write `version` and `migrate`. */
 export function migrationAdvice(settings: Settings): string {
   const path = settings.get<string>('module')?.value;
   const module = path === undefined ? 'a file that the setting module names' : relative('', path);

@@ -1,12 +1,16 @@
-/** Tells the user what the launcher has chosen, has left out, or takes on trust. */
-import { listed } from '../refusal.ts';
-import { defaultMilliseconds, hasDuration } from './parameters.ts';
-import type { BoundProcess, Planning } from './parameters.ts';
+/**
+ * The launcher fills in much that the user never wrote, such as a timer's duration. A silent default would surprise
+ * them later. So a run begins with notes on what the launcher has chosen, has left out, or takes on trust. None stops
+ * the run.
+ */
+import { formatList } from '../refusal.ts';
+import type { BoundProcess, PlanningContext } from './parameters.ts';
+import { defaultMilliseconds, hasDuration } from './resource-options.ts';
 
 interface Choices {
   /** The processes that do not run. */
   readonly absent: readonly string[];
-  /** The variables because of which processes with different ids have one node. */
+  /** The variables that force processes with different ids onto one node. */
   readonly sharedVariables: readonly string[];
   /** The strings that were checked as model values. */
   readonly standIns: readonly string[];
@@ -14,7 +18,7 @@ interface Choices {
 
 export function notesOn(
   processes: readonly BoundProcess[],
-  { settings, claims }: Planning,
+  { settings, claims }: PlanningContext,
   { absent, sharedVariables, standIns }: Choices,
 ): readonly string[] {
   const references = processes.flatMap(({ archetype, references: own }) =>
@@ -22,6 +26,7 @@ export function notesOn(
   );
   const timers = references.filter(({ mapping, given }) => hasDuration(mapping) && given === undefined);
   const hasClock = references.some(({ plan }) => plan?.model === 'Clock');
+  // We cannot tell which values are durations, so any constant or value parameter in the settings counts.
   const hasOwnDurations =
     settings.entries('constants').length > 0 ||
     processes.some(({ archetype, values }) =>
@@ -34,27 +39,28 @@ export function notesOn(
 
   const notes: string[] = [];
   if (sharedVariables.length > 0)
-    notes.push(`Processes run on one node where they share ${listed(sharedVariables)}.`);
+    notes.push(`Processes run on one node where they share ${formatList(sharedVariables)}.`);
   if (claims.length > 0) {
     const pairs = claims.map(({ subject, model }) => `${model} for ${subject}`);
     notes.push(
-      `As the settings claim, using ${listed(pairs, Infinity)}. Validation tests that, except for inputs.`,
+      `As the settings claim, using ${formatList(pairs, Infinity)}. Validation tests that, except for inputs.`,
     );
   }
   if (hasClock && !hasOwnDurations)
     notes.push('The clock counts milliseconds, so the durations of a small model pass at once.');
-  if (absent.length > 0) notes.push(`Not running: ${listed(absent)}.`);
+  if (absent.length > 0) notes.push(`Not running: ${formatList(absent)}.`);
   if (timers.length > 0) {
-    const names = listed(timers.map(({ title }) => title));
+    const names = formatList(timers.map(({ title }) => title));
     notes.push(`Using ${defaultMilliseconds} ms for ${names}. The file of --settings can change that.`);
   }
   const stores =
     processes.some(({ durable }) => durable !== false) || references.some(({ plan }) => plan?.isStored);
   if (untyped.length > 0 && stores)
     notes.push(
-      `warning: the run may store a malformed line, and fail on it later, also after a restart. Give ${listed(untyped.map(({ title }) => title))} a type with @reads.`,
+      `warning: the run may store a malformed line, and fail on it later, also after a restart. Give ${formatList(untyped.map(({ title }) => title))} a type with @reads.`,
     );
-  // A model value may be compared with an integer.
+  // The check compares the ids. With stand-ins, it has model values for the strings, and may compare those with
+  // integers.
   if (standIns.length === 0 && kindsOfIds.has('number') && kindsOfIds.has('string'))
     notes.push('warning: the ids mix integers and strings, so check and validation refuse this spec.');
   return notes;

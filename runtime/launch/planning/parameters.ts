@@ -1,35 +1,41 @@
-/** Works out what `node.start` gets for one process, and words its refusals for the settings. */
-import { join, resolve } from 'node:path';
-import { bindableModelOf, claimFor, isMailbox, modelTraits } from '../../../catalogue/resource-models.ts';
-import { millisecondsIn } from '../../amounts.ts';
+/**
+ * A host program passes each parameter of a process to `node.start`. A user of `run` passes none, so this file works
+ * them out. A value parameter comes from the settings, or else from the `instance` line. A `ref` parameter gets the
+ * built-in resource of its mapping macro, unless the user's module supplies one:
+ *
+ *     process (P = 1) == instance A(NewTimer, <<>>, 1) mapping @1 via Timer mapping @2 via OutputChannel;
+ *
+ * gives a timer of 500 ms, an output channel that prints to stdout, and the value 1.
+ *
+ * The decision itself is that of node/binding/plan.ts, which hosts use too. It creates nothing. Its refusals speak to
+ * the author of a host program, so we reword them in terms of the settings.
+ */
+import { isMailbox, modelTraits } from '../../../catalogue/resource-models.ts';
 import type { ArchetypeInterface, CompiledMapping } from '../../kernel/archetype.ts';
 import type { DurableStateOptions } from '../../kernel/index.ts';
 import { startOf } from '../../node/binding/binder.ts';
-import { makers } from '../../node/binding/makers.ts';
-import { elementsOf, isResource, planOf } from '../../node/binding/plan.ts';
-import type { Plan, Refusal as Lack } from '../../node/binding/plan.ts';
-import { newPlaceholder } from '../../resources/index.ts';
-import { isPlainObject } from '../../tla/host/plain.ts';
+import { elementsOf, planOf } from '../../node/binding/plan.ts';
+import type { Plan, Refusal as BindingRefusal } from '../../node/binding/plan.ts';
 import { isSet, toValue } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
-import { nameOf } from '../json.ts';
-import type { JsonReader } from '../json.ts';
-import { at, Refusal } from '../refusal.ts';
-import type { ResourceMaker } from '../types.ts';
+import type { JsonReader } from '../json-reader.ts';
+import { orRefuse } from '../refusal.ts';
 import type { Constants } from './constants.ts';
-import { folderNameOf } from './data-folder.ts';
 import type { ClaimWithOptions } from './description.ts';
 import { durabilityOf } from './migration.ts';
 import { constantRemedy } from './placement.ts';
-import type { Placed } from './placement.ts';
+import type { PlacedProcess } from './placement.ts';
 import type { Problems } from './problems.ts';
+import { claimedOptions, filledInByNode, optionsOf, ownFolderOf } from './resource-options.ts';
 import type { Setting, Settings } from './settings.ts';
 
+/** A `ref` parameter of one process. */
 export interface Reference {
   readonly name: string;
   readonly mapping: CompiledMapping;
   /** Undefined if the user supplies the resource. */
   readonly plan: Plan | undefined;
+  /** What the settings or the module give for it: options, a resource, a `ResourceMaker`, or undefined. */
   readonly given: unknown;
   /** The mailboxes that the process reads, or the elements that it uses. Undefined if it may use any. */
   readonly elements: readonly Value[] | undefined;
@@ -37,14 +43,17 @@ export interface Reference {
   readonly stream: 'call' | 'input' | 'output' | undefined;
 }
 
-export interface BoundProcess extends Placed {
+export interface BoundProcess extends PlacedProcess {
+  /** It has `self` and the constants, and serves to evaluate the module's types and arguments. */
   readonly iface: ArchetypeInterface;
+  /** The value parameters, by name. */
   readonly values: Readonly<Record<string, Value>>;
   readonly references: readonly Reference[];
   readonly durable: DurableStateOptions | false;
 }
 
-export interface Planning {
+/** What the steps of planning have in common. */
+export interface PlanningContext {
   readonly settings: Settings;
   readonly constants: Constants;
   readonly reader: JsonReader;
@@ -52,24 +61,15 @@ export interface Planning {
   readonly problems: Problems;
 }
 
-export const defaultMilliseconds = 500;
-
-/** Stands for a function that only the running node has. */
-export const fromLauncher = (): undefined => undefined;
-
-export function isMaker(given: unknown): given is ResourceMaker {
-  return isPlainObject(given) && typeof given['create'] === 'function';
-}
-
-export function hasDuration(mapping: CompiledMapping): boolean {
-  const model = bindableModelOf(mapping);
-  return model !== undefined && makers[model].main?.[0] === 'milliseconds';
-}
-
+/**
+ * Binds one process on its node. A parameter that cannot be bound is added to `planning.problems`, and left out of the
+ * references. Other mistakes throw a Refusal.
+ * @param mailboxes The ids that the settings list for the node, if any.
+ */
 export function bindProcess(
-  placed: Placed,
+  placed: PlacedProcess,
   mailboxes: readonly Value[] | undefined,
-  planning: Planning,
+  planning: PlanningContext,
 ): BoundProcess {
   const { self, archetype, declaration, node } = placed;
   const { settings, constants, reader, problems } = planning;
@@ -77,7 +77,8 @@ export function bindProcess(
     settings.get('nodes', node, 'params', name) ??
     settings.get('archetypes', archetype.name, 'params', name) ??
     claimedOptions(placed, name, planning);
-  const bare = at(
+  // The start without parameters. It assumes a store, since the node gets a directory if any resource needs one.
+  const bare = orRefuse(
     declaration.place,
     () => startOf(archetype, 'start', { self, constants }, true),
     constantRemedy,
@@ -90,6 +91,7 @@ export function bindProcess(
     const schema = archetype.schemas?.(iface)[what];
     const compute = (): Value => {
       if (given?.folder !== undefined) {
+        // The value comes from YAML, which has no sets. Without a type, a list is a set if the spec's argument is one.
         const isListedSet =
           schema === undefined && Array.isArray(given.value) && isSet(argument?.(iface) ?? false);
         return reader.setting(isListedSet ? new Set(given.value as unknown[]) : given.value, what, schema);
@@ -98,149 +100,53 @@ export function bindProcess(
       if (value === undefined) throw new TypeError(`a program cannot compute the argument for ${what}`);
       return schema?.toValue(value, what) ?? toValue(value as Plain, what);
     };
-    values[name] = at(given?.place ?? declaration.place, compute, given ? '' : `Set ${keyOf(placed, name)}.`);
+    values[name] = orRefuse(
+      given?.place ?? declaration.place,
+      compute,
+      given ? '' : `Set ${keyOf(placed, name)}.`,
+    );
   }
   const mappings = Object.entries(declaration.mappings);
-  const params = Object.fromEntries(
-    mappings.map(([name, mapping]) => [
-      name,
-      optionsOf(
-        mapping,
-        settingOf(name),
-        claimedOptions(placed, name, planning),
-        mailboxes,
-        ownFolderOf(placed, name, mapping),
-      ),
-    ]),
-  );
+  const params: Record<string, unknown> = {};
+  for (const [name, mapping] of mappings) {
+    const setting = settingOf(name);
+    const ofClaim = claimedOptions(placed, name, planning);
+    params[name] = optionsOf(mapping, setting, ofClaim, mailboxes, ownFolderOf(placed, name, mapping));
+  }
+
   const start = { ...bare, params: { ...values, ...params } };
   const { plans, refusals } = planOf(start);
-  for (const lack of refusals) report(placed, lack, settingOf(lack.parameter), problems);
+  for (const refusal of refusals) reportUnbound(placed, refusal, settingOf(refusal.parameter), problems);
   const references = mappings.flatMap(([name, mapping]): Reference[] => {
     if (refusals.some(({ parameter }) => parameter === name)) return [];
     const plan = plans.find(({ parameter }) => parameter === name);
     const elements = isMailbox(plan?.model)
       ? plan?.ids
-      : at(mapping.place, () => elementsOf(start, mapping), constantRemedy);
+      : orRefuse(mapping.place, () => elementsOf(start, mapping), constantRemedy);
     return [{ name, mapping, plan, given: settingOf(name)?.value, elements, stream: plan && streamOf(plan) }];
   });
   const durable = durabilityOf(archetype.name, settings);
   return { ...placed, iface, values, references, durable };
 }
 
-/** The options of the claim for a parameter, if it has any. Throws a Refusal if the module was compiled without that claim. */
-function claimedOptions(
-  { archetype, declaration }: Placed,
-  parameter: string,
-  { settings, claims }: Planning,
-): Setting | undefined {
-  const mapping = declaration.mappings[parameter];
-  if (mapping === undefined) return undefined;
-  const claim = claimFor(claims, `${archetype.name}.${parameter}`, mapping);
-  if (claim === undefined) return undefined;
-  if (mapping.claim === undefined || mapping.macro !== claim.model)
-    throw new Refusal(
-      `${claim.place}: the module was compiled without this claim for ${claim.subject}. Pass the same --settings to mpcal-ts compile.`,
-    );
-  if (claim.model === 'FileSystem') requireOneVariable(claim, archetype, claims);
-  if (Object.keys(claim.options).length === 0) return undefined;
-  return { ...(settings.get('macros', claim.subject) as Setting), value: claim.options };
-}
-
-/** Throws a Refusal if two global variables would have their files in the directory of one claim. */
-function requireOneVariable(
-  claim: ClaimWithOptions,
-  { module }: Placed['archetype'],
-  claims: readonly ClaimWithOptions[],
-): void {
-  const variables = (module.system?.().processes ?? []).flatMap(({ archetype, mappings }) =>
-    Object.entries(mappings).flatMap(([name, mapping]) =>
-      claimFor(claims, `${archetype}.${name}`, mapping) === claim ? (mapping.variable ?? []) : [],
-    ),
-  );
-  const [first, second] = new Set(variables);
-  if (second !== undefined)
-    throw new Refusal(
-      `${claim.place}: ${first} and ${second} would have their files in one directory. Claim each variable with a directory of its own.`,
-    );
-}
-
 /**
- * The folder of a process inside the directory of a claimed file system. In the model, each process has its own files
- * unless the argument is a global variable.
+ * Endpoints are connected to the standard streams, and so are channels whose other end the user's module does not
+ * supply.
  */
-function ownFolderOf(
-  { archetype, self }: Placed,
-  parameter: string,
-  { claim, variable }: CompiledMapping,
-): string {
-  if (claim === undefined || variable !== undefined) return '';
-  return join(`${archetype.name}.${parameter}`, folderNameOf(nameOf(self)));
-}
-
 function streamOf({ model, options }: Plan): Reference['stream'] {
   if (model === 'Endpoint') return 'call';
   if (model === 'InputChannel' && options['inputs'] === undefined) return 'input';
-  return options['consumer'] === fromLauncher ? 'output' : undefined;
+  return options['consumer'] === filledInByNode ? 'output' : undefined;
 }
 
-/**
- * sharing.ts proves the `onOneNode` that this claims.
- * @param ofClaim Its options apply unless `setting` has them too.
- */
-function optionsOf(
-  mapping: CompiledMapping,
-  setting: Setting | undefined,
-  ofClaim: Setting | undefined,
-  mailboxes: readonly Value[] | undefined,
-  ownFolder: string,
-): unknown {
-  const model = bindableModelOf(mapping);
-  const given = setting?.value ?? {};
-  if (isMaker(given)) return newPlaceholder('planned');
-  if (model === undefined || isResource(given)) return given;
-  const [main] = makers[model].main ?? [];
-  if (!isPlainObject(given) && main === undefined) return given;
-  const own = isPlainObject(given) ? given : { [main as string]: given };
-  const options = {
-    ...withUnits((ofClaim?.value ?? {}) as Options, ofClaim, ownFolder),
-    ...withUnits(own, setting, ownFolder),
-  };
-  if (main === 'milliseconds') options[main] ??= defaultMilliseconds;
-  if (main === 'consumer' || main === 'monitors') options[main] ??= fromLauncher;
-  // Equal election timers would split the vote again and again.
-  if (model === 'ElectionTimer') options['offsetMilliseconds'] ??= options['milliseconds'];
-  if (isMailbox(model) && mapping.elements === undefined) options['local'] ??= mailboxes;
-  return { ...options, ...(mapping.isShared === true && { onOneNode: true }) };
-}
-
-type Options = Record<string, unknown>;
-
-/** Reads the durations among the options of a setting, and resolves its directory. */
-function withUnits(given: Readonly<Options>, setting: Setting | undefined, ownFolder: string): Options {
-  const options = { ...given };
-  for (const [name, value] of Object.entries(options)) {
-    if (typeof value !== 'string') continue;
-    if (/milliseconds$/i.test(name)) options[name] = durationOf(value, setting?.place ?? '');
-    if (name === 'directory' && value !== '')
-      options[name] = resolve(setting?.folder ?? '', value, ownFolder);
-  }
-  return options;
-}
-
-export function durationOf(text: string, place: string, exitCode?: number): number {
-  const milliseconds = millisecondsIn(text.replaceAll(' ', '').replace('min', 'm'));
-  if (!Number.isNaN(milliseconds)) return milliseconds;
-  throw new Refusal(`${place}: "${text}" is no duration. Write one such as 200ms, 5s or 10min.`, exitCode);
-}
-
-function keyOf({ archetype }: Placed, parameter: string): string {
+function keyOf({ archetype }: PlacedProcess, parameter: string): string {
   return `archetypes.${archetype.name}.params.${parameter} in the file of --settings`;
 }
 
-function report(
-  placed: Placed,
-  { parameter, mapping, lack, cause, remedy }: Lack,
+/** Adds the problem of a parameter that cannot be bound, with a remedy in terms of the settings or the module. */
+function reportUnbound(
+  placed: PlacedProcess,
+  { parameter, mapping, lack, cause, remedy }: BindingRefusal,
   given: Setting | undefined,
   problems: Problems,
 ): void {
@@ -261,6 +167,7 @@ function report(
   add(`${remedy.replace(/\.$/, '')} as ${keyOf(placed, parameter)}.`);
 }
 
+/** A claim may spare the user from writing a resource. Empty if it cannot. */
 function claimAdvice(mapping: CompiledMapping | undefined): string {
   if (mapping?.claim !== undefined)
     return 'Claim another built-in macro for it. Persistent, for example, takes any indices.';

@@ -1,4 +1,9 @@
-/** Lists the processes of a spec, and the nodes that the settings give them. catalogue/placement.ts places the others. */
+/**
+ * A declaration such as `process (P \in Ids) == instance A(...)` stands for as many processes as the constants say.
+ * This file evaluates the ids to list those processes, and looks up the nodes that the settings give them.
+ *
+ * catalogue/placement.ts places all other processes. That rule lives there because the checker must use it too.
+ */
 import { listingOf } from '../../../catalogue/placement.ts';
 import type { Member } from '../../../catalogue/placement.ts';
 import type {
@@ -10,22 +15,27 @@ import type {
 import { asSet, toTlaString } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { nameOf } from '../json.ts';
-import { at, Refusal, requireAmong } from '../refusal.ts';
+import { orRefuse, Refusal, requireAmong } from '../refusal.ts';
 import { listedNodesIn } from './description.ts';
 import type { Settings } from './settings.ts';
 
 export interface SpecProcess {
-  /** `AShop("shop")` */
+  /**
+   * Such as `AShop("shop")`. It is unique in a run. A durable archetype is stored under it, so its form must not
+   * change.
+   */
   readonly title: string;
   readonly self: Value;
   readonly archetype: MPCalArchetype;
   readonly declaration: ProcessDeclaration;
 }
 
-export interface Placed extends SpecProcess {
+export interface PlacedProcess extends SpecProcess {
+  /** The name of its node. */
   readonly node: string;
 }
 
+/** A process with the two names by which the settings can refer to it. */
 export interface ListedProcess extends Member {
   readonly process: SpecProcess;
 }
@@ -35,6 +45,10 @@ const mostIds = 10_000;
 export const constantRemedy =
   'Constants come from the .cfg, from --const, and from constants in the file of --settings.';
 
+/**
+ * The processes of the declarations, in their order. Throws a Refusal.
+ * @param scope Has the constants, on which the ids depend.
+ */
 export function listProcesses(
   declarations: MPCalSystem['processes'],
   archetypes: readonly MPCalArchetype[],
@@ -51,8 +65,8 @@ export function listProcesses(
       throw new Refusal(
         `${place}: a program cannot compute the ids of ${name}. Let them depend on constants only.`,
       );
-    const set = at(place, () => asSet(ids(scope)), constantRemedy);
-    if (at(place, () => set.size) > mostIds)
+    const set = orRefuse(place, () => asSet(ids(scope)), constantRemedy);
+    if (orRefuse(place, () => set.size) > mostIds)
       throw new Refusal(
         `${place}: ${name} has more than ${mostIds} ids. Use fewer, or node.instances in a host program.`,
       );
@@ -73,10 +87,11 @@ export function listProcesses(
   });
 }
 
-/** The nodes of the processes that the settings name. */
+/** The node of each process that the settings name. Throws a Refusal for an unknown name, or a process on two nodes. */
 export function listedHomes(all: readonly ListedProcess[], settings: Settings): Map<ListedProcess, string> {
   const { homes, strangers, conflict } = listingOf(all, listedNodesIn(settings));
   const names = all.flatMap(({ id, declaration }) => [id, declaration]);
+  // These names match no process, so the first of them throws.
   for (const { name, node } of strangers)
     requireAmong(
       name,

@@ -1,9 +1,16 @@
-/** Collects the refusals after which planning can go on, so that a user sees them together. */
+/**
+ * A spec with five unbound parameters should not take five runs to put right. So the planner collects the problems
+ * after which it can continue, and refuses once with all of them. The message ends with the code that the user's module
+ * lacks:
+ *
+ *     export const A = { work: async (input) => result };
+ */
 import { Refusal } from '../refusal.ts';
 
 const mostProblems = 10;
 
 export class Problems {
+  /** A set, because all processes of one declaration usually have the same problem. */
   private readonly texts = new Set<string>();
   /** By archetype, the code for each parameter that the user's module must have. */
   private readonly entries = new Map<string, Map<string, string>>();
@@ -16,7 +23,9 @@ export class Problems {
     if (text !== undefined) this.texts.add(text);
   }
 
-  /** A module can export an archetype's name only once, so its entries are printed together. */
+  /**
+   * Notes code that the module lacks. A module can export a name only once, so one archetype's entries share a line.
+   */
   needEntry(archetype: string, parameter: string, code: string): void {
     const known = this.entries.get(archetype) ?? new Map<string, string>();
     this.entries.set(archetype, known.set(parameter, code));

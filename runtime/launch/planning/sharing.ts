@@ -1,4 +1,15 @@
-/** Finds the state that two nodes would each have a copy of. */
+/**
+ * In the model, all processes see one global variable. If two of them run on different nodes, each node has its own
+ * copy, and the program silently does something that was never checked:
+ *
+ *     variables count = 0;
+ *     process (P \in 1..2) == instance A(ref count);
+ *
+ * `holdingsOf` tells the placement what each process shares, so that these two get one node. `sharingProblem` refuses
+ * the run if the settings keep them apart. Processes that use disjoint elements, such as `v[self]`, share nothing.
+ *
+ * A resource of the user's own is trusted to span nodes, unless it is one of our local variables or channels.
+ */
 import { staysOnOneNode } from '../../../catalogue/placement.ts';
 import type { Holding } from '../../../catalogue/placement.ts';
 import { isMailbox } from '../../../catalogue/resource-models.ts';
@@ -6,15 +17,18 @@ import { Channel, LocalSharedVariable } from '../../resources/index.ts';
 import { ReplicatedVariable } from '../../resources/replicated/replicated-variable.ts';
 import { toTlaString, ValueMap } from '../../tla/index.ts';
 import { nameOf } from '../json.ts';
-import { listed } from '../refusal.ts';
+import { formatList } from '../refusal.ts';
 import type { BoundProcess, Reference } from './parameters.ts';
 
-export interface Use extends Reference {
+/** A parameter that refers to a global variable, with its process. */
+export interface VariableUse extends Reference {
   readonly process: BoundProcess;
 }
 
-export function usesByVariable(processes: readonly BoundProcess[]): ReadonlyMap<string, readonly Use[]> {
-  const uses = new Map<string, Use[]>();
+export function usesByVariable(
+  processes: readonly BoundProcess[],
+): ReadonlyMap<string, readonly VariableUse[]> {
+  const uses = new Map<string, VariableUse[]>();
   for (const process of processes)
     for (const reference of process.references) {
       const { variable } = reference.mapping;
@@ -25,11 +39,15 @@ export function usesByVariable(processes: readonly BoundProcess[]): ReadonlyMap<
   return uses;
 }
 
+/** True if the parameter is mapped via a built-in mailbox, or via the length of one. */
 export function isOfMailboxes({ mapping: { macro, isOwnMacro } }: Reference): boolean {
   return isOwnMacro !== true && (isMailbox(macro) || macro === 'MailboxLength');
 }
 
-/** Each node loads the user's module, and so gets its own variable or channel. Other resources may span nodes. */
+/**
+ * True for a user's resource that cannot span nodes. Each node loads the module, and so gets its own variable or
+ * channel.
+ */
 export function staysOnNode(given: unknown): boolean {
   if (given instanceof ReplicatedVariable) return false;
   return given instanceof LocalSharedVariable || given instanceof Channel;
@@ -44,35 +62,40 @@ export function holdingsOf<Key>(process: Key, { references }: BoundProcess): Hol
   );
 }
 
-/** The refusal, if two nodes use one element of the variable. */
-export function sharingProblem(variable: string, all: readonly Use[]): string | undefined {
+/** The text of the refusal if two nodes use one element of the variable, and otherwise undefined. */
+export function sharingProblem(variable: string, all: readonly VariableUse[]): string | undefined {
+  // `staysOnOneNode` exempts a mapping that the node cannot bind. But the user's resource for it may still be local.
   const uses = all.filter(({ mapping, plan, elements }) =>
     plan === undefined && mapping.obstacle !== undefined
       ? mapping.isShared === true
       : staysOnOneNode(mapping, elements !== undefined),
   );
-  const rivalOf = (use: Use, others: readonly Use[]): Use | undefined =>
+  // A use on another node conflicts if it touches any element, and one of the two resources is local.
+  const conflictOf = (use: VariableUse, others: readonly VariableUse[]): VariableUse | undefined =>
     others.find(
       (other) =>
         other.process.node !== use.process.node &&
         other.elements?.length !== 0 &&
         [other, use].some(({ plan, given }) => plan !== undefined || staysOnNode(given)),
     );
-  const text = (use: Use, rival: Use, part: string): string => {
-    const [cause, other] = isOfMailboxes(use)
-      ? [`both read the mailbox ${part}, which can only be on one node`, 'Give each its own mailbox']
-      : [`share ${part}, and each node would only have a copy`, 'Use mailboxes, Replicated or Crdt'];
-    const ids = (isOfMailboxes(use) ? [rival, use] : uses).map(({ process }) => nameOf(process.self));
-    return `${use.mapping.place}: ${rival.process.title} and ${use.process.title} ${cause}.\n  ${other}, or put them on one node in the file of --settings: nodes: { main: { processes: [${listed(ids)}] } }`;
+  const describe = (use: VariableUse, conflicting: VariableUse, part: string): string => {
+    const isMailboxUse = isOfMailboxes(use);
+    const cause = isMailboxUse
+      ? `both read the mailbox ${part}, which can only be on one node`
+      : `share ${part}, and each node would only have a copy`;
+    const remedy = isMailboxUse ? 'Give each its own mailbox' : 'Use mailboxes, Replicated or Crdt';
+    const ids = (isMailboxUse ? [conflicting, use] : uses).map(({ process }) => nameOf(process.self));
+    return `${use.mapping.place}: ${conflicting.process.title} and ${use.process.title} ${cause}.\n  ${remedy}, or put them on one node in the file of --settings: nodes: { main: { processes: [${formatList(ids)}] } }`;
   };
-  const users = new ValueMap<Use[]>();
+  const users = new ValueMap<VariableUse[]>();
   for (const use of uses) {
-    const ofWhole = use.elements === undefined ? rivalOf(use, uses) : undefined;
-    if (ofWhole !== undefined) return text(ofWhole, use, variable);
+    const ofWhole = use.elements === undefined ? conflictOf(use, uses) : undefined;
+    if (ofWhole !== undefined) return describe(ofWhole, use, variable);
     for (const element of use.elements ?? []) {
       const earlier = users.get(element) ?? [];
-      const rival = rivalOf(use, earlier);
-      if (rival !== undefined) return text(use, rival, `${variable}[${toTlaString(element)}]`);
+      const conflicting = conflictOf(use, earlier);
+      if (conflicting !== undefined)
+        return describe(use, conflicting, `${variable}[${toTlaString(element)}]`);
       users.set(element, [...earlier, use]);
     }
   }

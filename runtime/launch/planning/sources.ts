@@ -1,4 +1,10 @@
-/** Reads the settings from a YAML file and from a user's module. */
+/**
+ * Loads the layers of the settings (settings.ts). From the weakest to the strongest, they are the program's own
+ * settings, the user's module, the YAML file, and the flags.
+ *
+ * The other three layers say which module to load, so they are combined once without it, and then again with it. Every
+ * node imports the module for itself, so its top-level code runs once in each process.
+ */
 import { Console } from 'node:console';
 import { readFileSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
@@ -8,12 +14,14 @@ import { reasonOf } from '../../kernel/errors.ts';
 import type { DurableStateOptions } from '../../kernel/index.ts';
 import { isPlainObject } from '../../tla/host/plain.ts';
 import type { Flags } from '../flags.ts';
-import { at, Refusal } from '../refusal.ts';
+import { orRefuse, Refusal } from '../refusal.ts';
 import { migrationIn, migrationNames } from './migration.ts';
 import { Settings } from './settings.ts';
 import type { Layer } from './settings.ts';
 
-/** The supervisor reads the file once, so all nodes get the same. */
+/**
+ * Plain data for the nodes. The supervisor reads the file once, so all nodes get the same text even if it is edited.
+ */
 export interface Sources {
   readonly flags: Flags;
   readonly yaml: string | undefined;
@@ -22,11 +30,14 @@ export interface Sources {
 export function readSources(flags: Flags): Sources {
   const { settings } = flags;
   const read = (path: string): string =>
-    at('--settings', () => readFileSync(path, 'utf8'), 'Name a YAML file.');
+    orRefuse('--settings', () => readFileSync(path, 'utf8'), 'Name a YAML file.');
   return { flags, yaml: settings === undefined ? undefined : read(settings) };
 }
 
-/** `beforeModule` runs only if there is a module to import. */
+/**
+ * Rejects with a Refusal.
+ * @param beforeModule Runs only if there is a module to import. `run` installs its loader of TypeScript there.
+ */
 export async function loadSettings(
   { flags, yaml }: Sources,
   ofProgram: object,
@@ -40,12 +51,15 @@ export async function loadSettings(
   const settings = new Settings([program, ...later]);
   const module = settings.get<string>('module');
   if (module === undefined) return settings;
-  at(module.place, () => readFileSync(module.value), 'Name the file of your module.');
+  orRefuse(module.place, () => readFileSync(module.value), 'Name the file of your module.');
   beforeModule?.();
   const { layer, migration } = await loadModule(module.value);
   return new Settings([program, layer, ...later], migration);
 }
 
+/**
+ * Parses a file of settings. The tag in `!tla '{1, 2}'` is short for `{ '#tla': '{1, 2}' }`. Rejects with a Refusal.
+ */
 export async function yamlLayer(path: string, text: string): Promise<Layer> {
   const { isMap, LineCounter, parseDocument } = await import('yaml');
   const lineCounter = new LineCounter();
@@ -54,6 +68,7 @@ export async function yamlLayer(path: string, text: string): Promise<Layer> {
   const placeAt = (offset: number): string => `${path}:${lineCounter.linePos(offset).line}`;
   const [fault] = [...document.errors, ...document.warnings];
   if (fault !== undefined) throw new Refusal(`${placeAt(fault.pos[0])}: ${fault.message}. Correct the YAML.`);
+  // The line of the deepest of these keys that the document spells out.
   const placeOf = (keys: readonly string[]): string => {
     let node: unknown = document.contents;
     let offset: number = 0;
@@ -66,19 +81,23 @@ export async function yamlLayer(path: string, text: string): Promise<Layer> {
     }
     return placeAt(offset);
   };
-  return { data: at(path, () => document.toJS() as unknown), placeOf, folder: dirname(resolve(path)) };
+  return { data: orRefuse(path, () => document.toJS() as unknown), placeOf, folder: dirname(resolve(path)) };
 }
 
-/** Each export has the `params` of the archetype of its name, except `constants`, `version` and `migrate`. */
+/**
+ * Imports a user's module. Apart from `constants`, `version` and `migrate`, each export has the `params` of one
+ * archetype.
+ */
 async function loadModule(
   path: string,
 ): Promise<{ readonly layer: Layer; readonly migration: DurableStateOptions }> {
   const place = relative('', path);
-  // The standard output has only lines of JSON.
+  // stdout is reserved for lines of JSON, so the module's `console.log` must go to stderr.
   globalThis.console = new Console(process.stderr);
   const loaded = (await import(pathToFileURL(path).href).catch((error: unknown) => {
     throw new Refusal(`${place}: the module does not load: ${reasonOf(error)}`);
   })) as Record<string, object | undefined>;
+  // A CommonJS module has its exports under `default`, and newer versions of Node repeat them as `module.exports`.
   const {
     constants,
     default: _,

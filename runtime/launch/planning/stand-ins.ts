@@ -1,6 +1,14 @@
 /**
- * A configuration's model values are of two kinds. A *stand-in*, such as `s1` in `Servers = {s1, s2}`, stands for a string
- * of the program. A *marker*, such as `Nil = Nil` or `Nobody = none`, differs from every string, and stays.
+ * A configuration uses model values for ids, but a real program has strings for them: in its settings, its lines and
+ * its module. Yet some model values must stay, because the spec relies on their differing from every string. So there
+ * are two kinds:
+ *
+ *     Servers = {s1, s2}          a *stand-in*: the program has the strings "s1" and "s2"
+ *     Nil = Nil, Nobody = none    a *marker*: the program has that model value
+ *
+ * This file tells the two apart, and registers the stand-ins with tla/stand-ins.ts. Those strings then compare, sort
+ * and print as the model values did, so the program computes what was checked. The rule is a heuristic, and the kind of
+ * a name can change with the configuration. stored-ids.ts guards stored data against that.
  */
 import type { MPCalArchetype } from '../../kernel/archetype.ts';
 import { withConstants } from '../../kernel/setup/typed-bindings.ts';
@@ -29,7 +37,9 @@ export function standInsAmong(values: Values, { module, schemas }: MPCalArchetyp
 }
 
 /**
- * The same for a model or a program.
+ * The rule itself, which the checker shares. A model value is a marker if it has the name of a constant, or if it only
+ * occurs as the whole value of one. But it is a stand-in after all if it is part of a process's id, or of a constant
+ * whose type rejects it. All other model values are stand-ins, except `defaultInitValue`.
  * @param ids Those of the processes that run.
  * @param schemas Gives the types of the program's constants, by name.
  */
@@ -43,7 +53,7 @@ export function standInsOf(
   const typedAsStrings = Object.entries(values).flatMap(([name, value]) =>
     unlessUnknown(() => schemas()?.[name]?.accepts(value)) === false ? [value] : [],
   );
-  const telling = new Set([...ids, ...typedAsStrings].flatMap(modelValueNamesIn));
+  const knownIds = new Set([...ids, ...typedAsStrings].flatMap(modelValueNamesIn));
   const wholes = Object.values(values).flatMap((value) => (isModelValue(value) ? value.name : []));
   const parts = Object.values(values).flatMap((value) =>
     isModelValue(value) ? [] : modelValueNamesIn(value),
@@ -51,11 +61,14 @@ export function standInsOf(
   const standsAlone = (name: string): boolean => wholes.includes(name) && !parts.includes(name);
   const isMarker = (name: string): boolean =>
     name === defaultInitValue.name ||
-    (!telling.has(name) && (constantNames.includes(name) || standsAlone(name)));
+    (!knownIds.has(name) && (constantNames.includes(name) || standsAlone(name)));
   return new Set([...all].filter((name) => !isMarker(name)));
 }
 
-/** The model values among a program's constants for which a text stands. With `keepsAll`, the markers are among them. */
+/**
+ * The model values that a program has kept, and that a text of the same name therefore means. Usually there are none,
+ * since its ids are strings by now. With `keepsAll`, the markers count too.
+ */
 export function keptAmong(values: Values, archetype: MPCalArchetype, keepsAll: boolean): ReadonlySet<string> {
   return keepsAll
     ? new Set(Object.values(values).flatMap(modelValueNamesIn))
@@ -71,13 +84,14 @@ export interface StandInNames {
 export const noStandIns: StandInNames = { names: [], records: [] };
 
 /**
- * Tells the values of this process which strings among a program's constants the check had as model values. Returns the
- * names that the constants have.
+ * Registers the stand-ins for this whole operating system process, replacing any earlier ones. Only the names that
+ * occur in `values` count, and those are returned.
  */
 export function adoptStandIns({ names, records }: StandInNames, values: Values): readonly string[] {
   const strings = new Set(Object.values(values).flatMap(stringsIn));
   const used = names.filter((name) => strings.has(name));
-  // A string of the constants stands for a model value. Any other may be a caller's mistake, such as "0" for 0.
+  // The check may compare a model value with anything, as in `leader = 0`, so the program may do that with a string. It
+  // gets a warning only if the string is in no constant. That may be a caller's mistake, such as "0" for 0.
   const onMixedKinds: StandIns['onMixedKinds'] = (a, b, at) => {
     if (strings.has((typeof a === 'string' ? a : b) as string)) return;
     const remedy = 'If an input had the wrong kind, give it a type with @reads.';
@@ -88,7 +102,10 @@ export function adoptStandIns({ names, records }: StandInNames, values: Values):
   return used;
 }
 
-/** Neither answer is always right: the configuration may have replaced STRING by a set with that model value. */
+/**
+ * `s1 \in STRING` is false in the check, and true in the program. We only warn, because false is not always right
+ * either: the configuration may have replaced STRING by a set with that model value.
+ */
 function onTestForString(name: string, at: Site): void {
   warn(
     () =>
@@ -97,6 +114,7 @@ function onTestForString(name: string, at: Site): void {
   );
 }
 
+/** Replaces these model values by the strings of their names. */
 export function withoutStandIns(values: Values, standIns: ReadonlySet<string>): Record<string, Value> {
   const entries = Object.entries(values);
   return Object.fromEntries(

@@ -1,8 +1,8 @@
 /**
- * The configuration decides whether a name such as `west` is a model value, a string that stands for one, or a plain string.
- * The three kinds sort and print differently, and a model value equals no string. For example, with `Shards: [east, west]`
- * in the settings, `CHOOSE s \in Shards : TRUE` gives `west` under `Shards = {west}`, and `east` under
- * `Shards = {east, west}`. A program that places its keys in this way would no longer find them after that edit.
+ * The configuration decides whether a name such as `west` is a model value, a string that stands for one, or a plain
+ * string. The three kinds sort and print differently, and a model value equals no string. For example, with
+ * `Shards: [east, west]` in the settings, `CHOOSE s \in Shards : TRUE` gives `west` under `Shards = {west}`, and `east`
+ * under `Shards = {east, west}`. A program that places its keys in this way would no longer find them after that edit.
  *
  * So the stored data have the kind of each name, and each run compares its own names with them.
  */
@@ -25,7 +25,7 @@ function kindsOfNames({ constants, standIns }: Deployment): ReadonlyMap<string, 
   return kinds;
 }
 
-/** It is short, since it only has to tell a few names apart. */
+/** A string among the constants may be a secret, so only its digest is stored. A short one tells a few names apart. */
 function digestOf(name: string): string {
   return createHash('sha256').update(name).digest('hex').slice(0, 12);
 }
@@ -36,6 +36,10 @@ function acceptanceOf(deployment: Deployment): readonly string[] {
   return [...kindsOfNames(deployment)].flatMap(([name, kind]) => (kind === wanted ? name : []));
 }
 
+/**
+ * True if the file of settings accepts the present kinds. A program's own `standIns` do not count, since `compile`
+ * wrote them.
+ */
 function isAccepted(deployment: Deployment): boolean {
   const given = deployment.settings.get<readonly string[]>('standIns');
   if (given?.folder === undefined) return false;
@@ -63,8 +67,8 @@ function formToStore({ standIns, settings, folder, keepsModelValues }: Deploymen
 }
 
 /**
- * The inventory's part on ids. It keeps the names of earlier runs, which the data may still have. A change that nobody has
- * accepted is not stored. So each later run warns of it again, and the user can still restore the configuration.
+ * The inventory's part on ids. It keeps the names of earlier runs, which the data may still have. A change that nobody
+ * has accepted is not stored. So each later run warns of it again, and the user can still restore the configuration.
  */
 export function idsToStore(
   deployment: Deployment,
@@ -81,8 +85,8 @@ export function idsToStore(
 }
 
 /**
- * Throws a Refusal if a name has changed its kind. Release 0.3.0 went on after such an edit, so data in its form only get
- * a warning, which this function returns.
+ * Throws a Refusal if a name has changed its kind. Release 0.3.0 went on after such an edit, so data in its form only
+ * get a warning, which this function returns.
  */
 export function compareStoredIds(deployment: Deployment): readonly string[] {
   const { directories, path } = deployment.folder;

@@ -1,6 +1,12 @@
 /**
- * Compares a run with the inventories of its data folder. Other settings or an edited spec could leave stored state behind,
- * and the run would then start from the initial values as if it had resumed.
+ * If a user forgets `--settings`, regroups the nodes or renames a variable, a run no longer reads some of its stored
+ * data. It would start from the initial values, and look as if it had resumed.
+ *
+ * So each node records a list of what it stores, and a later run is refused unless it would resume every entry:
+ *
+ *     s.data/2: this run would not resume the durable archetype A(2).
+ *
+ * The setting `leaveBehind` waives single entries. The list is only a guard, and no data are ever deleted.
  */
 import { join, relative } from 'node:path';
 import { defaultName } from '../../node/binding/stored-names.ts';
@@ -8,12 +14,12 @@ import type { SystemNode } from '../../node/index.ts';
 import { entriesLeftBy, writeContents } from '../../node/inventory.ts';
 import type { Contents } from '../../node/inventory.ts';
 import { toTlaString } from '../../tla/index.ts';
-import { listed, Refusal } from '../refusal.ts';
+import { formatList, Refusal } from '../refusal.ts';
 import { storedDirectoryOf, folderNameOf } from './data-folder.ts';
 import type { DataFolder } from './data-folder.ts';
 import type { Deployment, PlannedNode } from './deployment.ts';
-import { isMaker } from './parameters.ts';
 import type { BoundProcess } from './parameters.ts';
+import { isMaker } from './resource-options.ts';
 import type { Settings } from './settings.ts';
 import { idsToStore } from './stored-ids.ts';
 
@@ -22,6 +28,7 @@ type EntriesByDirectory = ReadonlyMap<string, readonly string[]>;
 /** Tells whether the resource that a user's `create` gives for a parameter is stored. */
 type StoredTest = (process: BoundProcess, parameter: string) => boolean;
 
+/** All that a node stores. Inventories on disk and users' settings have these texts, so they must never change. */
 function entriesOf({ self, processes }: PlannedNode, isStored: StoredTest): readonly string[] {
   const entries = processes.flatMap((process) => [
     ...(process.durable === false ? [] : [`the durable archetype ${process.title}`]),
@@ -34,8 +41,8 @@ function entriesOf({ self, processes }: PlannedNode, isStored: StoredTest): read
   return [...new Set(entries)];
 }
 
-/** Call it before the node's first section. */
-export async function listContents(
+/** Writes a node's list into its store. Call it before the first section, so that no data reach the disk unlisted. */
+export async function recordContents(
   deployment: Deployment,
   node: PlannedNode,
   { store }: SystemNode,
@@ -53,13 +60,18 @@ export async function listContents(
   });
 }
 
-/** The constants that a file of settings has given for a directory. A run without such a file leaves them as they were. */
+/**
+ * The constants that a file of settings has given for a directory. A run without such a file leaves them as they were.
+ */
 function constantsOfFile(settings: Settings, earlier: Contents | undefined): readonly string[] {
   if (!settings.hasFile) return earlier?.constantsOfFile ?? [];
   return settings.entries('constants').flatMap(([name, { folder }]) => (folder === undefined ? [] : name));
 }
 
-/** Release 0.3.0 could run without the file that had made the data, so this is no refusal. */
+/**
+ * Warns if the data were written with constants from a file of settings, and this run has no such file. Release 0.3.0
+ * allowed that, so it is no refusal.
+ */
 export function forgottenSettingsWarnings(
   settings: Settings,
   { path, directories }: DataFolder,
@@ -69,13 +81,15 @@ export function forgottenSettingsWarnings(
     : directories.flatMap(({ contents }) => contents?.constantsOfFile ?? []);
   if (names.length === 0) return [];
   return [
-    `warning: the data in ${relative('', path)} were written with ${listed(names)} from a file of settings, and this run has no such file. Pass it with --settings, or pass --data with a new folder.`,
+    `warning: the data in ${relative('', path)} were written with ${formatList(names)} from a file of settings, and this run has no such file. Pass it with --settings, or pass --data with a new folder.`,
   ];
 }
 
-/** Throws a Refusal if the data folder holds something that this run would not read, and `leaveBehind` does not name it. */
+/**
+ * Throws a Refusal if the data folder holds something that this run would not read, and `leaveBehind` does not name it.
+ */
 export function requireAllResumed({ folder, nodes, settings }: Deployment): void {
-  // Only a running node can tell which of the user's resources are stored.
+  // Only a running node can tell which of the user's resources are stored, so here we assume that all are.
   const resumed = new Map(
     nodes
       .filter(({ directory }) => directory !== undefined)
@@ -93,7 +107,7 @@ export function requireAllResumed({ folder, nodes, settings }: Deployment): void
     const named = leaveBehind.get(name) ?? [];
     const left = entriesLeftBy([...(resumed.get(name) ?? []), ...named], contents);
     if (left.length === 0) continue;
-    problems.push(`${path}: this run would not resume ${listed(left)}.`);
+    problems.push(`${path}: this run would not resume ${formatList(left)}.`);
     leaveBehind.set(name, [...named, ...left]);
   }
   if (problems.length > 0)
@@ -107,7 +121,10 @@ export function requireAllResumed({ folder, nodes, settings }: Deployment): void
     );
 }
 
-/** Throws a Refusal if it names something that the run resumes, since that would stay unguarded in later runs. */
+/**
+ * Reads `leaveBehind`. Throws a Refusal if it names something that the run resumes, since later runs would not guard
+ * that.
+ */
 function leaveBehindIn(settings: Settings, resumed: EntriesByDirectory): Map<string, readonly string[]> {
   const all = new Map<string, readonly string[]>();
   for (const [directory, { value, place }] of settings.entries('leaveBehind')) {
@@ -115,13 +132,14 @@ function leaveBehindIn(settings: Settings, resumed: EntriesByDirectory): Map<str
     const used = named.filter((entry) => resumed.get(directory)?.includes(entry));
     if (used.length > 0)
       throw new Refusal(
-        `${place}: this run keeps ${listed(used)} in the directory ${directory}. Remove that from leaveBehind. To start afresh, also pass --data with a new folder.`,
+        `${place}: this run keeps ${formatList(used)} in the directory ${directory}. Remove that from leaveBehind. To start afresh, also pass --data with a new folder.`,
       );
     all.set(directory, named);
   }
   return all;
 }
 
+/** The value of `leaveBehind` on one line, for the user to copy. */
 function yamlOf(all: EntriesByDirectory): string {
   const quoted = (text: string): string => `'${text.replaceAll("'", "''")}'`;
   const fields = [...all].map(

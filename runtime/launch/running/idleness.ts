@@ -1,33 +1,48 @@
-/** Tells when nothing can happen any more. Each node describes itself, and the supervisor compares rounds of these. */
+/**
+ * Termination detection. A server never finishes, so by default a run ends when it is *idle*: nothing can happen any
+ * more. No single node can tell that, because a message for it may be on its way.
+ *
+ * The supervisor therefore polls all nodes, and one poll of each is a *round*. A node reports a counter of its
+ * progress, and its *patience*: how long it could stay silent and then still act by itself. The run is idle once the
+ * counters have stood still for longer than the largest patience, and for twelve rounds on top. For example, with a
+ * timer of 500 ms and an archetype that is stuck at `await timer /\ FALSE`:
+ *
+ *     time      progress   patience
+ *       0 ms    7          500         the counter has changed, so the wait begins
+ *     300 ms    7          500         the timer may still fire
+ *     510 ms    7          500         the first quiet round
+ *     620 ms    7          500         the twelfth quiet round: idle
+ *
+ * This is a heuristic, and errs towards running on. We cannot see into a user's own resource, so an archetype that
+ * waits for one keeps the run alive for ever.
+ */
 import { isMailbox } from '../../../catalogue/resource-models.ts';
 import { activityOf } from '../../kernel/scheduling/activity.ts';
 import { Decider } from '../../kernel/index.ts';
-import type { MPCalContext, Resource } from '../../kernel/index.ts';
+import type { Resource } from '../../kernel/index.ts';
 import { partsOf } from '../../kernel/ending/owned-resources.ts';
 import { exhaustedChannels } from '../../node/binding/makers.ts';
 import type { SystemNode } from '../../node/index.ts';
 import { Crdt, InputChannel, Task } from '../../resources/index.ts';
 import { ReplicatedVariable } from '../../resources/replicated/replicated-variable.ts';
 import { hashOf } from '../../tla/index.ts';
-import { hasDuration } from '../planning/parameters.ts';
-import type { BoundProcess, Reference } from '../planning/parameters.ts';
+import type { Reference } from '../planning/parameters.ts';
+import { hasDuration } from '../planning/resource-options.ts';
+import type { RunningProcess } from './running-process.ts';
 
-export interface Running extends BoundProcess {
-  readonly context: MPCalContext;
-  readonly resources: Readonly<Record<string, Resource>>;
-}
-
+/** One node's answer to a poll. */
 export interface Activity {
   /** It grows with each commit, message and connection. */
   readonly progress: number;
-  /** The longest time after which the node may go on by itself. */
+  /** The longest silence after which the node may still act by itself. Infinity while it is busy. */
   readonly patienceMilliseconds: number;
-  /** The messages sent, less those received. */
+  /** The messages sent, less those received. A positive sum over all nodes means that some are in flight or lost. */
   readonly balance: number;
   /** The TCP messages that have not been acknowledged. */
   readonly undelivered: number;
-  /** A hash of each replica, by its variable. */
-  readonly replicas: readonly (readonly [string, number])[];
+  /** A hash of each replica's value, by its variable. Replicas that differ may still converge. */
+  readonly replicas: readonly (readonly [variable: string, hash: number])[];
+  /** The lines that are in input channels, and that no archetype has read. */
   readonly unreadInputs: number;
   /** A sentence for each archetype that has not finished. */
   readonly waiting: readonly string[];
@@ -37,10 +52,17 @@ export interface Activity {
 
 /** Longer than a link's pause between two dials, and than a failure detector's default round. */
 const networkMilliseconds = 3000;
-/** In each round, every node polls its sockets. So bytes between them advance by one hop, however slow the machine is. */
+/**
+ * In each round, every node polls its sockets. So bytes between them advance by one hop, however slow the machine is.
+ */
 const quietRounds = 12;
 
-export function activityOn(node: SystemNode, processes: readonly Running[], isPrinting: boolean): Activity {
+/** @param isPrinting True if outputs of the node still wait for stdout. */
+export function activityOn(
+  node: SystemNode,
+  processes: readonly RunningProcess[],
+  isPrinting: boolean,
+): Activity {
   const { messagesIn, messagesOut, connectionsAccepted, connectionsOpened, dialFailures, reconnects } =
     node.hub.counters;
   const commits = [...activityOf(node.scheduler).values()].reduce((sum, label) => sum + label.commits, 0);
@@ -61,28 +83,29 @@ export function activityOn(node: SystemNode, processes: readonly Running[], isPr
       polls,
       callers,
     } = context.inspect();
-    isBusy ||= status === 'new' || status === 'running' || deadline !== undefined || polls === true;
-    if (status !== 'ended')
-      waiting.push(
-        `${title} waits at ${label} (${place})${waitsFor.length > 0 ? ` for ${waitsFor.join(', ')}` : ''}.`,
-      );
+    // A section that waits for a clock wakes by itself, however far away its deadline is.
+    const waitsForClock = deadline !== undefined || polls === true;
+    isBusy ||= status === 'new' || status === 'running' || waitsForClock;
+    if (status !== 'ended') {
+      const awaited = waitsFor.length > 0 ? ` for ${waitsFor.join(', ')}` : '';
+      waiting.push(`${title} waits at ${label} (${place})${awaited}.`);
+    }
+    // A procedure has its own names for the resources, so there we assume that it waits for all of them.
+    const isInProcedure = callers.length > 0 || !label.startsWith(`${context.archetype.name}.`);
+
     for (const reference of references) {
       const { name, mapping, stream } = reference;
       const resource = resources[name] as Resource;
-      const isTcp = reference.plan?.model === 'TcpMailbox';
-      for (const access of blockedWrites.filter((one) => isTcp && one.split('[')[0] === name))
-        congested.push(`${place}: ${title} cannot send, because the buffer of ${access} is full.`);
+      const isOfThisParameter = (access: string): boolean => access.split('[')[0] === name;
+      if (reference.plan?.model === 'TcpMailbox')
+        for (const access of blockedWrites.filter(isOfThisParameter))
+          congested.push(`${place}: ${title} cannot send, because the buffer of ${access} is full.`);
       isBusy ||= partsOf(resource).some(isWorking);
       if (stream === 'input' && resource instanceof InputChannel) unreadInputs += resource.length;
-      if (
-        (resource instanceof Crdt || resource instanceof ReplicatedVariable) &&
-        reference.plan &&
-        mapping.variable !== undefined
-      )
+      const isReplica = resource instanceof Crdt || resource instanceof ReplicatedVariable;
+      if (isReplica && reference.plan !== undefined && mapping.variable !== undefined)
         replicas.push([mapping.variable, hashOf(resource.value)]);
-      // A procedure has its own names for the resources.
-      const isInProcedure = callers.length > 0 || !label.startsWith(`${context.archetype.name}.`);
-      if (status === 'waiting' && (isInProcedure || waitsFor.some((access) => access.split('[')[0] === name)))
+      if (status === 'waiting' && (isInProcedure || waitsFor.some(isOfThisParameter)))
         patience = Math.max(patience, patienceWith(reference, resource));
     }
   }
@@ -98,16 +121,19 @@ export function activityOn(node: SystemNode, processes: readonly Running[], isPr
   };
 }
 
+/** True for a task that is running, and for a replicated variable or the like that is in the middle of a commit. */
 function isWorking(part: Resource): boolean {
-  return part instanceof Task
-    ? part.stage === 'running'
-    : part instanceof Decider && part.owner !== undefined;
+  if (part instanceof Task) return part.stage === 'running';
+  return part instanceof Decider && part.owner !== undefined;
 }
 
-/** The user's own resources and functions may act at any time. */
+/** How long a resource may stay silent, and then still wake the archetype that waits for it. */
 function patienceWith({ plan, mapping, stream }: Reference, resource: Resource): number {
-  if (plan === undefined)
-    return resource instanceof Task || resource.satisfiedModels?.()?.some(isMailbox) ? 0 : Infinity;
+  if (plan === undefined) {
+    // The user's own resource may act at any time. But we can see the work of a task, and the messages of mailboxes.
+    const isObservable = resource instanceof Task || resource.satisfiedModels?.()?.some(isMailbox) === true;
+    return isObservable ? 0 : Infinity;
+  }
   const { model, options } = plan;
   const sumOf = (...names: string[]): number =>
     names.reduce((sum, name) => sum + Number(options[name] ?? 0), 0);
@@ -115,18 +141,20 @@ function patienceWith({ plan, mapping, stream }: Reference, resource: Resource):
   if (model === 'FailureDetector')
     return networkMilliseconds + sumOf('pullIntervalMilliseconds', 'timeoutMilliseconds');
   if (model === 'FileSystem') return networkMilliseconds;
-  const isUsers =
+  // A channel whose other end is the user's code may move at any time, unless its stream of inputs has ended.
+  const endsInUserCode =
     stream === undefined &&
     !exhaustedChannels.has(resource) &&
     (options['consumer'] !== undefined || Symbol.asyncIterator in Object(options['inputs']));
-  return isUsers ? Infinity : 0;
+  return endsInUserCode ? Infinity : 0;
 }
 
 /**
- * A finished node whose peers run elsewhere waits only for its last messages. A machine may not have started yet, and
- * nothing acknowledges a relaxed message.
+ * The activity that counts for a finished node whose peers run elsewhere. Such a node waits only for its last messages.
+ * It tries unacknowledged TCP messages for a minute, because a peer may not have started yet. Even without any, it
+ * waits briefly, because nothing acknowledges a relaxed message.
  */
-export function handingOver(activity: Activity): Activity {
+export function whileDraining(activity: Activity): Activity {
   const { undelivered } = activity;
   return {
     ...activity,
@@ -136,9 +164,13 @@ export function handingOver(activity: Activity): Activity {
   };
 }
 
+/** The supervisor's side: it compares successive rounds. */
 export class Idleness {
+  /** The sum of the nodes' counters in the last round, or -1 before the first. */
   private progress = -1;
+  /** The time of the round in which `progress` last changed. */
   private sinceMilliseconds = 0;
+  /** The number of consecutive rounds in which the patience had run out. */
   private rounds = 0;
 
   /** True if the last round found nothing to wait for, so the next may follow at once. */
@@ -152,17 +184,15 @@ export class Idleness {
       round.reduce((sum, one) => sum + one[field], 0);
     const replicas = round.flatMap((one) => one.replicas);
     const hashes = new Map(replicas);
-    const patience = Math.max(
-      ...round.map((one) => one.patienceMilliseconds),
-      // A dropped message never arrives, and a replica that nobody uses may stay behind.
-      sumOf('balance') > 0 ||
-        sumOf('undelivered') > 0 ||
-        replicas.some(([name, hash]) => hashes.get(name) !== hash)
-        ? networkMilliseconds
-        : 0,
-    );
-    if (sumOf('progress') !== this.progress) {
-      this.progress = sumOf('progress');
+    const isDivergent = replicas.some(([name, hash]) => hashes.get(name) !== hash);
+    const isInFlight = sumOf('balance') > 0 || sumOf('undelivered') > 0;
+    // The wait for these is limited, because a dropped message never arrives, and an unused replica may stay behind.
+    const networkPatience = isInFlight || isDivergent ? networkMilliseconds : 0;
+    const patience = Math.max(networkPatience, ...round.map((one) => one.patienceMilliseconds));
+
+    const progress = sumOf('progress');
+    if (progress !== this.progress) {
+      this.progress = progress;
       this.sinceMilliseconds = nowMilliseconds;
     }
     this.rounds = nowMilliseconds - this.sinceMilliseconds > patience ? this.rounds + 1 : 0;

@@ -1,12 +1,21 @@
-/** Reads calls and inputs as lines of JSON, and hands each to its node. */
+/**
+ * All processes of a run share one stdin, and anything may arrive on it. This is the supervisor's end: it splits the
+ * input into lines, finds the parameter that each line is for, and passes the line to that parameter's node.
+ *
+ *     {"to": 1, "param": "api", "id": "a", "call": 5}     `to` and `param` may be left out where only one fits
+ *
+ * A bad line is reported and skipped, and no input can exhaust the memory. This file checks only the envelope. The node
+ * checks the data against the spec (line-receiver.ts).
+ */
 import { reasonOf } from '../../kernel/errors.ts';
 import { isPlainObject } from '../../tla/host/plain.ts';
 import type { Value } from '../../tla/index.ts';
 import { jsonLine, nameOf } from '../json.ts';
 import type { PlannedNode } from '../planning/deployment.ts';
-import { at, listed, Refusal, requireAmong } from '../refusal.ts';
-import type { Delivery } from './link.ts';
+import { formatList, orRefuse, Refusal, requireAmong } from '../refusal.ts';
+import type { Delivery } from './rpc.ts';
 
+/** A parameter of a process that takes lines. */
 interface Port {
   readonly node: string;
   readonly title: string;
@@ -15,29 +24,35 @@ interface Port {
   readonly kind: 'call' | 'input';
 }
 
-interface Outlets {
+interface LineHandlers {
   deliver(node: string, delivery: Delivery): Promise<void>;
+  /** Writes the error for a line with an id to stdout. */
   print(line: string): Promise<void>;
+  /** Reports a line that was not delivered or not answered. */
   complain(text: string): void;
 }
 
+/** Reading pauses while this many lines are pending. */
 const mostPending = 4096;
 const longestLine = 16 * 1024 * 1024;
 const deepestLine = 1000;
+/** The arrays and objects in one line. */
 const mostContainers = 1_000_000;
 
 export class InputLines {
-  /** The form of a line. Undefined if the nodes take none. */
+  /** A sample line for messages, such as `{"to":1,"param":"api","call":...}`. Undefined if no process takes lines. */
   readonly example: string | undefined;
-  /** The calls without a reply, and the inputs that wait for room. */
+  /** The calls without a reply, and the inputs that wait for room in their channel. It never exceeds `mostPending`. */
   pending = 0;
+  /** True once no further line will be read. The supervisor sets it to stop the reading. */
   hasEnded = false;
   private readonly ports: readonly Port[];
-  private readonly outlets: Outlets;
+  private readonly handlers: LineHandlers;
+  /** Resumes `read` when a pending line has settled. */
   private onRoom: (() => void) | undefined;
 
-  constructor(nodes: readonly PlannedNode[], outlets: Outlets) {
-    this.outlets = outlets;
+  constructor(nodes: readonly PlannedNode[], handlers: LineHandlers) {
+    this.handlers = handlers;
     this.ports = nodes
       .flatMap(({ processes }) => processes)
       .flatMap(({ node, title, self, references }) =>
@@ -61,8 +76,12 @@ export class InputLines {
     let number = 0;
     for await (const line of linesIn(chunks)) {
       number += 1;
-      while (this.pending >= mostPending) await new Promise<void>((resume) => (this.onRoom = resume));
+      while (this.pending >= mostPending)
+        await new Promise<void>((resume) => {
+          this.onRoom = resume;
+        });
       if (this.hasEnded) return;
+      // A call does not wait for the replies to earlier ones.
       if (line.trim() !== '') void this.take(line, number);
     }
     this.hasEnded = true;
@@ -76,30 +95,27 @@ export class InputLines {
     try {
       if (line.length > longestLine)
         throw new Refusal(`${place}: the line is longer than 16 MiB. Split its data.`);
-      requireModest(line, place);
-      const fields = at(place, () => JSON.parse(line.trim()) as unknown, remedy);
+      requireBoundedNesting(line, place);
+      const fields = orRefuse(place, () => JSON.parse(line.trim()) as unknown, remedy);
       if (!isPlainObject(fields) || 'call' in fields === 'input' in fields)
         throw new Refusal(`${place}: a line needs either "call" or "input". ${remedy}`);
+      // A call's default id is its line number. It is set first, so that a call with a bad id still gets its error.
       if ('call' in fields) id = number;
-      if (!['string', 'number'].includes(typeof (fields['id'] ?? 0)))
-        throw new Refusal(`${place}: the id must be a string or a number.`);
-      if (Math.abs(Number(fields['id'])) > Number.MAX_SAFE_INTEGER && typeof fields['id'] === 'number')
-        throw new Refusal(
-          `${place}: the id is too large for a number, and would come back rounded. Write it as a string.`,
-        );
+      requireUsableId(fields['id'], place);
       id = fields['id'] ?? id;
       const { node, title, param, kind } = this.portOf(fields, place);
-      await this.outlets.deliver(node, { title, param, place, id, data: fields[kind] });
+      await this.handlers.deliver(node, { title, param, place, id, data: fields[kind] });
     } catch (cause) {
       const error = cause instanceof Refusal ? cause.message : `${place}: ${reasonOf(cause)}`;
-      this.outlets.complain(error);
+      this.handlers.complain(error);
       // A caller waits for a line with its id.
-      if (id !== undefined) await this.outlets.print(jsonLine({ id, error }));
+      if (id !== undefined) await this.handlers.print(jsonLine({ id, error }));
     }
     this.pending -= 1;
     this.onRoom?.();
   }
 
+  /** The one port that fits the `to` and `param` of a line. Throws a Refusal if there is none, or more than one. */
   private portOf(fields: Readonly<Record<string, unknown>>, place: string): Port {
     const kind = 'call' in fields ? 'call' : 'input';
     for (const key of Object.keys(fields))
@@ -114,21 +130,35 @@ export class InputLines {
       const given = fields[key];
       if (given === undefined) continue;
       const name = typeof given === 'string' ? given : JSON.stringify(given);
-      const nameAt = ({ self, param }: Port): string =>
-        key === 'param' ? param : typeof given === 'object' ? JSON.stringify(self) : nameOf(self);
+      const nameAt = ({ self, param }: Port): string => {
+        if (key === 'param') return param;
+        // An id such as <<1, 2>> may be written as JSON, or as a text in the notation of TLA+.
+        return typeof given === 'object' ? JSON.stringify(self) : nameOf(self);
+      };
       requireAmong(name, ports.map(nameAt), `${what} that takes this ${kind}`, place);
       ports = ports.filter((port) => nameAt(port) === name);
     }
     if (ports.length === 1) return ports[0] as Port;
     const choices = ports.map(({ self, param }) => jsonLine({ to: self, param }));
     throw new Refusal(
-      `${place}: the ${kind} has several possible receivers. Add the fields of one: ${listed(choices)}.`,
+      `${place}: the ${kind} has several possible receivers. Add the fields of one: ${formatList(choices)}.`,
     );
   }
 }
 
-/** Throws a Refusal for a line whose parts could exhaust the stack or the heap. */
-function requireModest(line: string, place: string): void {
+/** The reply must repeat the id exactly. Throws a Refusal if it could not. */
+function requireUsableId(id: unknown, place: string): void {
+  if (id === undefined || id === null || typeof id === 'string') return;
+  if (typeof id !== 'number') throw new Refusal(`${place}: the id must be a string or a number.`);
+  if (Math.abs(id) > Number.MAX_SAFE_INTEGER)
+    throw new Refusal(
+      `${place}: the id is too large for a number, and would come back rounded. Write it as a string.`,
+    );
+}
+
+/** Throws a Refusal for a line whose nesting could exhaust the stack, or whose parts could exhaust the heap. */
+function requireBoundedNesting(line: string, place: string): void {
+  // A line cannot have more levels than characters.
   if (line.length <= deepestLine) return;
   let depth = 0;
   let containers = 0;
@@ -136,8 +166,10 @@ function requireModest(line: string, place: string): void {
   for (let position = 0; position < line.length; position += 1) {
     const character = line[position];
     if (character === '"') isInString = !isInString;
-    else if (isInString) position += Number(character === '\\');
-    else if (character === ']' || character === '}') depth -= 1;
+    else if (isInString) {
+      // Skip an escaped character, which may be a quote.
+      if (character === '\\') position += 1;
+    } else if (character === ']' || character === '}') depth -= 1;
     else if (character === '[' || character === '{') {
       depth += 1;
       containers += 1;
@@ -149,7 +181,9 @@ function requireModest(line: string, place: string): void {
   }
 }
 
-/** A line that is too long is cut, so that it cannot fill the memory. */
+/**
+ * An overlong line is cut, so that it cannot fill the memory. It stays longer than `longestLine`, and is then refused.
+ */
 async function* linesIn(chunks: AsyncIterable<string>): AsyncGenerator<string> {
   let rest = '';
   for await (const chunk of chunks) {

@@ -1,4 +1,12 @@
-/** One node, as the supervisor directs it. */
+/**
+ * The host program that a user of `run` does not have to write. It turns one planned node into a real one: it opens the
+ * node, gives each parameter its resource, starts the processes, and turns their outputs and replies into lines of
+ * JSON.
+ *
+ * It decides nothing about the run as a whole. The supervisor calls `listen`, `bind`, `run`, `halt` and `close` in that
+ * order (see supervisor.ts), and the node reports its failures and losses back. `NodeCalls` has the contract of each
+ * call.
+ */
 import { isMailbox } from '../../../catalogue/resource-models.ts';
 import { FindingError, findingText } from '../../kernel/assumptions/findings.ts';
 import type { ContextSettings } from '../../kernel/config.ts';
@@ -23,46 +31,63 @@ import type { AbandonedPosition } from '../planning/abandoned-positions.ts';
 import { waiversOf } from '../planning/assumptions.ts';
 import type { Deployment, PlannedNode } from '../planning/deployment.ts';
 import { migrationAdvice } from '../planning/migration.ts';
-import { isMaker } from '../planning/parameters.ts';
 import type { BoundProcess, Reference } from '../planning/parameters.ts';
+import { isMaker } from '../planning/resource-options.ts';
 import { sharingProblem, staysOnNode } from '../planning/sharing.ts';
-import { listContents } from '../planning/stored-state.ts';
+import { recordContents } from '../planning/stored-state.ts';
 import { say } from '../refusal.ts';
-import type { Factory } from '../types.ts';
+import type { Factory, ResourceMaker } from '../types.ts';
 import { activityOn } from './idleness.ts';
-import type { Activity, Running } from './idleness.ts';
-import { IdsInModule } from './ids-in-module.ts';
-import { Inlets, isCausedByValue, RefusedLine } from './inlets.ts';
-import { link } from './link.ts';
-import type { Addresses, Delivery, NodeCalls, SupervisorCalls } from './link.ts';
+import type { Activity } from './idleness.ts';
+import { isCausedByValue, LineReceiver, RefusedLine } from './line-receiver.ts';
+import { connectRpc } from './rpc.ts';
+import type { Addresses, Delivery, IpcChannel, NodeCalls, SupervisorCalls } from './rpc.ts';
+import type { RunningProcess } from './running-process.ts';
+import { StandInWarning } from './stand-in-warning.ts';
 import { adviceAfter } from './stuck-archetypes.ts';
 import { Wiring } from './wiring.ts';
 
 const anyPort = '127.0.0.1:0';
+/** With this many lines on their way to stdout, a writer must wait. So a slow reader slows down the archetypes. */
 const mostUnprinted = 256;
+/** Warnings quote the caller's data, so their number has no other bound. */
 const mostWarningsRemembered = 1000;
+/** A user's resource that satisfies one of these models keeps data in the node's store. */
 const storedModels = ['Persistent', 'PersistentLog', 'DurableCrdt'];
 
 export class LaunchedNode implements NodeCalls {
-  readonly supervisor: SupervisorCalls = link(process, this);
+  readonly supervisor: SupervisorCalls;
   private readonly plan: (inputs: never) => Promise<Deployment>;
-  private readonly processes: Running[] = [];
-  private readonly starts: (() => void)[] = [];
-  private readonly runs: Promise<void>[] = [];
+
+  // `listen` sets these.
   private deployment!: Deployment;
   private planned!: PlannedNode;
   private wiring!: Wiring;
-  private inlets!: Inlets;
-  private idsInModule!: IdsInModule;
+  private receiver!: LineReceiver;
+  private standInWarning!: StandInWarning;
   private node!: SystemNode;
+  /** It answers the failure detectors of other nodes. Undefined if the spec has none. */
   private monitor: Monitor | undefined;
-  private readonly warned = new Set<string>();
+  /** False if other nodes run elsewhere. */
   private isWhole = true;
-  private unprinted = 0;
-  /** The outputs that wait for the reader. Undefined once the run ends, when they must not. */
-  private held: (() => void)[] | undefined = [];
 
-  constructor(plan: (inputs: never) => Promise<Deployment>) {
+  // `bind` adds one entry for each process to these.
+  private readonly processes: RunningProcess[] = [];
+  /** Each lets a process take its first step. */
+  private readonly starts: (() => void)[] = [];
+  /** Each resolves when its process has ended, and any failure has been reported. */
+  private readonly runs: Promise<void>[] = [];
+
+  private readonly warned = new Set<string>();
+  /** The lines that were sent to the supervisor, and that stdout has not yet taken. */
+  private unprinted = 0;
+  /** Each resumes a writer that waits for stdout, the oldest first. It is empty after `halt`. */
+  private readonly blockedWriters: (() => void)[] = [];
+  private isHalted = false;
+
+  /** @param channel Leads to the supervisor. */
+  constructor(plan: (inputs: never) => Promise<Deployment>, channel: IpcChannel) {
+    this.supervisor = connectRpc(channel, this);
     this.plan = plan;
   }
 
@@ -70,12 +95,13 @@ export class LaunchedNode implements NodeCalls {
     this.deployment = await this.plan(inputs as never);
     this.planned = this.deployment.nodes.find((one) => one.name === name) as PlannedNode;
     this.isWhole = isWhole;
-    this.inlets = new Inlets(this.deployment, {
+    this.receiver = new LineReceiver(this.deployment, {
       onRefusedInput: (place, line) => this.skip(place, line),
       warn: (place, text) => this.warnOnce(place, text),
     });
-    this.idsInModule = new IdsInModule(this.deployment, (text) => void this.supervisor.sayOnce(text));
-    const wiring = (this.wiring = new Wiring(this.deployment));
+    this.standInWarning = new StandInWarning(this.deployment, (text) => void this.supervisor.sayOnce(text));
+    const wiring = new Wiring(this.deployment);
+    this.wiring = wiring;
     const { self, address, listen, monitor, directory, tls } = this.planned;
     this.node = await openNode<Plain>({
       self,
@@ -87,11 +113,8 @@ export class LaunchedNode implements NodeCalls {
       tls: tls && { ...tls, mayActAs: (peer, id) => wiring.mayActAs(peer.name, id) },
       environment: { ...nodeEnvironment(), warn: (problem) => this.warn(problem) },
     });
-    if (this.deployment.hasMonitors) {
-      const own =
-        monitor && formatAddress({ ...parseAddress(listen ?? monitor), port: parseAddress(monitor).port });
-      this.monitor = await newMonitor(own ?? anyPort, this.node);
-    }
+    if (this.deployment.hasMonitors)
+      this.monitor = await newMonitor(monitorBindAddress(this.planned), this.node);
     return { address: address ?? this.node.address, monitor: monitor ?? this.monitor?.address };
   }
 
@@ -100,46 +123,43 @@ export class LaunchedNode implements NodeCalls {
     abandoned: readonly AbandonedPosition[],
   ): Promise<void> {
     this.wiring.addresses = addresses;
-    // A process with only a MailboxLength would create the mailboxes without their addresses.
-    const rank = ({ references }: BoundProcess): number =>
+    // Processes with mailboxes come first. One with only a MailboxLength would create the mailboxes without their
+    // addresses.
+    const mailboxCount = ({ references }: BoundProcess): number =>
       references.filter(({ plan }) => isMailbox(plan?.model)).length;
-    for (const one of this.planned.processes.toSorted((a, b) => rank(b) - rank(a))) await this.prepare(one);
-    for (const { title, label } of abandoned) {
-      const hasMoved = this.processes.find((one) => one.title === title)?.context.abandonPosition(label);
-      if (hasMoved === undefined) continue;
-      const change = label === undefined ? 'starts with its initial values' : `resumes at ${label}`;
-      const outcome = hasMoved
-        ? `drops its stored position, and ${change}. No check has covered that`
-        : 'has stored no position';
-      say(`warning: ${title} ${outcome}. Leave out the flag at the next start.`);
-    }
+    const ordered = this.planned.processes.toSorted((a, b) => mailboxCount(b) - mailboxCount(a));
+    for (const one of ordered) await this.prepare(one);
+    for (const position of abandoned) this.abandon(position);
   }
 
   async run(): Promise<void> {
-    await listContents(this.deployment, this.planned, this.node, ({ title }, parameter) =>
-      partsOf(
-        (this.processes.find((one) => one.title === title) as Running).resources[parameter] as Resource,
-      ).some((part) => part.satisfiedModels?.()?.some((model) => storedModels.includes(model))),
-    );
+    const isStored = ({ title }: BoundProcess, parameter: string): boolean => {
+      const resource = (this.processTitled(title) as RunningProcess).resources[parameter] as Resource;
+      return partsOf(resource).some((part) =>
+        part.satisfiedModels?.()?.some((model) => storedModels.includes(model)),
+      );
+    };
+    await recordContents(this.deployment, this.planned, this.node, isStored);
     for (const start of this.starts) start();
     await Promise.all(this.runs);
   }
 
   async deliver(delivery: Delivery): Promise<void> {
     const { title, param, place, id } = delivery;
-    const running = this.processes.find((one) => one.title === title) as Running;
+    const running = this.processTitled(title) as RunningProcess;
     const reference = running.references.find(({ name }) => name === param) as Reference;
     const isCall = reference.stream === 'call';
     try {
-      const reply = await this.inlets.deliver(running, reference, delivery);
+      const reply = await this.receiver.deliver(running, reference, delivery);
       if (!isCall) return;
       this.warnOfObjects(reference, reply);
       await this.print({ from: running.self, param, id, reply });
     } catch (error) {
-      if (!(error instanceof RefusedLine))
-        throw isCall && this.held === undefined
-          ? new Error(`the run ended before ${title} answered the call`)
-          : error;
+      if (!(error instanceof RefusedLine)) {
+        // The supervisor reports the rejection, and prints the error for a line with an id.
+        if (isCall && this.isHalted) throw new Error(`the run ended before ${title} answered the call`);
+        throw error;
+      }
       this.skip(place, error);
       await this.print({ id, error: `${place}: ${error.message}` });
     }
@@ -150,32 +170,55 @@ export class LaunchedNode implements NodeCalls {
   }
 
   async halt(): Promise<void> {
-    for (const resume of this.held ?? []) resume();
-    this.held = undefined;
+    // A context ends only when its outputs are consumed, so no writer may wait for the reader any more.
+    this.isHalted = true;
+    for (const resume of this.blockedWriters.splice(0)) resume();
     await Promise.allSettled(this.processes.map(({ context }) => context.stop()));
   }
 
   async close(): Promise<void> {
     await this.node.close().catch((error: unknown) => {
-      // All receivers have stopped, so nobody misses a message.
+      // If the whole run is here, all receivers have stopped, so an undelivered message is no loss.
       if (!(this.isWhole && error instanceof NetworkError)) throw error;
     });
     await Promise.all([...this.runs, this.monitor?.close()]);
   }
 
+  private processTitled(title: string): RunningProcess | undefined {
+    return this.processes.find((one) => one.title === title);
+  }
+
+  /** Applies `--resume-at` or `--start-anew`. Every node gets these, and ignores those for the processes of others. */
+  private abandon({ title, label }: AbandonedPosition): void {
+    const hasMoved = this.processTitled(title)?.context.abandonPosition(label);
+    if (hasMoved === undefined) return;
+    const change = label === undefined ? 'starts with its initial values' : `resumes at ${label}`;
+    const effect = hasMoved
+      ? `drops its stored position, and ${change}. No check has covered that`
+      : 'has stored no position';
+    say(`warning: ${title} ${effect}. Leave out the flag at the next start.`);
+  }
+
+  /** Receives the runtime's warnings. Those about a lost message also spoil the exit code. */
   private warn(problem: Error): void {
     const { name } = this.planned;
     if (problem instanceof NetworkError && problem.code === 'MESSAGE_REFUSED')
-      return this.lose(problem.message, "Correct the sender, or the type of the mailbox's messages.");
+      return this.reportLostMessage(
+        problem.message,
+        "Correct the sender, or the type of the mailbox's messages.",
+      );
     if (problem instanceof StoredStateError) return say(`${name}: warning: ${this.withAdvice(problem)}`);
     if (!(problem instanceof DroppedMessages)) return say(`${name}: warning: ${problem.message}`);
     const text = `${problem.problem} No running process reads it.`;
     const remedy = 'Correct the id in the spec, or list it under the mailboxes of its node in the settings.';
+    // If some processes do not run, the message was probably meant for one of them.
     if (this.deployment.isComplete) void this.supervisor.lose(`${name}: ${text} ${remedy}`);
     else say(`${name}: warning: ${text}`);
   }
 
-  /** The kernel speaks of the options of a host program, which a run takes from its module. */
+  /**
+   * The kernel's message asks for the option `migrate` of a host program. A user of `run` must export it from a module.
+   */
   private withAdvice({ message }: StoredStateError): string {
     const { settings } = this.deployment;
     const isOfVariable = message.startsWith('A stored variable');
@@ -190,8 +233,9 @@ export class LaunchedNode implements NodeCalls {
   }
 
   /**
-   * Release 0.3.0 printed a function on `s1` as pairs, and one on a caller's `"s1"` as an object. A program can no longer
-   * tell the two apart.
+   * Warns that an output may look different than it did. Release 0.3.0 printed a function on the model value `s1` as
+   * pairs, and one on a caller's string `"s1"` as an object. A program now has the string for both, and prints both as
+   * objects.
    */
   private warnOfObjects({ name, mapping }: Reference, data: unknown): void {
     if (!hasStandIns() || mapping.writes !== undefined || !this.deployment.mayPredateStrings) return;
@@ -202,39 +246,45 @@ export class LaunchedNode implements NodeCalls {
     );
   }
 
-  /** The exit code tells what the line would have caused. */
+  /** Reports a skipped line. The run will end with the exit code of the failure that the line would have caused. */
   private skip(place: string, { message, cause }: RefusedLine): void {
     void this.supervisor.lose(`${place}: ${message}`, exitCodeOf(cause));
   }
 
-  /** The run goes on, but neither it nor its validation will end well. */
-  private lose(cause: string, remedy: string): void {
+  /** The run continues, but will fail. The logs note the loss, so that validation rejects them too. */
+  private reportLostMessage(cause: string, remedy: string): void {
     void this.supervisor.lose(`${this.planned.name}: ${cause.replace(/\.?$/, '.')} ${remedy}`);
     for (const { context } of this.processes) if (context instanceof RecordedContext) context.noteLoss(cause);
   }
 
-  /** Starts a process, but holds its first section until every node has opened its mailboxes. */
+  /**
+   * Creates the resources and the context of a process. Its first step waits for `run`, when all mailboxes are open.
+   */
   private async prepare(bound: BoundProcess): Promise<void> {
-    const { title, self, archetype, values, references, durable: given } = bound;
+    const { title, self, archetype, values, references, durable: durability } = bound;
     const { settings } = this.deployment;
-    const constants = this.idsInModule.watchOperators(this.deployment.constants);
+    const constants = this.standInWarning.watchOperators(this.deployment.constants);
     const params: Record<string, unknown> = { ...values };
     for (const reference of references) params[reference.name] = await this.parameterOf(bound, reference);
     for (const reference of references) this.refuseCopy(title, reference, params[reference.name]);
-    let context!: MPCalContext;
-    // A migrate in the settings of a host program may convert a newer state back, as release 0.3.0 allows.
-    const isLaunched = given !== false && given.migrate === settings.migration.migrate;
-    const markHome = (own: ContextSettings): void => {
+
+    // With `isLaunched`, the kernel refuses a stored state of a higher version. A `migrate` that a program passes in
+    // its own settings is exempt, because release 0.3.0 lets it convert such a state back.
+    const isLaunched = durability !== false && durability.migrate === settings.migration.migrate;
+    const markAsLaunched = (own: ContextSettings): void => {
       own.durableState &&= { ...own.durableState, isLaunched };
     };
+    // `node.start` runs the context as soon as it has one, so this factory returns a context whose `run` waits.
+    let context!: MPCalContext;
     const factory: Factory = (bindings, ...configs) => {
-      context = newBoundContext(archetype, bindings, [...configs, markHome]);
+      context = newBoundContext(archetype, bindings, [...configs, markAsLaunched]);
       const run = context.run.bind(context);
       context.run = () => new Promise<void>((start) => this.starts.push(start)).then(run);
       return context;
     };
     linkFactory(factory, archetype);
-    const durable = given !== false && { ...given, name: title };
+
+    const durable = durability !== false && { ...durability, name: title };
     const bindings = { self, constants, params, durable, waive: waiversOf(archetype, settings) };
     const { resources, running } = await this.node
       .start(factory, bindings as never)
@@ -247,33 +297,42 @@ export class LaunchedNode implements NodeCalls {
       });
     const started = { ...bound, context, resources };
     this.processes.push(started);
-    this.inlets.add(started);
-    // A failure detector may know a process by its mailbox.
+    this.receiver.add(started);
+    this.watch(started, running);
+  }
+
+  /** Tells the failure detectors when a process has finished, and the supervisor when it has failed. */
+  private watch(started: RunningProcess, running: Promise<unknown>): void {
+    const { self, references } = started;
+    // A failure detector may know a process by the id of its mailbox.
     const mailboxes = references.flatMap(({ plan }) => (isMailbox(plan?.model) ? (plan?.ids ?? []) : []));
-    const ids = [
-      self,
-      ...mailboxes.filter((id) => !this.planned.processes.some((one) => sameValue(one.self, id))),
-    ];
+    const aliases = mailboxes.filter((id) => !this.planned.processes.some((one) => sameValue(one.self, id)));
+    const ids = [self, ...aliases];
     for (const id of ids) this.monitor?.register(id);
     const finish = (): void => {
-      if (this.held !== undefined) for (const id of ids) this.monitor?.markFinished(id);
+      // A process that `halt` has stopped has not finished, and its peers must not react as if it had.
+      if (!this.isHalted) for (const id of ids) this.monitor?.markFinished(id);
     };
     this.runs.push(running.then(finish, (error: unknown) => this.fail(started, error)));
   }
 
-  /** The values that a step has failed on may be stored, here or in the process that has sent them. */
-  private fail(failed: Running, error: unknown): Promise<void> {
+  /**
+   * A step may have failed on a value that is stored, here or by its sender. The operator then needs advice to get past
+   * it.
+   */
+  private fail(failed: RunningProcess, error: unknown): Promise<void> {
     const isOfValue = error instanceof ArchetypeError && isCausedByValue(error.cause, failed);
     const advice = isOfValue ? adviceAfter(failed, this.deployment) : [];
     return this.supervisor.fail([reasonOf(error), ...advice].join('\n'), exitCodeOf(error));
   }
 
-  /** The plan could not know what `create` would give, or which elements a map would create. */
+  /**
+   * Throws if a user's resource is local to this node, and another node uses the same variable. The planner makes the
+   * same test, but cannot know what `create` will return, or which elements a map will create later.
+   */
   private refuseCopy(title: string, reference: Reference, given: unknown): void {
-    const {
-      name,
-      mapping: { variable },
-    } = reference;
+    const { name } = reference;
+    const { variable } = reference.mapping;
     if (isResource(given))
       given.followElements?.(`${title} ${name}`, (element) => this.refuseCopy(title, reference, element));
     if (variable === undefined || !staysOnNode(given)) return;
@@ -284,23 +343,32 @@ export class LaunchedNode implements NodeCalls {
     if (problem !== undefined) throw new Error(problem);
   }
 
-  private async parameterOf({ self, title }: BoundProcess, reference: Reference): Promise<unknown> {
+  /** The entry of `params` for `node.start`: the options of a built-in resource, or else the user's own resource. */
+  private async parameterOf(bound: BoundProcess, reference: Reference): Promise<unknown> {
     const { name: param, plan, given, stream } = reference;
-    if (plan !== undefined) {
-      const consumer = (output: Plain, ...index: Plain[]): unknown => {
-        this.warnOfObjects(reference, output);
-        return this.print({ from: self, param, ...(index.length > 0 && { index }), output });
-      };
-      const options = this.idsInModule.watchOptions(reference, this.wiring.optionsOf(plan, this.planned));
-      return { ...options, ...(stream === 'output' && { consumer }) };
+    if (plan === undefined) {
+      if (given !== undefined) this.standInWarning.report();
+      return isMaker(given) ? this.createResource(given, bound, param) : given;
     }
-    if (given !== undefined) this.idsInModule.report();
-    if (!isMaker(given)) return given;
+    const options = this.standInWarning.watchOptions(reference, this.wiring.optionsOf(plan, this.planned));
+    if (stream !== 'output') return options;
+    const consumer = (output: Plain, ...index: Plain[]): unknown => {
+      this.warnOfObjects(reference, output);
+      return this.print({ from: bound.self, param, ...(index.length > 0 && { index }), output });
+    };
+    return { ...options, consumer };
+  }
+
+  private async createResource(
+    maker: ResourceMaker,
+    { self, title }: BoundProcess,
+    param: string,
+  ): Promise<unknown> {
     const constants = Object.entries(this.deployment.constants).map(
       ([name, one]) => [name, typeof one === 'function' ? one : fromValue(one)] as const,
     );
     try {
-      const made = await given.create({
+      const made = await maker.create({
         node: this.node,
         self: fromValue(self),
         constants: Object.fromEntries(constants),
@@ -316,21 +384,27 @@ export class LaunchedNode implements NodeCalls {
     }
   }
 
+  /** Sends a line to stdout. Returns a promise only if the writer must wait for the reader to catch up. */
   private print(fields: object): Promise<void> | undefined {
     this.unprinted += 1;
     void this.supervisor.print(jsonLine(fields)).then(() => {
       this.unprinted -= 1;
-      this.held?.shift()?.();
+      this.blockedWriters.shift()?.();
     });
-    const { held } = this;
-    return held === undefined || this.unprinted < mostUnprinted
-      ? undefined
-      : new Promise((resume) => held.push(resume));
+    if (this.isHalted || this.unprinted < mostUnprinted) return undefined;
+    return new Promise((resume) => this.blockedWriters.push(resume));
   }
 }
 
-/** The codes that `check` has for the same failures. */
+/** The monitor binds its own port, on the same host as the node. */
+function monitorBindAddress({ listen, monitor }: PlannedNode): string {
+  if (monitor === undefined) return anyPort;
+  return formatAddress({ ...parseAddress(listen ?? monitor), port: parseAddress(monitor).port });
+}
+
+/** A run exits with the codes that `check` has for the same failures. */
 function exitCodeOf(error: unknown): number {
   const { cause } = Object(error) as Error;
-  return cause instanceof TlaAssertionError ? 14 : cause instanceof TlaEvaluationError ? 75 : 1;
+  if (cause instanceof TlaAssertionError) return 14;
+  return cause instanceof TlaEvaluationError ? 75 : 1;
 }

@@ -1,7 +1,12 @@
 /**
- * Without a `@reads` type, the model's own inputs are all that says what a line should look like. They are only examples: a
- * model often has `1` where the program has a whole document. So they never narrow what a program takes. They tell a marker
- * from a text, and they show that a field may be misspelt.
+ * Without a `@reads` type, only the model's own inputs say what a line should look like. For the instance argument
+ * `NewEndpoint([op: {Get}, count: 1..2], 2)`, those are two records. We learn two things from them:
+ *
+ * - The text `"Get"` under `op` means the marker `Get`, and not a string (json-reader.ts).
+ * - A line with `counts` but no `count` is probably misspelt, and gets a warning.
+ *
+ * They are only examples. A model often has `1` where the program has a whole document, so they never restrict the form
+ * of a line.
  */
 import { isNearMiss } from '../../../catalogue/near-misses.ts';
 import { emptyTuple, isRecord, isSet, isTuple, makeRecordFromObject } from '../../tla/index.ts';
@@ -10,6 +15,7 @@ import { isListable } from '../../tla/value.ts';
 import type { BoundProcess, Reference } from '../planning/parameters.ts';
 
 const mostExamples = 10_000;
+/** One element of each infinite built-in set. */
 const samples: Readonly<Record<string, Value>> = { Nat: 0, Int: 0, STRING: '' };
 
 /** The model's inputs for a parameter. Empty if they are unknown. */
@@ -24,10 +30,14 @@ export function examplesFor({ iface }: BoundProcess, { mapping, stream }: Refere
   // A macro of the user's usually takes its inputs from a sequence.
   if (mapping.claim !== undefined) return isTuple(state) ? [...state] : [];
   const inputs = isRecord(state) ? state.get(stream === 'call' ? 'requests' : 'inputs') : undefined;
-  return (inputs !== undefined && isSet(inputs) && formsIn(inputs)) || [];
+  if (inputs === undefined || !isSet(inputs)) return [];
+  return formsIn(inputs) ?? [];
 }
 
-/** A value of each form that the set has. It may be infinite, since the run lacks the bounds. Undefined if we cannot tell. */
+/**
+ * A value of each form that the set has, or undefined if we cannot tell. A run lacks the model's bounds, so the set may
+ * be infinite. We then sample it by its structure: `[key: STRING, n: Nat]` gives `[key |-> "", n |-> 0]`.
+ */
 function formsIn(set: TlaSet): readonly Value[] | undefined {
   if (isListable(set) && set.size <= mostExamples) return [...set];
   const { constructedBy, parts } = set;
@@ -38,11 +48,12 @@ function formsIn(set: TlaSet): readonly Value[] | undefined {
   if (constructedBy === '\\cup') return ofParts.flat();
   if (constructedBy === '\\') return ofParts[0];
   if (constructedBy !== ':') return undefined;
+  // This is a set of records, whose `parts` begin with the names of the fields.
   let records: Record<string, Value>[] = [{}];
   for (const [position, forms] of ofParts.entries()) {
-    const kinds = [
-      ...new Map(forms.map((form) => [typeof form === 'object' ? form : typeof form, form])).values(),
-    ];
+    // One integer, one string and one Boolean are enough, and keep the product small.
+    const byKind = new Map(forms.map((form) => [typeof form === 'object' ? form : typeof form, form]));
+    const kinds = [...byKind.values()];
     records = records.flatMap((fields) =>
       kinds.map((form) => ({ ...fields, [parts[position] as string]: form })),
     );
@@ -52,8 +63,9 @@ function formsIn(set: TlaSet): readonly Value[] | undefined {
 }
 
 /**
- * A warning if the value lacks a field that all examples have, and has a similar one. Looking ahead misses that mistake in
- * a line that the archetype only passes on. But the line may be right, as with `keys` where the model has only `key`.
+ * A warning if the value lacks a field that all examples have, and has a similar one, at any depth. The look-ahead
+ * misses that mistake if the archetype only passes the line on. It is no refusal, because the line may be right, as
+ * with `keys` where the model has only `key`.
  */
 export function misspellingIn(value: Value, examples: readonly Value[]): string | undefined {
   const [first] = examples;
@@ -70,9 +82,9 @@ export function misspellingIn(value: Value, examples: readonly Value[]): string 
     }
     const isKnown = (name: string): boolean =>
       examples.some((example) => isRecord(example) && example.get(name) !== undefined);
-    const slip = fieldsOf(value).find((name) => isNearMiss(name, field) && !isKnown(name));
-    if (slip !== undefined)
-      return `the line has the field ${slip}, where all inputs of the model have ${field}. Correct the line, or give the parameter a type with @reads.`;
+    const typo = fieldsOf(value).find((name) => isNearMiss(name, field) && !isKnown(name));
+    if (typo !== undefined)
+      return `the line has the field ${typo}, where all inputs of the model have ${field}. Correct the line, or give the parameter a type with @reads.`;
   }
   return undefined;
 }

@@ -1,9 +1,22 @@
-/** Starts the nodes of this machine, connects them to the standard streams, and ends them. */
+/**
+ * A run has several nodes, each in its own process, but one stdin, one stdout and one exit code. The supervisor owns
+ * those and the signals. It takes all nodes of this machine through the same phases:
+ *
+ *     listen   each node opens its port and its directory, and reports its addresses
+ *     bind     each node gets the addresses of all, and creates its resources
+ *     run      the archetypes run; lines go in and out; the supervisor polls for the condition of `--until`
+ *     halt     the archetypes stop, but mailboxes and replicas still answer their peers
+ *     close    the nodes close
+ *
+ * All nodes finish a phase before any begins the next. So no message is sent to a mailbox that is not yet open, and a
+ * mistake that one node finds in `bind` ends the run before any archetype has taken a step.
+ *
+ * The supervisor restarts nothing. The failure of one node ends all of them.
+ */
 import type { ChildProcess } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { constants } from 'node:os';
 import { relative } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { reasonOf } from '../../kernel/errors.ts';
 import { nodeEnvironment } from '../../kernel/index.ts';
 import type { Flags } from '../flags.ts';
@@ -12,15 +25,16 @@ import { select } from '../planning/selection.ts';
 import type { Selection } from '../planning/selection.ts';
 import { compareStoredIds } from '../planning/stored-ids.ts';
 import { forgottenSettingsWarnings, requireAllResumed } from '../planning/stored-state.ts';
-import { at, listed, say } from '../refusal.ts';
+import { formatList, orRefuse, say } from '../refusal.ts';
 import { forkNode, stopSignals } from './child.ts';
-import { handingOver, Idleness } from './idleness.ts';
+import { Idleness, whileDraining } from './idleness.ts';
+import type { Activity } from './idleness.ts';
 import { InputLines } from './input-lines.ts';
-import { link } from './link.ts';
-import type { Addresses, NodeCalls, SupervisorCalls } from './link.ts';
 import { NewFolders } from './new-folders.ts';
+import { connectRpc } from './rpc.ts';
+import type { Addresses, NodeCalls, SupervisorCalls } from './rpc.ts';
 
-export interface Outcome {
+export interface RunResult {
   readonly exitCode: number;
   /** False if no archetype took a step. */
   readonly hasRun: boolean;
@@ -33,70 +47,95 @@ interface Child {
   readonly process: ChildProcess;
   readonly calls: NodeCalls;
   readonly exited: Promise<void>;
-  /** They settle the calls that are open when it dies. */
+  /** One function for each open call, which settles that call if the child dies. */
   readonly onExit: Set<() => void>;
+  /** True once it has exited or been dismissed. It then gets no further calls, and its exit is no failure. */
   isGone: boolean;
 }
 
-/** A node that is told to stop is killed after this time. */
+/** After a signal or a failure, a node that has not stopped within this time is killed. */
 const graceMilliseconds = 10_000;
+/** A run that stays busy for this long after its input has ended tells the user how to end it. */
 const hintMilliseconds = 5000;
+const allFinished = 'All archetypes have finished.';
 const congestionRemedy =
   '  Let the spec receive while it sends, and check it with NewBoundedMailboxes. Or raise receiveChanSize and sendChanSize in the options of the mailboxes.';
 
 /**
- * Resolves when no node is left. Throws a Refusal before it starts any.
+ * Runs the nodes that the flags select, and resolves when none is left. A Refusal is thrown only before any node
+ * starts.
  * @param entry A program that calls `serveSupervisor`, and plans the same deployment from `inputs`.
+ * @param fork Starts the process of one node. Tests replace it, to run the nodes in their own process.
  */
 export async function supervise(
   deployment: Deployment,
   flags: Flags,
   entry: string,
   inputs: unknown,
-): Promise<Outcome> {
+  fork = forkNode,
+): Promise<RunResult> {
   const selection = select(deployment, flags);
   requireAllResumed(deployment);
   compareStoredIds(deployment).forEach(say);
   forgottenSettingsWarnings(deployment.settings, deployment.folder).forEach(say);
+
   const { record } = selection;
   const folders = new NewFolders();
-  if (record !== undefined) at('--record', () => folders.create(record), 'Name another folder.');
+  if (record !== undefined) orRefuse('--record', () => folders.create(record), 'Name another folder.');
   for (const { directory } of selection.nodes) if (directory !== undefined) folders.expect(directory);
-  const outcome = await new Supervisor(deployment, selection, entry, folders).run(inputs);
-  // A replica may already have made promises to other machines.
-  if (!outcome.hasRun && selection.isWhole) folders.remove();
-  return outcome;
+
+  const supervisor = new Supervisor(deployment, selection, folders, (name) => fork(entry, name, record));
+  const result = await supervisor.run(inputs);
+  // With `--node`, even a run without steps keeps its folders: a replica may already have made promises to other
+  // machines.
+  if (!result.hasRun && selection.isWhole) folders.remove();
+  return result;
 }
 
 class Supervisor implements SupervisorCalls {
   private readonly deployment: Deployment;
   private readonly selection: Selection;
   private readonly folders: NewFolders;
+  /** In the order of `selection.nodes`. */
   private readonly children: readonly Child[];
   private readonly lines: InputLines;
+  /** Aborted by the first reason to end the run. */
   private readonly ending = new AbortController();
+  /** The texts that `sayOnce` has written. */
   private readonly said = new Set<string>();
-  private printed: Promise<void> = Promise.resolve();
-  private killer: NodeJS.Timeout | undefined;
+  /** Resolves when stdout has taken the latest line, and so all lines. */
+  private lastPrint: Promise<void> = Promise.resolve();
+  private killTimer: NodeJS.Timeout | undefined;
+  /** The exit code of the first failure. It takes precedence over `signalCode`, and that over `lossCode`. */
   private failureCode: number | undefined;
+  /** 128 plus the number of the first signal. */
   private signalCode: number | undefined;
-  /** The highest exit code among the losses. */
+  /** The highest exit code among the lost lines and messages, or 0. */
   private lossCode = 0;
+  /** The lines that failed while the run was ending. One sentence counts them, instead of one message for each. */
   private lateLines = 0;
   private isOutputClosed = false;
+  /** True once all nodes are bound. From then on, archetypes may have taken steps. */
   private hasRun = false;
 
-  constructor(deployment: Deployment, selection: Selection, entry: string, folders: NewFolders) {
+  constructor(
+    deployment: Deployment,
+    selection: Selection,
+    folders: NewFolders,
+    startProcess: (node: string) => ChildProcess,
+  ) {
     this.deployment = deployment;
     this.selection = selection;
     this.folders = folders;
-    this.children = selection.nodes.map(({ name }) => this.fork(entry, name));
+    this.children = selection.nodes.map(({ name }) => this.adopt(name, startProcess(name)));
     this.lines = new InputLines(selection.nodes, {
       deliver: (node, delivery) =>
         (this.children.find(({ name }) => name === node) as Child).calls.deliver(delivery),
       print: (line) => this.print(line),
-      // At the end, one sentence counts the lines that are left.
-      complain: (text) => (this.isEnding ? void (this.lateLines += 1) : void this.lose(text)),
+      complain: (text) => {
+        if (this.isEnding) this.lateLines += 1;
+        else void this.lose(text);
+      },
     });
   }
 
@@ -104,27 +143,28 @@ class Supervisor implements SupervisorCalls {
     return this.ending.signal.aborted;
   }
 
-  async run(inputs: unknown): Promise<Outcome> {
+  async run(inputs: unknown): Promise<RunResult> {
     const hasResumed = this.selection.nodes.some(({ directory }) => existsSync(directory ?? ''));
     const interrupt = (signal: NodeJS.Signals): void => void this.interrupt(signal);
     for (const signal of stopSignals) process.on(signal, interrupt);
+
+    // The run ends at the first call of `end`, wherever `start` may be waiting by then.
     await new Promise<unknown>((resolve) => {
       this.ending.signal.addEventListener('abort', resolve);
       this.start(inputs).catch((error: unknown) => this.fail(reasonOf(error), 1));
     });
+
     this.lines.hasEnded = true;
-    if (this.hasRun) await this.stop();
-    if (this.hasRun && this.lines.example !== undefined) process.stdin.unref?.();
-    for (const child of this.children) {
-      if (child.isGone) continue;
-      child.isGone = true;
-      if (this.hasRun && child.process.connected) child.process.disconnect();
-      else child.process.kill('SIGKILL');
+    if (this.hasRun) {
+      await this.stopNodes();
+      // An open stdin would keep the process alive.
+      if (this.lines.example !== undefined) process.stdin.unref?.();
     }
-    await Promise.all(this.children.map(({ exited }) => exited));
-    clearTimeout(this.killer);
+    await this.dismissChildren();
+    clearTimeout(this.killTimer);
     for (const signal of stopSignals) process.off(signal, interrupt);
-    if (this.signalCode === undefined) await this.printed;
+    // After a signal, the user does not want to wait for a slow reader.
+    if (this.signalCode === undefined) await this.lastPrint;
     return {
       exitCode: this.failureCode ?? this.signalCode ?? this.lossCode,
       hasRun: this.hasRun,
@@ -133,15 +173,17 @@ class Supervisor implements SupervisorCalls {
   }
 
   print(line: string): Promise<void> {
-    return (this.printed = new Promise((resolve) => {
+    this.lastPrint = new Promise((resolve) => {
       process.stdout.write(`${line}\n`, (error?: NodeJS.ErrnoException | null) => {
+        // A reader such as `head` may close the pipe. That ends the run, but is no failure.
         this.isOutputClosed ||= error?.code === 'EPIPE';
         if (this.isOutputClosed) this.end('The output was closed.');
         else if (error && this.failureCode === undefined)
           void this.fail(`cannot write the output: ${error.message}`, 1);
         resolve();
       });
-    }));
+    });
+    return this.lastPrint;
   }
 
   async sayOnce(text: string): Promise<void> {
@@ -160,90 +202,96 @@ class Supervisor implements SupervisorCalls {
     this.end(`Stopping on ${signal}.`);
   }
 
-  /** Without `isUrgent`, the nodes may take their time to hand over their last messages and outputs. */
-  private end(reason: string, isUrgent = true): void {
-    if (!this.isEnding) say(reason);
-    this.ending.abort();
-    if (isUrgent)
-      this.killer ??= setTimeout(
-        () => this.children.forEach((child) => child.process.kill('SIGKILL')),
-        graceMilliseconds,
-      ).unref();
-  }
-
   async lose(text: string, exitCode = 1): Promise<void> {
     this.lossCode = Math.max(this.lossCode, exitCode);
     say(text);
   }
 
-  private fork(entry: string, name: string): Child {
-    const forked = forkNode(entry, name, this.selection.record);
-    const exited = new Promise<string>((resolve) => {
+  /**
+   * Begins the end of the run. Only the first reason is printed.
+   * @param options Unless `isUrgent`, the nodes may take any time to deliver their last messages and outputs.
+   */
+  private end(reason: string, { isUrgent = true } = {}): void {
+    if (!this.isEnding) say(reason);
+    this.ending.abort();
+    if (!isUrgent) return;
+    const killAll = (): void => this.children.forEach((child) => child.process.kill('SIGKILL'));
+    this.killTimer ??= setTimeout(killAll, graceMilliseconds).unref();
+  }
+
+  /** Connects a new process to the supervisor, and watches for its exit. */
+  private adopt(name: string, forked: ChildProcess): Child {
+    const causeOfExit = new Promise<string>((resolve) => {
       forked.on('error', ({ message }) => resolve(message));
       forked.on('exit', (code, signal) => resolve(signal ?? `exit code ${code}`));
-    }).then((cause) => {
-      // Ctrl-C reaches a child that has not yet set its handlers.
-      const signal = stopSignals.find((one) => one === cause);
-      const what = forked.killed ? 'did not stop in time, and was killed' : `ended unexpectedly (${cause})`;
-      if (!child.isGone)
-        void (signal
-          ? this.interrupt(signal)
-          : this.fail(`${name}: the node ${what}.`, this.signalCode ?? 1));
-      child.isGone = true;
-      for (const settle of child.onExit) settle();
     });
     const child: Child = {
       name,
       process: forked,
-      calls: link(forked, this),
-      exited,
+      calls: connectRpc(forked, this),
+      exited: causeOfExit.then((cause) => {
+        if (!child.isGone) this.reportDeath(child, cause);
+        child.isGone = true;
+        for (const settle of child.onExit) settle();
+      }),
       onExit: new Set(),
       isGone: false,
     };
     return child;
   }
 
-  /** A node that fails or dies gives no answer, and ends the run. */
-  private async ask<Answer>(call: (calls: NodeCalls, name: string) => Promise<Answer>): Promise<Answer[]> {
-    const answers = this.children
-      .filter(({ isGone }) => !isGone)
-      .map(
-        ({ name, calls, onExit }) =>
-          new Promise<Answer[]>((resolve) => {
-            const settle = (...answer: Answer[]): void => {
-              onExit.delete(settle);
-              resolve(answer);
-            };
-            onExit.add(settle);
-            call(calls, name).then(settle, (error: unknown) =>
-              this.fail(`${name}: ${reasonOf(error)}`, 1).then(() => settle()),
-            );
-          }),
-      );
-    return (await Promise.all(answers)).flat();
+  private reportDeath({ name, process: forked }: Child, cause: string): void {
+    // Ctrl-C kills a child that has not yet installed its handlers. That is an interruption, and no failure.
+    const signal = stopSignals.find((one) => one === cause);
+    if (signal !== undefined) return void this.interrupt(signal);
+    const what = forked.killed ? 'did not stop in time, and was killed' : `ended unexpectedly (${cause})`;
+    void this.fail(`${name}: the node ${what}.`, this.signalCode ?? 1);
   }
 
+  /**
+   * Makes a call to every live node, and collects the answers. A node that rejects or dies gives none, and ends the
+   * run.
+   */
+  private async askAll<Answer>(call: (calls: NodeCalls, name: string) => Promise<Answer>): Promise<Answer[]> {
+    const askOne = ({ name, calls, onExit }: Child): Promise<Answer[]> =>
+      new Promise((resolve) => {
+        const settle = (...answerOrNone: Answer[]): void => {
+          onExit.delete(settle);
+          resolve(answerOrNone);
+        };
+        onExit.add(settle);
+        call(calls, name).then(settle, (error: unknown) =>
+          this.fail(`${name}: ${reasonOf(error)}`, 1).then(() => settle()),
+        );
+      });
+    const live = this.children.filter(({ isGone }) => !isGone);
+    return (await Promise.all(live.map(askOne))).flat();
+  }
+
+  /** Takes the nodes through `listen`, `bind` and `run`. */
   private async start(inputs: unknown): Promise<void> {
     const { nodes, isWhole, limitMilliseconds } = this.selection;
-    const data = nodes.map(({ directory }) =>
-      directory === undefined
-        ? ', with no data on disk'
-        : `, with ${existsSync(directory) ? 'the earlier' : 'new'} data in ${relative('', directory)}`,
-    );
+    // This must come first, because `listen` creates the directories.
+    const dataNotes = nodes.map(({ directory }) => describeData(directory));
+    // The settings give the addresses of the nodes that run elsewhere. Those that run here report their own.
     const addresses = new Map<string, Addresses>(
       this.deployment.nodes.map(({ name, address, monitor }) => [name, { address, monitor }]),
     );
-    await this.ask(async (calls, name) => {
+    await this.askAll(async (calls, name) => {
       addresses.set(name, await calls.listen(name, isWhole, inputs));
-      this.folders.claim(nodes.find((one) => one.name === name)?.directory);
+      this.folders.markLocked(nodes.find((one) => one.name === name)?.directory);
     });
-    if (!this.isEnding) await this.ask((calls) => calls.bind(addresses, this.selection.abandoned));
+    if (!this.isEnding) await this.askAll((calls) => calls.bind(addresses, this.selection.abandoned));
     if (this.isEnding) return;
+
     for (const [position, { name, processes, tls }] of nodes.entries()) {
-      const where = `${addresses.get(name)?.address}${tls ? ' over TLS' : ''} (pid ${this.children[position]?.process.pid})`;
-      say(`Node ${name} runs ${listed(processes.map(({ title }) => title))} at ${where}${data[position]}.`);
+      const titles = formatList(processes.map(({ title }) => title));
+      const address = `${addresses.get(name)?.address}${tls ? ' over TLS' : ''}`;
+      const pid = this.children[position]?.process.pid;
+      say(`Node ${name} runs ${titles} at ${address} (pid ${pid}), ${dataNotes[position]}.`);
     }
     this.deployment.notes.forEach(say);
+
     this.hasRun = true;
     if (limitMilliseconds !== undefined) {
       const timer = nodeEnvironment().clock.setTimer(limitMilliseconds, () =>
@@ -253,72 +301,100 @@ class Supervisor implements SupervisorCalls {
     }
     const { example } = this.lines;
     if (example !== undefined) say(`Reading lines such as ${example}`);
-    await Promise.all([this.watch(), example && this.lines.read(process.stdin.setEncoding('utf8'))]);
+    await Promise.all([
+      this.runUntilCondition(),
+      example && this.lines.read(process.stdin.setEncoding('utf8')),
+    ]);
   }
 
   /** Runs the archetypes until the condition of `--until` holds. */
-  private async watch(): Promise<void> {
-    const {
-      lines,
-      selection: { until, isWhole },
-    } = this;
-    const finished = 'All archetypes have finished.';
+  private async runUntilCondition(): Promise<void> {
+    const { lines } = this;
+    const { until, isWhole, limitMilliseconds } = this.selection;
     let isDone = false as boolean;
-    const running = this.ask((calls) => calls.run()).then(() => (isDone = true));
+    const running = this.askAll((calls) => calls.run()).then(() => {
+      isDone = true;
+    });
     if (until === 'stopped' || until === 'done') await running;
-    if (until === 'stopped')
-      return void (this.isEnding || say(`${finished} The nodes serve their peers until you stop them.`));
+    if (until === 'stopped') {
+      if (!this.isEnding) say(`${allFinished} The nodes serve their peers until you stop them.`);
+      return;
+    }
+
     let idleness = new Idleness();
-    let since = performance.now();
-    let hasHinted = false;
+    let pollingSince = performance.now();
+    let needsHint = until === 'idle' && limitMilliseconds === undefined;
     while (!this.isEnding) {
+      // Another line could still wake an archetype, so earlier observations prove nothing.
       if (!isDone && !lines.isExhausted) {
         await sleep(50);
         idleness = new Idleness();
-        since = performance.now();
+        pollingSince = performance.now();
         continue;
       }
+      // This is read before the poll, so that the poll sees every input in its channel.
       const isAnswered = until === 'answered' && lines.hasEnded && lines.pending === 0;
-      const round = await this.ask((calls) => calls.activity());
+      const round = await this.askAll((calls) => calls.activity());
       if (isAnswered && round.every(({ unreadInputs }) => unreadInputs === 0))
-        return this.end('Every call is answered, and every input is read.', false);
-      if (
-        (isWhole || isDone) &&
-        idleness.observe(isWhole ? round : round.map(handingOver), performance.now())
-      ) {
-        const waiting = round.flatMap((one) => one.waiting);
-        const congested = round.flatMap((one) => one.congested);
-        if (congested.length > 0) await this.lose([...congested, congestionRemedy].join('\n'));
-        return this.end(
-          waiting.length === 0 ? finished : ['Nothing can happen any more.', ...waiting].join('\n  '),
-          false,
-        );
+        return this.end('Every call is answered, and every input is read.', { isUrgent: false });
+      // With peers on other machines, a waiting archetype may always get a message. Only a finished node can be idle.
+      if (isWhole || isDone) {
+        const observed = isWhole ? round : round.map(whileDraining);
+        if (idleness.observe(observed, performance.now())) return this.endAsIdle(round);
       }
-      const elapsed = performance.now() - since;
-      if (
-        !hasHinted &&
-        elapsed > hintMilliseconds &&
-        until === 'idle' &&
-        lines.hasEnded &&
-        this.selection.limitMilliseconds === undefined
-      ) {
+
+      const elapsedMilliseconds = performance.now() - pollingSince;
+      if (needsHint && lines.hasEnded && elapsedMilliseconds > hintMilliseconds) {
         say('Still active. To end such a run, press Ctrl-C, or pass --until answered or --time-limit.');
-        hasHinted = true;
+        needsHint = false;
       }
-      // A system that stays busy is asked less and less often.
-      await sleep(idleness.isSettling ? 10 : Math.min(10 + elapsed / 10, 1000));
+      // A system that stays busy is polled less and less often.
+      await sleep(idleness.isSettling ? 10 : Math.min(10 + elapsedMilliseconds / 10, 1000));
     }
   }
 
-  private async stop(): Promise<void> {
-    await this.ask((calls) => calls.halt());
-    const unread = (await this.ask((calls) => calls.activity())).reduce(
-      (sum, one) => sum + one.unreadInputs,
-      0,
-    );
-    await this.ask((calls) => calls.close());
-    const left = unread + this.lateLines;
-    if (left > 0 && !this.isOutputClosed)
-      await this.lose(`The spec has not read or answered ${left} of the lines.`);
+  /**
+   * Waiting archetypes may be servers, so they are only listed. A sender that waits at a full mailbox fails the run.
+   */
+  private async endAsIdle(round: readonly Activity[]): Promise<void> {
+    const waiting = round.flatMap((one) => one.waiting);
+    const congested = round.flatMap((one) => one.congested);
+    if (congested.length > 0) await this.lose([...congested, congestionRemedy].join('\n'));
+    const reason =
+      waiting.length === 0 ? allFinished : ['Nothing can happen any more.', ...waiting].join('\n  ');
+    this.end(reason, { isUrgent: false });
   }
+
+  /** Takes the nodes through `halt` and `close`, and reports the lines that were left over. */
+  private async stopNodes(): Promise<void> {
+    await this.askAll((calls) => calls.halt());
+    const round = await this.askAll((calls) => calls.activity());
+    const unread = round.reduce((sum, one) => sum + one.unreadInputs, 0);
+    await this.askAll((calls) => calls.close());
+    const leftOver = unread + this.lateLines;
+    if (leftOver > 0 && !this.isOutputClosed)
+      await this.lose(`The spec has not read or answered ${leftOver} of the lines.`);
+  }
+
+  /**
+   * A closed node exits when its channel closes. If nothing has run, a node may be stuck in its start, so it is killed.
+   */
+  private async dismissChildren(): Promise<void> {
+    for (const child of this.children) {
+      if (child.isGone) continue;
+      child.isGone = true;
+      if (this.hasRun && child.process.connected) child.process.disconnect();
+      else child.process.kill('SIGKILL');
+    }
+    await Promise.all(this.children.map(({ exited }) => exited));
+  }
+}
+
+function describeData(directory: string | undefined): string {
+  if (directory === undefined) return 'with no data on disk';
+  return `with ${existsSync(directory) ? 'the earlier' : 'new'} data in ${relative('', directory)}`;
+}
+
+function sleep(milliseconds: number): Promise<void> {
+  return new Promise((resolve) => setTimeout(resolve, milliseconds));
 }

@@ -1,72 +1,94 @@
-/** Gives the resources of one node the addresses and ids of the others. */
+/**
+ * A spec sends to ids, as in `net["box"] := 5`, but a socket needs an address. `Wiring` finds the node of an id in the
+ * deployment, and then that node's address:
+ *
+ *     "box"  ->  the node 2, whose process reads net["box"]  ->  127.0.0.1:40123
+ *
+ * The same tables say which ids a peer's TLS certificate may speak for. They are fixed for the whole run, so an id that
+ * no node has gets no address.
+ */
 import { isMailbox } from '../../../catalogue/resource-models.ts';
 import type { Plan } from '../../node/binding/plan.ts';
 import { toValue, ValueMap } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
 import type { Deployment, PlannedNode } from '../planning/deployment.ts';
-import { fromLauncher } from '../planning/parameters.ts';
+import { filledInByNode } from '../planning/resource-options.ts';
 import { isReplica } from '../planning/selection.ts';
 import { isOfMailboxes } from '../planning/sharing.ts';
-import type { Addresses } from './link.ts';
+import type { VariableUse } from '../planning/sharing.ts';
+import type { Addresses } from './rpc.ts';
 
 export class Wiring {
-  /** By node. They are known once all nodes listen. */
+  /** By the name of the node. It is empty until all nodes listen. */
   addresses: ReadonlyMap<string, Addresses> = new Map();
   private readonly deployment: Deployment;
   /** The node of each process, and of each mailbox whose id is no process. */
-  private readonly homes = new ValueMap<string>();
+  private readonly nodeOfId = new ValueMap<string>();
+  /** One map for each global variable, with the node that reads each of its mailboxes. */
   private readonly readers: ValueMap<string>[] = [];
-  /** By variable, because two sets of mailboxes may have one id on different nodes. */
-  private readonly books = new Map<string | undefined, (id: Value) => string | undefined>();
+  /** By global variable, because two sets of mailboxes may have the same id on different nodes. */
+  private readonly addressBooks = new Map<string | undefined, (id: Value) => string | undefined>();
 
+  /**
+   * Later entries of `nodeOfId` replace earlier ones: the settings win over a process, and a process over a mailbox.
+   */
   constructor(deployment: Deployment) {
     this.deployment = deployment;
-    for (const [variable, uses] of deployment.uses) {
-      const readers = new ValueMap<string>();
-      for (const { elements, process } of uses.filter(isOfMailboxes))
-        for (const id of elements ?? []) for (const map of [readers, this.homes]) map.set(id, process.node);
-      this.readers.push(readers);
-      const hasOwn = uses.some(({ plan }) => plan === undefined);
-      this.books.set(
-        variable,
-        (id) => this.at(readers.get(id) ?? (hasOwn ? this.homes.get(id) : undefined))?.address,
-      );
-    }
+    for (const [variable, uses] of deployment.uses) this.addMailboxes(variable, uses);
     for (const { name, processes } of deployment.nodes)
-      for (const { self } of processes) this.homes.set(self, name);
-    // A node keeps the id of a process that has left the spec.
+      for (const { self } of processes) this.nodeOfId.set(self, name);
+    // A node with stored data keeps its id, even if the process of that id has left the spec.
     for (const { name, self } of deployment.nodes)
-      if (this.homes.get(self) === undefined) this.homes.set(self, name);
-    for (const { name, mailboxes } of deployment.nodes) for (const id of mailboxes) this.homes.set(id, name);
+      if (this.nodeOfId.get(self) === undefined) this.nodeOfId.set(self, name);
+    for (const { name, mailboxes } of deployment.nodes)
+      for (const id of mailboxes) this.nodeOfId.set(id, name);
   }
 
   addressesOf(id: Plain): Addresses | undefined {
-    return this.at(this.homes.get(toValue(id)));
+    return this.addressesOfNode(this.nodeOfId.get(toValue(id)));
   }
 
-  /** A certificate has the name of its node, and is good for the processes and mailboxes there. */
+  /** A certificate has the name of its node, and is good only for the processes and mailboxes there. */
   mayActAs(node: string, id: Plain): boolean {
-    return [this.homes, ...this.readers].some((map) => map.get(toValue(id)) === node);
+    return [this.nodeOfId, ...this.readers].some((nodes) => nodes.get(toValue(id)) === node);
   }
 
+  /** The planned options of a resource on the node `own`, completed with the addresses and ids of its peers. */
   optionsOf({ model, mapping, options }: Plan, own: PlannedNode): Record<string, unknown> {
-    const all: Record<string, unknown> = {
-      ...options,
-      ...(mapping.isShared === true && { onOneNode: true }),
-    };
-    if (isMailbox(model)) all['addressOf'] ??= this.books.get(mapping.variable);
-    if (all['monitors'] === fromLauncher) all['monitors'] = (id: Plain) => this.addressesOf(id)?.monitor;
-    if (isReplica(model)) {
-      const users = this.deployment.uses.get(mapping.variable ?? '')?.map(({ process }) => process.node) ?? [
-        own.name,
-      ];
-      const ids = this.deployment.nodes.filter(({ name }) => users.includes(name)).map(({ self }) => self);
-      all[model === 'Crdt' ? 'peers' : 'replicas'] ??= ids;
-    }
+    const all: Record<string, unknown> = { ...options };
+    // The planner has refused any variable that two nodes would share.
+    if (mapping.isShared === true) all['onOneNode'] = true;
+    if (isMailbox(model)) all['addressOf'] ??= this.addressBooks.get(mapping.variable);
+    if (all['monitors'] === filledInByNode) all['monitors'] = (id: Plain) => this.addressesOf(id)?.monitor;
+    if (isReplica(model))
+      all[model === 'Crdt' ? 'peers' : 'replicas'] ??= this.replicaIds(mapping.variable, own);
     return all;
   }
 
-  private at(node: string | undefined): Addresses | undefined {
+  private addMailboxes(variable: string, uses: readonly VariableUse[]): void {
+    const readers = new ValueMap<string>();
+    for (const { elements, process } of uses.filter(isOfMailboxes))
+      for (const id of elements ?? []) {
+        readers.set(id, process.node);
+        this.nodeOfId.set(id, process.node);
+      }
+    this.readers.push(readers);
+    // We do not know which mailboxes a user's own resource reads, so there we try the node that has the id.
+    const hasUserResource = uses.some(({ plan }) => plan === undefined);
+    this.addressBooks.set(variable, (id) => {
+      const node = readers.get(id) ?? (hasUserResource ? this.nodeOfId.get(id) : undefined);
+      return this.addressesOfNode(node)?.address;
+    });
+  }
+
+  /** A variable has one replica on each node that uses it, however many processes there share that replica. */
+  private replicaIds(variable: string | undefined, own: PlannedNode): readonly Value[] {
+    const { uses, nodes } = this.deployment;
+    const users = uses.get(variable ?? '')?.map(({ process }) => process.node) ?? [own.name];
+    return nodes.filter(({ name }) => users.includes(name)).map(({ self }) => self);
+  }
+
+  private addressesOfNode(node: string | undefined): Addresses | undefined {
     return node === undefined ? undefined : this.addresses.get(node);
   }
 }

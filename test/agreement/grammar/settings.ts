@@ -1,5 +1,5 @@
 /** The file of settings of a system. The checker and the planner of `mpcal-ts run` both read it. */
-import { defaultMilliseconds } from '../../../runtime/launch/planning/parameters.ts';
+import { defaultMilliseconds } from '../../../runtime/launch/planning/resource-options.ts';
 import { kinds } from './kinds.ts';
 import { parametersOf } from './spec-text.ts';
 import type { Parameter } from './spec-text.ts';

@@ -3,7 +3,7 @@ import { isMailbox } from '../../../catalogue/resource-models.ts';
 import * as rt from '../../../runtime/index.ts';
 import type { Deployment, PlannedNode } from '../../../runtime/launch/planning/deployment.ts';
 import type { BoundProcess, Reference } from '../../../runtime/launch/planning/parameters.ts';
-import type { Addresses } from '../../../runtime/launch/running/link.ts';
+import type { Addresses } from '../../../runtime/launch/running/rpc.ts';
 import type { Wiring } from '../../../runtime/launch/running/wiring.ts';
 import type { ResourceMaker } from '../../../runtime/launch/types.ts';
 import { modelsOfInstances } from '../../../runtime/node/binding/types.ts';

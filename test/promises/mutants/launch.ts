@@ -7,8 +7,8 @@ export const launchMutants: readonly CodeMutant[] = [
   {
     name: 'text-becomes-marker',
     promise: "A user's text never becomes a marker by its name alone.",
-    file: 'runtime/launch/json.ts',
-    edit: ['unlessRefused(() => read(withIds))', 'withAllMarkers()'],
+    file: 'runtime/launch/json-reader.ts',
+    edit: ['unlessThrows(() => read(withIds))', 'withAllMarkers()'],
     caughtBy: [['launch/stand-ins.test.ts', 'is a string where the type takes one']],
   },
   {
@@ -22,7 +22,7 @@ export const launchMutants: readonly CodeMutant[] = [
     name: 'deep-line-is-parsed',
     promise: 'A bad line is reported and skipped.',
     file: 'runtime/launch/running/input-lines.ts',
-    edit: ['      requireModest(line, place);\n', ''],
+    edit: ['      requireBoundedNesting(line, place);\n', ''],
     caughtBy: [['launch/losses.test.ts', 'a line with %s is judged before it can do harm']],
   },
   {

@@ -1,6 +1,12 @@
 /**
- * Hands the lines of the standard input to the endpoints and input channels of a node. A bad line must end no run, so it
- * meets two tests: on arrival it must fit its type, and when an archetype reads it, the kernel looks ahead for a failure.
+ * A caller may send what the model never did, such as `{"call": {"parts": 0}}` to a spec that divides by `parts`. One
+ * such line must not end the run for all other callers.
+ *
+ * This is the node's end of the standard input: it hands each line to an endpoint or an input channel. The line must
+ * pass two tests. On arrival, it must fit the `@reads` type of its parameter. And before the step that reads it
+ * commits, the kernel runs the next steps on a copy (kernel/look-ahead.ts). If one of those fails, the line is skipped.
+ *
+ * The look-ahead stops at a send, a task and the like, so a later failure still ends the run. See stuck-archetypes.ts.
  */
 import { Deque } from '../../deque.ts';
 import type { ArchetypeError, Resource } from '../../kernel/index.ts';
@@ -12,11 +18,14 @@ import { TlaEvaluationError } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import type { Deployment } from '../planning/deployment.ts';
 import type { BoundProcess, Reference } from '../planning/parameters.ts';
-import type { Running } from './idleness.ts';
-import type { Delivery } from './link.ts';
 import { examplesFor, misspellingIn } from './model-inputs.ts';
+import type { Delivery } from './rpc.ts';
+import type { RunningProcess } from './running-process.ts';
 
-/** An archetype would have failed on a line, which is therefore left out. */
+/** A resource that takes lines. */
+type LineTarget = Endpoint | InputChannel;
+
+/** An archetype would have failed on a line, so the line is skipped. */
 export class RefusedLine extends Error {
   declare readonly cause: ArchetypeError;
 
@@ -27,13 +36,13 @@ export class RefusedLine extends Error {
   }
 }
 
-/** Tells the node about its lines. */
 interface Listener {
-  /** A refused call rejects instead. */
+  /** Called for a skipped input. For a skipped call, `deliver` rejects with the refusal instead. */
   onRefusedInput(place: string, refusal: RefusedLine): void;
   warn(place: string, text: string): void;
 }
 
+/** What the look-ahead may assume of each built-in resource. Any other is `opaque`, and ends the look-ahead. */
 const kindsOfModels: Readonly<Record<string, ResourceView['kind'] | undefined>> = {
   SharedVariable: 'variable',
   Immutable: 'variable',
@@ -45,30 +54,35 @@ const kindsOfModels: Readonly<Record<string, ResourceView['kind'] | undefined>> 
   OutputChannel: 'sink',
 };
 
-export class Inlets {
+export class LineReceiver {
   private readonly deployment: Deployment;
   private readonly listener: Listener;
-  /** The model's inputs for each parameter without a type. */
+  /**
+   * The model's inputs for each parameter that takes lines. The list is empty if they are unknown, or if it has a type.
+   */
   private readonly examples = new Map<Reference, readonly Value[]>();
-  private readonly places = new Map<InputChannel, Places>();
+  private readonly places = new Map<InputChannel, LinePlaces>();
 
   constructor(deployment: Deployment, listener: Listener) {
     this.deployment = deployment;
     this.listener = listener;
   }
 
-  /** Call it before the process takes its first step. */
-  add(process: Running): void {
+  /** Turns on the look-ahead for a process that takes lines. Call it before the process takes its first step. */
+  add(process: RunningProcess): void {
     const references = process.references.filter(({ stream }) => stream === 'call' || stream === 'input');
     if (references.length === 0) return;
     for (const reference of references) this.examples.set(reference, examplesFor(process, reference));
-    const inlets = references.map(({ name }) => process.resources[name] as Endpoint | InputChannel);
-    process.context.screen = this.screenOf(process, inlets);
+    const targets = references.map(({ name }) => process.resources[name] as LineTarget);
+    process.context.screen = this.screenOf(process, targets);
   }
 
-  /** Resolves to the reply of a call, or to undefined once an input is in its channel. */
+  /**
+   * Resolves to the reply of a call, or to undefined once an input is in its channel. Rejects if it does not fit its
+   * type.
+   */
   async deliver(
-    { iface, resources }: Running,
+    { iface, resources }: RunningProcess,
     reference: Reference,
     { place, data }: Delivery,
   ): Promise<unknown> {
@@ -76,58 +90,63 @@ export class Inlets {
     const { name, mapping, stream } = reference;
     const { reader, settings } = this.deployment;
     const warn = (text: string): void => this.listener.warn(place, text);
-    // Release 0.3.0 has no claims, so no program relies on its reading there.
-    const refusesDoubt = mapping.claim !== undefined || settings.get('refuseAmbiguousTexts')?.value === true;
-    const evidence = { examples, warn: refusesDoubt ? undefined : warn };
-    const value = reader.line(data, `the ${stream}`, mapping.reads?.(iface), evidence);
+    // For callers that were written against release 0.3.0, an ambiguous text stays a marker, with a warning. That
+    // release has no claims, so a claimed parameter can be strict.
+    const isStrict = mapping.claim !== undefined || settings.get('refuseAmbiguousTexts')?.value === true;
+    const hints = { examples, warn: isStrict ? undefined : warn };
+    const value = reader.line(data, `the ${stream}`, mapping.reads?.(iface), hints);
     const misspelling = misspellingIn(value, examples);
     if (misspelling !== undefined) warn(misspelling);
-    const inlet = resources[name] as Endpoint | InputChannel;
-    if (inlet instanceof Endpoint) return inlet.call(value);
-    this.placesOf(inlet).add(place);
-    return inlet.send(value);
+    const target = resources[name] as LineTarget;
+    if (target instanceof Endpoint) return target.call(value);
+    this.placesOf(target).add(place);
+    return target.send(value);
   }
 
-  private screenOf(process: Running, inlets: readonly (Endpoint | InputChannel)[]): InputScreen {
+  private screenOf(process: RunningProcess, targets: readonly LineTarget[]): InputScreen {
     const { references, context } = process;
     const views = new Map<Resource | undefined, ResourceView>();
     for (const { name, mapping, plan } of references)
       views.set(context.refParams.get(name), {
+        // The dot keeps a parameter without a variable apart from a variable of the same name.
         name: mapping.variable ?? `.${name}`,
         kind: (plan && kindsOfModels[plan.model]) ?? 'opaque',
       });
     return {
-      hasTakenInput: () => inlets.some(({ hasTaken }) => hasTaken),
+      hasTakenInput: () => targets.some(({ hasTaken }) => hasTaken),
       viewOf: (resource) => views.get(resource) ?? { name: '', kind: 'opaque' },
       refuse: (failure) => {
         if (!isCausedByValue(failure.cause, process)) return false;
         if (context instanceof RecordedContext) context.noteSkipped(failure.message);
-        for (const inlet of inlets) this.discardTaken(inlet, new RefusedLine(failure));
+        for (const target of targets) this.discardTaken(target, new RefusedLine(failure));
         return true;
       },
     };
   }
 
-  private discardTaken(inlet: Endpoint | InputChannel, refusal: RefusedLine): void {
-    if (inlet instanceof Endpoint) return inlet.rejectTaken(refusal);
-    const first = inlet.removed;
-    inlet.dropTaken();
-    for (let number = first; number < inlet.removed; number += 1)
-      this.listener.onRefusedInput(this.placesOf(inlet).at(number), refusal);
+  /** Drops the lines that the current attempt has read from one resource. */
+  private discardTaken(target: LineTarget, refusal: RefusedLine): void {
+    if (target instanceof Endpoint) return target.rejectTaken(refusal);
+    const first = target.removed;
+    target.dropTaken();
+    for (let number = first; number < target.removed; number += 1)
+      this.listener.onRefusedInput(this.placesOf(target).at(number), refusal);
   }
 
-  private placesOf(channel: InputChannel): Places {
-    const places = this.places.get(channel) ?? new Places(channel);
+  private placesOf(channel: InputChannel): LinePlaces {
+    const places = this.places.get(channel) ?? new LinePlaces(channel);
     this.places.set(channel, places);
     return places;
   }
 }
 
-/** The places of the lines in an input channel. */
-class Places {
+/**
+ * An input channel holds only values. This queue runs beside it, so that a skipped input can be reported as `stdin:3`.
+ */
+class LinePlaces {
   private readonly channel: InputChannel;
   private readonly places = new Deque<string>();
-  /** The number of earlier lines, which have left the channel. */
+  /** The number of places dropped from the front. It catches up with `channel.removed` at each `add`. */
   private forgotten = 0;
 
   constructor(channel: InputChannel) {
@@ -145,10 +164,11 @@ class Places {
   }
 }
 
-/** False if the failure would have come with any other value too, as that of a closed resource. */
+/** True if a value may be to blame for a failure. A closed resource, for example, would have failed on any value. */
 export function isCausedByValue(cause: unknown, { references }: BoundProcess): boolean {
   if (cause instanceof ResourceError)
     return cause.code === 'RESOURCE_BAD_VALUE' || cause.code === 'RESOURCE_INDEX_OUTSIDE_DOMAIN';
-  // We cannot tell the errors of a user's own resource from those of the spec's operators.
+  // Any other error comes from an operator or from a resource. We blame the value only if no resource is the user's
+  // own.
   return cause instanceof TlaEvaluationError || references.every(({ plan }) => plan !== undefined);
 }

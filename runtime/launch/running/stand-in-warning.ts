@@ -1,6 +1,10 @@
 /**
- * Release 0.3.0 gave the configuration's ids to a user's module as model values, and now they are strings. A module of that
- * time may mind, so its user gets a warning once an id can have reached it.
+ * With `Nodes = {n1}` in the configuration, release 0.3.0 gave a user's module the model value `n1`. The module now
+ * gets the string `"n1"` (planning/stand-ins.ts). Code that was written for that release may break without an error.
+ *
+ * So the user gets one warning, but only once an id can have reached the module. We wrap the module's tasks and
+ * operators, and look at their arguments. We cannot watch its other code, such as a resource of its own, so that warns
+ * at the start.
  */
 import { relative } from 'node:path';
 import { isPlainObject } from '../../tla/host/plain.ts';
@@ -11,14 +15,14 @@ import type { Constants } from '../planning/constants.ts';
 import type { Deployment } from '../planning/deployment.ts';
 import { formOfIdsRemedy } from '../planning/form-of-ids.ts';
 import type { Reference } from '../planning/parameters.ts';
-import { listed } from '../refusal.ts';
+import { formatList } from '../refusal.ts';
 
-export class IdsInModule {
+export class StandInWarning {
   private readonly ids: ReadonlySet<string>;
   private readonly warn: (text: string) => void;
-  /** The processes that share a task must give it the same function. */
+  /** One proxy for each function, because the processes that share a task must give it the same function. */
   private readonly proxies = new Map<object, object>();
-  /** Undefined if none is due, or once it is given. */
+  /** The text of the warning. Undefined if this run needs none, or once it has been given. */
   private warning: string | undefined;
 
   constructor({ settings, mayPredateStrings, standIns }: Deployment, warn: (text: string) => void) {
@@ -26,7 +30,7 @@ export class IdsInModule {
     this.ids = new Set(standIns);
     this.warn = warn;
     if (module !== undefined && mayPredateStrings && standIns.length > 0)
-      this.warning = `warning: the program has strings for the model values ${listed(standIns)}. ${relative('', module.value)} gets those strings, and objects instead of Maps on them. ${formOfIdsRemedy}`;
+      this.warning = `warning: the program has strings for the model values ${formatList(standIns)}. ${relative('', module.value)} gets those strings, and objects instead of Maps on them. ${formOfIdsRemedy}`;
   }
 
   /** The same constants, whose operators notice the ids among their arguments. */
@@ -35,14 +39,19 @@ export class IdsInModule {
     return Object.fromEntries(entries) as Constants;
   }
 
-  /** The same options, in which a task notices the ids in its inputs. Other code of the module may get any id unseen. */
+  /**
+   * The same options, in which a task notices the ids in its inputs. Other code of the module may get any id unseen.
+   */
   watchOptions({ plan, given }: Reference, options: Readonly<Record<string, unknown>>): typeof options {
     if (plan?.model === 'Task') return { ...options, work: this.watched(options['work']) };
     if (hasCode(given)) this.report();
     return options;
   }
 
-  /** Call it for a resource of the module's own. Its `create` gets the constants, and so the ids. */
+  /**
+   * Gives the warning if it is still due. Call it for a resource of the module's own, whose `create` gets the
+   * constants.
+   */
   report(): void {
     if (this.warning !== undefined) this.warn(this.warning);
     this.warning = undefined;
@@ -72,7 +81,7 @@ export class IdsInModule {
   }
 }
 
-/** False for data such as a file of settings has. */
+/** True if options contain a function or an instance of a class, and false for plain data as in a file of settings. */
 function hasCode(given: unknown): boolean {
   if (Array.isArray(given) || isPlainObject(given)) return Object.values(given).some(hasCode);
   return typeof given === 'function' || (typeof given === 'object' && given !== null);
