@@ -2,8 +2,43 @@ import type { CodeMutant } from '../mutant.ts';
 
 const inventory = 'launch/inventory.test.ts';
 
-// The tests of whole runs use the build, which a mutant does not reach. So these are the parts that run in the test's process.
+// A mutant does not reach the build, so only the tests that run in their own process can catch these.
 export const launchMutants: readonly CodeMutant[] = [
+  {
+    name: 'deadline-is-idle',
+    promise: 'A run does not end while an archetype sleeps until a deadline.',
+    file: 'runtime/launch/running/idleness.ts',
+    edit: ['deadline !== undefined || polls === true', 'polls === true'],
+    caughtBy: [['launch/idleness.test.ts', 'is active while an archetype sleeps until a deadline']],
+  },
+  {
+    name: 'certificate-acts-as-any-node',
+    promise: 'A certificate is good only for the processes and mailboxes of its node.',
+    file: 'runtime/launch/running/wiring.ts',
+    edit: ['nodes.get(toValue(id)) === node', 'nodes.get(toValue(id)) !== undefined'],
+    caughtBy: [
+      ['launch/wiring.test.ts', 'a certificate is good only for the processes and mailboxes of its own node'],
+    ],
+  },
+  {
+    name: 'loss-exits-with-zero',
+    promise: 'A lost line or message fails the run.',
+    file: 'runtime/launch/running/supervisor.ts',
+    edit: ['this.signalCode ?? this.lossCode', 'this.signalCode ?? 0'],
+    caughtBy: [['launch/supervisor.test.ts', 'an input that no archetype has read fails the run']],
+  },
+  {
+    name: 'writer-outruns-reader',
+    promise: 'A slow reader blocks the writing archetype.',
+    file: 'runtime/launch/running/launched-node.ts',
+    edit: ['this.unprinted < mostUnprinted', 'true'],
+    caughtBy: [
+      [
+        'launch/launched-node.test.ts',
+        'blocks its archetype while the reader of stdout is slow, and loses no output',
+      ],
+    ],
+  },
   {
     name: 'text-becomes-marker',
     promise: "A user's text never becomes a marker by its name alone.",

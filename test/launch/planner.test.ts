@@ -1,0 +1,392 @@
+/** The planner's choices and refusals. These tests start no node. */
+import { mkdirSync, realpathSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { modelValue } from '../../runtime/index.ts';
+import type { Flags } from '../../runtime/launch/flags.ts';
+import { launch } from '../../runtime/launch/index.ts';
+import { findDataFolder, projectOf } from '../../runtime/launch/planning/data-folder.ts';
+import type { Deployment } from '../../runtime/launch/planning/deployment.ts';
+import { select } from '../../runtime/launch/planning/selection.ts';
+import { Settings } from '../../runtime/launch/planning/settings.ts';
+import { compareStoredIds, idsToStore } from '../../runtime/launch/planning/stored-ids.ts';
+import { examplesFor, misspellingIn } from '../../runtime/launch/running/model-inputs.ts';
+import { parseTlaValue, toTlaString } from '../../runtime/tla/index.ts';
+import type { Value } from '../../runtime/tla/index.ts';
+import { temporaryFolder } from '../cli/harness.ts';
+import { moduleOf, plan } from './in-process.ts';
+import type { Setup } from './in-process.ts';
+import { specOf } from './specs.ts';
+
+const worker = moduleOf(
+  specOf(
+    `archetype A(ref api, ref work, ref timer, peers) variables c; {
+      take: while (TRUE) { c := api; work := c.request; await timer \\/ TRUE; tell: api := [id |-> c.id, reply |-> <<work, peers, K>>] } }
+    process (P \\in Ids) == instance A(NewEndpoint(Requests[Model], 1), NewTask({Ok(1)}), NewTimer, {0})
+      mapping @1 via Endpoint mapping @2 via Task mapping @3 via ElectionTimer;`,
+    `CONSTANTS Ids, K, Nil, Model
+    Requests == [finite |-> {1, 2}, records |-> [key: STRING, n: Nat \\ {0}], subsets |-> [a: SUBSET Nat],
+                 union |-> [op: {"a", "b"}, all: Seq(Nat)] \\cup [op: {"c"}]]`,
+  ),
+);
+const work = async (): Promise<number> => 1;
+
+function planWorker({ settings, ...rest }: Setup = {}, constants: object = {}): Promise<Deployment> {
+  const own = {
+    constants: { Ids: new Set([1, 2]), K: 0, ...constants },
+    archetypes: { A: { durable: true, params: { work } } },
+  };
+  return plan(worker, { ...rest, settings: { ...own, ...settings } });
+}
+
+describe('a constant in the file of settings', () => {
+  const read = async (model: string, yaml: string, settings = {}): Promise<[string, string]> => {
+    const setup = { yaml: `constants: { K: ${yaml} }`, settings };
+    const { constants, notes } = await planWorker(setup, { K: parseTlaValue(model), Nil: modelValue('Nil') });
+    return [toTlaString(constants['K'] as Value), notes.join('\n')];
+  };
+
+  it.each([
+    ['{{1, 2}}', '[[4, 3]]', '{{3, 4}}'],
+    ['<<{1}>>', '[[4, 3], [2]]', '<<{3, 4}, {2}>>'],
+    ['<<>>', '[[4, 3]]', '<<<<4, 3>>>>'],
+    ['[one |-> {2}]', '{ ann: [4, 3] }', '[ann |-> {3, 4}]'],
+    [
+      '[a |-> {2}, b |-> 0]',
+      '{ a: [2, 1], b: [2, 1], c: [2, 1] }',
+      '[a |-> {1, 2}, b |-> <<2, 1>>, c |-> <<2, 1>>]',
+    ],
+    ['0', '[4, 3]', '{3, 4}'],
+    ['{1}', "!tla '<<4, 3>>'", '<<4, 3>>'],
+  ])('has sets where the model has them: %s and %s give %s', async (model, yaml, value) => {
+    expect((await read(model, yaml))[0]).toBe(value);
+  });
+
+  it('gets a warning if release 0.3.0 read its lists in another way', async () => {
+    expect((await read('{{1}}', '[[4]]'))[1]).toContain('Release 0.3.0 read these lists in another way');
+    expect((await read('{{1}}', '[[4]]', { keepModelValues: false }))[1]).not.toContain('Release 0.3.0');
+  });
+
+  it('gets a warning or a refusal for the name of a marker where the model has strings', async () => {
+    const doubt = 'K has the text "Nil", which gives the model value';
+    expect((await read('{"a"}', '[ann, Nil]'))[1]).toContain(doubt);
+    await expect(read('{"a"}', '[ann, Nil]', { refuseAmbiguousTexts: true })).rejects.toThrow(doubt);
+  });
+});
+
+it("a node's params replace those of its archetypes, and an election timer adds up to as much at random", async () => {
+  const yaml =
+    'archetypes: { A: { params: { timer: 2s } } }\nnodes: { 2: { params: { peers: [4, 3], timer: 1min } } }';
+  const processes = (await planWorker({ yaml })).nodes.flatMap((node) => node.processes);
+  expect(processes.map(({ values }) => toTlaString(values['peers'] as Value))).toEqual(['{0}', '{3, 4}']);
+  expect(processes.map(({ references }) => references[2]?.plan?.options)).toEqual([
+    { milliseconds: 2000, offsetMilliseconds: 2000 },
+    { milliseconds: 60_000, offsetMilliseconds: 60_000 },
+  ]);
+});
+
+it.each<[string, Setup, object, string]>([
+  [
+    'a run without its file of settings',
+    { settings: { needsSettings: true } },
+    {},
+    'Pass that file with --settings',
+  ],
+  ['a run without processes', { yaml: 'leaveOut: [P]' }, {}, 'no process is left to run'],
+  ['too many processes', {}, { Ids: new Set(Array(10_001).keys()) }, 'P has more than 10000 ids'],
+  ['a missing constant', {}, { K: undefined }, 'A needs a value for K'],
+  [
+    'a migrate in YAML',
+    { yaml: 'archetypes: { A: { durable: { migrate: f } } }' },
+    {},
+    'migrate must be a function',
+  ],
+  [
+    'durable among the params',
+    { yaml: 'archetypes: { A: { params: { durable: true } } }' },
+    {},
+    'Set archetypes.A.durable',
+  ],
+  [
+    'a version among the params',
+    { yaml: 'archetypes: { A: { params: { version: 2 } } }' },
+    {},
+    'export const version = 2',
+  ],
+  [
+    'TLS for only one node',
+    { yaml: 'nodes: { 1: { tls: { ca: a, cert: b, key: c } } }' },
+    {},
+    'the node 2 has no tls.ca',
+  ],
+  ['a wrong #tla', { yaml: 'constants: { K: { "#tla": 1 } }' }, {}, '#tla must be the only key'],
+])('the planner refuses %s', async (_, setup, constants, message) => {
+  await expect(planWorker(setup, constants)).rejects.toThrow(message);
+});
+
+describe('a spec with several declarations', () => {
+  const { newA, newB } = moduleOf(
+    specOf(
+      `archetype A(ref net[_]) variables box = 1; { a: box := net[box] }
+      archetype B() { b: skip }
+      variables n = NewMailboxes({1, 2});
+      process (P = 1) == instance A(ref n[_]) mapping @1[_] via TcpMailbox;
+      process (Q = 2) == instance B();
+      process (R = Other) == instance B();`,
+      'CONSTANT Other',
+    ),
+  ) as Record<string, unknown>;
+  const settings = { constants: { Other: 3 } };
+
+  it('is refused if the program lacks the factory of an archetype', async () => {
+    await expect(plan({ newA }, { settings })).rejects.toThrow('launch has no factory of B');
+  });
+
+  it('is refused if two declare the same process', async () => {
+    const same = { constants: { Other: 2 } };
+    await expect(plan({ newA, newB }, { settings: same })).rejects.toThrow('B(2) is declared twice');
+  });
+
+  it('needs the mailboxes of a node in the settings if the spec does not tell them', async () => {
+    await expect(plan({ newA, newB }, { settings })).rejects.toThrow('List them as nodes.1.mailboxes');
+    const { nodes } = await plan({ newA, newB }, { settings, yaml: 'nodes: { 1: { mailboxes: [1, 2] } }' });
+    expect(nodes[0]?.processes[0]?.references[0]?.elements).toEqual([1, 2]);
+  });
+});
+
+it('the planner warns of ids that mix integers and strings, which a check would refuse', async () => {
+  const spec = specOf(
+    'archetype A() { a: skip } process (P = 1) == instance A(); process (Q = Id) == instance A();',
+    'CONSTANT Id',
+  );
+  const { notes } = await plan(moduleOf(spec), { settings: { constants: { Id: 'two' } } });
+  expect(notes).toEqual([expect.stringContaining('the ids mix integers and strings')]);
+});
+
+describe("a macro of the user's", () => {
+  const spec = specOf(`mapping macro Disk { read { yield $variable } write { yield $value } }
+    archetype A(ref disk[_]) { a: disk["k"] := "x" }
+    process (P \\in 1..2) == instance A([k |-> ""]) mapping @1[_] via Disk;`);
+  const unclaimed = moduleOf(spec);
+  const yaml = 'macros: { Disk: { via: FileSystem, directory: /files } }';
+
+  it('is refused without a claim, and with one that the module was compiled without', async () => {
+    await expect(plan(unclaimed)).rejects.toThrow('macros: { Disk: NAME }');
+    await expect(plan(unclaimed, { yaml })).rejects.toThrow('compiled without this claim');
+  });
+
+  it('gives each process a folder of its own if it is claimed as a FileSystem', async () => {
+    const claimed = moduleOf(spec, [{ subject: 'Disk', model: 'FileSystem', place: 's.yaml:1' }]);
+    const { nodes, notes } = await plan(claimed, { yaml });
+    const directories = nodes.map(({ processes }) => processes[0]?.references[0]?.plan?.options['directory']);
+    expect(directories).toEqual(['/files/A.disk/1', '/files/A.disk/2']);
+    expect(notes.join()).toContain('As the settings claim, using FileSystem for Disk.');
+  });
+});
+
+describe("the user's module", () => {
+  function planWith(text: string, yaml = '', constants = {}): Promise<Deployment> {
+    const { console } = globalThis;
+    onTestFinished(() => void Object.assign(globalThis, { console }));
+    const module = join(temporaryFolder(), 'm.mjs');
+    writeFileSync(module, text);
+    return planWorker({ flags: { module }, yaml }, constants);
+  }
+  const migration = 'export const version = 2; export const migrate = (stored) => stored;';
+
+  it('gives version and migrate to every durable archetype', async () => {
+    const { nodes } = await planWith(migration);
+    expect(nodes[1]?.processes[0]?.durable).toEqual({ version: 2, migrate: expect.any(Function) });
+  });
+
+  it.each([
+    ['throw new Error("broken")', '', 'the module does not load: broken'],
+    ['export const A = 1', '', 'the export A is no object'],
+    ['export const version = "2"', '', 'version is not a whole number'],
+    ['export const migrate = 1', '', 'it exports no function migrate'],
+    [migration, 'archetypes: { A: { durable: { version: 3 } } }', 'the module exports another version'],
+  ])('is refused for: %s', async (text, yaml, message) => {
+    await expect(planWith(text, yaml)).rejects.toThrow(message);
+  });
+
+  it('may migrate model values only if the settings tell the check of them', async () => {
+    const constants = { Ids: new Set([modelValue('t1')]) };
+    await expect(planWith(migration, '', constants)).rejects.toThrow('Add keepModelValues: true');
+    expect((await planWith(migration, 'keepModelValues: true', constants)).keepsModelValues).toBe(true);
+  });
+});
+
+describe('the flags', () => {
+  const apart = 'nodes: { 1: { address: "127.0.0.1:1" }, 2: { address: "127.0.0.1:2" } }';
+
+  it.each<[Flags, string]>([
+    [{ 'start-anew': 'A(3)' }, 'A(3) is no durable archetype of this run'],
+    [{ 'start-anew': 'A(2)', node: '1' }, 'A(2) runs on another node, 2.'],
+    [{ 'resume-at': 'A(1)' }, 'expected a process and a label'],
+    [{ 'resume-at': 'A(1).back' }, 'back is no label of A(1)'],
+    [{ 'resume-at': 'A(1).tell' }, 'may wait for ever for work'],
+    [{ 'resume-at': 'A(1).take', 'start-anew': 'A(1)' }, 'both name A(1)'],
+    [{ until: 'idle', node: '1' }, 'one node cannot tell that all are idle'],
+  ])('%j are refused', async (flags, message) => {
+    const deployment = await planWorker({ yaml: apart });
+    expect(() => select(deployment, flags)).toThrow(message);
+  });
+
+  it('cannot start two nodes on one address, or more than 64 nodes', async () => {
+    const same = await planWorker({ yaml: apart.replace(':2"', ':1"') });
+    expect(() => select(same, {})).toThrow('s.yaml:1: 1 has 127.0.0.1:1 too');
+    const many = await planWorker({}, { Ids: new Set(Array(65).keys()) });
+    expect(() => select(many, {})).toThrow('one command starts at most 64');
+  });
+
+  it('cannot start a replica by itself whose stored id the other machines would not derive', async () => {
+    const spec = specOf(`archetype A(ref n) { a: n := n + 1 } variables count = 0;
+      process (P \\in 1..2) == instance A(ref count) mapping @1 via Replicated;`);
+    const deployment = await plan(moduleOf(spec), { yaml: apart });
+    expect(select(deployment, { node: '1' }).until).toBe('stopped');
+    const nodes = deployment.nodes.map((node) => ({ ...node, self: 7 }));
+    expect(() => select({ ...deployment, nodes }, { node: '1' })).toThrow('the replicas of 1 have the id 7');
+  });
+
+  it('let separately started nodes record into one folder', async () => {
+    const record = temporaryFolder();
+    writeFileSync(join(record, 'log'), '');
+    expect(select(await planWorker({ yaml: apart }), { node: '1', record })).toMatchObject({
+      record,
+      until: 'done',
+    });
+  });
+
+  it.each([
+    ['--help', 0],
+    ['--unknown', 2],
+  ])('of a program are listed after %s, with the exit code %i', async (flag, code) => {
+    const { argv } = process;
+    const written = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+    const exit = vi.spyOn(process, 'exit');
+    // `launch` would leave its listeners on the streams of the test's process.
+    const spies = [
+      written,
+      exit,
+      ...[process.stdout, process.stderr].map((one) => vi.spyOn(one, 'on').mockReturnThis()),
+    ];
+    onTestFinished(() => {
+      process.argv = argv;
+      for (const spy of spies) spy.mockRestore();
+    });
+    process.argv = ['node', 'main.js', flag];
+    const exited = new Promise((resolve) => exit.mockImplementation(resolve as never));
+    launch({});
+    expect([await exited, written.mock.calls.join()]).toEqual([
+      code,
+      expect.stringContaining('--time-limit'),
+    ]);
+  });
+});
+
+describe('stored data whose ids have changed their kind', () => {
+  const constants = { K: new Set(['east', 'west']) };
+
+  /** The first run has `west` as a stand-in, or as a model value. The second has only plain strings. */
+  async function secondRun(keepModelValues: boolean, yaml?: string): Promise<Deployment> {
+    const first = keepModelValues
+      ? await planWorker({ settings: { keepModelValues } }, { K: new Set([modelValue('west')]) })
+      : await planWorker({ settings: { standIns: ['west'] } }, constants);
+    const contents = { entries: [], fileLines: [], ...idsToStore(first, undefined) };
+    const second = await planWorker(yaml === undefined ? {} : { yaml }, constants);
+    return { ...second, folder: { ...second.folder, directories: [{ name: '1', owner: '1', contents }] } };
+  }
+
+  it('are refused, until the file of settings accepts the change', async () => {
+    const refused = await secondRun(false);
+    expect(() => compareStoredIds(refused)).toThrow(
+      /west was a stand-in, and is now a string[^]*standIns: \[\]/,
+    );
+    const accepted = await secondRun(false, 'standIns: []');
+    expect(compareStoredIds(accepted)).toEqual([]);
+    const { kindsOfNames } = idsToStore(accepted, accepted.folder.directories[0]?.contents);
+    expect(Object.values(kindsOfNames)).toEqual(['string', 'string']);
+  });
+
+  it('only get a warning if they keep their model values', async () => {
+    expect(compareStoredIds(await secondRun(true))).toEqual([
+      expect.stringMatching(/^warning: .*west was a model value/),
+    ]);
+  });
+});
+
+describe('the data folder', () => {
+  it('of a program lies in its project, which is never one of node_modules', () => {
+    const project = temporaryFolder();
+    const inner = join(project, 'node_modules/tool');
+    mkdirSync(inner, { recursive: true });
+    for (const folder of [project, inner]) writeFileSync(join(folder, 'package.json'), '{}');
+    expect(projectOf(inner)).toBe(project);
+  });
+
+  it.each([
+    [true, 's.data'],
+    ['specs', 'specs/s.data'],
+  ])('of a program with dataInProject: %s is %s in its project', async (dataInProject, path) => {
+    const project = realpathSync(temporaryFolder());
+    mkdirSync(join(project, 'dist'));
+    for (const file of ['package.json', 'dist/main.js']) writeFileSync(join(project, file), '');
+    const { argv } = process;
+    onTestFinished(() => void Object.assign(process, { argv }));
+    process.argv = ['node', join(project, 'dist/main.js')];
+    const { folder } = await planWorker({ settings: { data: undefined, dataInProject } });
+    expect(folder.path).toBe(join(project, path));
+  });
+
+  it('of release 0.3.0 is still found in the current folder, with a warning', async () => {
+    const current = temporaryFolder();
+    const home = temporaryFolder();
+    const before = process.cwd();
+    process.chdir(current);
+    onTestFinished(() => process.chdir(before));
+    mkdirSync('s.data/1', { recursive: true });
+    const find = (): Promise<unknown> => findDataFolder(new Settings([]), 's', home);
+    expect(await find()).toMatchObject({ path: join(home, 's.data'), notes: [] });
+    writeFileSync('s.data/1/CONTENTS', '');
+    expect(await find()).toMatchObject({ notes: [expect.stringContaining('another folder would not find')] });
+    mkdirSync(join(home, 's.data'));
+    expect(await find()).toMatchObject({ notes: [expect.stringContaining('would use the other data')] });
+  });
+});
+
+describe("the model's inputs", () => {
+  async function examplesIn(model: string | undefined): Promise<readonly Value[]> {
+    const { nodes } = await planWorker({}, { Model: model });
+    const process = nodes[0]?.processes[0];
+    return examplesFor(process as never, process?.references[0] as never);
+  }
+
+  it.each([
+    ['finite', '1 2'],
+    ['records', '[key |-> "", n |-> 0]'],
+    ['union', '[all |-> <<>>, op |-> "b"] [op |-> "c"]'],
+    ['subsets', ''],
+    [undefined, ''],
+  ])('of the kind %s have the forms %j', async (model, forms) => {
+    expect(
+      (await examplesIn(model))
+        .map((one) => toTlaString(one))
+        .sort()
+        .join(' '),
+    ).toBe(forms);
+  });
+
+  it.each([
+    ['[op |-> 1, item |-> [counts |-> 1]]', 'counts'],
+    ['[op |-> 1, items |-> 1]', 'items'],
+    ['[op |-> 1, item |-> [count |-> 1], notes |-> 1]', undefined],
+    ['[op |-> 1]', undefined],
+  ])('show that %s has the misspelt field %s', (line, field) => {
+    const examples = ['[op |-> 1, item |-> [count |-> 1], note |-> 1]', '[op |-> 2, item |-> [count |-> 1]]'];
+    const warning = misspellingIn(
+      parseTlaValue(line),
+      examples.map((one) => parseTlaValue(one)),
+    );
+    expect(warning?.match(/has the field (\w+)/)?.[1]).toBe(field);
+  });
+});
