@@ -54,7 +54,7 @@ describe('a node', () => {
       archetype A(ref clock, ref timer, ref work, ref in, ref x) variables due = 0; {
         a: due := clock + 86400000; if (For = "task") { work := 1 };
         b: if (For = "deadline") { await clock >= due }
-           else if (For = "poll") { await Head(<<clock>>) >= due }
+           else if (For = "poll") { poll: await Head(<<clock>>) >= due }
            else if (For = "timer") { await timer }
            else if (For = "task") { await work.ok }
            else if (For = "input") { await in = 1 }

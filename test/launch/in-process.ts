@@ -110,7 +110,11 @@ export class Supervised {
       }),
     ];
     const restore = (): void => spies.splice(0).forEach((spy) => spy.mockRestore());
-    onTestFinished(restore);
+    // A test that fails must not leave its supervisor behind, which would swallow the signals of this process.
+    onTestFinished(async () => {
+      for (const child of this.children.values()) if (child.connected) child.exit(null, 'SIGTERM');
+      await this.result.catch(() => undefined);
+    });
     const fork = (_entry: string, name: string): ChildProcess => {
       const child = new FakeChild();
       this.children.set(name, child);

@@ -4,7 +4,8 @@
  *
  * This is the node's end of the standard input: it hands each line to an endpoint or an input channel. The line must
  * pass two tests. On arrival, it must fit the `@reads` type of its parameter. And before the step that reads it
- * commits, the kernel runs the next steps on a copy (kernel/look-ahead.ts). If one of those fails, the line is skipped.
+ * commits, the kernel runs the next steps on a copy (kernel/dry-runs/look-ahead.ts). If one of those fails, the line
+ * is skipped.
  *
  * The look-ahead stops at a send, a task and the like, so a later failure still ends the run. See stuck-archetypes.ts.
  */
