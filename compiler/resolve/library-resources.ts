@@ -4,6 +4,7 @@
  *
  * A model has three parts. For a timer, `NewTimer` is the initial state, and the mapping macro `Timer` reads and writes
  * it. Operators such as `Timer_Commit` say what else happens to that state (see mapping-macro-operators.ts).
+ * A new model also needs an entry in `resourceStates`. CONTRIBUTING.md has the steps for a new resource.
  *
  * The PlusCal form copies the macros, Retry, the `_Commit` operators and the public definitions into the user's module.
  * The user may have hidden any name of this module, so all of these use only standard operators. That is why they share

@@ -3,7 +3,7 @@
  * explains chevrotain's conventions.
  *
  * An algorithm is a list of *sections*: variables, `define`, macros, procedures, archetypes, mapping macros, processes
- * and the main body. A section is also the largest unit of recovery. After an error that no inner rule handles, parsing
+ * and the main body. These are not the critical sections of later phases. Here a section is also the largest unit of recovery. After an error that no inner rule handles, parsing
  * resumes at the next line that begins one.
  *
  * The grammar is more lenient than pcal.trans. It takes the sections in any order, for example. In plain PlusCal each

@@ -4,10 +4,10 @@
  * A section such as `count := count + 1; net[2] := count;` is one atomic step of the spec. Its resources know nothing
  * of each other, and some can refuse a change or need time to accept it. So they follow a two-phase commit:
  *
- *     vote            each touched resource gets preCommit; a Decider votes last
+ *     vote            each touched resource gets preCommit; a Decider decides after all have agreed
  *      ├─ all agree   each gets commit, and registers its durable changes and its effects
  *      ├─ a veto      each gets abort, the frame is restored, and the section runs again
- *      └─ an error    each gets abort, and the context fails
+ *      └─ an error    each gets abort, and the context fails, unless a resource says that a read was stale
  *     leave           unlocks the resources, and releases or loses each effect
  *
  * Usually every answer is synchronous, so the whole commit is one call and needs no lock. If a resource returns a
@@ -68,7 +68,10 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
   abstract readonly archetype: MPCalArchetype;
   protected abstract readonly scheduler: Scheduler;
   protected abstract frame: Frame;
-  /** If it is set, any attempt that touches a resource may be undone, like one that is vetoed. */
+  /**
+   * The launcher's test of an input line, before its read commits (dry-runs/look-ahead.ts). If it is set, any attempt
+   * that touches a resource may be undone, like one that is vetoed.
+   */
   protected abstract readonly screen: InputScreen | undefined;
   protected phase: Phase = 'new';
   /** True from `run` until the initial values have committed. A resource that votes late or vetoes can delay that. */
@@ -83,7 +86,10 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
   protected store: DurableStore | undefined = undefined;
   /** Set when a resource registers a durable change. */
   protected hasStoredChange = false;
-  /** The syncs and outlets that the context's output waits for. Their failure fails the context. */
+  /**
+   * The syncs that the context's output waits for, and its outlets, such as the host's consumer of an output. Their
+   * failure fails the context.
+   */
   protected readonly pending = new PendingEffects((error) => {
     if (this.isDeciding && !(error instanceof DurabilityError)) {
       this.postponedFailure ??= error;

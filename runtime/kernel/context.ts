@@ -14,8 +14,9 @@
  *    end.
  * 5. committer.ts commits that attempt, and the context moves to the next label.
  *
- * An aborted attempt leaves no trace, because a body stores its variables only at its end, and resources buffer their
- * writes. An evaluation and its parking are one synchronous call, so no wake-up can fall between them.
+ * A blocked attempt leaves no trace, because a body stores its variables only at its end, and resources buffer their
+ * writes. A veto comes after that end, so the committer restores a copy of the frame.
+ * An evaluation and its parking are one synchronous call, so no wake-up can fall between them.
  *
  * The context never polls. If a resource forgets to call `wake()`, the section sleeps for ever.
  */

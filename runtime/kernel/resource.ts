@@ -214,7 +214,7 @@ export interface Attempt extends AttemptBookkeeping {
 export interface CommitScope extends CommitScopeBookkeeping {
   /**
    * Registers an effect that is visible outside the process, such as a message. Effects run in registration order. Each
-   * waits until all earlier durable changes in its durability domain are synced. If the storage fails or another
+   * waits until all earlier durable changes that the section depends on are synced. If the storage fails or another
    * resource cannot commit, `lost` is called instead.
    */
   release(effect: () => void, lost?: (cause: Error) => void): void;

@@ -1,8 +1,7 @@
 /**
  * The resources that archetypes' reference parameters are bound to. docs/resources/README.md lists their pages.
  *
- * A new resource needs a file in one of the folders, an export below, a test that runs `resourceSuite`, and an entry on that page.
- * docs/resources/your-own.md explains the contract.
+ * docs/resources/your-own.md explains the contract, and CONTRIBUTING.md has the steps for a new built-in resource.
  */
 
 // ---- variables and fixed values

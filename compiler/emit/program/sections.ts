@@ -2,8 +2,9 @@
  * Emits a critical section, the code from one label to the next, as one function that returns the next label.
  *
  * A section must be atomic, but it may block halfway, at a false `await` or an empty mailbox. The kernel then undoes its
- * accesses to resources. Variables need no such help: the function loads them into locals, and stores the changed ones
- * only at the end of a path. Leaving out sites, `l: n := n + input; goto m;` becomes:
+ * accesses to resources. Its variables are unchanged then: the function loads them into locals, and stores the changed
+ * ones only at the end of a path. Leaving out the *sites*, the positions in the spec that errors name,
+ * `l: n := n + input; goto m;` becomes:
  *
  *     function A_l(iface, frame) {
  *       let n = frame.n;

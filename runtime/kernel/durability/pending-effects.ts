@@ -61,7 +61,7 @@ export class PendingEffects {
     else releaseThrough(stores, 0, () => this.perform(effect), lost);
   }
 
-  /** Resolves when everything released so far has left the process; rejects if it never can. */
+  /** Resolves when all effects so far have run, so that messages are queued for their links. Rejects if one never can. */
   released(): Promise<void> {
     return new Promise((resolve, reject) => this.release(resolve, reject));
   }

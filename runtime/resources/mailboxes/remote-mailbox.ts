@@ -17,7 +17,10 @@ export interface SendingRules {
   readonly onSent: ((message: Value) => void) | undefined;
 }
 
-/** A write-only mailbox in another process. Messages are sent once the section's durable changes are synced. */
+/**
+ * A write-only mailbox in another process. Messages are sent once the section's durable changes are synced, apart from
+ * those that the host exempts with `urgentSkipsDisk`.
+ */
 export class RemoteMailbox extends Resource {
   private readonly id: Value;
   private readonly channel: OutgoingChannel;

@@ -55,7 +55,14 @@ export async function runTests(folder: string, task: Task, limitMilliseconds: nu
     TMPDIR: folder,
   };
   // A process group of its own lets us end its workers too.
-  const child = spawn(process.execPath, args, { cwd: root, env, stdio: 'ignore', detached: true });
+  const child = spawn(process.execPath, args, {
+    cwd: root,
+    env,
+    stdio: ['ignore', 'ignore', 'pipe'],
+    detached: true,
+  });
+  let errors = '';
+  child.stderr.on('data', (chunk: Buffer) => (errors = (errors + chunk.toString()).slice(-2000)));
   const kill = (): void => void process.kill(-(child.pid as number), 'SIGKILL');
   const watchdog = setTimeout(kill, limitMilliseconds);
   process.on('exit', kill);
@@ -64,11 +71,11 @@ export async function runTests(folder: string, task: Task, limitMilliseconds: nu
   clearTimeout(watchdog);
 
   if (code === null) return { end: 'hung', files: [] };
+  if (!existsSync(reportFile)) throw new Error(`vitest wrote no report:\n${errors}`);
   return { end: code === 0 ? 'passed' : 'failed', files: takeResults(reportFile) };
 }
 
 function takeResults(reportFile: string): readonly FileResult[] {
-  if (!existsSync(reportFile)) throw new Error('vitest wrote no report, so it did not start');
   const { testResults } = JSON.parse(readFileSync(reportFile, 'utf8')) as Report;
   rmSync(reportFile);
   return testResults.map(({ name, status, message, startTime, endTime, assertionResults }) => {
