@@ -42,7 +42,7 @@ interface Candidate extends Visit {
 }
 
 interface Verdict {
-  readonly result: 'caught' | 'SURVIVED' | 'UNREACHED';
+  readonly result: 'caught' | 'SURVIVED' | 'UNREACHED' | 'ERROR';
   readonly detail: string;
 }
 
@@ -71,8 +71,9 @@ function writeSources(folder: string, mutations: readonly Mutation[]): void {
 
 async function survey(folder: string): Promise<readonly Candidate[]> {
   const visitsFile = join(folder, 'visits.ndjson');
-  const { end, files } = await runTests(folder, { visitsFile }, surveyLimitMilliseconds);
+  const { end, errors, files } = await runTests(folder, { visitsFile }, surveyLimitMilliseconds);
   if (end === 'hung') throw new Error('The tests do not end, even without a mutation.');
+  if (end === 'crashed') throw new Error(`vitest wrote no report:\n${errors}`);
   const lines = readFileSync(visitsFile, 'utf8').trim().split('\n');
   const visits = lines.map((line) => JSON.parse(line) as Visit);
 
@@ -103,7 +104,8 @@ function rankedFor(mutation: Mutation, number: number, all: readonly Candidate[]
 }
 
 async function judge(folder: string, active: number, ranked: readonly Candidate[]): Promise<Verdict> {
-  if (ranked.length === 0) return { result: 'UNREACHED', detail: 'no test runs this code in its own process' };
+  if (ranked.length === 0)
+    return { result: 'UNREACHED', detail: 'no test runs this code in its own process' };
   const testFiles: string[] = [];
   let milliseconds = 0;
   for (const candidate of ranked) {
@@ -112,9 +114,17 @@ async function judge(folder: string, active: number, ranked: readonly Candidate[
     milliseconds += candidate.milliseconds;
   }
 
-  const { end, files } = await runTests(folder, { testFiles, active }, 2 * milliseconds + graceMilliseconds);
+  const { end, errors, files } = await runTests(
+    folder,
+    { testFiles, active },
+    2 * milliseconds + graceMilliseconds,
+  );
   if (end === 'passed')
-    return { result: 'SURVIVED', detail: `${testFiles.length} of the ${ranked.length} files that reach it ran` };
+    return {
+      result: 'SURVIVED',
+      detail: `${testFiles.length} of the ${ranked.length} files that reach it ran`,
+    };
+  if (end === 'crashed') return { result: 'ERROR', detail: `vitest wrote no report: ${errors}` };
   if (end === 'hung') return { result: 'caught', detail: 'the tests did not end' };
   const failed = files.find(({ failure }) => failure !== undefined);
   if (failed === undefined) return { result: 'caught', detail: 'an error outside the tests' };

@@ -25,13 +25,15 @@ it('a text with switches behaves like the original while none is on', () => {
 });
 
 it('each switch gives its own defect, also where mutations enclose each other', () => {
-  expect(mutations.map((mutation, number) => [describeMutation(mutation, text), resultWith(number)])).toEqual([
-    ['count.ts:4: each < limit && !isStrict => false', 30],
-    ['count.ts:4: each < limit && !isStrict => each < limit', 21],
-    ['count.ts:4: each < limit && !isStrict => !isStrict', 6],
-    ['count.ts:4: each < limit => each <= limit', 13],
-    ['count.ts:4: !isStrict => !!isStrict', 30],
-    ['count.ts:4: total += each; => (left out)', 20],
-    ['count.ts:4: total += 10; => (left out)', 1],
-  ]);
+  expect(mutations.map((mutation, number) => [describeMutation(mutation, text), resultWith(number)])).toEqual(
+    [
+      ['count.ts:4: each < limit && !isStrict => false', 30],
+      ['count.ts:4: each < limit && !isStrict => each < limit', 21],
+      ['count.ts:4: each < limit && !isStrict => !isStrict', 6],
+      ['count.ts:4: each < limit => each <= limit', 13],
+      ['count.ts:4: !isStrict => !!isStrict', 30],
+      ['count.ts:4: total += each; => (left out)', 20],
+      ['count.ts:4: total += 10; => (left out)', 1],
+    ],
+  );
 });

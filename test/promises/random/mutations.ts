@@ -97,7 +97,8 @@ export function withSwitches(text: string, mutations: ReadonlyMap<number, Mutati
   const insertions = new Map<number, string>();
   for (const [number, { start, end, replacement }] of outermostFirst) {
     const isActive = `globalThis.isMutant?.(${number})`;
-    const opening = replacement === undefined ? `if (${isActive}) {} else ` : `(${isActive} ? (${replacement}) : (`;
+    const opening =
+      replacement === undefined ? `if (${isActive}) {} else ` : `(${isActive} ? (${replacement}) : (`;
     insertions.set(start, (insertions.get(start) ?? '') + opening);
     if (replacement !== undefined) insertions.set(end, '))' + (insertions.get(end) ?? ''));
   }

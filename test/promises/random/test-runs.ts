@@ -15,8 +15,13 @@ export interface FileResult {
 }
 
 export interface TestRun {
-  /** `failed` includes an error outside all tests, such as a worker that ran out of memory. */
-  readonly end: 'passed' | 'failed' | 'hung';
+  /**
+   * `failed` includes an error outside all tests, such as a worker that ran out of memory. After `crashed`, vitest has
+   * written no report, so the run says nothing about the tests.
+   */
+  readonly end: 'passed' | 'failed' | 'hung' | 'crashed';
+  /** The last of vitest's standard error. */
+  readonly errors: string;
   readonly files: readonly FileResult[];
 }
 
@@ -70,9 +75,9 @@ export async function runTests(folder: string, task: Task, limitMilliseconds: nu
   process.off('exit', kill);
   clearTimeout(watchdog);
 
-  if (code === null) return { end: 'hung', files: [] };
-  if (!existsSync(reportFile)) throw new Error(`vitest wrote no report:\n${errors}`);
-  return { end: code === 0 ? 'passed' : 'failed', files: takeResults(reportFile) };
+  if (code === null) return { end: 'hung', errors, files: [] };
+  if (!existsSync(reportFile)) return { end: 'crashed', errors, files: [] };
+  return { end: code === 0 ? 'passed' : 'failed', errors, files: takeResults(reportFile) };
 }
 
 function takeResults(reportFile: string): readonly FileResult[] {
