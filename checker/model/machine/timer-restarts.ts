@@ -64,18 +64,18 @@ export class TimerRestarts {
     const heldOff = this.expiries.map((run) => run.filter((expiry) => this.mayBeRestarted(expiry, runs)));
     if (heldOff.length === 0 || heldOff.some((run) => run.length === 0)) return [];
 
-    const setting = ({ reference, indices }: TimerAccess, after: Value): (() => void) => {
-      return () => reference.asReader(machine, indices, (part) => part.set(machine, after));
+    const timers = heldOff.flat();
+    // Nothing has restarted this timer since the last wait, so it may be the one that expires.
+    if (timers.some(isMarked)) return [];
+
+    // A wait changes all of the timers, so that the loop needs a restart of each.
+    const waitWith = (valueOf: (timer: TimerAccess) => Value) => (): void => {
+      for (const timer of timers)
+        timer.reference.asReader(machine, timer.indices, (part) => part.set(machine, valueOf(timer)));
     };
-    const timers = heldOff
-      .flat()
-      .filter((timer, position, all) => all.findIndex((other) => overlaps(other, timer)) === position);
-    const renewed = timers.filter((timer) => this.mayBeRenewed(timer, runs) && !isMarked(timer));
-    // Each wait changes one timer, since the restart of one may need the others to be running.
-    return [
-      ...timers.map((timer) => setting(timer, expiredTimer)),
-      ...renewed.map((timer) => setting(timer, markedTimer)),
-    ];
+    const expiring = waitWith(() => expiredTimer);
+    const marking = waitWith((timer) => (this.mayBeRenewed(timer, runs) ? markedTimer : expiredTimer));
+    return timers.some((timer) => this.mayBeRenewed(timer, runs)) ? [expiring, marking] : [expiring];
   }
 
   /** Leaves out the runs that depend on a timer which nothing restarts, because that one will expire. */

@@ -1,6 +1,6 @@
 /** Finds the timers that restarts may keep from expiring. machine/timer-restarts.ts has the reason. */
-import { stepsWithin, withPassedOn } from '../../../compiler/internals.ts';
-import type { LoweredSpec, ModelLayout, Step } from '../../../compiler/internals.ts';
+import { anyCore, stepsWithin, withPassedOn } from '../../../compiler/internals.ts';
+import type { Core, LoweredSpec, ModelLayout, Step } from '../../../compiler/internals.ts';
 import type { ProgramSettings } from '../../config/index.ts';
 import { programParameters } from './program-plan.ts';
 import type { ProgramParameter } from './program-plan.ts';
@@ -24,7 +24,7 @@ export function sharedTimersOf(
   const shared = timersOf(spec, layout, settings).filter(({ mapping }) => mapping.isShared === true);
   const renewed = shared.filter((timer) => {
     const { sections, has } = usesOf(timer, layout);
-    return sections.some(({ body }) => mayRenew(body, has, false));
+    return sections.some(({ body }) => mayRenew(body, has));
   });
   const namesOf = (timers: readonly ProgramParameter[]): ReadonlySet<string> =>
     new Set(timers.map(({ variable }) => variable.name));
@@ -67,27 +67,51 @@ function usesOf({ declaration, parameter }: ProgramParameter, layout: ModelLayou
 }
 
 /**
- * True if the steps may write the timer after a read of FALSE. The usual `await timer; timer := FALSE` and
+ * True if a section may write the timer on a path that needs it to read FALSE. The usual `await timer; timer := FALSE` and
  * `if (timer) { timer := FALSE }` do not.
  */
-function mayRenew(steps: readonly Step[], has: TimerUses['has'], mayHaveReadFalse: boolean): boolean {
-  let isRunning = mayHaveReadFalse;
-  for (const [position, step] of steps.entries()) {
-    const previous = steps[position - 1];
-    const followsRead = previous?.kind === 'read' && has('read', [previous]);
-    const testsRead = followsRead && 'condition' in step && step.condition.kind === 'temporary';
-    if (step.kind === 'await' && testsRead) return false;
-    if (step.kind === 'write' && isRunning && has('write', [step])) return true;
-    const inner = step.kind === 'if' && testsRead ? [step.else] : blocksIn(step);
-    if (inner.some((block) => mayRenew(block, has, isRunning))) return true;
-    isRunning ||= has('read', [step]);
-  }
-  return false;
+function mayRenew(body: readonly Step[], has: TimerUses['has']): boolean {
+  const all = stepsWithin(body);
+  const reads = all.flatMap((step) => (step.kind === 'read' && has('read', [step]) ? [step.temporary] : []));
+  const conditions = all.flatMap((step) =>
+    step.kind === 'if' || step.kind === 'await' ? [step.condition] : [],
+  );
+  const mentions = (core: Core, wanted: typeof reads): boolean =>
+    anyCore(core, (part) => part.kind === 'temporary' && wanted.includes(part.temporary));
+
+  /** True if a read of FALSE may be the reason why the condition has this value. */
+  const mayNeedFalse = (condition: Core, value: boolean): boolean => {
+    if (condition.kind === 'temporary') return !value && reads.includes(condition.temporary);
+    if (condition.kind !== 'primitive' || !['~', '/\\', '\\/'].includes(condition.operator))
+      return mentions(condition, reads);
+    return condition.args.some((operand) =>
+      mayNeedFalse(operand, condition.operator === '~' ? !value : value),
+    );
+  };
+
+  const writesIn = (steps: readonly Step[], neededFalseBefore: boolean): boolean => {
+    let needsFalse = neededFalseBefore;
+    for (const step of steps) {
+      if (step.kind === 'write' && needsFalse && has('write', [step])) return true;
+      if (step.kind === 'await') needsFalse ||= mayNeedFalse(step.condition, true);
+      // A read that no condition tests is stored, and a later one may test the variable.
+      if (step.kind === 'read' && has('read', [step]))
+        needsFalse ||= !conditions.some((condition) => mentions(condition, [step.temporary]));
+      const writesInside =
+        step.kind === 'if'
+          ? writesIn(step.then, needsFalse || mayNeedFalse(step.condition, true)) ||
+            writesIn(step.else, needsFalse || mayNeedFalse(step.condition, false))
+          : blocksIn(step).some((block) => writesIn(block, needsFalse));
+      if (writesInside) return true;
+    }
+    return false;
+  };
+
+  return writesIn(body, false);
 }
 
 function blocksIn(step: Step): readonly (readonly Step[])[] {
   if (step.kind === 'either') return step.branches;
-  if (step.kind === 'if') return [step.then, step.else];
   return 'body' in step ? [step.body] : [];
 }
 

@@ -170,14 +170,17 @@ describe('a restart of a timer that changes nothing else', () => {
     });
   });
 
-  it.each(['await r; r := FALSE', 'if (r) { r := FALSE }', 'either { await r } or { r := FALSE }'])(
-    'keeps the type of a shared timer beside `%s`',
-    async (other) => {
-      const options = { properties: ['<>(pc[1] = "a")'], invariants: [tla`v \in [expired : BOOLEAN]`] };
-      const block = system('Timer', 'NewTimer', 'if (~r) { goto a }', `either { ${other} } or { skip }`);
-      expect((await check(block, options)).result).toBe('ok');
-    },
-  );
+  it.each([
+    'await r; r := FALSE',
+    'if (r) { r := FALSE }',
+    'either { await r } or { r := FALSE }',
+    tla`await r /\ y = 0; r := FALSE`,
+    'either { await r } or { skip }; r := FALSE',
+  ])('keeps the type of a shared timer beside `%s`', async (other) => {
+    const options = { properties: ['<>(pc[1] = "a")'], invariants: [tla`v \in [expired : BOOLEAN]`] };
+    const block = system('Timer', 'NewTimer', 'if (~r) { goto a }', `either { ${other} } or { skip }`);
+    expect((await check(block, options)).result).toBe('ok');
+  });
 
   it.each([
     ['a loop that polls it', 'while (~stop) { dog := FALSE }'],
@@ -192,6 +195,27 @@ describe('a restart of a timer that changes nothing else', () => {
       fair process (P = 1) == instance A(ref limit, NewTimer) mapping limit via Timer mapping @2 via Timer;
       ${other}`;
     expect(await resultOf(block, `<>(${done})`)).toBe('ok');
+  });
+
+  it.each(['while (TRUE) { lease := FALSE }', 'while (~lease) { lease := FALSE }'])(
+    'does not hold off a step that another timer also enables, beside `%s`',
+    async (holder) => {
+      const block = tla`archetype A(ref lease, ref limit) { a: either { await lease } or { await limit } }
+        archetype B(ref lease, ref limit) { b: limit := FALSE; c: ${holder} }
+        variables t = NewTimer, u = NewTimer;
+        fair process (P = 1) == instance A(ref t, ref u) mapping t via Timer mapping u via Timer;
+        fair process (Q = 2) == instance B(ref t, ref u) mapping t via Timer mapping u via Timer;`;
+      expect(await resultOf(block, `<>(${done})`)).toBe('ok');
+    },
+  );
+
+  it('holds off one timer of a map if the renewal follows the expiry of another', async () => {
+    const block = tla`archetype A(ref t[_]) { a: await t[2] }
+      archetype B(ref t[_]) { b: while (TRUE) { await t[1]; t[1] := FALSE; if (~t[2]) { t[2] := FALSE } } }
+      variables timers = <<NewTimer, NewTimer>>;
+      fair process (P = 1) == instance A(ref timers[_]) mapping timers[_] via Timer;
+      fair process (Q = 2) == instance B(ref timers[_]) mapping timers[_] via Timer;`;
+    expect(await resultOf(block, `<>(${done})`)).toBe('property');
   });
 
   it('keeps the type of the timer', async () => {
