@@ -28,25 +28,19 @@ export type ResourceBehaviour =
   /** A crash does more to it than to reset or keep a variable. */
   | 'hasOwnCrashRule';
 
+const ofMailbox: readonly ResourceBehaviour[] = [
+  'consumes',
+  'startsEmpty',
+  'waitsForDelivery',
+  'takesInput',
+  'keepsOffers',
+  'crossesNodes',
+  'hasOwnCrashRule',
+];
+
 const behaviours: Readonly<Record<BindableModel, readonly ResourceBehaviour[]>> = {
-  TcpMailbox: [
-    'consumes',
-    'startsEmpty',
-    'waitsForDelivery',
-    'takesInput',
-    'keepsOffers',
-    'crossesNodes',
-    'hasOwnCrashRule',
-  ],
-  RelaxedMailbox: [
-    'consumes',
-    'startsEmpty',
-    'waitsForDelivery',
-    'takesInput',
-    'keepsOffers',
-    'crossesNodes',
-    'hasOwnCrashRule',
-  ],
+  TcpMailbox: ofMailbox,
+  RelaxedMailbox: ofMailbox,
   MailboxLength: ['onlyObserves'],
   FailureDetector: ['onlyObserves'],
   Endpoint: ['consumes', 'waitsForDelivery', 'takesInput', 'hasOwnCrashRule'],
