@@ -19,9 +19,9 @@ export async function withoutNeedlessStrongFairness(
   // Other formulas of the specification may have strong fairness too, and cannot be weakened here.
   if (others.length === notes.length || outcome.graph === undefined || model.assumedFormulas.length > 0)
     return notes;
-  const fairness = model.fairness.map(({ strong, steps }) => ({
-    strong: strong && [...steps].every((step) => model.steps[step]?.isOfArchetype !== true),
-    steps,
+  const fairness = model.fairness.map((one) => ({
+    ...one,
+    strong: one.strong && [...one.steps].every((step) => model.steps[step]?.isOfArchetype !== true),
   }));
   const weaker = Object.create(model, { fairness: { value: fairness } }) as Model;
   const finding = await checkOnGraph(weaker, safetyChecksOf(model).temporal, outcome, options);

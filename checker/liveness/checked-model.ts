@@ -1,5 +1,5 @@
 import type { Model, State, StepFairness } from '../model/index.ts';
-import { StepFailure, sameState } from '../model/index.ts';
+import { StepFailure, changesSpec } from '../model/index.ts';
 
 /** The part of a model that liveness checking needs. */
 export type CheckedModel = Pick<
@@ -27,7 +27,7 @@ export function isEnabled(model: CheckedModel, state: State, { steps }: StepFair
   for (const step of steps) {
     try {
       model.successorsOf(state, step, (next) => {
-        changes ||= !sameState(state, next) && model.onlyRemovesMarks?.(state, next) !== true;
+        changes ||= changesSpec(model, state, next);
       });
     } catch (error) {
       if (error instanceof StepFailure) return true;

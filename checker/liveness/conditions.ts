@@ -1,4 +1,4 @@
-import type { StepFairness } from '../model/index.ts';
+import type { State, StepFairness } from '../model/index.ts';
 import { sameState } from '../model/index.ts';
 import type { StateGraph } from '../search/state-graph.ts';
 import { OUTSIDE, isIdle, stateAfter } from '../search/state-graph.ts';
@@ -34,6 +34,36 @@ export function allowsLoop(
   return fulfils(state, step, transition) || (triggers !== undefined && !triggers(state, step, transition));
 }
 
+/** Records the edges that change nothing but the marks of timers. See model/machine/timer-marks.ts. */
+class MarkEdges {
+  /** One bit per edge, set if its step only waits for a timer. */
+  readonly markingBits: Uint32Array;
+  /** One bit per edge, set if its step only restarts a timer for which a process waits. */
+  readonly unmarkingBits: Uint32Array;
+  private readonly graph: StateGraph;
+  private readonly onlyRemovesMarks: (before: State, after: State) => boolean;
+
+  constructor(graph: StateGraph, onlyRemovesMarks: MarkEdges['onlyRemovesMarks']) {
+    const words = (graph.edgeTargets.length + 31) >>> 5;
+    this.markingBits = new Uint32Array(words);
+    this.unmarkingBits = new Uint32Array(words);
+    this.graph = graph;
+    this.onlyRemovesMarks = onlyRemovesMarks;
+  }
+
+  /** Sets the bits of the state's edges, which are those from `from` up to `to`. */
+  classify(state: number, from: number, to: number): void {
+    const { graph, onlyRemovesMarks } = this;
+    const before = graph.stateAt(state).slice();
+    for (let edge = from; edge < to; edge += 1) {
+      if (graph.edgeTargets[edge] === OUTSIDE || isIdle(graph, state, edge)) continue;
+      const after = stateAfter(graph, state, edge);
+      if (onlyRemovesMarks(before, after)) setBit(this.unmarkingBits, edge);
+      else if (onlyRemovesMarks(after, before)) setBit(this.markingBits, edge);
+    }
+  }
+}
+
 /** Records where in the state graph each fairness condition is enabled and taken. */
 export class FairnessTable {
   private readonly fairness: readonly StepFairness[];
@@ -42,16 +72,16 @@ export class FairnessTable {
   private readonly enabledBits: readonly Uint32Array[];
   /** One bit per edge, set if another edge connects the same two states. */
   private readonly parallelBits: Uint32Array | undefined;
-  /** One bit per edge, set if its step only removes the marks of timers. Undefined if the model has no marks. */
-  private readonly unmarkingBits: Uint32Array | undefined;
+  /** Undefined if the model has no timers with marks. */
+  private readonly marks: MarkEdges | undefined;
 
   private constructor(
     graph: StateGraph,
     model: CheckedModel,
     enabledBits: readonly Uint32Array[],
-    unmarkingBits: Uint32Array | undefined,
+    marks: MarkEdges | undefined,
   ) {
-    this.unmarkingBits = unmarkingBits;
+    this.marks = marks;
     this.graph = graph;
     this.fairness = model.fairness;
     this.enabledBits = enabledBits;
@@ -67,11 +97,7 @@ export class FairnessTable {
       for (const step of each.steps) setsByStep[step]?.push(set);
     });
     const enabledBits = fairness.map(() => new Uint32Array((graph.stateCount + 31) >>> 5));
-    const unmarkingBits = onlyRemovesMarks && new Uint32Array((graph.edgeTargets.length + 31) >>> 5);
-    const isUnmarking = (state: number, edge: number): boolean =>
-      onlyRemovesMarks !== undefined &&
-      graph.edgeTargets[edge] !== OUTSIDE &&
-      onlyRemovesMarks(graph.stateAt(state), stateAfter(graph, state, edge));
+    const marks = onlyRemovesMarks && new MarkEdges(graph, onlyRemovesMarks);
     yield* inRounds({ length: fairness.length === 0 ? 0 : graph.stateCount }, (state) => {
       const from = graph.firstEdge[state] ?? 0;
       const to = from + (graph.edgeCount[state] ?? 0);
@@ -81,32 +107,40 @@ export class FairnessTable {
           if (isEnabled(model, graph.stateAt(state), each)) setBit(enabledBits[set], state);
         });
       }
+      marks?.classify(state, from, to);
       for (let edge = from; edge < to; edge += 1) {
         // ENABLED <<A>>_vars needs a successor that differs, even one outside the constraints.
-        if (isIdle(graph, state, edge)) continue;
-        if (isUnmarking(state, edge)) {
-          setBit(unmarkingBits, edge);
-          continue;
-        }
+        if (isIdle(graph, state, edge) || hasBit(marks?.unmarkingBits, edge)) continue;
         for (const set of setsByStep[graph.edgeSteps[edge] ?? 0] ?? []) {
           setBit(enabledBits[set], state);
         }
       }
     });
-    return new FairnessTable(graph, model, enabledBits, unmarkingBits);
+    return new FairnessTable(graph, model, enabledBits, marks);
   }
 
   conditions(): readonly Condition[] {
-    const { parallelBits, unmarkingBits } = this;
+    const { parallelBits, marks } = this;
     const { edgeSteps } = this.graph;
-    return this.fairness.map(({ strong, steps }, set): Condition => {
+    const unmarkingBits = marks?.unmarkingBits;
+    return this.fairness.map(({ strong, steps, substitutes }, set): Condition => {
       const enabledBits = this.enabledBits[set];
-      const taken: EdgeTest = (state, step) =>
+      const takesOwn: EdgeTest = (state, step) =>
         step !== STUTTER &&
         hasBit(enabledBits, state) &&
         !hasBit(unmarkingBits, step) &&
         (steps.has(edgeSteps[step] as number) ||
           (hasBit(parallelBits, step) && this.makesSameChange(steps, state, step)));
+      const takesSubstitute = (state: number, step: number): boolean =>
+        step !== STUTTER &&
+        substitutes?.has(edgeSteps[step] as number) === true &&
+        !isIdle(this.graph, state, step) &&
+        !hasBit(unmarkingBits, step) &&
+        !hasBit(marks?.markingBits, step);
+      const taken: EdgeTest =
+        substitutes === undefined
+          ? takesOwn
+          : (state, step) => takesOwn(state, step, 0) || takesSubstitute(state, step);
       if (strong) return { triggers: (state) => hasBit(enabledBits, state), fulfils: taken };
       return {
         triggers: undefined,

@@ -110,7 +110,7 @@ export function assemble(
         checksLiveness: checksLiveness(plan),
         watchesTime: watchesTime(spec, plan, all),
         watchesCalls: watchesCalls(spec, plan, all),
-        timers: checksLiveness(plan) ? timersOf(spec.bound.spec, layout, lowered.settings) : undefined,
+        timers: checksLiveness(plan) ? timersOf(spec, lowered.settings) : undefined,
       },
       reads: (kind, index) => {
         const core = all[index]?.core;

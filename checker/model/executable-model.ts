@@ -16,7 +16,7 @@ import { ownersAmong } from './machine/machine.ts';
 import { TERMINATED, sameStates } from './machine/step-oracle.ts';
 import type { SymmetricImage } from './machine/symmetry.ts';
 import { symmetricImages } from './machine/symmetry.ts';
-import { hasMark, onlyRemovesMarks } from './machine/timer-marks.ts';
+import { hasMark, onlyRemovesMarks, withConditionsOfProcesses } from './machine/timer-marks.ts';
 import { visitInitialStates } from './machine/transition-runner.ts';
 import { asymmetryOf } from './merging/symmetry.ts';
 import { conjunctsOfPlan } from './merging/temporal-parts.ts';
@@ -173,7 +173,9 @@ export class ExecutableModel implements Model {
     }));
 
     const assumed = specification.assumptions.map((assumption) => binder.assumption(assumption));
-    this.fairness = assumed.flatMap((assumption) => assumption.fairness);
+    this.fairness = assumed
+      .flatMap((assumption) => assumption.fairness)
+      .flatMap((one) => (this.mayHoldOffTimer ? withConditionsOfProcesses(one, this.steps) : [one]));
     this.assumedFormulas = [
       ...assumed.flatMap((assumption) => assumption.formulas),
       ...this.awaitedCrashesCome(),

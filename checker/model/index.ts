@@ -33,7 +33,7 @@ export type {
   SuccessorSink,
   TemporalProperty,
 } from './model.ts';
-export { classKeyOf, haveSameView, isInsideConstraints, sameState } from './states.ts';
+export { changesSpec, classKeyOf, haveSameView, isInsideConstraints, sameState } from './states.ts';
 export { leavesOf, partsOfFormula } from './formula.ts';
 export type { Formula } from './formula.ts';
 export { buildModel } from './build.ts';

@@ -79,6 +79,8 @@ export function ownStepCount({ steps }: Pick<Model, 'steps'>): number {
 export interface StepFairness {
   readonly strong: boolean;
   readonly steps: ReadonlySet<number>;
+  /** Taking one of these will also do, unless it only waits for a timer. See `withConditionsOfProcesses`. */
+  readonly substitutes?: ReadonlySet<number>;
 }
 
 /** A named predicate of states. May throw TlaEvaluationError. */
@@ -296,7 +298,10 @@ export interface Model {
   fingerprint(state: State, into: Fingerprint): void;
   /** The choices that lead from `before` to `after` by `step`. */
   choicesOf(before: State, step: number, after: State): readonly ChoiceTaken[];
-  /** True if a step between these different states is stuttering to the spec. See machine/timer-marks.ts. */
+  /**
+   * True if a step between these different states is stuttering to the spec. See machine/timer-marks.ts. With the states
+   * exchanged, it is true if the step only waits for a timer.
+   */
   readonly onlyRemovesMarks?: ((before: State, after: State) => boolean) | undefined;
   /** True if some alternative is fair: the spec marks a statement `@fair`, or restarts may hold off a timer. */
   readonly hasFairChoices?: boolean | undefined;

@@ -6,6 +6,11 @@ export function sameState(a: State, b: State): boolean {
   return a.every((value, i) => sameValue(value, b[i] as Value));
 }
 
+/** False if a step between these states is stuttering to the spec, so that fairness ignores it. */
+export function changesSpec(model: Pick<Model, 'onlyRemovesMarks'>, before: State, after: State): boolean {
+  return !sameState(before, after) && model.onlyRemovesMarks?.(before, after) !== true;
+}
+
 /** A text that is equal for the states that SYMMETRY and VIEW merge. */
 export function classKeyOf(model: Model, state: State): string {
   const fingerprint: Fingerprint = { low: 0, high: 0 };

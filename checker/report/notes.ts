@@ -25,7 +25,7 @@ const doubts = {
   'shared-endpoint': 'a process answers the call of another',
   suspicion: 'a process waits to suspect a peer that may stay alive',
   'strong-fairness': 'the runtime gives no strong fairness',
-  'forced-timer': 'a fairness condition may force a timer to expire',
+  'forced-timer': 'a timer that keeps being restarted may never expire',
   majority: 'a replicated variable may lose its majority',
   'output-order': 'the outputs of several processes may come in another order',
   'late-start': 'a process may start later than in the model',

@@ -1,4 +1,4 @@
-import { NOBODY, sameState, unlessStepFails } from '../model/index.ts';
+import { NOBODY, changesSpec, sameState, unlessStepFails } from '../model/index.ts';
 import type { DecisivePart, NamedValue } from '../model/machine/explanation.ts';
 import type { Alternative, Formula, Model, State, StepFairness } from '../model/index.ts';
 import { canMove, movesBy } from './moves.ts';
@@ -113,10 +113,12 @@ function eventually(truth: readonly boolean[], backTo: number): readonly boolean
 /** True if repeating the loop for ever satisfies the fairness condition. */
 export function isFair(model: Model, fairness: StepFairness, lasso: Lasso): boolean {
   const loop = lasso.states.slice(lasso.backTo);
-  const enabled = loop.map((state) => changingSuccessors(model, fairness, state));
-  const taken = loop.some((_, i) => {
+  const enabled = loop.map((state) => changingSuccessors(model, fairness.steps, state));
+  const taken = loop.some((state, i) => {
     const next = successorIn(lasso, lasso.backTo + i);
-    return (enabled[i] ?? []).some((successor) => sameState(successor, next));
+    const isWait = model.onlyRemovesMarks?.(next, state) === true;
+    const substitutes = isWait ? [] : changingSuccessors(model, fairness.substitutes ?? [], state);
+    return [...(enabled[i] ?? []), ...substitutes].some((successor) => sameState(successor, next));
   });
   if (taken) return true;
   const isEnabled = (successors: readonly State[]): boolean => successors.length > 0;
@@ -124,10 +126,10 @@ export function isFair(model: Model, fairness: StepFairness, lasso: Lasso): bool
 }
 
 /** The successors that differ from the state. A step that changes nothing does not count as taken. */
-function changingSuccessors(model: Model, fairness: StepFairness, state: State): readonly State[] {
-  return [...fairness.steps]
+function changingSuccessors(model: Model, steps: Iterable<number>, state: State): readonly State[] {
+  return [...steps]
     .flatMap((step) => unlessStepFails([], () => movesBy(model, state, step)))
-    .filter((next) => !sameState(state, next) && model.onlyRemovesMarks?.(state, next) !== true);
+    .filter((next) => changesSpec(model, state, next));
 }
 
 /** True if a path ends by stuttering in a state that a step of the spec could change. */
@@ -143,8 +145,7 @@ export function neglectedBy(model: Model, { states, steps, end }: Path): readonl
   const fair = model.fairness.flatMap((one) => [...one.steps]);
   const excused = new Set([NOBODY, ...[...taken, ...fair].map((step) => model.steps[step]?.process)]);
   return model.steps.flatMap(({ process, fault }, step) => {
-    const alone = { strong: false, steps: new Set([step]) };
-    const isEnabled = (state: State): boolean => changingSuccessors(model, alone, state).length > 0;
+    const isEnabled = (state: State): boolean => changingSuccessors(model, [step], state).length > 0;
     return !excused.has(process) && fault === undefined && loop.every(isEnabled) ? [step] : [];
   });
 }

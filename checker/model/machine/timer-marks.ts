@@ -6,7 +6,8 @@
  * - A step that only removes marks has changed nothing in the spec, so fairness ignores it. The wait that adds a mark
  *   does count, for the process that waits.
  *
- * Only a process that reads the variable of a timer directly, without its macro, can see the mark.
+ * A process that used the variable of a timer without its macro would see the mark, so such a timer gets none.
+ * plan/timer-uses.ts finds those, and the verdict names them.
  */
 import {
   applyFunction,
@@ -16,7 +17,7 @@ import {
 } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { entriesOf } from '../../../runtime/tla/leaves.ts';
-import type { SlotValues } from '../model.ts';
+import type { ModelStep, SlotValues, StepFairness } from '../model.ts';
 import { withResults } from './parts-of-values.ts';
 
 const runningTimer = makeRecordFromObject({ expired: false });
@@ -55,4 +56,25 @@ export function onlyRemovesMarks(
       ? hasOnlyLostMarks(value, after[slot] as Value)
       : sameValue(value, after[slot] as Value),
   );
+}
+
+/**
+ * A wait excuses only the process that waits. Under `WF_vars(Next)`, it would also let every other process stand still. So
+ * a condition on several processes gets a further one for each: that process must move or wait, unless another really moves.
+ * In a behaviour without waits, these follow from the first condition.
+ */
+export function withConditionsOfProcesses(
+  fairness: StepFairness,
+  modelSteps: readonly ModelStep[],
+): readonly StepFairness[] {
+  const processOf = (step: number): number | undefined => modelSteps[step]?.process;
+  const steps = [...fairness.steps];
+  const processes = [...new Set(steps.map(processOf))];
+  if (processes.length < 2) return [fairness];
+  const conditionOf = (process: number | undefined): StepFairness => ({
+    strong: fairness.strong,
+    steps: new Set(steps.filter((step) => processOf(step) === process)),
+    substitutes: fairness.steps,
+  });
+  return [fairness, ...processes.map(conditionOf)];
 }

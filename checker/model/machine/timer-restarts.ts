@@ -13,6 +13,7 @@
 import { fieldOf, sameValue } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { isTimer } from '../plan/timer-uses.ts';
+import type { Timers } from '../plan/timer-uses.ts';
 import type { Machine } from './machine.ts';
 import type { MappedElement } from './reference.ts';
 import { overlaps } from './reference.ts';
@@ -24,15 +25,14 @@ interface TimerAccess extends MappedElement {
 
 /** Collects the complete runs of one step. */
 export class TimerRestarts {
-  /** The names of the variables with timers that several processes use. */
-  private readonly shared: ReadonlySet<string>;
+  private readonly timers: Timers;
   /** The writes to running timers in the runs that change nothing. A restart after the expiry holds nothing off. */
   private readonly ownRestarts: TimerAccess[] = [];
   /** For each run that changes something, the reads at which a timer expires. */
   private readonly expiries: (readonly TimerAccess[])[] = [];
 
-  constructor(shared: ReadonlySet<string>) {
-    this.shared = shared;
+  constructor(timers: Timers) {
+    this.timers = timers;
   }
 
   addRun(accesses: readonly TimerAccess[], changesState: boolean): void {
@@ -75,7 +75,9 @@ export class TimerRestarts {
   private mayBeHeldOff(timer: TimerAccess): boolean {
     // Nothing has restarted a marked timer since the last wait, so it may be the one that expires.
     if (sameValue(timer.fields.before, markedTimer)) return false;
-    return this.shared.has(timer.reference.name) || isAmong(timer, this.ownRestarts);
+    const { name } = timer.reference;
+    if (this.timers.exposed.has(name)) return false;
+    return this.timers.shared.has(name) || isAmong(timer, this.ownRestarts);
   }
 }
 

@@ -91,7 +91,7 @@ export class Waits implements WaitRecorder {
     this.forks = [];
     this.refused = [];
     const { timers } = this.settings;
-    this.timerRestarts = timers && new TimerRestarts(timers.shared);
+    this.timerRestarts = timers && new TimerRestarts(timers);
     this.passed = 0;
     this.isBlockedInMacro = false;
   }

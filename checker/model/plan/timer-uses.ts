@@ -1,9 +1,11 @@
 /** Finds the timers that restarts may keep from expiring. machine/timer-restarts.ts has the reason. */
-import { stepsWithin, withPassedOn } from '../../../compiler/internals.ts';
-import type { LoweredSpec, ModelLayout, Step } from '../../../compiler/internals.ts';
+import { stepExpressions, stepsWithin, withPassedOn } from '../../../compiler/internals.ts';
+import type { Core, LoweredSpec, ModelLayout, ModelVariable, Step } from '../../../compiler/internals.ts';
 import type { ProgramSettings } from '../../config/index.ts';
 import { programParameters } from './program-plan.ts';
 import type { ProgramParameter } from './program-plan.ts';
+import { nodesBehind } from './time-uses.ts';
+import type { Spec } from './time-uses.ts';
 
 export function isTimer(macro: string | undefined): boolean {
   return macro === 'Timer' || macro === 'ElectionTimer';
@@ -16,28 +18,51 @@ export interface Timers {
   readonly shared: ReadonlySet<string>;
   /** See `mayHoldOffTimer`. */
   readonly mayBeHeldOff: boolean;
+  /** Those that may be held off, but get no marks, because a process uses them without their macro. */
+  readonly exposed: ReadonlySet<string>;
 }
 
 /** Undefined if the model has no timer. */
-export function timersOf(
-  spec: LoweredSpec,
-  layout: ModelLayout,
-  settings: ProgramSettings | undefined,
-): Timers | undefined {
-  const timers = timerParameters(spec, layout, settings);
+export function timersOf(spec: Spec, settings: ProgramSettings | undefined): Timers | undefined {
+  const { layout } = spec;
+  const timers = timerParameters(spec.bound.spec, layout, settings);
   if (timers.length === 0) return undefined;
   const namesOf = (parameters: readonly ProgramParameter[]): ReadonlySet<string> =>
     new Set(parameters.map(({ variable }) => variable.name));
+  const heldOff = timers.filter((timer) => mayBeHeldOff(timer, layout));
+  const seen = new Set(variablesSeenWhole(spec));
   return {
     all: namesOf(timers),
     shared: namesOf(timers.filter(({ mapping }) => mapping.isShared === true)),
-    mayBeHeldOff: timers.some((timer) => mayBeHeldOff(timer, layout)),
+    mayBeHeldOff: heldOff.length > 0,
+    exposed: namesOf(heldOff.filter(({ variable }) => seen.has(variable))),
   };
 }
 
 /** True if a timer is shared, or if a step reads one and has a branch that restarts it and repeats the step. */
-export function mayHoldOffTimer(spec: LoweredSpec, layout: ModelLayout): boolean {
-  return timersOf(spec, layout, undefined)?.mayBeHeldOff === true;
+export function mayHoldOffTimer(spec: Spec): boolean {
+  return timersOf(spec, undefined)?.mayBeHeldOff === true;
+}
+
+/** The global variables that the code of a step names. `t.expired` and `t[i].expired` do not count, since they show no mark. */
+function variablesSeenWhole(spec: Spec): readonly (ModelVariable | undefined)[] {
+  const { layout, sections } = spec;
+  const steps = [
+    ...sections.flatMap(({ section }) => section.body),
+    ...layout.mappingMacros.flatMap(({ read, write }) => [...read, ...write]),
+  ];
+  const nodes = nodesBehind(spec, stepsWithin(steps).flatMap(stepExpressions));
+  const selectedFrom = new Set(nodes.flatMap((node) => (node.kind === 'field' ? [rootOf(node.record)] : [])));
+  return nodes.flatMap((node) =>
+    node.kind === 'name' && node.symbol.kind === 'variable' && !selectedFrom.has(node)
+      ? [layout.bySymbol.get(node.symbol)]
+      : [],
+  );
+}
+
+/** The `t` of `t[i][j]`. */
+function rootOf(core: Core): Core {
+  return core.kind === 'functionApplication' ? rootOf(core.function) : core;
 }
 
 function mayBeHeldOff(timer: ProgramParameter, layout: ModelLayout): boolean {

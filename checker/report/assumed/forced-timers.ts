@@ -1,7 +1,8 @@
 /**
  * While restarts hold off a timer, the process that awaits it takes waits, and those satisfy its fairness. A condition that
  * is not about whole steps, such as `WF_<<done>>(P)`, does not count a wait. Neither does a premise of a property, as in
- * `WF_vars(P) => <>done`. Either then forces the timer to expire.
+ * `WF_vars(P) => <>done`. Either then forces the timer to expire. So does a process that uses the timer's variable without its
+ * macro, because that timer can have no waits.
  */
 import { partsOfPlan } from '../../model/plan/formula-plan.ts';
 import type { FormulaPlan } from '../../model/plan/formula-plan.ts';
@@ -10,7 +11,19 @@ import type { Note } from '../notes.ts';
 import type { CheckedProgram } from './checked-program.ts';
 
 export function forcedTimerNotes({ model }: CheckedProgram): readonly Note[] {
-  if (model.parts.waiting.timers?.mayBeHeldOff !== true) return [];
+  const { timers } = model.parts.waiting;
+  if (timers?.mayBeHeldOff !== true) return [];
+  return [...[...timers.exposed].map(exposedTimerNote), ...forcingFairnessNotes(model)];
+}
+
+function exposedTimerNote(name: string): Note {
+  const text =
+    `Assumed: ${name} expires even if it is restarted again and again, because a process uses it without its mapping macro. ` +
+    'Read only its field `expired`, or state the claim about it as an invariant';
+  return note('forced-timer', text);
+}
+
+function forcingFairnessNotes(model: CheckedProgram['model']): readonly Note[] {
   const hasPremise = model.parts.plan.properties.some(({ formula }) => hasFairPremise(formula));
   if (!hasPremise && model.isFairnessAboutSteps()) return [];
   const text =

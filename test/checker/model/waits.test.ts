@@ -307,6 +307,32 @@ describe('a restart of a timer that changes nothing else', () => {
     );
   });
 
+  it.each([
+    ['either { t := FALSE } or { goto Done }', 'await t', 'ok'],
+    ['t := FALSE', 'await t', 'property'],
+    ['t := FALSE', 'await s', 'ok'],
+  ])('excuses only its waiter under WF_vars(Next): `%s` beside `%s`', async (holder, second, result) => {
+    const block = sharingTwo('await t', `while (TRUE) { ${holder} }`, second);
+    const text = spec(block, { extends: 'Resources' });
+    const own = text.replace('====', 'Own == Init /\\ [][Next]_vars /\\ WF_vars(Next)\n====');
+    const report = await checked(own, 'SPECIFICATION Own CHECK_DEADLOCK FALSE', {
+      properties: ['<>(pc[3] = "Done")'],
+    });
+    expect(report.result).toBe(result);
+  });
+
+  it.each([
+    [tla`process (M = 9) { m: assert v \in [expired : BOOLEAN] }`, 'ok', ['forced-timer']],
+    [tla`process (M = 9) { m: assert v.expired \in BOOLEAN }`, 'property', []],
+  ])('shows no mark to `%s`', async (monitor, result, doubts) => {
+    const block = `${sharingTwo('await t', 'while (TRUE) { t := FALSE }')} ${monitor}`;
+    const report = await check(block, { properties: [`<>(${done})`] });
+    expect(report.result).toBe(result);
+    expect(report.noteDetails.map(({ kind }) => kind).filter((kind) => kind === 'forced-timer')).toEqual(
+      doubts,
+    );
+  });
+
   it('is no progress of the process that makes it', async () => {
     const block = sharingTwo('either { skip } or { t := FALSE; goto a0 }', 'await t');
     expect(await resultOf(block, `<>(${done})`)).toBe('ok');

@@ -48,7 +48,7 @@ export const verdictMutants: readonly CodeMutant[] = [
     name: 'lease-cannot-be-renewed',
     promise: 'A timer may never expire while another process restarts it after reading FALSE.',
     file: 'checker/model/machine/timer-restarts.ts',
-    edit: ['this.shared.has(timer.reference.name) || ', ''],
+    edit: ['this.timers.shared.has(name) || ', ''],
     caughtBy: [['checker/model/waits.test.ts', 'keeps `%s` waiting for ever beside `%s`']],
   },
   {

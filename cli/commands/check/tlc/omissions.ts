@@ -14,7 +14,7 @@ export function omissionOfTlc({ model, recipe }: PreparedModel): string | undefi
     const { source, start } = guarded.span;
     return `it lets ${source.name}:${source.positionAt(start).line} choose what ${guarded.macro} gives`;
   }
-  if (hasLiveness && mayHoldOffTimer(bound.spec, model.spec.layout))
+  if (hasLiveness && mayHoldOffTimer(model.spec))
     return 'it lets a timer expire although it is restarted again and again';
   if (model.watchesCalls)
     return 'its calls arrive only when they are read, and a property waits for their answers';
