@@ -113,7 +113,7 @@ export class ExpressionParser extends DefinitionRules {
       const token = this.peek();
       const canonical = canonicalSpelling(token.image);
       const operator = prefixOperators.get(canonical === '-' ? '-.' : canonical);
-      if (operator === undefined || token.tokenType === t.StringText) return grown;
+      if (operator === undefined) return grown;
       this.advance();
       const pending = { ...operator, prefix: true, associative: false, span: tokenSpan(this.source, token) };
       this.pushPrefix(operators, pending);
@@ -203,7 +203,7 @@ export class ExpressionParser extends DefinitionRules {
   ): boolean {
     const token = this.peek();
     const operator = infixOperators.get(canonicalSpelling(token.image));
-    if (operator === undefined || token.tokenType === t.StringText) return false;
+    if (operator === undefined) return false;
     if (steps === undefined && this.endsStatementExpression(token)) return false;
     this.advance();
     const span = tokenSpan(this.source, token);

@@ -81,8 +81,6 @@ export class Scheduler {
   private readingsLeft = 0;
   private sectionsUntilReading = 1;
   private readonly atSliceEnd: (() => void)[] = [];
-  /** True while the actions of `atSliceEnd` run. */
-  private sliceEndIsDue = false;
   /** Runs each slice in the asynchronous context of the scheduler's creator, whoever has woken the section. */
   private readonly inHostContext = currentAsyncContext();
   /** A closure inside `requestSlice` would make V8 allocate at each call, even one that returns early. */
@@ -212,13 +210,7 @@ export class Scheduler {
   }
 
   private runSliceEnd(): void {
-    if (this.sliceEndIsDue) return;
-    this.sliceEndIsDue = true;
-    try {
-      for (let action = this.atSliceEnd.shift(); action !== undefined; action = this.atSliceEnd.shift())
-        action();
-    } finally {
-      this.sliceEndIsDue = false;
-    }
+    for (let action = this.atSliceEnd.shift(); action !== undefined; action = this.atSliceEnd.shift())
+      action();
   }
 }
