@@ -20,7 +20,13 @@ export * from './model.ts';
 export { depthProblem as treeDepthProblem } from './recovery/depth.ts';
 export { builtInModules } from '../catalogue/index.ts';
 export * from '../catalogue/placement.ts';
-export { claimFor, deciderModels, isMailbox, twoDecidersRemedy } from '../catalogue/resource-models.ts';
+export {
+  bindableModelOf,
+  claimFor,
+  deciderModels,
+  isMailbox,
+  twoDecidersRemedy,
+} from '../catalogue/resource-models.ts';
 export { hasBehaviour } from '../catalogue/resource-behaviours.ts';
 export type { Claim } from '../catalogue/resource-models.ts';
 export { isOfLibrary } from './resolve/index.ts';

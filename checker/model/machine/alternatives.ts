@@ -10,8 +10,8 @@
  * - A restart may change nothing, and is then no edge of the graph. So every step from a state also takes the restarts that
  *   are possible there without a change.
  * - `await tick; tick := FALSE; either { skip } or { done := TRUE }` removes the mark of its own wait. The timer has expired
- *   then, and holds nothing off. So a run of a fair step that only does that owes the progress which the same
- *   expiries allow.
+ *   then, and holds nothing off. So a run of a fair step that only does that owes progress, unless the progress needs a
+ *   further timer, and something keeps restarting that one.
  */
 import type { NotedChoice } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
@@ -48,7 +48,8 @@ interface Run {
   readonly next: SlotValues;
   readonly forks: readonly Fork[];
   readonly taken: readonly Alternative[];
-  readonly owed: readonly Alternative[];
+  /** If this run is taken again and again, so must be an alternative of each of these. */
+  readonly owed: readonly Offer[];
   /** The events of the timers that it has read as expired. */
   readonly expired: readonly Alternative[];
   readonly isWait: boolean;
@@ -101,11 +102,11 @@ export class Alternatives {
     const changing = runs.filter(
       ({ next, isWait }) => !isWait && !onlyRemovesMarks(before, next, this.timerSlots),
     );
-    const couldProgress = ({ expired }: Run): boolean =>
-      expired.length > 0 && changing.some((run) => run.expired.every((event) => expired.includes(event)));
+    const offersTo = ({ expired }: Run): readonly Offer[] =>
+      changing.map((run) => [progress, ...run.expired.filter((event) => !expired.includes(event))]);
     return runs.map((run) => {
       if (changing.includes(run)) return { ...run, taken: [...run.taken, progress] };
-      return couldProgress(run) ? { ...run, owed: [...run.owed, progress] } : run;
+      return run.expired.length > 0 ? { ...run, owed: [...run.owed, ...offersTo(run)] } : run;
     });
   }
 
@@ -167,7 +168,7 @@ export class Alternatives {
       }
       return fork;
     });
-    const owed = accesses.flatMap((access) => access?.owed ?? []);
+    const owed = accesses.flatMap((access): Offer[] => (access?.owed === undefined ? [] : [[access.owed]]));
     const expired = accesses
       .flatMap((access) => (access?.isRead === true ? access.events : []))
       .filter((event) => this.timerEvents.has(event));
@@ -215,10 +216,7 @@ export class Alternatives {
 }
 
 function offersOf({ forks, owed }: Run): readonly Offer[] {
-  return [
-    ...forks.flatMap(({ offers, idle }) => offers.filter(([one]) => !idle.has(one))),
-    ...owed.map((event): Offer => [event]),
-  ];
+  return [...forks.flatMap(({ offers, idle }) => offers.filter(([one]) => !idle.has(one))), ...owed];
 }
 
 function isSame(a: Offer, b: Offer): boolean {

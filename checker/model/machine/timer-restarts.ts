@@ -59,7 +59,7 @@ export class TimerRestarts {
     if (this.expiries.length === 0) return [];
     let ways: readonly (readonly TimerAccess[])[] = [[]];
     for (const needed of this.expiries) {
-      const candidates = needed.filter((timer) => this.mayBeHeldOff(timer));
+      const candidates = needed.filter((timer) => this.canBeMarked(timer));
       ways = ways.flatMap((marked) =>
         needed.some((timer) => isAmong(timer, marked))
           ? [marked]
@@ -72,7 +72,7 @@ export class TimerRestarts {
     });
   }
 
-  private mayBeHeldOff(timer: TimerAccess): boolean {
+  private canBeMarked(timer: TimerAccess): boolean {
     // Nothing has restarted a marked timer since the last wait, so it may be the one that expires.
     if (sameValue(timer.fields.before, markedTimer)) return false;
     const { name } = timer.reference;

@@ -14,6 +14,7 @@ import {
   Bindings,
   Computable,
   SpecTypes,
+  bindableModelOf,
   hasBehaviour,
   substituted,
   withClaims,
@@ -101,6 +102,15 @@ export function programParameters(
         elements: elements?.every((set) => set !== undefined) === true ? elements : undefined,
       };
     });
+}
+
+/**
+ * Gives a parameter its built-in `model` also if a node cannot create the resource, for example because its initial value
+ * is written by hand. The host then creates the same kind of resource, which has the same limits.
+ */
+export function withAnyResource(parameter: ProgramParameter): ProgramParameter {
+  const model = parameter.model ?? bindableModelOf(parameter.mapping);
+  return model === undefined ? parameter : { ...parameter, model };
 }
 
 /** True if a node keeps the variable in memory, and a process changes it. */

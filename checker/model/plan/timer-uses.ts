@@ -1,8 +1,22 @@
 /** Finds the timers that restarts may keep from expiring. machine/timer-restarts.ts has the reason. */
-import { stepExpressions, stepsWithin, withPassedOn } from '../../../compiler/internals.ts';
-import type { Core, LoweredSpec, ModelLayout, ModelVariable, Step } from '../../../compiler/internals.ts';
+import {
+  conjunctsOf,
+  spanText,
+  stepExpressions,
+  stepsWithin,
+  withPassedOn,
+} from '../../../compiler/internals.ts';
+import type {
+  Core,
+  LoweredSpec,
+  ModelLayout,
+  ModelVariable,
+  ReadStep,
+  Step,
+  WriteStep,
+} from '../../../compiler/internals.ts';
 import type { ProgramSettings } from '../../config/index.ts';
-import { programParameters } from './program-plan.ts';
+import { programParameters, withAnyResource } from './program-plan.ts';
 import type { ProgramParameter } from './program-plan.ts';
 import { nodesBehind } from './time-uses.ts';
 import type { Spec } from './time-uses.ts';
@@ -14,7 +28,7 @@ export function isTimer(macro: string | undefined): boolean {
 /** The timers of a model whose liveness is checked, by the names of their variables. */
 export interface Timers {
   readonly all: ReadonlySet<string>;
-  /** Those that several processes use. */
+  /** Those that several processes use. An ordinary process counts if it writes the variable. */
   readonly shared: ReadonlySet<string>;
   /** See `mayHoldOffTimer`. */
   readonly mayBeHeldOff: boolean;
@@ -29,19 +43,32 @@ export function timersOf(spec: Spec, settings: ProgramSettings | undefined): Tim
   if (timers.length === 0) return undefined;
   const namesOf = (parameters: readonly ProgramParameter[]): ReadonlySet<string> =>
     new Set(parameters.map(({ variable }) => variable.name));
-  const heldOff = timers.filter((timer) => mayBeHeldOff(timer, layout));
-  const seen = new Set(variablesSeenWhole(spec));
+  const ofEnvironment = variablesSetByProcesses(spec);
+  const shared = timers.filter(
+    ({ mapping, variable }) => mapping.isShared === true || ofEnvironment.has(variable),
+  );
+  const heldOff = timers.filter((timer) => shared.includes(timer) || hasOwnRestart(timer, layout));
+  const seen = new Set([...variablesSeenWhole(spec), ...variablesPassedWithoutTimer(layout)]);
   return {
     all: namesOf(timers),
-    shared: namesOf(timers.filter(({ mapping }) => mapping.isShared === true)),
+    shared: namesOf(shared),
     mayBeHeldOff: heldOff.length > 0,
     exposed: namesOf(heldOff.filter(({ variable }) => seen.has(variable))),
   };
 }
 
-/** True if a timer is shared, or if a step reads one and has a branch that restarts it and repeats the step. */
+/** True if a timer is shared, or if a step that reads one may restart it before its expiry, and then repeat. */
 export function mayHoldOffTimer(spec: Spec): boolean {
   return timersOf(spec, undefined)?.mayBeHeldOff === true;
+}
+
+/** The global variables that ordinary processes assign, as in `t := NewTimer`. */
+function variablesSetByProcesses({ layout, sections }: Spec): ReadonlySet<ModelVariable> {
+  const steps = sections.flatMap(({ section }) => stepsWithin(section.body));
+  const assigned = steps.flatMap((step) =>
+    step.kind === 'set' ? (layout.bySymbol.get(step.target) ?? []) : [],
+  );
+  return new Set(assigned);
 }
 
 /** The global variables that the code of a step names. `t.expired` and `t[i].expired` do not count, since they show no mark. */
@@ -65,43 +92,74 @@ function rootOf(core: Core): Core {
   return core.kind === 'functionApplication' ? rootOf(core.function) : core;
 }
 
-function mayBeHeldOff(timer: ProgramParameter, layout: ModelLayout): boolean {
-  if (timer.mapping.isShared === true) return true;
-  const { sections, has } = usesOf(timer, layout);
-  return sections.some(({ label, body }) => {
-    const steps = stepsWithin(body);
-    const repeats = steps.some(
-      (step) => step.kind === 'jump' && step.target.kind === 'section' && step.target.label === label,
-    );
-    const restarts = steps.flatMap(branchesOf).some((own) => has('write', own) && !has('read', own));
-    return repeats && restarts && has('read', body);
-  });
+function variablesPassedWithoutTimer(layout: ModelLayout): readonly (ModelVariable | undefined)[] {
+  return layout.declarations.flatMap(
+    ({ instance }) =>
+      instance?.args.flatMap((argument, position) =>
+        argument.kind === 'variable' && !isTimer(instance.mappings[position])
+          ? [layout.bySymbol.get(argument.variable)]
+          : [],
+      ) ?? [],
+  );
 }
 
-type LoweredSections = ModelLayout['procedures'][number]['sections'];
-
-interface TimerUses {
-  /** The sections that can reach the timer. */
-  readonly sections: LoweredSections;
-  /** True if one of the steps, or of those inside them, accesses the timer in this way. */
-  has(kind: 'read' | 'write', steps: readonly Step[]): boolean;
-}
-
-function usesOf({ declaration, parameter }: ProgramParameter, layout: ModelLayout): TimerUses {
+/** True if a section reads the timer, may restart it before its expiry, and may then run again. */
+function hasOwnRestart({ declaration, parameter }: ProgramParameter, layout: ModelLayout): boolean {
   const bodies = [layout.declarations[declaration]?.body ?? [], layout.procedures].flat();
   const aliases = withPassedOn(parameter, bodies);
-  return {
-    sections: bodies.flatMap(({ sections }) => sections),
-    has: (kind, steps) =>
-      stepsWithin(steps).some((step) => step.kind === kind && aliases.has(step.parameter)),
-  };
+  return bodies
+    .flatMap(({ sections }) => sections)
+    .some(({ label, body }) => {
+      const steps = stepsWithin(body);
+      const repeats = steps.some(
+        (step) => step.kind === 'jump' && step.target.kind === 'section' && step.target.label === label,
+      );
+      const reads = steps
+        .filter((step) => step.kind === 'read')
+        .filter((step) => aliases.has(step.parameter));
+      const writes = writesBeforeExpiry(body, reads, []);
+      return repeats && reads.length > 0 && writes.some((step) => aliases.has(step.parameter));
+    });
 }
 
-function branchesOf(step: Step): readonly (readonly Step[])[] {
-  if (step.kind === 'either') return step.branches;
-  if (step.kind !== 'if') return [];
-  // The usual `if (timer) { timer := FALSE }` restarts a timer only after its expiry.
-  return step.condition.kind === 'temporary' ? [step.else] : [step.then, step.else];
+/**
+ * The writes among `steps`, without the restarts that follow an expiry, as in `await t; t := FALSE` and
+ * `if (t) { t := FALSE }`. `reads` are all reads of the timer, and `expired` those that are known to have given TRUE.
+ */
+function writesBeforeExpiry(
+  steps: readonly Step[],
+  reads: readonly ReadStep[],
+  expired: readonly ReadStep[],
+): readonly WriteStep[] {
+  const known = [...expired];
+  const provedBy = (condition: Core): readonly ReadStep[] =>
+    conjunctsOf(condition).flatMap((part) =>
+      reads.filter(({ temporary }) => part.kind === 'temporary' && part.temporary === temporary),
+    );
+  const within = (block: readonly Step[], condition?: Core): readonly WriteStep[] =>
+    writesBeforeExpiry(block, reads, condition === undefined ? known : [...known, ...provedBy(condition)]);
+
+  const writes: WriteStep[] = [];
+  for (const step of steps) {
+    if (step.kind === 'await') known.push(...provedBy(step.condition));
+    if (step.kind === 'write' && !known.some((read) => isSameElement(read, step))) writes.push(step);
+    if (step.kind === 'either') writes.push(...step.branches.flatMap((branch) => within(branch)));
+    if (step.kind === 'bind' || step.kind === 'choose') writes.push(...within(step.body));
+    if (step.kind === 'if')
+      writes.push(...within(step.then, step.condition), ...within(step.else, negatedBy(step.condition)));
+  }
+  return writes;
+}
+
+/** The `p` of `~p`. */
+function negatedBy(condition: Core): Core | undefined {
+  return condition.kind === 'primitive' && condition.operator === '~' ? condition.args[0] : undefined;
+}
+
+function isSameElement(read: ReadStep, write: WriteStep): boolean {
+  const textOf = ({ indices }: ReadStep | WriteStep): string =>
+    indices.map(({ span }) => spanText(span)).join();
+  return read.parameter === write.parameter && textOf(read) === textOf(write);
 }
 
 function timerParameters(
@@ -111,5 +169,8 @@ function timerParameters(
 ): readonly ProgramParameter[] {
   // Binding the parameters of a large spec takes time.
   const hasTimer = layout.declarations.some(({ instance }) => instance?.mappings.some(isTimer));
-  return hasTimer ? programParameters(spec, layout, settings).filter(({ model }) => isTimer(model)) : [];
+  if (!hasTimer) return [];
+  return programParameters(spec, layout, settings)
+    .map(withAnyResource)
+    .filter(({ model }) => isTimer(model));
 }

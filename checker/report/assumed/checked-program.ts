@@ -23,7 +23,7 @@ import type { ModelProcess } from '../../model/index.ts';
 import { algorithmFairness } from '../../model/machine/fairness.ts';
 import { partsOfPlan } from '../../model/plan/formula-plan.ts';
 import { bodyOf } from '../../model/plan/plan.ts';
-import { programParameters } from '../../model/plan/program-plan.ts';
+import { programParameters, withAnyResource } from '../../model/plan/program-plan.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { nodesBehind } from '../../model/plan/time-uses.ts';
 import { placeOf, placeText, stepName } from '../../trace/index.ts';
@@ -52,10 +52,12 @@ export class CheckedProgram {
     this.model = model;
   }
 
-  /** The `ref` arguments of all instances that run, with the resources that a node binds to them. */
+  /** The `ref` arguments of all instances that run, with the resources that a node or its host binds to them. */
   get parameters(): readonly ProgramParameter[] {
     const { spec, lowered } = this.model;
-    this.knownParameters ??= programParameters(spec.bound.spec, spec.layout, lowered.settings);
+    this.knownParameters ??= programParameters(spec.bound.spec, spec.layout, lowered.settings).map(
+      withAnyResource,
+    );
     return this.knownParameters;
   }
 

@@ -10,7 +10,8 @@ import type { CheckedProgram } from './checked-program.ts';
 export function untypedInputNotes(program: CheckedProgram): readonly Note[] {
   const { settings } = program.model.lowered;
   if (settings === undefined) return [];
-  const { parameters } = program;
+  // The types of a resource that the host creates are unknown.
+  const parameters = program.parameters.filter(({ mapping }) => mapping.obstacle === undefined);
   const storesData =
     settings.durable.length > 0 || parameters.some((one) => hasBehaviour(one.model, 'storesValues'));
   const untyped = parameters.filter(

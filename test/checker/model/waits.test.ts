@@ -323,14 +323,49 @@ describe('a restart of a timer that changes nothing else', () => {
 
   it.each([
     [tla`process (M = 9) { m: assert v \in [expired : BOOLEAN] }`, 'ok', ['forced-timer']],
+    ['process (M = 9) == instance Monitor(ref v);', 'ok', ['forced-timer']],
     [tla`process (M = 9) { m: assert v.expired \in BOOLEAN }`, 'property', []],
   ])('shows no mark to `%s`', async (monitor, result, doubts) => {
-    const block = `${sharingTwo('await t', 'while (TRUE) { t := FALSE }')} ${monitor}`;
+    const block = tla`archetype Monitor(ref r) { look: assert r \in [expired : BOOLEAN] }
+      ${sharingTwo('await t', 'while (TRUE) { t := FALSE }')} ${monitor}`;
     const report = await check(block, { properties: [`<>(${done})`] });
     expect(report.result).toBe(result);
     expect(report.noteDetails.map(({ kind }) => kind).filter((kind) => kind === 'forced-timer')).toEqual(
       doubts,
     );
+  });
+
+  it.each([
+    [
+      'two kinds of timer',
+      system('Timer ElectionTimer', 'NewTimer', 'await r', 'while (TRUE) { r := FALSE }'),
+    ],
+    ['a state by hand', system('Timer', '[expired |-> FALSE]', 'await r', 'while (TRUE) { r := FALSE }')],
+    [
+      'an ordinary process that restarts it',
+      `${system('Timer', 'NewTimer', 'await r', 'skip', '{}')} process (E = 9) { e: while (TRUE) { v := NewTimer } }`,
+    ],
+  ])('holds off a timer that only a host can create, because of %s', async (_, block) => {
+    expect(await resultOf(block, `<>(${done})`)).toBe('property');
+  });
+
+  it.each([
+    ['await s; s := FALSE; if (t) { y0 := 1 }; t := FALSE', true],
+    ['await s; s := FALSE; if (t) { y0 := 1; t := FALSE }', false],
+    ['await s; s := FALSE; if (~t) { skip } else { y0 := 1; t := FALSE }', false],
+    [tla`await s /\ t; s := FALSE; t := FALSE; y0 := 1`, false],
+  ])('of its own timer is seen in the text of `%s`: %s', async (body, isDoubted) => {
+    const block = sharingTwo(`while (y0 = 0) { ${body} }`);
+    const { noteDetails } = await check(block, { properties: [`WF_vars(P0) => <>(${done})`] });
+    expect(noteDetails.some(({ kind }) => kind === 'forced-timer')).toBe(isDoubted);
+  });
+
+  it.each([
+    ['t := FALSE', 'ok'],
+    ['while (TRUE) { s := FALSE }', 'property'],
+  ])('of a tick holds off a second timer only if that is restarted too: `%s`', async (other, result) => {
+    const ticking = 'while (y0 = 0) { await t; t := FALSE; either { await s; y0 := 1 } or { skip } }';
+    expect(await resultOf(sharingTwo(ticking, other), `<>(${done})`)).toBe(result);
   });
 
   it('is no progress of the process that makes it', async () => {
