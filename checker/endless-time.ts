@@ -5,7 +5,7 @@
  *     try: while (isLate) { start := clock; look: isLate := clock - start >= 1 }
  *
  * The temporal properties of a spec with a clock are therefore checked once more, on a model whose time goes on. That model
- * may be infinite, for example if each attempt writes an output. A search that does not get to its end leaves a doubt.
+ * may be infinite, for example if a counter grows with each attempt. A search that does not get to its end leaves a doubt.
  * Heartbeats are the usual reason, because a mailbox of the model has no bound. A real one has, so the search is then
  * repeated with small mailboxes.
  */
@@ -18,9 +18,11 @@ import type { ExploreOptions } from './explore.ts';
 import { withoutTimeIsUp } from './liveness/index.ts';
 import { EndlessClock } from './model/endless-clock.ts';
 import { ExecutableModel } from './model/executable-model.ts';
+import { firstInitialState } from './model/first-initial-state.ts';
+import { leavesOf } from './model/formula.ts';
 import type { Model, ModelStep, TemporalProperty } from './model/index.ts';
 import { withResults } from './model/machine/parts-of-values.ts';
-import type { SlotValues } from './model/model.ts';
+import type { Slot, SlotValues } from './model/model.ts';
 import { resourceSlotsOf } from './report/assumed/index.ts';
 import type { ResourceSlots } from './report/assumed/index.ts';
 import { note } from './report/notes.ts';
@@ -63,12 +65,12 @@ export async function endlessTimeNotes(
   const conjuncts = temporal.flatMap((property) =>
     conjunctsOf(property.formula).map((formula) => ({ ...property, formula })),
   );
-  const plain = conjuncts.filter(({ formula }) => withoutTimeIsUp(formula) === undefined);
-  const properties = [...plain, ...(await withoutNeedlessExcuses(model, conjuncts, first, options))];
-  if (options.signal?.aborted === true) return [note('race', interruptedText)];
-  if (properties.length === 0) return [];
+  // If the time never ends, nothing is left for TimeIsUp to excuse.
+  const properties = conjuncts.map((one) => ({ ...one, formula: withoutTimeIsUp(one.formula) ?? one.formula }));
+  const hasOnlyExcused = conjuncts.every(({ formula }) => withoutTimeIsUp(formula) !== undefined);
+  const withoutOutputs = outputRemoverOf(model, slotsWith, properties);
 
-  const clock = new EndlessClock(model, clockSlots);
+  const clock = new EndlessClock(model, clockSlots, withoutOutputs);
   const endless = clock.modelWith(properties);
   const outcome = await searchWithinLimits(model, endless, first, options);
   const finding = await checkOnGraph(endless, properties, outcome, options);
@@ -78,7 +80,7 @@ export async function endlessTimeNotes(
 
   const smaller = smallMailboxesOf(slotsWith);
   if (smaller !== undefined) {
-    const finite = new EndlessClock(model, clockSlots, smaller).modelWith(properties);
+    const finite = new EndlessClock(model, clockSlots, (values) => smaller(withoutOutputs(values))).modelWith(properties);
     const searched = await searchWithinLimits(model, finite, first, options);
     // A violation may come from the small capacity alone, so it is no better than the doubt below.
     if ((await checkOnGraph(finite, properties, searched, options)).result === 'ok')
@@ -89,26 +91,30 @@ export async function endlessTimeNotes(
   const count = grouped(outcome.statistics.distinct);
   const text = `Assumed: no loop misses its deadline each time. The model cannot show one, because its clock ends, and a search without that end stopped after ${count} states`;
   // A property with TimeIsUp says itself that it may need more time than the model has.
-  return plain.length === 0
+  return hasOnlyExcused
     ? [note('scope', text)]
     : [note('race', `${text}. Look for such a loop yourself`)];
 }
 
-/** The properties that have `TimeIsUp` and also hold without it, in that stronger form. liveness/excuses.ts judges the others. */
-async function withoutNeedlessExcuses(
-  model: Model,
+/** Returns a function that empties the outputs which nothing reads. Otherwise no state would repeat in a loop that writes. */
+function outputRemoverOf(
+  model: ExecutableModel,
+  slotsWith: ResourceSlots,
   properties: readonly TemporalProperty[],
-  first: SearchOutcome,
-  options: ExploreOptions,
-): Promise<readonly TemporalProperty[]> {
-  const holding: TemporalProperty[] = [];
-  for (const property of properties) {
-    const formula = withoutTimeIsUp(property.formula);
-    if (formula === undefined || first.graph === undefined) continue;
-    const stronger = { ...property, formula };
-    if ((await checkOnGraph(model, [stronger], first, options)).result === 'ok') holding.push(stronger);
-  }
-  return holding;
+): (values: SlotValues) => SlotValues {
+  const formulas = [...properties.map(({ formula }) => formula), ...model.assumedFormulas];
+  // An ordinary process may read any variable, and so may an action in a formula.
+  const mayReadAll =
+    model.parts.layout.declarations.some(({ instance }) => instance === undefined) ||
+    leavesOf(formulas, 'action').length > 0;
+  const isRead = (slot: number): boolean =>
+    leavesOf(formulas, 'state').some(
+      ({ reads, text }) => reads?.has((model.slots[slot] as Slot).variable) ?? text !== 'Termination',
+    );
+  const slots = mayReadAll ? [] : slotsWith('OutputChannel').filter((slot) => !isRead(slot));
+  if (slots.length === 0) return (values) => values;
+  const initial = inSilence(model, () => firstInitialState(model.parts, model.engine.machine, model.engine.stepping));
+  return (values) => values.map((value, slot) => (slots.includes(slot) ? (initial?.[slot] ?? value) : value));
 }
 
 /** Returns a function that gives a capacity to each mailbox of a state that has none. Undefined if there are no mailboxes. */

@@ -53,6 +53,7 @@ it('reading pauses while 4,096 lines wait', async () => {
   void lines.read(Readable.from(['{"to":1,"call":5}\n'.repeat(4100)]));
   await settle();
   expect([replies.length, lines.isExhausted]).toEqual([4096, true]);
+  expect(lines.limitText).toContain('Only 4096 lines can be pending');
   replies[0]?.();
   await settle();
   expect(replies).toHaveLength(4097);

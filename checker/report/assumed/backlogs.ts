@@ -8,16 +8,14 @@
  *
  * The rule looks for a loop that sends without reading. It then looks for a reader that sends back, directly or through
  * others, that waits for something which the sender provides after the loop, or that leaves messages unread for ever.
+ * sending-loops.ts finds the loops.
+ *
+ * Reading in another branch of the loop helps only if that branch does not send. Two peers that acknowledge each other's
+ * messages can both block at an acknowledgement. And a process that sends itself two messages for each that it reads
+ * blocks at its own mailbox.
  */
-import { anyCore, stepsWithin } from '../../../compiler/internals.ts';
-import type {
-  Core,
-  LoweredArchetype,
-  ReadStep,
-  Section,
-  Step,
-  WriteStep,
-} from '../../../compiler/internals.ts';
+import { coreNodes, stepsWithin } from '../../../compiler/internals.ts';
+import type { ReadStep, Section, Step, WriteStep } from '../../../compiler/internals.ts';
 import { isFunctionLike, sameValue, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { elementsOf } from '../../model/machine/callers.ts';
@@ -27,30 +25,76 @@ import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { isInput, placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { ControlFlow } from './control-flow.ts';
-import { operatorOf } from './data-flow.ts';
+import { ControlFlow, stepsBeside } from './control-flow.ts';
+import { isComparison, operandsOf } from './data-flow.ts';
 import { hasReader } from './readers.ts';
+import { burstsOf, conditionsAmong, pacesSender, resourcesReadBeside, writesAfter, writesIn } from './sending-loops.ts';
+import type { Burst, SendingLoop } from './sending-loops.ts';
 
 export function backlogNotes(program: CheckedProgram): readonly Note[] {
   if (!program.model.parts.waiting.checksProgress) return [];
   const mailboxes = program.parametersWith('TcpMailbox');
   const texts = new Set<string>();
   for (const sender of mailboxes)
-    for (const burst of burstsOf(program, sender)) {
-      const { body, section } = burst;
-      const readers = readersOf(program, mailboxes, burst.send, sender);
-      const [wait] = readers.flatMap((reader) => waitsInstead(program, reader, burst));
-      const relays = relaysBehind(program, mailboxes, readers);
-      const obstacle =
-        wait === undefined
-          ? (replyTo(sender, relays) ?? lastingBacklogAmong(program, [burst, ...relays]))
-          : `its reader waits at ${wait}`;
+    for (const { loop, obstacle } of obstaclesOf(program, mailboxes, sender)) {
+      const { body, section } = loop;
       if (obstacle === undefined) continue;
       texts.add(
-        `Assumed: ${sender.variable.name} holds all that the loop at ${body.name}.${section.label} (${placeTextOf(section.span)}) sends, while ${obstacle}. A real sender blocks at a full mailbox. Read while you send, or limit the messages that are under way`,
+        `Assumed: ${sender.variable.name} holds all that the loop at ${body.name}.${section.label} (${placeTextOf(section.span)}) sends, while ${obstacle}. A real sender blocks at a full mailbox. Limit the messages that are under way, or read in a branch that sends nothing`,
       );
     }
   return [...texts].map((text) => note('backlog', text));
+}
+
+/** The loops that send through an argument, each with the reason why it may block for ever, if there is one. */
+function obstaclesOf(
+  program: CheckedProgram,
+  mailboxes: readonly ProgramParameter[],
+  sender: ProgramParameter,
+): readonly { readonly loop: SendingLoop; readonly obstacle: string | undefined }[] {
+  const multiplying = relaysOf(program, mailboxes, sender.declaration).filter(
+    (relay) => relay.sender === sender && sendsItselfTwice(relay),
+  );
+  return [
+    ...burstsOf(program, sender).map((loop) => ({ loop, obstacle: obstacleOf(program, mailboxes, loop) })),
+    ...multiplying.map((loop) => ({ loop, obstacle: 'it may send itself more messages than it reads' })),
+  ];
+}
+
+function obstacleOf(
+  program: CheckedProgram,
+  mailboxes: readonly ProgramParameter[],
+  burst: Burst,
+): string | undefined {
+  const { sender, send } = burst;
+  const readers = readersOf(program, mailboxes, send, sender);
+  const relays = relaysBehind(program, mailboxes, readers);
+  if (burst.readsMeanwhile) {
+    const answering = relays.find(
+      (relay) => relay.sender.declaration === sender.declaration && answersInCircle(program, mailboxes, relay),
+    );
+    return answering && `it must send in order to read (${placeTextOf(answering.send.span)})`;
+  }
+  const [wait] = readers.flatMap((reader) => waitsInstead(program, reader, burst));
+  if (wait !== undefined) return `its reader waits at ${wait}`;
+  return replyTo(sender, relays) ?? lastingBacklogAmong(program, [burst, ...relays]);
+}
+
+/** True if the relay sends in the very step in which it takes a message, and if its own messages can come back to it. */
+function answersInCircle(program: CheckedProgram, mailboxes: readonly ProgramParameter[], relay: Relay): boolean {
+  const { sender, section, send, readers } = relay;
+  return (
+    resourcesReadBeside(program, sender.declaration, section, send).some(pacesSender) &&
+    replyTo(sender, relaysBehind(program, mailboxes, readers)) !== undefined
+  );
+}
+
+function sendsItselfTwice({ section, send }: Relay): boolean {
+  const isToSelf = (step: Step): boolean =>
+    step.kind === 'write' &&
+    step.parameter === send.parameter &&
+    step.indices.some((index) => index.kind === 'name' && index.symbol.kind === 'self');
+  return isToSelf(send) && stepsBeside(section.body, send).filter(isToSelf).length > 1;
 }
 
 function lastingBacklogAmong(program: CheckedProgram, loops: readonly SendingLoop[]): string | undefined {
@@ -146,79 +190,7 @@ function replyTo(sender: ProgramParameter, relays: readonly Relay[]): string | u
   return relay && `the messages from ${relay.body.name}.${relay.section.label} stay unread`;
 }
 
-function writesIn(steps: readonly Step[]): readonly WriteStep[] {
-  return stepsWithin(steps).filter((step) => step.kind === 'write');
-}
-
-/** A statement in a loop that sends through the argument `sender`. */
-interface SendingLoop {
-  readonly sender: ProgramParameter;
-  readonly body: LoweredArchetype;
-  readonly section: Section;
-  readonly send: WriteStep;
-  /** The writes of the sender after the loop. */
-  readonly later: readonly { readonly variable: ProgramParameter['variable']; readonly write: WriteStep }[];
-}
-
-function writesAfter(
-  program: CheckedProgram,
-  declaration: number,
-  flow: ControlFlow,
-  section: Section,
-  loop: readonly Section[],
-): SendingLoop['later'] {
-  return flow
-    .reachedFrom(section.body)
-    .filter((one) => !loop.includes(one))
-    .flatMap(({ body }) => writesIn(body))
-    .flatMap((write) => program.writtenBy([write], declaration).map(({ variable }) => ({ variable, write })));
-}
-
-/** A burst is a loop that sends to one mailbox without waiting for another process. */
-function burstsOf(program: CheckedProgram, sender: ProgramParameter): readonly SendingLoop[] {
-  const { declaration } = sender;
-  const isOwnPace = ({ body }: Section): boolean => !program.readBy(body, declaration).some(pacesSender);
-  const flow = new ControlFlow(program.bodiesOf(declaration));
-  const bursts: SendingLoop[] = [];
-  for (const body of program.bodiesOf(declaration))
-    for (const section of body.sections) {
-      const loop = flow.loopThrough(section, isOwnPace);
-      const send = writesIn(section.body).find(
-        (step) => program.writtenBy([step], declaration).includes(sender) && !variesIn(loop, step),
-      );
-      if (loop.length === 0 || send === undefined) continue;
-      bursts.push({
-        sender,
-        body,
-        section,
-        send,
-        later: writesAfter(program, declaration, flow, section, loop),
-      });
-    }
-  return bursts;
-}
-
-/** A loop that reads a mailbox or a channel waits for other processes. One that takes the host's inputs may run far ahead. */
-function pacesSender(argument: ProgramParameter): boolean {
-  return isInput(argument) && argument.model !== 'Endpoint' && argument.model !== 'InputChannel';
-}
-
-/** True if the loop sends to each mailbox in turn, as a broadcast does. An index such as `n % 2` comes again. */
-function variesIn(loop: readonly Section[], send: WriteStep): boolean {
-  const steps = loop.flatMap(({ body }) => stepsWithin(body));
-  const changed = new Set<object>(steps.flatMap((step) => (step.kind === 'set' ? step.target : [])));
-  const varies = (core: Core): boolean =>
-    anyCore(core, (node) => node.kind === 'name' && changed.has(node.symbol));
-  const comesAgain = (core: Core): boolean => anyCore(core, (node) => operatorOf(node) === '%');
-  // A `with` comes before the statements inside it.
-  for (const step of steps) {
-    if (step.kind === 'choose') changed.add(step.symbol);
-    if (step.kind === 'bind' && varies(step.value) && !comesAgain(step.value)) changed.add(step.symbol);
-  }
-  return !send.indices.some(comesAgain) && send.indices.some(varies);
-}
-
-/** The labels at which a reader waits for something that follows the loop, before it reads the loop's messages. */
+/** The labels at which a reader waits for the end of the loop or for many messages, before it reads the first. */
 function waitsInstead(
   program: CheckedProgram,
   reader: ProgramParameter,
@@ -232,7 +204,19 @@ function waitsInstead(
     readsIn(section).some(
       (read) => program.readBy([read], declaration).includes(reader) && mayMeet(program, send, read),
     );
+  // `await length[self] >= Batch` waits for more messages than a mailbox holds, if Batch is large.
+  const awaitsMany = ({ body }: Section): boolean =>
+    program
+      .readBy(body, declaration)
+      .some(({ model, variable }) => model === 'MailboxLength' && variable === reader.variable) &&
+    coreNodes(conditionsAmong(stepsWithin(body).filter(({ kind }) => kind === 'await'))).some(
+      (node) =>
+        isComparison(node) &&
+        operandsOf(node).some(({ kind }) => kind === 'temporary') &&
+        operandsOf(node).every(({ kind }) => kind !== 'integer'),
+    );
   const waits = (section: Section): boolean => {
+    if (awaitsMany(section)) return true;
     const hasGuard = stepsWithin(section.body).some(({ kind }) => kind === 'await');
     return readsIn(section).some((read) =>
       program

@@ -2,6 +2,8 @@
  * In the model, the ids of calls are 1, 2, 3 and so on. Real ones are large and have gaps, so code may only store them and
  * compare them with each other. For example, `waiting := (call.id :> call.request) @@ waiting` builds a sequence in the model,
  * but `Len(waiting)` fails at the first real call.
+ *
+ * Real ids grow only within one life of one endpoint, because each start draws the first id at random.
  */
 import type { Core, CoreArgument } from '../../../compiler/internals.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
@@ -10,7 +12,7 @@ import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { DataFlow, isComparison, operandsOf, operatorOf } from './data-flow.ts';
+import { DataFlow, isComparison, isOrdering, operandsOf, operatorOf } from './data-flow.ts';
 
 const arithmetic: readonly unknown[] = ['+', '-', '*', '..', '%', '\\div'];
 const ofSequences: readonly unknown[] = ['Len', 'Head', 'Tail', 'Append', 'SubSeq', 'SelectSeq', '\\o'];
@@ -24,8 +26,18 @@ export function callIdNotes(program: CheckedProgram): readonly Note[] {
   const use =
     program.expressions.find((node) => uses.takesIdAsNumber(node)) ??
     program.formulas.find((node) => (repliesWithId ? uses.takesIdAsNumber(node) : comparesReplyWithId(node)));
-  if (use === undefined) return [];
+  if (use === undefined) return orderNotes(program, endpoints, uses);
   const text = `Assumed: calls have the ids 1, 2, 3 and so on (${placeTextOf(use.span)}). Real ids are large and have gaps. Count the calls in a variable of your own, and use Cardinality(DOMAIN f) for a function on ids`;
+  return [note('call-id', text)];
+}
+
+function orderNotes(program: CheckedProgram, endpoints: readonly ProgramParameter[], uses: IdUses): readonly Note[] {
+  const { crashes, lowered } = program.model;
+  const mayRestart = crashes !== undefined || (lowered.settings?.durable.length ?? 0) > 0;
+  const servers = endpoints.flatMap(({ declaration }) => program.processesOf(declaration));
+  const use = program.expressions.find((node) => uses.ordersIds(node));
+  if (use === undefined || (!mayRestart && servers.length < 2)) return [];
+  const text = `Assumed: a later call has a larger id (${placeTextOf(use.span)}). Each real endpoint starts at a random id, also after a restart. Count the calls in a variable of your own`;
   return [note('call-id', text)];
 }
 
@@ -52,6 +64,11 @@ class IdUses {
     const reply =
       node.kind === 'record' ? node.fields.find(({ name }) => name === 'reply')?.value : undefined;
     return reply !== undefined && (this.ids.carries(reply) || this.ids.carriesInField(reply));
+  }
+
+  ordersIds(node: CoreArgument): boolean {
+    const isExtreme = ['Min', 'Max'].includes(operatorOf(node) ?? '');
+    return (isOrdering(node) || isExtreme) && operandsOf(node).every((operand) => this.ids.carries(operand));
   }
 
   takesIdAsNumber(node: CoreArgument): boolean {

@@ -74,3 +74,20 @@ export class ControlFlow {
     return this.bodies.find((body) => body.name === name);
   }
 }
+
+/**
+ * The statements that may run in the same step as `target`, as a flat list. It lacks the other branches of each `if` and
+ * `either` around the target.
+ */
+export function stepsBeside(steps: readonly Step[], target: Step): readonly Step[] {
+  return steps.flatMap((step) => {
+    const block = blocksOf(step).find((one) => stepsWithin(one).includes(target));
+    return block === undefined ? stepsWithin([step]) : [step, ...stepsBeside(block, target)];
+  });
+}
+
+export function blocksOf(step: Step): readonly (readonly Step[])[] {
+  if (step.kind === 'if') return [step.then, step.else];
+  if (step.kind === 'either') return step.branches;
+  return step.kind === 'bind' || step.kind === 'choose' ? [step.body] : [];
+}

@@ -4,7 +4,8 @@
  * later `<<"shipped", "paid">>`.
  *
  * An invariant that reads only outputs must hold in all such views. One that also reads other variables speaks of what has
- * been written, so it gets only the other orders. The search is breadth-first, and ends after a fixed number of evaluations.
+ * been written, so it gets only the other orders. Callers are hosts too: one may have its answer before the output of
+ * another process has arrived. The search is breadth-first, and ends after a fixed number of evaluations.
  */
 import { exceptPath, isTuple, makeTupleFrom, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
@@ -24,7 +25,16 @@ export interface Output {
   readonly arity: number;
 }
 
+/** The endpoints of a program. */
+export interface Answers {
+  /** The names of their variables. */
+  readonly variables: readonly string[];
+  /** The processes that answer. Their own outputs are in their channels by the time that a caller has its answer. */
+  readonly processes: readonly number[];
+}
+
 interface Write {
+  readonly process: number;
   readonly slot: number;
   readonly indices: readonly Value[];
   /** Names the process and the sequence. */
@@ -42,10 +52,11 @@ export interface ViewResult {
 export function searchHostViews(
   model: ExecutableModel,
   outputs: readonly Output[],
+  answers: Answers,
   invariants: readonly StatePredicate[],
 ): ViewResult {
   try {
-    return new ViewSearch(model, outputs, invariants).result();
+    return new ViewSearch(model, outputs, answers, invariants).result();
   } catch (error) {
     // With a VIEW or a SYMMETRY, this search may meet states that the check has not.
     if (isFailureOfSpec(error)) return { broken: undefined, isComplete: false };
@@ -58,15 +69,20 @@ class ViewSearch {
   private readonly outputs: readonly Output[];
   private readonly invariants: readonly StatePredicate[];
   private readonly ofOutputsOnly: readonly StatePredicate[];
+  private readonly ofOutputsAndAnswers: readonly StatePredicate[];
+  private readonly answers: Answers;
   private viewsLeft = MOST_VIEWS;
 
-  constructor(model: ExecutableModel, outputs: readonly Output[], invariants: readonly StatePredicate[]) {
+  constructor(model: ExecutableModel, outputs: readonly Output[], answers: Answers, invariants: readonly StatePredicate[]) {
     this.model = model;
     this.outputs = outputs;
     this.invariants = invariants;
-    this.ofOutputsOnly = invariants.filter(({ reads = [undefined] }) =>
-      [...reads].every((variable) => outputs.some(({ name }) => name === variable)),
-    );
+    this.answers = answers;
+    const readingOnly = (names: readonly string[]): readonly StatePredicate[] =>
+      invariants.filter(({ reads }) => reads !== undefined && [...reads].every((one) => names.includes(one)));
+    const names = outputs.map(({ name }) => name);
+    this.ofOutputsOnly = readingOnly(names);
+    this.ofOutputsAndAnswers = readingOnly([...names, ...answers.variables]);
   }
 
   result(): ViewResult {
@@ -106,14 +122,15 @@ class ViewSearch {
         const queue = [process, slot, ...indices.map((index) => toTlaString(index))].join(' ');
         return itemsOf(sequence)
           .slice(lengths[position])
-          .map((value) => ({ slot, indices, queue, value }));
+          .map((value) => ({ process, slot, indices, queue, value }));
       });
     });
   }
 
   /** Takes all writes back, and then delivers them in every order that keeps each queue's. */
   private brokenIn(values: readonly Value[], writes: readonly Write[]): string | undefined {
-    if (new Set(writes.map(({ queue }) => queue)).size < 2) return undefined;
+    const hasAnswers = this.ofOutputsAndAnswers.length > this.ofOutputsOnly.length;
+    if (new Set(writes.map(({ queue }) => queue)).size < (hasAnswers ? 1 : 2)) return undefined;
     const unsent = writes.reduce(
       (view, write) => changed(view, write, (items) => items.slice(0, -1)),
       values,
@@ -125,9 +142,7 @@ class ViewSearch {
       if (seen.has(key) || this.viewsLeft <= 0) return undefined;
       seen.add(key);
       this.viewsLeft -= 1;
-      let broken = (pending.length === 0 ? this.invariants : this.ofOutputsOnly).find(
-        (one) => !one.holds(state),
-      )?.name;
+      let broken = this.invariantsFor(pending).find((one) => !one.holds(state))?.name;
       for (const next of pending.filter(
         (write) => write === pending.find(({ queue }) => queue === write.queue),
       ))
@@ -138,6 +153,13 @@ class ViewSearch {
       return broken;
     };
     return deliver(unsent, writes);
+  }
+
+  /** The invariants that must hold while these writes are still under way. */
+  private invariantsFor(pending: readonly Write[]): readonly StatePredicate[] {
+    if (pending.length === 0) return this.invariants;
+    const isAnswererBehind = pending.some(({ process }) => this.answers.processes.includes(process));
+    return isAnswererBehind ? this.ofOutputsOnly : this.ofOutputsAndAnswers;
   }
 }
 

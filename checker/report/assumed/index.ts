@@ -19,7 +19,7 @@ import { clockSkewNotes, largeTimeNotes, lateDecisionNotes } from './clocks.ts';
 import { deciderNotes } from './deciders.ts';
 import { fileContentNotes } from './file-contents.ts';
 import { filePathNotes } from './file-paths.ts';
-import { forcedTimerNotes } from './forced-timers.ts';
+import { forcedTimerNotes, steadyLoadNotes } from './forced-timers.ts';
 import { lateStartNotes, sharedTaskNotes } from './late-starts.ts';
 import { majorityNotes } from './majorities.ts';
 import { outputOrderNotes } from './output-order.ts';
@@ -41,6 +41,7 @@ const rules: readonly Rule[] = [
   untypedInputNotes,
   strongFairnessNotes,
   forcedTimerNotes,
+  steadyLoadNotes,
   majorityNotes,
   raceNotes,
   clockSkewNotes,

@@ -47,17 +47,23 @@ export function outputOrderNotes(program: CheckedProgram): readonly Note[] {
   return [...texts].map((text) => note('output-order', text));
 }
 
-/** Searches only if an invariant reads the writes of several queues. */
+/** Searches only if an invariant reads the writes of several queues, or an output and an endpoint. */
 function viewsOfInvariants(program: CheckedProgram): ViewResult {
   const { model } = program;
   const global = program
     .parametersWith('OutputChannel')
     .filter(({ mapping }) => mapping.variable !== undefined);
   const distinct = [...new Map(global.map((one) => [one.variable, one])).values()];
+  const endpoints = program.parametersWith('Endpoint');
+  const answers = {
+    variables: endpoints.map(({ variable }) => variable.name),
+    processes: endpoints.flatMap(({ declaration }) => program.processesOf(declaration)),
+  };
   const invariants = model.invariants.filter(({ reads }) => {
     const read = distinct.filter(({ variable }) => reads?.has(variable.name) ?? true);
+    const readsAnswers = answers.variables.some((name) => reads?.has(name) === true);
     return (
-      read.length > 1 || read.some((one) => one.parameter.arity > 0 || program.writersOf(one).length > 1)
+      read.length > (readsAnswers ? 0 : 1) || read.some((one) => one.parameter.arity > 0 || program.writersOf(one).length > 1)
     );
   });
   if (invariants.length === 0) return { broken: undefined, isComplete: true };
@@ -67,7 +73,7 @@ function viewsOfInvariants(program: CheckedProgram): ViewResult {
     slot: model.slots.findIndex(({ variable }) => variable === name),
   }));
   return (
-    outsideSearch(model, () => searchHostViews(model, outputs, invariants)) ?? {
+    outsideSearch(model, () => searchHostViews(model, outputs, answers, invariants)) ?? {
       broken: undefined,
       isComplete: false,
     }

@@ -71,6 +71,12 @@ export class InputLines {
     return this.hasEnded || this.pending >= mostPending;
   }
 
+  /** A sentence for the user if the limit on pending lines keeps further ones from being read. */
+  get limitText(): string | undefined {
+    if (this.pending < mostPending) return undefined;
+    return `Only ${mostPending} lines can be pending, so any later ones were not read. Send those that the spec waits for first.`;
+  }
+
   /** Reads until the input ends, or `hasEnded` is set. */
   async read(chunks: AsyncIterable<string>): Promise<void> {
     let number = 0;

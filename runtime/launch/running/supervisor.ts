@@ -367,13 +367,15 @@ class Supervisor implements SupervisorCalls {
 
   /** Takes the nodes through `halt` and `close`, and reports the lines that were left over. */
   private async stopNodes(): Promise<void> {
+    const { limitText } = this.lines;
     await this.askAll((calls) => calls.halt());
     const round = await this.askAll((calls) => calls.activity());
     const unread = round.reduce((sum, one) => sum + one.unreadInputs, 0);
     await this.askAll((calls) => calls.close());
     const leftOver = unread + this.lateLines;
-    if (leftOver > 0 && !this.isOutputClosed)
-      await this.lose(`The spec has not read or answered ${leftOver} of the lines.`);
+    if (leftOver === 0 || this.isOutputClosed) return;
+    const loss = `The spec has not read or answered ${leftOver} of the lines.`;
+    await this.lose(limitText === undefined ? loss : `${loss} ${limitText}`);
   }
 
   /**

@@ -1,0 +1,180 @@
+/**
+ * Finds the loops that can send any number of messages to one mailbox without waiting for another process. backlogs.ts
+ * decides whether such a *burst* can block for ever.
+ *
+ * These loops are no bursts:
+ *
+ *     while (to < Peers) { to := to + 1; net[to] := m }                a broadcast: each mailbox gets one message
+ *     while (sent - got < 8) { sent := sent + 1; net[1] := sent }      a window, if each answer raises `got`
+ *     either { await ~asked; asked := TRUE; net[1] := m } or { ... }   a flag lets it send only once
+ */
+import { anyCore, coreNodes, stepsWithin } from '../../../compiler/internals.ts';
+import type { Core, LoweredArchetype, Section, SetStep, Step, WriteStep } from '../../../compiler/internals.ts';
+import type { ProgramParameter } from '../../model/plan/program-plan.ts';
+import { nodesBehind } from '../../model/plan/time-uses.ts';
+import { isTimer } from '../../model/plan/timer-uses.ts';
+import { isInput } from './checked-program.ts';
+import type { CheckedProgram } from './checked-program.ts';
+import { ControlFlow, stepsBeside } from './control-flow.ts';
+import { operatorOf } from './data-flow.ts';
+
+/** A statement in a loop that sends through the argument `sender`. */
+export interface SendingLoop {
+  readonly sender: ProgramParameter;
+  readonly body: LoweredArchetype;
+  readonly section: Section;
+  readonly send: WriteStep;
+  /** The writes of the sender after the loop. */
+  readonly later: readonly { readonly variable: ProgramParameter['variable']; readonly write: WriteStep }[];
+}
+
+export interface Burst extends SendingLoop {
+  /** True if another branch of its step reads messages, as in `either { send } or { receive }`. */
+  readonly readsMeanwhile: boolean;
+}
+
+export function burstsOf(program: CheckedProgram, sender: ProgramParameter): readonly Burst[] {
+  const { declaration } = sender;
+  const flow = new ControlFlow(program.bodiesOf(declaration));
+  const pace = new Pace(program, declaration, flow);
+  const bursts: Burst[] = [];
+  for (const body of program.bodiesOf(declaration))
+    for (const section of body.sections) {
+      const readsMeanwhile = !pace.isOwn(section);
+      const loop = readsMeanwhile ? [section] : flow.loopThrough(section, (one) => pace.isOwn(one));
+      if (loop.length === 0) continue;
+      const isBurst = (send: WriteStep): boolean =>
+        program.writtenBy([send], declaration).includes(sender) &&
+        !isBroadcast(program, loop, send) &&
+        (!readsMeanwhile || pace.branchRepeatsFreely(section, send)) &&
+        !pace.isWindow(loop, section, send);
+      const send = writesIn(section.body).find(isBurst);
+      if (send === undefined) continue;
+      const later = writesAfter(program, declaration, flow, section, loop);
+      bursts.push({ sender, body, section, send, later, readsMeanwhile });
+    }
+  return bursts;
+}
+
+/** Tells what slows down the loops of one archetype. */
+class Pace {
+  private readonly program: CheckedProgram;
+  private readonly declaration: number;
+  private readonly flow: ControlFlow;
+
+  constructor(program: CheckedProgram, declaration: number, flow: ControlFlow) {
+    this.program = program;
+    this.declaration = declaration;
+    this.flow = flow;
+  }
+
+  /** True if the section never waits for another process. */
+  isOwn({ body }: Section): boolean {
+    return !this.program.readBy(body, this.declaration).some(pacesSender);
+  }
+
+  /** True if the branch with the send can run again and again, while the other branches of its section do not. */
+  branchRepeatsFreely(section: Section, send: WriteStep): boolean {
+    const steps = stepsBeside(section.body, send);
+    const waits = resourcesReadBeside(this.program, this.declaration, section, send).some(
+      (one) => pacesSender(one) || isTimer(one.model) || one.model === 'Clock',
+    );
+    const tested = symbolsIn(conditionsAmong(steps));
+    const setsFlag = assignmentsAmong(steps).some((step) => tested.has(step.target) && !isUpdate(step));
+    const jumps = steps.filter(({ kind }) => kind === 'jump');
+    return !waits && !setsFlag && this.flow.reachedFrom(jumps, (one) => this.isOwn(one)).includes(section);
+  }
+
+  /** True if the loop tests a count that each answer changes, and can send again after a single answer. */
+  isWindow(loop: readonly Section[], section: Section, send: WriteStep): boolean {
+    const steps = [
+      ...stepsBeside(section.body, send),
+      ...loop.filter((one) => one !== section).flatMap(({ body }) => stepsWithin(body)),
+    ];
+    const tested = symbolsIn(conditionsAmong(steps));
+    const countsAnswers = (other: Section): boolean =>
+      assignmentsAmong(stepsWithin(other.body)).some(
+        (step) => tested.has(step.target) && isUpdate(step) && !steps.includes(step),
+      );
+    // A section that can repeat by itself may collect all answers first.
+    const leadsBackAtOnce = (other: Section): boolean =>
+      this.flow.reachedFrom(other.body).includes(section) &&
+      this.flow.loopThrough(other, (one) => one !== section).length === 0;
+    return this.flow
+      .reachedFrom(section.body)
+      .some((other) => !this.isOwn(other) && countsAnswers(other) && leadsBackAtOnce(other));
+  }
+}
+
+/** A loop that reads a mailbox or a channel waits for other processes. One that takes the host's inputs may run far ahead. */
+export function pacesSender(argument: ProgramParameter): boolean {
+  return isInput(argument) && argument.model !== 'Endpoint' && argument.model !== 'InputChannel';
+}
+
+/** The arguments that a step may read if it runs the statement. */
+export function resourcesReadBeside(
+  program: CheckedProgram,
+  declaration: number,
+  section: Section,
+  statement: Step,
+): readonly ProgramParameter[] {
+  const reads = stepsBeside(section.body, statement).filter(({ kind }) => kind === 'read');
+  return program.readBy(reads, declaration);
+}
+
+/**
+ * True if the loop sends to each mailbox in turn. The index of a pool of workers comes again, as in `net[n % 2]` or
+ * `with (w \in Workers) { net[w] := job }`.
+ */
+function isBroadcast(program: CheckedProgram, loop: readonly Section[], send: WriteStep): boolean {
+  const steps = loop.flatMap(({ body }) => stepsWithin(body));
+  const comesAgain = (core: Core): boolean =>
+    nodesBehind(program.model.spec, [core]).some(
+      (node) => node.kind === 'if' || node.kind === 'case' || ['%', '\\div'].includes(operatorOf(node) ?? ''),
+    );
+  const assignments = assignmentsAmong(steps).filter(({ value }) => !comesAgain(value));
+  const changed = new Set<object>(assignments.map(({ target }) => target));
+  const varies = (core: Core): boolean =>
+    anyCore(core, (node) => node.kind === 'name' && changed.has(node.symbol));
+  // A `with` comes before the statements inside it.
+  for (const step of steps) {
+    if (step.kind === 'choose' && varies(step.set)) changed.add(step.symbol);
+    if (step.kind === 'bind' && varies(step.value) && !comesAgain(step.value)) changed.add(step.symbol);
+  }
+  return !send.indices.some(comesAgain) && send.indices.some(varies);
+}
+
+export function writesIn(steps: readonly Step[]): readonly WriteStep[] {
+  return stepsWithin(steps).filter((step) => step.kind === 'write');
+}
+
+export function writesAfter(
+  program: CheckedProgram,
+  declaration: number,
+  flow: ControlFlow,
+  section: Section,
+  loop: readonly Section[],
+): SendingLoop['later'] {
+  return flow
+    .reachedFrom(section.body)
+    .filter((one) => !loop.includes(one))
+    .flatMap(({ body }) => writesIn(body))
+    .flatMap((write) => program.writtenBy([write], declaration).map(({ variable }) => ({ variable, write })));
+}
+
+export function conditionsAmong(steps: readonly Step[]): readonly Core[] {
+  return steps.flatMap((step) => (step.kind === 'await' || step.kind === 'if' ? [step.condition] : []));
+}
+
+function assignmentsAmong(steps: readonly Step[]): readonly SetStep[] {
+  return steps.filter((step) => step.kind === 'set');
+}
+
+function symbolsIn(cores: readonly Core[]): ReadonlySet<object> {
+  return new Set(coreNodes(cores).flatMap((node) => (node.kind === 'name' ? [node.symbol] : [])));
+}
+
+/** True for `got := got + 1`, and false for `got := 0`. */
+function isUpdate({ target, value }: SetStep): boolean {
+  return symbolsIn([value]).has(target);
+}
