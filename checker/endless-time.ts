@@ -66,7 +66,10 @@ export async function endlessTimeNotes(
     conjunctsOf(property.formula).map((formula) => ({ ...property, formula })),
   );
   // If the time never ends, nothing is left for TimeIsUp to excuse.
-  const properties = conjuncts.map((one) => ({ ...one, formula: withoutTimeIsUp(one.formula) ?? one.formula }));
+  const properties = conjuncts.map((one) => ({
+    ...one,
+    formula: withoutTimeIsUp(one.formula) ?? one.formula,
+  }));
   const hasOnlyExcused = conjuncts.every(({ formula }) => withoutTimeIsUp(formula) !== undefined);
   const withoutOutputs = outputRemoverOf(model, slotsWith, properties);
 
@@ -80,7 +83,9 @@ export async function endlessTimeNotes(
 
   const smaller = smallMailboxesOf(slotsWith);
   if (smaller !== undefined) {
-    const finite = new EndlessClock(model, clockSlots, (values) => smaller(withoutOutputs(values))).modelWith(properties);
+    const finite = new EndlessClock(model, clockSlots, (values) => smaller(withoutOutputs(values))).modelWith(
+      properties,
+    );
     const searched = await searchWithinLimits(model, finite, first, options);
     // A violation may come from the small capacity alone, so it is no better than the doubt below.
     if ((await checkOnGraph(finite, properties, searched, options)).result === 'ok')
@@ -91,9 +96,7 @@ export async function endlessTimeNotes(
   const count = grouped(outcome.statistics.distinct);
   const text = `Assumed: no loop misses its deadline each time. The model cannot show one, because its clock ends, and a search without that end stopped after ${count} states`;
   // A property with TimeIsUp says itself that it may need more time than the model has.
-  return hasOnlyExcused
-    ? [note('scope', text)]
-    : [note('race', `${text}. Look for such a loop yourself`)];
+  return hasOnlyExcused ? [note('scope', text)] : [note('race', `${text}. Look for such a loop yourself`)];
 }
 
 /** Returns a function that empties the outputs which nothing reads. Otherwise no state would repeat in a loop that writes. */
@@ -108,12 +111,12 @@ function outputRemoverOf(
     model.parts.layout.declarations.some(({ instance }) => instance === undefined) ||
     leavesOf(formulas, 'action').length > 0;
   const isRead = (slot: number): boolean =>
-    leavesOf(formulas, 'state').some(
-      ({ reads, text }) => reads?.has((model.slots[slot] as Slot).variable) ?? text !== 'Termination',
-    );
+    leavesOf(formulas, 'state').some(({ reads }) => reads?.has((model.slots[slot] as Slot).variable) ?? true);
   const slots = mayReadAll ? [] : slotsWith('OutputChannel').filter((slot) => !isRead(slot));
   if (slots.length === 0) return (values) => values;
-  const initial = inSilence(model, () => firstInitialState(model.parts, model.engine.machine, model.engine.stepping));
+  const initial = inSilence(model, () =>
+    firstInitialState(model.parts, model.engine.machine, model.engine.stepping),
+  );
   return (values) => values.map((value, slot) => (slots.includes(slot) ? (initial?.[slot] ?? value) : value));
 }
 

@@ -102,7 +102,12 @@ export class FormulaBinder {
           isUntouched: this.steps.untouched('action', plan.index),
         };
       case 'terminated':
-        return { kind: 'state', text: 'Termination', holds: (state) => this.steps.isTerminated(state) };
+        return {
+          kind: 'state',
+          text: 'Termination',
+          holds: (state) => this.steps.isTerminated(state),
+          reads: new Set(['pc']),
+        };
       case 'not':
       case 'always':
       case 'eventually':

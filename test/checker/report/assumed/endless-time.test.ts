@@ -61,10 +61,27 @@ Ends == \A w \in Workers : <>(pc[w] = "Done" \/ TimeIsUp(time))`,
     expect(await notesOf('race', given)).toHaveLength(1);
   });
 
-  it('needs no note if the property excuses a wait for the clock', async () => {
-    const code =
-      'try: while (isLate) { start := clock + 1; wait: await clock >= start; either { skip } or { isLate := FALSE } }';
-    expect(await notesOf('race', looping(code, '<>(pc[1] = "Done" \\/ TimeIsUp(time))'))).toEqual([]);
+  it.each([
+    ['tries := tries + 1; isLate := tries < 3', 0],
+    ['either { skip } or { isLate := FALSE }', 1],
+    ['(* @fair *) either { skip } or { isLate := FALSE }', 0],
+  ])('with a pause that TimeIsUp excuses, and then `%s`, gets %i notes', async (verdict, count) => {
+    const code = `try: while (isLate) { start := clock + 1; wait: await clock >= start; ${verdict} }`;
+    const given = looping(code, '<>(pc[1] = "Done" \\/ TimeIsUp(time))');
+    expect(await notesOf('race', given)).toHaveLength(count);
+  });
+
+  it.each([
+    ['Termination', 'repeat for ever'],
+    ['<>(pc[1] = "Done" /\\ lines # <<>>)', 'stopped after'],
+  ])('is followed past an output only if %s cannot read it', async (property, text) => {
+    const { algorithm } = looping(`try: while (isLate) { out := 1; ${attempt} }`);
+    const writing = algorithm
+      .replace('A(ref clock)', 'A(ref clock, ref out)')
+      .replace('NewClock(2)', 'NewClock(2), lines = <<>>')
+      .replace('A(ref time)', 'A(ref time, ref lines) mapping @2 via OutputChannel');
+    const notes = await notesOf('race', { algorithm: writing, options: { properties: [property] } });
+    expect(notes).toEqual([expect.stringContaining(text)]);
   });
 
   it('is doubted although a constraint limits the time', async () => {
