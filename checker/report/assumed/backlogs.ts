@@ -28,7 +28,14 @@ import type { CheckedProgram } from './checked-program.ts';
 import { ControlFlow, stepsBeside } from './control-flow.ts';
 import { isComparison, operandsOf } from './data-flow.ts';
 import { hasReader } from './readers.ts';
-import { burstsOf, conditionsAmong, pacesSender, resourcesReadBeside, writesAfter, writesIn } from './sending-loops.ts';
+import {
+  burstsOf,
+  conditionsAmong,
+  pacesSender,
+  resourcesReadBeside,
+  writesAfter,
+  writesIn,
+} from './sending-loops.ts';
 import type { Burst, SendingLoop } from './sending-loops.ts';
 
 export function backlogNotes(program: CheckedProgram): readonly Note[] {
@@ -71,7 +78,8 @@ function obstacleOf(
   const relays = relaysBehind(program, mailboxes, readers);
   if (burst.readsMeanwhile) {
     const answering = relays.find(
-      (relay) => relay.sender.declaration === sender.declaration && answersInCircle(program, mailboxes, relay),
+      (relay) =>
+        relay.sender.declaration === sender.declaration && answersInCircle(program, mailboxes, relay),
     );
     return answering && `it must send in order to read (${placeTextOf(answering.send.span)})`;
   }
@@ -81,7 +89,11 @@ function obstacleOf(
 }
 
 /** True if the relay sends in the very step in which it takes a message, and if its own messages can come back to it. */
-function answersInCircle(program: CheckedProgram, mailboxes: readonly ProgramParameter[], relay: Relay): boolean {
+function answersInCircle(
+  program: CheckedProgram,
+  mailboxes: readonly ProgramParameter[],
+  relay: Relay,
+): boolean {
   const { sender, section, send, readers } = relay;
   return (
     resourcesReadBeside(program, sender.declaration, section, send).some(pacesSender) &&

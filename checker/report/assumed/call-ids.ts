@@ -31,7 +31,11 @@ export function callIdNotes(program: CheckedProgram): readonly Note[] {
   return [note('call-id', text)];
 }
 
-function orderNotes(program: CheckedProgram, endpoints: readonly ProgramParameter[], uses: IdUses): readonly Note[] {
+function orderNotes(
+  program: CheckedProgram,
+  endpoints: readonly ProgramParameter[],
+  uses: IdUses,
+): readonly Note[] {
   const { crashes, lowered } = program.model;
   const mayRestart = crashes !== undefined || (lowered.settings?.durable.length ?? 0) > 0;
   const servers = endpoints.flatMap(({ declaration }) => program.processesOf(declaration));

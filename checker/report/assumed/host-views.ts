@@ -73,7 +73,12 @@ class ViewSearch {
   private readonly answers: Answers;
   private viewsLeft = MOST_VIEWS;
 
-  constructor(model: ExecutableModel, outputs: readonly Output[], answers: Answers, invariants: readonly StatePredicate[]) {
+  constructor(
+    model: ExecutableModel,
+    outputs: readonly Output[],
+    answers: Answers,
+    invariants: readonly StatePredicate[],
+  ) {
     this.model = model;
     this.outputs = outputs;
     this.invariants = invariants;

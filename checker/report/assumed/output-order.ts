@@ -63,7 +63,8 @@ function viewsOfInvariants(program: CheckedProgram): ViewResult {
     const read = distinct.filter(({ variable }) => reads?.has(variable.name) ?? true);
     const readsAnswers = answers.variables.some((name) => reads?.has(name) === true);
     return (
-      read.length > (readsAnswers ? 0 : 1) || read.some((one) => one.parameter.arity > 0 || program.writersOf(one).length > 1)
+      read.length > (readsAnswers ? 0 : 1) ||
+      read.some((one) => one.parameter.arity > 0 || program.writersOf(one).length > 1)
     );
   });
   if (invariants.length === 0) return { broken: undefined, isComplete: true };

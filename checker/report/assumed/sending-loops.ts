@@ -9,7 +9,14 @@
  *     either { await ~asked; asked := TRUE; net[1] := m } or { ... }   a flag lets it send only once
  */
 import { anyCore, coreNodes, stepsWithin } from '../../../compiler/internals.ts';
-import type { Core, LoweredArchetype, Section, SetStep, Step, WriteStep } from '../../../compiler/internals.ts';
+import type {
+  Core,
+  LoweredArchetype,
+  Section,
+  SetStep,
+  Step,
+  WriteStep,
+} from '../../../compiler/internals.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { nodesBehind } from '../../model/plan/time-uses.ts';
 import { isTimer } from '../../model/plan/timer-uses.ts';

@@ -24,6 +24,15 @@ describe('the ids of calls', () => {
     ]);
   });
 
+  it('grow only within one life of one endpoint', async () => {
+    const given = serving('if (c.id > id) { id := c.id }');
+    const twoServers = { algorithm: given.algorithm.replace('P = 1', tla`P \in 1..2`) };
+    const doubt = [expect.stringContaining('a later call has a larger id')];
+    expect(await notesOf('call-id', given)).toEqual([]);
+    expect(await notesOf('call-id', twoServers)).toEqual(doubt);
+    expect(await notesOf('call-id', { ...given, options: { restarts: 1 } })).toEqual(doubt);
+  });
+
   it.each([
     'waiting := (c.id :> c.request) @@ waiting; d: n := Cardinality(DOMAIN waiting) + waiting[c.id].id',
     'waiting := Append(waiting, c); d: api := [id |-> Head(waiting).id, reply |-> Len(waiting)]',

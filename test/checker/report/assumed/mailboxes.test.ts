@@ -50,6 +50,94 @@ describe('a loop that sends', () => {
     expect(await notesOf('backlog', collecting(inTurn))).toEqual([]);
   });
 
+  it.each([
+    tla`with (w \in {"worker"}) { net[w] := sent }`,
+    'net[IF sent > 0 THEN "worker" ELSE "sink"] := sent',
+    tla`net[LET Shard(n) == <<"worker", "worker">>[1 + (n % 2)] IN Shard(sent)] := sent`,
+  ])('is doubted if it sends to a pool: %s', async (send) => {
+    const boss = sendsAll.replace('net["worker"] := sent', send);
+    expect(await notesOf('backlog', collecting(boss))).toHaveLength(1);
+  });
+
+  it.each([
+    ['after each answer', 'collect: m := net[self]; open := open - 1; goto send', 0],
+    ['after all answers', 'collect: while (open > 0) { m := net[self]; open := open - 1 }; goto send', 1],
+    ['from the start', 'collect: m := net[self]; open := 0; goto send', 1],
+  ])('is a window only if a single answer makes room. It sends again %s', async (_, collect, count) => {
+    const given = collecting(
+      tla`send: while (sent < 2 /\ open < 2) { sent := sent + 1; open := open + 1; net["worker"] := sent };
+        ${collect}`,
+    );
+    const algorithm = given.algorithm.replace('sent = 0,', 'sent = 0, open = 0,');
+    const options = { properties: ['<>(sent = 2)'] };
+    const constrained = { algorithm, options, units: 'Few == open >= 0', config: 'CONSTRAINT Few' };
+    expect(await notesOf('backlog', constrained)).toHaveLength(count);
+  });
+
+  it.each([
+    ['await sent < 2; sent := sent + 1', 'if (m = "put") { net[3 - self] := "ack" }', 1],
+    ['await sent < 2; sent := sent + 1', 'skip', 0],
+    ['await sent = 0; sent := 1', 'if (m = "put") { net[3 - self] := "ack" }', 0],
+    [
+      tla`await sent < 2 /\ sent - got < 1; sent := sent + 1`,
+      'got := got + 1; if (m = "put") { net[3 - self] := "ack" }',
+      0,
+    ],
+  ])(
+    'in a branch behind `%s`, beside one that reads and runs `%s`, gets %i notes',
+    async (guard, handler, count) => {
+      const notes = await notesOf('backlog', {
+        algorithm: tla`archetype Peer(ref net[_]) variables sent = 0, got = 0; {
+          run: while (TRUE) { either { ${guard}; net[3 - self] := "put" } or { with (m = net[self]) { ${handler} } } }
+        }
+        variables network = NewMailboxes(1..2);
+        fair process (P \in 1..2) == instance Peer(ref network[_]) mapping @1[_] via TcpMailbox;`,
+        options: { properties: ['<>(sent[1] > 0)'] },
+      });
+      expect(notes).toHaveLength(count);
+    },
+  );
+
+  it.each([
+    ['if (n < 2) { net[self] := n + 1 }; if (n < 2) { net[self] := n + 1 }', 1],
+    ['if (n = 0) { net[self] := 1 } else if (n = 1) { net[self] := 2 }', 0],
+  ])('to itself with `%s` gets %i notes', async (sends, count) => {
+    const notes = await notesOf('backlog', {
+      algorithm: `archetype Crawl(ref net[_]) { seed: net[self] := 0; visit: while (TRUE) with (n = net[self]) { ${sends} } }
+        variables network = NewMailboxes({1});
+        fair process (P = 1) == instance Crawl(ref network[_]) mapping @1[_] via TcpMailbox;`,
+      options: { properties: ['<>(pc[1] = "visit")'] },
+    });
+    expect(notes).toHaveLength(count);
+  });
+
+  it.each([
+    ['Batch', 1],
+    ['1', 0],
+  ])('to a reader that waits for %s messages gets %i notes', async (wanted, count) => {
+    const notes = await notesOf('backlog', {
+      algorithm: `archetype Source(ref net[_]) variables sent = 0; { send: while (sent < Batch) { sent := sent + 1; net[2] := sent } }
+        archetype Sink(ref net[_], ref length[_]) variables m; { wait: await length[self] >= ${wanted}; drain: while (TRUE) { m := net[self] } }
+        variables network = NewMailboxes({2});
+        fair process (P = 1) == instance Source(ref network[_]) mapping @1[_] via TcpMailbox;
+        fair process (Q = 2) == instance Sink(ref network[_], ref network[_]) mapping @1[_] via TcpMailbox mapping @2[_] via MailboxLength;`,
+      constants: 'Batch',
+      config: 'CONSTANT Batch = 2',
+      options: { properties: ['<>(sent = 2)'] },
+    });
+    expect(notes).toHaveLength(count);
+  });
+
+  it('is doubted also if only a host can create its mailboxes', async () => {
+    const given = collecting(sendsAll);
+    const algorithm = given.algorithm.replace(
+      /network = (NewMailboxes\(.*\));/,
+      'network = [$1 EXCEPT !["sink"].unread = {}];',
+    );
+    expect(algorithm).toContain('EXCEPT');
+    expect(await notesOf('backlog', { ...given, algorithm })).toHaveLength(1);
+  });
+
   it('needs no note for a broadcast, or if the reader takes either', async () => {
     const takesEither = 'wait: while (TRUE) { either { m := orders[self] } or { m := jobs[self] } };';
     const waitsLast = 'work: m := jobs[self]; more: m := jobs[self]; wait: m := orders[self];';

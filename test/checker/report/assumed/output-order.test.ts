@@ -92,3 +92,22 @@ it('doubts an order that only a restart can upset', async () => {
   expect(await notesOf('output-order', { algorithm, options })).toEqual([]);
   expect(await notesOf('output-order', { algorithm, options: { ...options, restarts: 1 } })).toHaveLength(1);
 });
+
+it.each([
+  ['net[2] := 1; wait: await net[self] = 1', 1],
+  ['out := 1', 0],
+])(
+  'doubts that a line is out before its answer only if another process writes it: %s',
+  async (log, count) => {
+    const notes = await notesOf('output-order', {
+      algorithm: `archetype Front(ref api, ref net[_], ref out) variables c; { take: c := api; ${log}; answer: api := [id |-> c.id, reply |-> 1] }
+      archetype Auditor(ref net[_], ref out) { write: out := net[self]; net[1] := 1 }
+      variables calls = NewEndpoint({0}, 1), network = NewMailboxes(1..2), lines = <<>>;
+      process (F = 1) == instance Front(ref calls, ref network[_], ref lines)
+        mapping @1 via Endpoint mapping @2[_] via TcpMailbox mapping @3 via OutputChannel;
+      process (A = 2) == instance Auditor(ref network[_], ref lines) mapping @1[_] via TcpMailbox mapping @2 via OutputChannel;`,
+      options: { invariants: ['Cardinality(AnsweredCalls(calls)) <= Len(lines)'] },
+    });
+    expect(notes).toHaveLength(count);
+  },
+);

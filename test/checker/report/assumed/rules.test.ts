@@ -210,3 +210,19 @@ describe('an input without a type', () => {
     expect(await notesOf('untyped-input', await counter(tla`\* @reads A.in: Nat`, durable))).toEqual([]);
   });
 });
+
+it.each([
+  ['timer := FALSE', 1],
+  ['if (batch = {}) { timer := FALSE }', 0],
+])('names a timer that a steady load would hold off: `%s` gets %i notes', async (restart, count) => {
+  const notes = await notesOf('scope', {
+    algorithm: tla`archetype A(ref api, ref timer) variables batch = {}; {
+        gather: while (TRUE) {
+          either with (c = api) { ${restart}; batch := batch \cup {c.id} } or { await batch # {} /\ timer; goto Done }
+        }
+      }
+      fair process (P = 1) == instance A(NewEndpoint({0}, 2), NewTimer) mapping @1 via Endpoint mapping @2 via Timer;`,
+    options: { properties: ['Termination'] },
+  });
+  expect(notes.filter((text) => text.startsWith('Each call restarts A.timer'))).toHaveLength(count);
+});
