@@ -5,7 +5,7 @@
  *     try: while (isLate) { start := clock; look: isLate := clock - start >= 1 }
  *
  * The temporal properties of a spec with a clock are therefore checked once more, on a model whose time goes on. That model
- * may be infinite, for example if a counter grows with each attempt. A search that does not get to its end leaves a doubt.
+ * may be infinite, for example if each attempt sends its number. A search that does not get to its end leaves a doubt.
  * Heartbeats are the usual reason, because a mailbox of the model has no bound. A real one has, so the search is then
  * repeated with small mailboxes.
  */
@@ -22,9 +22,9 @@ import { firstInitialState } from './model/first-initial-state.ts';
 import { leavesOf } from './model/formula.ts';
 import type { Model, ModelStep, TemporalProperty } from './model/index.ts';
 import { withResults } from './model/machine/parts-of-values.ts';
-import type { Slot, SlotValues } from './model/model.ts';
-import { resourceSlotsOf } from './report/assumed/index.ts';
-import type { ResourceSlots } from './report/assumed/index.ts';
+import type { SlotValues } from './model/model.ts';
+import { programFactsOf } from './report/assumed/index.ts';
+import type { ProgramFacts } from './report/assumed/index.ts';
 import { note } from './report/notes.ts';
 import type { Note } from './report/notes.ts';
 import { effectOf, inSilence } from './report/outside-search.ts';
@@ -36,6 +36,8 @@ import type { Path } from './trace/index.ts';
 /** The second search may generate this many states for each of the first, but at least `FEWEST_STATES`. */
 const STATES_PER_STATE = 10;
 const FEWEST_STATES = 10_000;
+/** A search that stops leaves no doubt if every property has TimeIsUp, so it is worth less time then. */
+const STATES_PER_EXCUSED_STATE = 3;
 /** The same for its depth. A sequence that grows makes deep states costly. */
 const DEPTH_PER_DEPTH = 4;
 const LEAST_DEPTH = 50;
@@ -46,6 +48,8 @@ const SMALL_CAPACITY = 2;
 
 const interruptedText =
   'Assumed: no loop misses its deadline each time. The search for one was stopped, so give it more time';
+const dividedTimeText =
+  'Assumed: no loop misses its deadline each time. The search for one cannot follow a time that a step divides';
 const smallMailboxesText = `Liveness with a clock that never ends was checked only for mailboxes that hold ${SMALL_CAPACITY} messages of each sender`;
 
 /** @param first The outcome of the search that has found no violation. */
@@ -58,9 +62,9 @@ export async function endlessTimeNotes(
   // For a spec with effects, the note `skipped` says that no such search runs.
   if (temporal.length === 0 || !(model instanceof ExecutableModel) || effectOf(model) !== undefined)
     return [];
-  const slotsWith = resourceSlotsOf(model);
-  const clockSlots = slotsWith('Clock');
-  if (clockSlots.length === 0) return [];
+  const facts = programFactsOf(model);
+  const clockSlots = facts?.slotsWith('Clock') ?? [];
+  if (facts === undefined || clockSlots.length === 0) return [];
 
   const conjuncts = temporal.flatMap((property) =>
     conjunctsOf(property.formula).map((formula) => ({ ...property, formula })),
@@ -71,22 +75,27 @@ export async function endlessTimeNotes(
     formula: withoutTimeIsUp(one.formula) ?? one.formula,
   }));
   const hasOnlyExcused = conjuncts.every(({ formula }) => withoutTimeIsUp(formula) !== undefined);
-  const withoutOutputs = outputRemoverOf(model, slotsWith, properties);
+  const forgetful = resetOfUnread(model, facts, properties);
+  const limits = limitsAfter(first, hasOnlyExcused);
 
-  const clock = new EndlessClock(model, clockSlots, withoutOutputs);
+  const clock = new EndlessClock(model, clockSlots, forgetful);
   const endless = clock.modelWith(properties);
-  const outcome = await searchWithinLimits(model, endless, first, options);
+  const outcome = await searchWithinLimits(model, endless, limits, options);
   const finding = await checkOnGraph(endless, properties, outcome, options);
   if (finding.result === 'ok') return [];
-  if (finding.isLiveness && finding.path !== undefined)
-    return [violationNote(finding, timedLoopOf(endless, clock, finding.path))];
+  if (finding.isLiveness && finding.path !== undefined) {
+    const loop = timedLoopOf(endless, clock, finding.path);
+    // A stored quotient does not shift with the times, so `await clock \div Window > last` blocks only in that model.
+    const mayBeFalse = loop.length === 0 && hasOnlyExcused && facts.dividesTime();
+    return [mayBeFalse ? note('scope', dividedTimeText) : violationNote(finding, loop)];
+  }
 
-  const smaller = smallMailboxesOf(slotsWith);
+  const smaller = smallMailboxesOf(facts);
   if (smaller !== undefined) {
-    const finite = new EndlessClock(model, clockSlots, (values) => smaller(withoutOutputs(values))).modelWith(
+    const finite = new EndlessClock(model, clockSlots, (values) => smaller(forgetful(values))).modelWith(
       properties,
     );
-    const searched = await searchWithinLimits(model, finite, first, options);
+    const searched = await searchWithinLimits(model, finite, limits, options);
     // A violation may come from the small capacity alone, so it is no better than the doubt below.
     if ((await checkOnGraph(finite, properties, searched, options)).result === 'ok')
       return [note('scope', smallMailboxesText)];
@@ -99,20 +108,18 @@ export async function endlessTimeNotes(
   return hasOnlyExcused ? [note('scope', text)] : [note('race', `${text}. Look for such a loop yourself`)];
 }
 
-/** Returns a function that empties the outputs which nothing reads. Otherwise no state would repeat in a loop that writes. */
-function outputRemoverOf(
+/** Returns a function that gives their initial values back to the variables that neither steps nor formulas depend on. */
+function resetOfUnread(
   model: ExecutableModel,
-  slotsWith: ResourceSlots,
+  facts: ProgramFacts,
   properties: readonly TemporalProperty[],
 ): (values: SlotValues) => SlotValues {
   const formulas = [...properties.map(({ formula }) => formula), ...model.assumedFormulas];
-  // An ordinary process may read any variable, and so may an action in a formula.
-  const mayReadAll =
-    model.parts.layout.declarations.some(({ instance }) => instance === undefined) ||
-    leavesOf(formulas, 'action').length > 0;
-  const isRead = (slot: number): boolean =>
-    leavesOf(formulas, 'state').some(({ reads }) => reads?.has((model.slots[slot] as Slot).variable) ?? true);
-  const slots = mayReadAll ? [] : slotsWith('OutputChannel').filter((slot) => !isRead(slot));
+  const isInFormula = (name: string): boolean =>
+    leavesOf(formulas, 'action').length > 0 ||
+    leavesOf(formulas, 'state').some(({ reads }) => reads?.has(name) ?? true);
+  const names = facts.unreadVariables().filter((name) => !isInFormula(name));
+  const slots = model.slots.flatMap(({ variable }, slot) => (names.includes(variable) ? slot : []));
   if (slots.length === 0) return (values) => values;
   const initial = inSilence(model, () =>
     firstInitialState(model.parts, model.engine.machine, model.engine.stepping),
@@ -121,8 +128,8 @@ function outputRemoverOf(
 }
 
 /** Returns a function that gives a capacity to each mailbox of a state that has none. Undefined if there are no mailboxes. */
-function smallMailboxesOf(slotsWith: ResourceSlots): ((values: SlotValues) => SlotValues) | undefined {
-  const slots = [...slotsWith('TcpMailbox'), ...slotsWith('RelaxedMailbox')];
+function smallMailboxesOf(facts: ProgramFacts): ((values: SlotValues) => SlotValues) | undefined {
+  const slots = [...facts.slotsWith('TcpMailbox'), ...facts.slotsWith('RelaxedMailbox')];
   if (slots.length === 0) return undefined;
   const capacity = makeRecordFromObject({ capacity: SMALL_CAPACITY });
   const small = (value: Value): Value =>
@@ -132,14 +139,25 @@ function smallMailboxesOf(slotsWith: ResourceSlots): ((values: SlotValues) => Sl
   return (values) => values.map((value, slot) => (slots.includes(slot) ? small(value) : value));
 }
 
+interface Limits {
+  readonly mostStates: number;
+  readonly maximumDepth: number;
+}
+
+function limitsAfter({ statistics }: SearchOutcome, hasOnlyExcused: boolean): Limits {
+  const factor = hasOnlyExcused ? STATES_PER_EXCUSED_STATE : STATES_PER_STATE;
+  return {
+    mostStates: Math.max(FEWEST_STATES, factor * statistics.generated),
+    maximumDepth: Math.max(LEAST_DEPTH, DEPTH_PER_DEPTH * statistics.depth),
+  };
+}
+
 async function searchWithinLimits(
   model: ExecutableModel,
   endless: Model,
-  { statistics }: SearchOutcome,
+  { mostStates, maximumDepth }: Limits,
   options: ExploreOptions,
 ): Promise<SearchOutcome> {
-  const mostStates = Math.max(FEWEST_STATES, STATES_PER_STATE * statistics.generated);
-  const maximumDepth = Math.max(LEAST_DEPTH, DEPTH_PER_DEPTH * statistics.depth);
   const { spill } = options;
   const search = new Search(endless, { recordGraph: true, maximumDepth, ...(spill && { spill }) });
   const supervision = supervisionOf(endless, options);

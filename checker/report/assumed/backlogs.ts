@@ -79,26 +79,26 @@ function obstacleOf(
   if (burst.readsMeanwhile) {
     const answering = relays.find(
       (relay) =>
-        relay.sender.declaration === sender.declaration && answersInCircle(program, mailboxes, relay),
+        relay.sender.declaration === sender.declaration && answersInCircle(program, mailboxes, relay, burst),
     );
-    return answering && `it must send in order to read (${placeTextOf(answering.send.span)})`;
+    return answering && `it stops reading whenever its send at ${placeTextOf(answering.send.span)} blocks`;
   }
   const [wait] = readers.flatMap((reader) => waitsInstead(program, reader, burst));
   if (wait !== undefined) return `its reader waits at ${wait}`;
   return replyTo(sender, relays) ?? lastingBacklogAmong(program, [burst, ...relays]);
 }
 
-/** True if the relay sends in the very step in which it takes a message, and if its own messages can come back to it. */
+/** True if the relay keeps the sender of the burst from reading on, and if its messages can come back to that sender. */
 function answersInCircle(
   program: CheckedProgram,
   mailboxes: readonly ProgramParameter[],
-  relay: Relay,
+  { sender, section, send, readers }: Relay,
+  burst: Burst,
 ): boolean {
-  const { sender, section, send, readers } = relay;
-  return (
-    resourcesReadBeside(program, sender.declaration, section, send).some(pacesSender) &&
-    replyTo(sender, relaysBehind(program, mailboxes, readers)) !== undefined
-  );
+  const holdsUpReading =
+    section !== burst.section ||
+    resourcesReadBeside(program, sender.declaration, section, send).some(pacesSender);
+  return holdsUpReading && replyTo(sender, relaysBehind(program, mailboxes, readers)) !== undefined;
 }
 
 function sendsItselfTwice({ section, send }: Relay): boolean {

@@ -40,13 +40,16 @@ function orderNotes(
   const mayRestart = crashes !== undefined || (lowered.settings?.durable.length ?? 0) > 0;
   const servers = endpoints.flatMap(({ declaration }) => program.processesOf(declaration));
   const use = program.expressions.find((node) => uses.ordersIds(node));
-  if (use === undefined || (!mayRestart && servers.length < 2)) return [];
+  const mixesEndpoints = servers.length > 1 && uses.leaveTheirProcess();
+  if (use === undefined || (!mayRestart && !mixesEndpoints)) return [];
   const text = `Assumed: a later call has a larger id (${placeTextOf(use.span)}). Each real endpoint starts at a random id, also after a restart. Count the calls in a variable of your own`;
   return [note('call-id', text)];
 }
 
 class IdUses {
   private readonly program: CheckedProgram;
+  private readonly endpoints: readonly ProgramParameter[];
+  private readonly calls: DataFlow;
   private readonly ids: DataFlow;
   /** The results of arithmetic, such as a counter. */
   private readonly counts: DataFlow;
@@ -54,6 +57,8 @@ class IdUses {
   constructor(program: CheckedProgram, endpoints: readonly ProgramParameter[]) {
     const calls = new DataFlow(program, { resources: endpoints });
     this.program = program;
+    this.endpoints = endpoints;
+    this.calls = calls;
     // Each answer has a field `id`, and so may a request. So that name alone says nothing.
     this.ids = new DataFlow(program, {
       decide: (core) =>
@@ -68,6 +73,17 @@ class IdUses {
     const reply =
       node.kind === 'record' ? node.fields.find(({ name }) => name === 'reply')?.value : undefined;
     return reply !== undefined && (this.ids.carries(reply) || this.ids.carriesInField(reply));
+  }
+
+  /** True if a step writes an id, or a whole call, to something other than an endpoint. */
+  leaveTheirProcess(): boolean {
+    const answering = new Set(this.endpoints.flatMap((one) => [...this.program.symbolsOf(one)]));
+    const written = this.program.steps.flatMap((step) =>
+      step.kind === 'write' && !answering.has(step.parameter) ? [step.value] : [],
+    );
+    return written.some((value) =>
+      [this.ids, this.calls].some((flow) => flow.carries(value) || flow.carriesInField(value)),
+    );
   }
 
   ordersIds(node: CoreArgument): boolean {

@@ -33,6 +33,9 @@ export interface Answers {
   readonly processes: readonly number[];
 }
 
+/** An invariant, or a property `[]P`. */
+type Invariant = Pick<StatePredicate, 'name' | 'holds' | 'reads'>;
+
 interface Write {
   readonly process: number;
   readonly slot: number;
@@ -53,7 +56,7 @@ export function searchHostViews(
   model: ExecutableModel,
   outputs: readonly Output[],
   answers: Answers,
-  invariants: readonly StatePredicate[],
+  invariants: readonly Invariant[],
 ): ViewResult {
   try {
     return new ViewSearch(model, outputs, answers, invariants).result();
@@ -67,9 +70,9 @@ export function searchHostViews(
 class ViewSearch {
   private readonly model: ExecutableModel;
   private readonly outputs: readonly Output[];
-  private readonly invariants: readonly StatePredicate[];
-  private readonly ofOutputsOnly: readonly StatePredicate[];
-  private readonly ofOutputsAndAnswers: readonly StatePredicate[];
+  private readonly invariants: readonly Invariant[];
+  private readonly ofOutputsOnly: readonly Invariant[];
+  private readonly ofOutputsAndAnswers: readonly Invariant[];
   private readonly answers: Answers;
   private viewsLeft = MOST_VIEWS;
 
@@ -77,13 +80,13 @@ class ViewSearch {
     model: ExecutableModel,
     outputs: readonly Output[],
     answers: Answers,
-    invariants: readonly StatePredicate[],
+    invariants: readonly Invariant[],
   ) {
     this.model = model;
     this.outputs = outputs;
     this.invariants = invariants;
     this.answers = answers;
-    const readingOnly = (names: readonly string[]): readonly StatePredicate[] =>
+    const readingOnly = (names: readonly string[]): readonly Invariant[] =>
       invariants.filter(({ reads }) => reads !== undefined && [...reads].every((one) => names.includes(one)));
     const names = outputs.map(({ name }) => name);
     this.ofOutputsOnly = readingOnly(names);
@@ -161,7 +164,7 @@ class ViewSearch {
   }
 
   /** The invariants that must hold while these writes are still under way. */
-  private invariantsFor(pending: readonly Write[]): readonly StatePredicate[] {
+  private invariantsFor(pending: readonly Write[]): readonly Invariant[] {
     if (pending.length === 0) return this.invariants;
     const isAnswererBehind = pending.some(({ process }) => this.answers.processes.includes(process));
     return isAnswererBehind ? this.ofOutputsOnly : this.ofOutputsAndAnswers;

@@ -19,15 +19,18 @@ import { clockSkewNotes, largeTimeNotes, lateDecisionNotes } from './clocks.ts';
 import { deciderNotes } from './deciders.ts';
 import { fileContentNotes } from './file-contents.ts';
 import { filePathNotes } from './file-paths.ts';
-import { forcedTimerNotes, steadyLoadNotes } from './forced-timers.ts';
+import { forcedTimerNotes } from './forced-timers.ts';
 import { lateStartNotes, sharedTaskNotes } from './late-starts.ts';
 import { majorityNotes } from './majorities.ts';
 import { outputOrderNotes } from './output-order.ts';
 import { raceNotes } from './races.ts';
 import { readerNotes } from './readers.ts';
 import { sharedBufferNotes } from './shared-buffers.ts';
+import { steadyLoadNotes } from './steady-load.ts';
 import { strongFairnessNotes } from './strong-fairness.ts';
 import { addedFailureNotes, errorTextNotes } from './task-errors.ts';
+import { dividesTime } from './times.ts';
+import { unreadVariablesOf } from './unread-variables.ts';
 import { untypedInputNotes } from './untyped-inputs.ts';
 
 type Rule = (program: CheckedProgram) => readonly Note[];
@@ -68,15 +71,27 @@ export function unchangedTestNotes(model: BuiltModel): readonly Note[] {
   return program === undefined ? [] : clockEndNotes(program);
 }
 
-/** Gives the slots of the variables that a program replaces with a resource. */
-export type ResourceSlots = (resource: NonNullable<ProgramParameter['model']>) => readonly number[];
+/** What the search with an endless clock needs to know about a program. */
+export interface ProgramFacts {
+  /** The slots of the variables that the program replaces with this resource. */
+  slotsWith(resource: NonNullable<ProgramParameter['model']>): readonly number[];
+  /** See unread-variables.ts. */
+  unreadVariables(): readonly string[];
+  /** See times.ts. */
+  dividesTime(): boolean;
+}
 
-/** All calls of the result share one analysis of the archetypes' arguments, which takes time for a large spec. */
-export function resourceSlotsOf(model: BuiltModel): ResourceSlots {
+/** The facts share one analysis of the archetypes' arguments, which takes time for a large spec. */
+export function programFactsOf(model: BuiltModel): ProgramFacts | undefined {
   const program = programOf(model);
-  return (resource) => {
-    const names = (program?.parametersWith(resource) ?? []).map(({ variable }) => variable.name);
-    return model.slots.flatMap(({ variable }, slot) => (names.includes(variable) ? slot : []));
+  if (program === undefined) return undefined;
+  return {
+    slotsWith: (resource) => {
+      const names = program.parametersWith(resource).map(({ variable }) => variable.name);
+      return model.slots.flatMap(({ variable }, slot) => (names.includes(variable) ? slot : []));
+    },
+    unreadVariables: () => unreadVariablesOf(program),
+    dividesTime: () => dividesTime(program),
   };
 }
 

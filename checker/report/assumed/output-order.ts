@@ -6,6 +6,7 @@
 import { stepExpressions } from '../../../compiler/internals.ts';
 import type { Core } from '../../../compiler/internals.ts';
 import { bodyOf } from '../../model/plan/plan.ts';
+import { safetyChecksOf } from '../../search/index.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { outsideSearch } from '../outside-search.ts';
@@ -20,11 +21,15 @@ const remedy =
 
 export function outputOrderNotes(program: CheckedProgram): readonly Note[] {
   const { broken, isComplete } = viewsOfInvariants(program);
+  const remedyForAnswers =
+    program.parametersWith('Endpoint').length === 0
+      ? ''
+      : '. If an answer must follow an output, let the process that answers write it';
   if (broken !== undefined)
     return [
       note(
         'output-order',
-        `Assumed: the hosts get the outputs in the order of their steps, or else ${broken} fails. ${remedy}`,
+        `Assumed: the hosts get the outputs in the order of their steps, or else ${broken} fails. ${remedy}${remedyForAnswers}`,
       ),
     ];
   const { bound } = program.model.spec;
@@ -54,12 +59,15 @@ function viewsOfInvariants(program: CheckedProgram): ViewResult {
     .parametersWith('OutputChannel')
     .filter(({ mapping }) => mapping.variable !== undefined);
   const distinct = [...new Map(global.map((one) => [one.variable, one])).values()];
-  const endpoints = program.parametersWith('Endpoint');
+  const { always } = safetyChecksOf(model);
+  const endpoints = program
+    .parametersWith('Endpoint')
+    .filter(({ variable }) => always.some(({ reads }) => reads?.has(variable.name) === true));
   const answers = {
     variables: endpoints.map(({ variable }) => variable.name),
     processes: endpoints.flatMap(({ declaration }) => program.processesOf(declaration)),
   };
-  const invariants = model.invariants.filter(({ reads }) => {
+  const invariants = always.filter(({ reads }) => {
     const read = distinct.filter(({ variable }) => reads?.has(variable.name) ?? true);
     const readsAnswers = answers.variables.some((name) => reads?.has(name) === true);
     return (

@@ -2,7 +2,7 @@
  * Finds the loops that can send any number of messages to one mailbox without waiting for another process. backlogs.ts
  * decides whether such a *burst* can block for ever.
  *
- * These loops are no bursts:
+ * These loops are not bursts:
  *
  *     while (to < Peers) { to := to + 1; net[to] := m }                a broadcast: each mailbox gets one message
  *     while (sent - got < 8) { sent := sent + 1; net[1] := sent }      a window, if each answer raises `got`
@@ -11,6 +11,7 @@
 import { anyCore, coreNodes, stepsWithin } from '../../../compiler/internals.ts';
 import type {
   Core,
+  CoreArgument,
   LoweredArchetype,
   Section,
   SetStep,
@@ -23,7 +24,7 @@ import { isTimer } from '../../model/plan/timer-uses.ts';
 import { isInput } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { ControlFlow, stepsBeside } from './control-flow.ts';
-import { operatorOf } from './data-flow.ts';
+import { isComparison, operandsOf, operatorOf } from './data-flow.ts';
 
 /** A statement in a loop that sends through the argument `sender`. */
 export interface SendingLoop {
@@ -36,7 +37,7 @@ export interface SendingLoop {
 }
 
 export interface Burst extends SendingLoop {
-  /** True if another branch of its step reads messages, as in `either { send } or { receive }`. */
+  /** True if the loop can read while its send is blocked, as in `either { send } or { receive }`. */
   readonly readsMeanwhile: boolean;
 }
 
@@ -47,18 +48,18 @@ export function burstsOf(program: CheckedProgram, sender: ProgramParameter): rea
   const bursts: Burst[] = [];
   for (const body of program.bodiesOf(declaration))
     for (const section of body.sections) {
-      const readsMeanwhile = !pace.isOwn(section);
-      const loop = readsMeanwhile ? [section] : flow.loopThrough(section, (one) => pace.isOwn(one));
+      const readsElsewhere = !pace.isOwn(section);
+      const loop = readsElsewhere ? [section] : flow.loopThrough(section, (one) => pace.isOwn(one));
       if (loop.length === 0) continue;
       const isBurst = (send: WriteStep): boolean =>
         program.writtenBy([send], declaration).includes(sender) &&
         !isBroadcast(program, loop, send) &&
-        (!readsMeanwhile || pace.branchRepeatsFreely(section, send)) &&
+        (!readsElsewhere || pace.branchRepeatsFreely(section, send)) &&
         !pace.isWindow(loop, section, send);
       const send = writesIn(section.body).find(isBurst);
       if (send === undefined) continue;
       const later = writesAfter(program, declaration, flow, section, loop);
-      bursts.push({ sender, body, section, send, later, readsMeanwhile });
+      bursts.push({ sender, body, section, send, later, readsMeanwhile: pace.mayReadInstead(section, send) });
     }
   return bursts;
 }
@@ -80,6 +81,17 @@ class Pace {
     return !this.program.readBy(body, this.declaration).some(pacesSender);
   }
 
+  /** True if an `either` around the send has a branch that reads, or if the step looks at the length of a mailbox. */
+  mayReadInstead(section: Section, send: WriteStep): boolean {
+    const { program, declaration } = this;
+    const choices = stepsBeside(section.body, send).filter(({ kind }) => kind === 'either');
+    return (
+      program.readBy(choices, declaration).some(pacesSender) ||
+      (!this.isOwn(section) &&
+        program.readBy(section.body, declaration).some(({ model }) => model === 'MailboxLength'))
+    );
+  }
+
   /** True if the branch with the send can run again and again, while the other branches of its section do not. */
   branchRepeatsFreely(section: Section, send: WriteStep): boolean {
     const steps = stepsBeside(section.body, send);
@@ -92,17 +104,18 @@ class Pace {
     return !waits && !setsFlag && this.flow.reachedFrom(jumps, (one) => this.isOwn(one)).includes(section);
   }
 
-  /** True if the loop tests a count that each answer changes, and can send again after a single answer. */
+  /** True if a test of the loop compares its sends with the answers, and if it can send again after a single answer. */
   isWindow(loop: readonly Section[], section: Section, send: WriteStep): boolean {
     const steps = [
       ...stepsBeside(section.body, send),
       ...loop.filter((one) => one !== section).flatMap(({ body }) => stepsWithin(body)),
     ];
-    const tested = symbolsIn(conditionsAmong(steps));
+    const ofSends = new Set<object>(assignmentsAmong(steps).map(({ target }) => target));
+    const comparisons = coreNodes(conditionsAmong(steps)).filter(isComparison);
     const countsAnswers = (other: Section): boolean =>
-      assignmentsAmong(stepsWithin(other.body)).some(
-        (step) => tested.has(step.target) && isUpdate(step) && !steps.includes(step),
-      );
+      assignmentsAmong(stepsWithin(other.body))
+        .filter((step) => !steps.includes(step))
+        .some((answer) => comparisons.some((test) => limitsSends(test, ofSends, answer)));
     // A section that can repeat by itself may collect all answers first.
     const leadsBackAtOnce = (other: Section): boolean =>
       this.flow.reachedFrom(other.body).includes(section) &&
@@ -111,6 +124,26 @@ class Pace {
       .reachedFrom(section.body)
       .some((other) => !this.isOwn(other) && countsAnswers(other) && leadsBackAtOnce(other));
   }
+}
+
+/**
+ * True for a test such as `sent - got < 8` or `acked = sent`, and for `open < 8` if a send raises `open` and an answer lowers it.
+ * In `todo > 0`, the variable is the work that is left, even if an answer may add to it.
+ */
+function limitsSends(test: CoreArgument, ofSends: ReadonlySet<object>, answer: SetStep): boolean {
+  const operands = operandsOf(test);
+  const tested = symbolsIn(operands);
+  if (!tested.has(answer.target)) return false;
+  if (!ofSends.has(answer.target))
+    return !isNothing(answer.value) && [...tested].some((one) => ofSends.has(one));
+  const testsForWork = operatorOf(test) !== '=' && operands.some(isNothing);
+  return isUpdate(answer) && !testsForWork;
+}
+
+/** 0, `{}` or `<<>>`. */
+function isNothing(core: Core): boolean {
+  if (core.kind === 'set' || core.kind === 'tuple') return core.elements.length === 0;
+  return core.kind === 'integer' && Number(core.value) === 0;
 }
 
 /** A loop that reads a mailbox or a channel waits for other processes. One that takes the host's inputs may run far ahead. */
@@ -139,13 +172,20 @@ function isBroadcast(program: CheckedProgram, loop: readonly Section[], send: Wr
     nodesBehind(program.model.spec, [core]).some(
       (node) => node.kind === 'if' || node.kind === 'case' || ['%', '\\div'].includes(operatorOf(node) ?? ''),
     );
-  const assignments = assignmentsAmong(steps).filter(({ value }) => !comesAgain(value));
+  const conditions = conditionsAmong(steps);
+  // A loop that tests its index ends after one round, as `while (to # self) { ...; to := (to + 1) % N }` does.
+  const assignments = assignmentsAmong(steps).filter(
+    ({ target, value }) => symbolsIn(conditions).has(target) || !comesAgain(value),
+  );
   const changed = new Set<object>(assignments.map(({ target }) => target));
   const varies = (core: Core): boolean =>
     anyCore(core, (node) => node.kind === 'name' && changed.has(node.symbol));
   // A `with` comes before the statements inside it.
   for (const step of steps) {
-    if (step.kind === 'choose' && varies(step.set)) changed.add(step.symbol);
+    if (step.kind === 'choose') {
+      const guards = conditions.filter((condition) => symbolsIn([condition]).has(step.symbol));
+      if ([step.set, ...guards].some(varies)) changed.add(step.symbol);
+    }
     if (step.kind === 'bind' && varies(step.value) && !comesAgain(step.value)) changed.add(step.symbol);
   }
   return !send.indices.some(comesAgain) && send.indices.some(varies);

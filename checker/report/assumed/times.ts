@@ -21,3 +21,11 @@ export function timesFrom(
     },
   });
 }
+
+/** True if a step divides a time, or takes its remainder. The result changes if all times shift by the same amount. */
+export function dividesTime(program: CheckedProgram): boolean {
+  const times = timesFrom(program, program.parametersWith('Clock'));
+  return program.expressions.some(
+    (node) => ['\\div', '%'].includes(operatorOf(node) ?? '') && times.carries(operandsOf(node)[0] as Core),
+  );
+}

@@ -59,7 +59,7 @@ const graceMilliseconds = 10_000;
 const hintMilliseconds = 5000;
 const allFinished = 'All archetypes have finished.';
 const congestionRemedy =
-  '  Let the spec receive while it sends, and check it with NewBoundedMailboxes. Or raise receiveChanSize and sendChanSize in the options of the mailboxes.';
+  '  Limit the messages that are under way, and check the spec with NewBoundedMailboxes. Or raise receiveChanSize and sendChanSize in the options of the mailboxes.';
 
 /**
  * Runs the nodes that the flags select, and resolves when none is left. A Refusal is thrown only before any node

@@ -29,7 +29,13 @@ describe('the ids of calls', () => {
     const twoServers = { algorithm: given.algorithm.replace('P = 1', tla`P \in 1..2`) };
     const doubt = [expect.stringContaining('a later call has a larger id')];
     expect(await notesOf('call-id', given)).toEqual([]);
-    expect(await notesOf('call-id', twoServers)).toEqual(doubt);
+    expect(await notesOf('call-id', twoServers)).toEqual([]);
+    const sharing = twoServers.algorithm
+      .replace('A(ref api)', 'A(ref api, ref latest)')
+      .replace('if (c.id > id) { id := c.id }', 'if (c.id > latest) { latest := c.id }')
+      .replace('process (P', 'variables last = 0; process (P')
+      .replace('1)) mapping', '1), ref last) mapping');
+    expect(await notesOf('call-id', { algorithm: sharing })).toEqual(doubt);
     expect(await notesOf('call-id', { ...given, options: { restarts: 1 } })).toEqual(doubt);
   });
 

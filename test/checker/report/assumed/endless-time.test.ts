@@ -91,9 +91,21 @@ Ends == \A w \in Workers : <>(pc[w] = "Done" \/ TimeIsUp(time))`,
     ).toHaveLength(1);
   });
 
-  it('is doubted if each attempt leaves a trace, so that no state repeats', async () => {
-    const given = looping(`try: while (isLate) { tries := tries + 1; ${attempt} }`);
-    expect(await notesOf('race', given)).toEqual([expect.stringContaining('stopped after')]);
+  it.each([
+    ['skip', 'repeat for ever'],
+    ['await tries > 0', 'stopped after'],
+  ])('is doubted if it counts its attempts, and then runs `%s`', async (use, text) => {
+    const given = looping(`try: while (isLate) { tries := tries + 1; ${use}; ${attempt} }`);
+    expect(await notesOf('race', given)).toEqual([expect.stringContaining(text)]);
+  });
+
+  it('gets no doubt for a wait for the next window of time', async () => {
+    const code = tla`try: while (tries < 3) { tries := tries + 1; start := clock \div 2; wait: await clock \div 2 > start }`;
+    const { noteDetails } = await reportOf(looping(code, '<>(pc[1] = "Done" \\/ TimeIsUp(time))'));
+    const assumed = noteDetails.filter(({ text }) => text.startsWith('Assumed'));
+    expect(assumed).toEqual([
+      expect.objectContaining({ kind: 'scope', text: expect.stringContaining('divides') }),
+    ]);
   });
 
   it('needs no note for a count that grows only after the goal', async () => {
@@ -157,7 +169,7 @@ describe('heartbeats', () => {
   });
 
   it('leave the doubt if something else grows too', async () => {
-    const counting = beating('with (m = net[self]) { got := TRUE; count := count + 1 }');
+    const counting = beating('with (m = net[self]) { got := count >= 0; count := count + 1 }');
     expect(await notesOf('race', counting)).toEqual([expect.stringContaining('stopped after')]);
   });
 });

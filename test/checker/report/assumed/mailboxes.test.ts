@@ -77,6 +77,16 @@ describe('a loop that sends', () => {
   it.each([
     ['await sent < 2; sent := sent + 1', 'if (m = "put") { net[3 - self] := "ack" }', 1],
     ['await sent < 2; sent := sent + 1', 'skip', 0],
+    [
+      'await got = sent; await sent < 2; sent := sent + 1',
+      'got := sent; if (m = "put") { net[3 - self] := "ack" }',
+      0,
+    ],
+    [
+      'await sent < 2; sent := sent + 1; await got < 9',
+      'got := got + 1; if (m = "put") { net[3 - self] := "ack" }',
+      1,
+    ],
     ['await sent = 0; sent := 1', 'if (m = "put") { net[3 - self] := "ack" }', 0],
     [
       tla`await sent < 2 /\ sent - got < 1; sent := sent + 1`,
@@ -126,6 +136,40 @@ describe('a loop that sends', () => {
       options: { properties: ['<>(sent = 2)'] },
     });
     expect(notes).toHaveLength(count);
+  });
+
+  it.each([
+    [
+      'reads only after its last send',
+      'a: while (TRUE) { if (sent < 2) { sent := sent + 1; net["worker"] := sent } else { m := net[self] } }',
+      1,
+    ],
+    [
+      'may read instead',
+      'a: while (TRUE) { either { await sent < 2; sent := sent + 1; net["worker"] := sent } or { m := net[self] } }',
+      0,
+    ],
+    [
+      'answers in a step of its own',
+      'a: while (TRUE) { either { await sent < 2; sent := sent + 1; net["worker"] := sent } or { m := net[self]; b: if (m = 1) { net["worker"] := 0 } } }',
+      1,
+    ],
+    [
+      'sends again what has failed',
+      'a: while (todo > 0) { todo := todo - 1; sent := 2; net["worker"] := todo }; b: if (net[self] = 7) { todo := todo + 1 }; goto a',
+      1,
+    ],
+    [
+      'asks each mailbox once',
+      tla`a: while (sent < 2) with (to \in {"worker", "sink"}) { await to \notin asked; asked := asked \cup {to}; sent := sent + 1; net[to] := 1 }; b: m := net[self]`,
+      0,
+    ],
+  ])('is judged by whether it can block for ever, if it %s', async (_, boss, count) => {
+    const given = collecting(boss);
+    const algorithm = given.algorithm.replace('sent = 0,', 'sent = 0, todo = 2, asked = {},');
+    expect(await notesOf('backlog', { algorithm, options: { properties: ['<>(sent > 0)'] } })).toHaveLength(
+      count,
+    );
   });
 
   it('is doubted also if only a host can create its mailboxes', async () => {

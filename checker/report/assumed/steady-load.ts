@@ -1,0 +1,43 @@
+/**
+ * The calls of a model end, so a timer that each of them restarts expires in the end. That is true of any finite
+ * load, and may be just what the spec means. So the note names it, but does not doubt the verdict.
+ */
+import { stepsWithin } from '../../../compiler/internals.ts';
+import type { Section, Step } from '../../../compiler/internals.ts';
+import type { ProgramParameter } from '../../model/plan/program-plan.ts';
+import { isTimer } from '../../model/plan/timer-uses.ts';
+import { note } from '../notes.ts';
+import type { Note } from '../notes.ts';
+import type { CheckedProgram } from './checked-program.ts';
+import { blocksOf } from './control-flow.ts';
+
+export function steadyLoadNotes(program: CheckedProgram): readonly Note[] {
+  if (program.model.parts.waiting.timers === undefined) return [];
+  const texts = new Set<string>();
+  for (const timer of program.parameters.filter(({ model }) => isTimer(model)))
+    for (const body of program.bodiesOf(timer.declaration))
+      for (const section of body.sections) {
+        if (!isRestartedByEachCall(program, timer, section)) continue;
+        texts.add(
+          `Each call restarts ${timer.name} (${body.name}.${section.label}), and the model has only a few calls. Under a steady load, that timer never expires`,
+        );
+      }
+  return [...texts].map((text) => note('scope', text));
+}
+
+function isRestartedByEachCall(program: CheckedProgram, timer: ProgramParameter, section: Section): boolean {
+  const { declaration } = timer;
+  const isCall = (step: Step): boolean =>
+    step.kind === 'read' && program.readBy([step], declaration).some(({ model }) => model === 'Endpoint');
+  const isRestart = (step: Step): boolean =>
+    step.kind === 'write' && program.writtenBy([step], declaration).includes(timer);
+  const blocks = [section.body, ...stepsWithin(section.body).flatMap(blocksOf)];
+  return blocks.some((block) => block.some(isCall) && unconditionalSteps(block).some(isRestart));
+}
+
+/** The statements of a block, and those inside its `with` statements. */
+function unconditionalSteps(block: readonly Step[]): readonly Step[] {
+  return block.flatMap((step) =>
+    step.kind === 'bind' || step.kind === 'choose' ? unconditionalSteps(step.body) : [step],
+  );
+}
