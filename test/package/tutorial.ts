@@ -4,7 +4,7 @@
  *     console              run each `$` line and expect the lines below it, where `...` matches anything
  *     console fails        the same, but the command must fail
  *     console background   the same, but the command keeps running until the test ends
- *     diff FILE            replace the text of each `-` line by the `+` line below it
+ *     diff FILE            replace the text of each group of `-` lines by the `+` lines below it
  *     diff FILE once       the same, but undo it after the next console block
  *     LANGUAGE FILE        expect the file to contain the block
  */
@@ -27,9 +27,12 @@ export function blocksOf(page: string): readonly Block[] {
 }
 
 export function applyDiff(path: string, diff: string): void {
-  const edits = [...diff.matchAll(/^-(.*)\n\+(.*)\n/gmu)];
+  const edits = [...diff.matchAll(/^((?:-.*\n)+)((?:\+.*\n)+)/gmu)];
   expect(edits.map(([lines]) => lines).join('')).toBe(diff);
-  for (const [, before = '', after = ''] of edits) {
+  const withoutSigns = (lines: string): string => lines.replace(/^[-+]/gmu, '').slice(0, -1);
+  for (const [, removed = '', added = ''] of edits) {
+    const before = withoutSigns(removed);
+    const after = withoutSigns(added);
     const text = readFileSync(path, 'utf8');
     expect(text).toContain(before);
     writeFileSync(
