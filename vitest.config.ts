@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import type { TestUserConfig } from 'vitest/config';
+import { MemoryTestsFirst } from './test/loading/order.ts';
 
 const at = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
@@ -129,6 +130,7 @@ export default defineConfig({
     ...quick,
     // By default vitest leaves one core free, which would halve a two-core machine.
     maxWorkers: '100%',
+    sequence: { sequencer: MemoryTestsFirst },
     // These limits only end a test that hangs.
     testTimeout: 120_000,
     hookTimeout: 120_000,

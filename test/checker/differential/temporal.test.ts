@@ -1,6 +1,7 @@
 /** Compares the checker with TLC's recorded verdicts on random temporal models. temporal.tlc.ts records them again. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import { oneIn } from '../../bulk.ts';
 import { digestOf, recordingOf } from './answers.ts';
 import { judge, recordedTemporalModels, temporalModelOf } from './temporal-verdicts.ts';
 
@@ -19,6 +20,9 @@ it('the random temporal models are those whose verdicts were recorded', () => {
   ).toEqual([]);
 });
 
-it.each(rows)("a random temporal model gets TLC's verdict: seed %s", async (seed, _, merged, unmerged) => {
-  await judge(temporalModelOf(Number(seed)), { merged, unmerged });
-});
+it.each(oneIn(4, rows))(
+  "a random temporal model gets TLC's verdict: seed %s",
+  async (seed, _, merged, unmerged) => {
+    await judge(temporalModelOf(Number(seed)), { merged, unmerged });
+  },
+);

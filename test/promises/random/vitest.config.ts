@@ -1,13 +1,13 @@
 /** The settings of `make test`, with the switch for mutations, and with the files in the order of the task. */
 import type { TestUserConfig, ViteUserConfig } from 'vitest/config';
-import { BaseSequencer } from 'vitest/node';
 import type { TestSpecification } from 'vitest/node';
 import config, { ordinaryProject } from '../../../vitest.config.ts';
+import { MemoryTestsFirst } from '../../loading/order.ts';
 import { taskOfThisRun } from './task.ts';
 
 const { testFiles } = taskOfThisRun();
 
-class GivenOrder extends BaseSequencer {
+class GivenOrder extends MemoryTestsFirst {
   override sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     if (testFiles === undefined) return super.sort(files);
     const place = ({ moduleId }: TestSpecification): number => testFiles.indexOf(moduleId);
