@@ -24,6 +24,6 @@ function partsOf(node: object): ReadonlyMap<string, unknown> {
 }
 
 function isPlace(key: string, child: unknown): boolean {
-  if (key === 'bullets' || key === 'translation' || key === 'pluscalTranslation') return true;
+  if (key === 'bullets') return true;
   return typeof child === 'object' && child !== null && 'source' in child && child.source instanceof Source;
 }

@@ -238,7 +238,7 @@ export class ExpressionResolver {
       this.application(argument, scope, arity);
       return;
     }
-    if (argument.kind === 'macroArgument' && arity > 0) {
+    if (argument.kind === 'macroArgument') {
       this.argument(argument.inner, this.scopeOfCall(argument.call), arity);
       return;
     }
