@@ -26,6 +26,16 @@ describe('completion', () => {
     expect(labels({ 'M.tla': module('M', units) })).toEqual([]);
   });
 
+  it.each([
+    '\\E j \\in 1..2, \\in 1..3 : ▮',
+    '\\E j \\in 1..2 : [a |-> 1, |-> ▮',
+    '\\E j \\in 1..2 : n. + ▮',
+    'LET j == 1 IN CHOOSE \\in 1..2 : ▮',
+    '[j \\in 1..2 |-> <<1, (▮',
+  ])('offers a bound name although parts of %j are missing', (typed) => {
+    expect(inShop('2 * n', typed).slice(0, 2)).toEqual(['j', 'n']);
+  });
+
   it('offers the parameters of a definition, but no later definition', () => {
     const found = inShop('2 * n', 'LET half == 1 IN 2 * (▮');
     expect(found.slice(0, 2)).toEqual(['half', 'n']);

@@ -196,3 +196,33 @@ describe('analysis as a whole', () => {
     expect(listed(problemsOf('---- MODULE Test ----\nA == 1\n====\n'))).toEqual([]);
   });
 });
+
+describe('a fair process that calls a procedure from a macro', () => {
+  const unfairIn = (body: string, fairness = 'fair'): readonly string[] =>
+    problemsOf(
+      pluscal(`macro Start() { call Outer() }
+procedure Inner() { i: return }
+procedure Outer() { o: call Inner(); p: return }
+procedure Starter() { s: Start(); t: return }
+${fairness} process (P = 1) { ${body} }`),
+    ).flatMap(({ code, message }) => (code === 'MP913' ? [message] : []));
+
+  it.each([
+    ['a: Start()', ['Outer', 'Inner']],
+    ['a: if (TRUE) { either { skip } or { Start() } }', ['Outer', 'Inner']],
+    ['a: call Starter()', ['Outer', 'Inner']],
+    ['a: Start(); b: call Inner()', ['Outer']],
+    ['a: Start(); b: call Outer()', []],
+    ['a: call Outer()', []],
+  ])('with %s, it is not fair in %j', (body, procedures) => {
+    expect(unfairIn(body)).toEqual(
+      procedures.map(
+        (name) => `Process P is not fair in procedure ${name}, because pcal.trans overlooks calls in macros.`,
+      ),
+    );
+  });
+
+  it('an unfair process has no fairness to lose', () => {
+    expect(unfairIn('a: Start()', '')).toEqual([]);
+  });
+});

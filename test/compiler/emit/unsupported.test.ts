@@ -33,6 +33,14 @@ describe('unsupported constructs in an archetype are reported at their position'
     ]);
   });
 
+  it.each(['v + n', 'First(n - 1) + v'])('an archetype cannot reach %s through later operators', (last) => {
+    const before = `VARIABLE v\nRECURSIVE Second(_), Third(_)\nFirst(n) == Second(n)\nSecond(n) == Third(n)\nThird(n) == ${last}`;
+    const found = errorsOf(spec('archetype A() { l: print First(1); }', { before }));
+    expect(found.map(({ message }) => message)).toEqual([
+      'An archetype or procedure cannot use First, which depends on Second, which depends on Third, which depends on the variable v: `First(1)`.',
+    ]);
+  });
+
   it('an archetype cannot use a temporal operator, however indirectly', () => {
     const before = "VARIABLE v\nNext == v' = v\nUses == Next\nMore(x) == Uses /\\ x";
     expect(errors('archetype A() { l: await More(TRUE); }', before)).toEqual(['MP801 More(TRUE)']);

@@ -211,9 +211,12 @@ describe('a spec that reuses the name of a library operator', () => {
     ['above an instance', 'Max(a, b) == 7\nINSTANCE SequencesExt\nASSUME Max(1, 2) = 7'],
     ['in an earlier module', 'EXTENDS Own, SequencesExt\nASSUME Max({1}) = 7 /\\ IsSorted(1)'],
     ['in a later module', 'EXTENDS SequencesExt, Own\nASSUME Max({1}) = 7 /\\ IsSorted(1)'],
+    ['of Resources', 'EXTENDS Resources\nOk == 7\nASSUME Ok = 7'],
+    ['of Resources, as a bound name', 'EXTENDS Resources\nASSUME \\A Failed \\in {7} : Failed = 7'],
+    ['of Resources, in a later module', 'EXTENDS Resources, Own\nASSUME Ok(1) = 7'],
     ['from a module written in TLA+', 'EXTENDS Graphs\nIsConnected == TRUE\nASSUME IsConnected'],
   ])('%s keeps its own meaning', async (_, body) => {
-    await expectToHold(body, { Own: 'Max(S) == 7\nIsSorted(s) == TRUE' });
+    await expectToHold(body, { Own: 'Max(S) == 7\nIsSorted(s) == TRUE\nOk(v) == 7' });
   });
 
   it('the first of two extended modules wins if both define the same operator, as in TLC', async () => {

@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Section, Step } from '../../../compiler/index.ts';
+import { lower } from '../../../compiler/lower/index.ts';
 import { loweredSpec, spec } from '../emit/harness.ts';
+import { moduleOf, resolve } from '../resolve/helpers.ts';
 
 function sectionsOf(block: string): readonly Section[] {
   return loweredSpec(spec(block)).algorithm?.archetypes[0]?.sections ?? [];
@@ -196,4 +198,8 @@ EXTENDS Integers
       'set done',
     ]);
   });
+});
+
+it('lowering a spec that has an unknown name fails, and says which', () => {
+  expect(() => lower(resolve(moduleOf('A == missing')).spec)).toThrow('the name missing is not bound');
 });

@@ -42,6 +42,22 @@ describe('initial values that choose or wait through a mapping macro', () => {
     expect(states).toMatchObject({ result: 'ok', initial: 32 });
   });
 
+  test.each([
+    ['with (i \\in 1..3) { yield i + $variable }', 3],
+    ['with (i \\in 1..2, j \\in 1..2) { yield 10 * i + j }', 4],
+    ['with (i \\in 1..3) { with (j = i % 2) { yield j } }', 2],
+    ['with (i \\in 1..3) { if (i = $variable) { await FALSE; yield 0 } else { yield i } }', 2],
+    ['with (i \\in 1..2) { either { yield i } or { yield 10 * i } }', 4],
+  ])('the read %s gives %i initial states in both forms', async (read, initial) => {
+    const algorithm = `--mpcal Test {
+    mapping macro M { read { ${read} } write { yield $value; } }
+    archetype A(ref p) variables a = p; { l: assert a \\in Nat; }
+    variables x = 2;
+    process (P = 1) == instance A(ref x) mapping x via M;
+}`;
+    expect(await foundInBoth(algorithm)).toMatchObject({ result: 'ok', initial });
+  });
+
   test('a blocked initialiser leaves no initial state', async () => {
     const algorithm = `--mpcal Test {
     mapping macro Never { read { await FALSE; yield $variable; } write { yield $value; } }

@@ -3,7 +3,7 @@ import { pluscalOf } from '../../../compiler/pluscal/index.ts';
 import { Source } from '../../../compiler/source/index.ts';
 import { oneIn } from '../../bulk.ts';
 import { wholeSpec } from '../../specs/compiled-spec.ts';
-import { formOf, formOfAlgorithm, moduleWith, textOf } from './forms.ts';
+import { formOf, formOfAlgorithm, foundInBoth, moduleWith, textOf } from './forms.ts';
 
 /** The body of the process that runs an archetype, as text. */
 function bodyOf(body: string, declarations = '', instance = ''): string {
@@ -78,6 +78,12 @@ describe('several assignments in a step', () => {
 }`);
   });
 
+  test('simultaneous assignments are not copied into the branches of a macro', () => {
+    const coin =
+      'mapping macro Coin { read { either { yield 0; } or { yield 1; }; } write { yield $value; } }';
+    expect(bodyOf('l: a := p || b := a;', coin, 'mapping x via Coin').match(/b := a/g)).toHaveLength(1);
+  });
+
   test('simultaneous assignments read the old values', () => {
     expect(bodyOf('l: a := b || b := a; a := a + 1;')).toBe(`    {
     l:
@@ -132,6 +138,30 @@ describe('labels', () => {
 }`);
   });
 
+  test('an endless loop that becomes gotos tests no condition', () => {
+    expect(bodyOf('l: while (TRUE) { a := b; a := a + 1; if (a = 1) { a := 0; m: b := 2; }; };')).not.toMatch(
+      /TRUE|while|Done/,
+    );
+  });
+
+  // The first two assignments put the rest of their step inside a with, which must not contain a label.
+  test.each([
+    'l: while (TRUE) { a := b; a := 1 - a; if (a = 1) { a := 0; m: b := 1 - b } }',
+    'l: while (b < 3) { a := b; a := a + 1; if (a = 1) { a := 5; m: b := 2 } else { b := 3 } }; a := 7',
+    'l: a := b; a := a + 1; either { a := 2; m: b := 1; n: b := 2 } or { b := 3 }; o: a := a + b',
+    'l: a := b; a := a + 1; if (a = 1) { a := 2; m: while (b < 2) { n: b := b + 1 } }; o: a := b',
+    'l: a := b; a := a + 1; if (a = 1) { a := 2; m: call Add(ref b) }; n: call Add(ref a); o: b := a',
+    'l: a := b; a := a + 1; if (a = 1) { a := 2; m: with (i \\in 1..2) { b := i; goto o } }; n: b := 9; o: a := b',
+  ])('a body that becomes gotos has the same states: %s', async (body) => {
+    const algorithm = `--mpcal Test {
+    procedure Add(ref to) { add: to := to + 1; return }
+    archetype A() variables a = 0, b = 0; { ${body} }
+    process (P = 1) == instance A();
+}`;
+    expect(formOfAlgorithm(algorithm)).toContain('goto m;');
+    expect(await foundInBoth(algorithm)).toMatchObject({ result: 'ok' });
+  });
+
   test('label fairness is preserved', () => {
     expect(bodyOf('l:+ a := 1; m:- a := 2;')).toContain('l:+');
     expect(bodyOf('l:+ a := 1; m:- a := 2;')).toContain('m:-');
@@ -170,6 +200,29 @@ describe('names', () => {
   test('self is replaced by the identity in a single process', () => {
     expect(bodyOf('l: a := self;')).toContain('a := 1;');
   });
+});
+
+test.each([
+  ['(b) + ((1))', 'b + 1'],
+  ['<<("s"), (TRUE), (<<b>>), ([k |-> b]), ({b})>>', '<<"s", TRUE, <<b>>, [k |-> b], {b}>>'],
+  ['((b + 1)) * 2', '(b + 1) * 2'],
+  ['[<<b>> EXCEPT ![1] = (@)]', '[<<b>> EXCEPT ![1] = @]'],
+])('only the parentheses that may matter are kept in %s', (written, expected) => {
+  expect(bodyOf(`l: a := ${written};`)).toContain(`a := ${expected};`);
+});
+
+test.each([
+  ['if (b = 1) { a := 1 } else { skip }', 'if (b = 1) { a := 1; };'],
+  ['skip; a := 1; skip', 'l: skip; a := 1; }'],
+  ['with (i \\in 1..2) { with (j \\in 1..i) { a := j } }', 'with (i \\in 1..2, j \\in 1..i) { a := j; };'],
+])('the form of %s is tidied', (written, expected) => {
+  const text = bodyOf(`l: ${written};`).replace(/\s+/g, ' ');
+  expect(text).toContain(expected);
+  expect(text).not.toContain('else');
+});
+
+test('an else that holds only a labelled skip is a step, and stays', () => {
+  expect(bodyOf('l: if (b = 1) { a := 1 } else { m: skip };')).toContain('m:');
 });
 
 describe('procedures', () => {

@@ -174,6 +174,31 @@ end process;
 end algorithm;`);
   });
 
+  test('a block keeps its braces, and its statements are indented', () => {
+    expect(formatStatements('a: skip; { x := 1; x := 2 \\* last\n }; skip')).toBe(`a:
+    skip;
+    {
+        x := 1;
+        x := 2;  \\* last
+    };
+    skip;`);
+  });
+
+  test.each([
+    'Apply(F(_, _), G(_), v) == F(G(v), v)',
+    'Infix(_++_) == 1 ++ 2',
+    'Minus(_-_) == 1 - 2',
+    'Prefix(-. _) == -1',
+    'Postfix(_^+) == 1^+',
+    'a ++ b == a',
+    '-. a == a',
+    'a ^+ == a',
+  ])('the head of %s keeps its form', (definition) => {
+    expect(formatAlgorithm(`--algorithm A { define { ${definition} } { skip } }`)).toContain(
+      `\n        ${definition}\n`,
+    );
+  });
+
   test('numerals and operators keep their spelling', () => {
     expect(formatStatements('a: x := \\hFF \\geq x \\land x =< \\b101')).toBe(
       'a:\n    x := \\hFF \\geq x \\land x =< \\b101;',

@@ -384,6 +384,21 @@ THEOREM Wrong == unknown
     },
   );
 
+  it.each([
+    '\n<1>1. TRUE\n<1> QED',
+    '\n<*> TRUE\n<*> QED',
+    '\n<+> QED',
+    ' PROOF OMITTED',
+    ' BY DEF Plain',
+    ' OBVIOUS',
+    ' OMITTED',
+    '\n< 3',
+    '\n< 3 + 1',
+  ])('the statement of a theorem is found if it ends with %j', (rest) => {
+    const text = moduleOf(`THEOREM Sum == 1 + 1${rest}\nUse == Sum!2`);
+    expect(resolve(text).diagnostics.map(({ code }) => code)).toEqual([]);
+  });
+
   it('using a theorem that is not a valid formula is reported', () => {
     expect([codes('Proved'), codes('Wrong'), codes('Plain!3')]).toEqual([['MP209'], ['MP201'], ['MP212']]);
   });

@@ -22,6 +22,11 @@ describe('standalone expressions', () => {
     expect(problems('LET f(x) == x + 1 IN f(f(3))', ['Naturals'])).toEqual([]);
   });
 
+  it('an expression can reuse a name of a community module, but not of a core module', () => {
+    expect(problems('LET Max(a, b) == a IN Max(1, 2)', ['FiniteSetsExt'])).toEqual([]);
+    expect(problems('LET Len(a, b) == a IN 1', ['Sequences'])).toEqual(['MP203 «Len»']);
+  });
+
   it('an unknown module is reported', () => {
     expect(problems('1', ['Naturalz'])[0]).toMatch(/^MP204/);
   });

@@ -258,3 +258,31 @@ describe('a name in quotes', () => {
     expect(diagnostics[0]?.hint).toBe('Remove the quotes around the name.');
   });
 });
+
+it.each([
+  '(x)',
+  '{x}',
+  '[a |-> x]',
+  '<<x>>',
+  '-x',
+  '~x',
+  '/\\ x',
+  '\\/ x',
+  '[]x',
+  '<>x',
+  '\\A i : x',
+  '\\E i : x',
+  '\\AA i : x',
+  '\\EE i : x',
+  'IF x THEN 1 ELSE 2',
+  'CASE x -> 1',
+  'LET i == x IN i',
+  'CHOOSE i : x',
+  'WF_x(x)',
+  'DOMAIN x',
+  '"x"',
+  '1.5',
+])('the expression of a statement or an argument can be %s', (expression) => {
+  const text = `---- MODULE M ----\n(* --algorithm A { { x := ${expression}; call P(${expression}); m(${expression}) } } *)\n====`;
+  expect(parseModule(new Source('M.tla', text)).diagnostics.map(({ message }) => message)).toEqual([]);
+});

@@ -45,6 +45,16 @@ describe('an `end` that closes an outer construct', () => {
   });
 });
 
+describe('a warning does not hide a block that is left open', () => {
+  it.each([
+    ['--algorithm A\nbegin a: while TRUE do with (x = 1) do skip;\nend while; end algorithm', '4:29', '5:5'],
+    ['--algorithm A\nbegin a: with (x = 1) do skip;\nend algorithm', '4:15', '5:1'],
+    ['--algorithm A {\n{ a: if (TRUE) { }; b: while (TRUE) { skip;', '4:16', '4:43'],
+  ])('%j', (text, warning, error) => {
+    expect(withoutMessages(algorithmProblems(text))).toEqual([`${warning} MP908`, `${error} MP103`]);
+  });
+});
+
 describe('problems of later phases in a text with syntax errors', () => {
   it('later phases still report errors after a syntax error', () => {
     expect(withoutMessages(problems('A == missing\nB == 1 +\nC == A(1)'))).toEqual([

@@ -35,6 +35,11 @@ describe('an annotation', () => {
     expect(seatsIn(withComment(comment))).toBe(type);
   });
 
+  it('is ignored in a module that is only instantiated', () => {
+    const Other = '---- MODULE Other ----\nWords == STRING\n\\* @values A.seats: Words\n====';
+    expect(seatsIn(withComment('I == INSTANCE Other\n\\* @values A.seats: Nat'), { Other })).toBe('number');
+  });
+
   it("is read inside the algorithm, and before and after it in the algorithm's comment", () => {
     const text = withComment('');
     const annotation = '@values A.seats: Nat\n';

@@ -321,3 +321,18 @@ process (P = 1) == instance A(NewTask({Ok(1)}), ref stored) mapping @1 via Task 
   expect(Object.keys(operators)).toEqual(['Small']);
   expect(initial['stored']).toEqual({});
 });
+
+it.each([
+  ['ref v', 'v via Replicated', "model: 'Replicated'; ids: 'Ids'"],
+  ['0', '@1 via Replicated', "model: 'Replicated'"],
+  ['ref v', 'v via Persistent', "model: 'Persistent'; options: 'onOneNode'"],
+  ['Start', '@1 via Persistent', "model: 'Persistent'; constants: 'Start'"],
+])('the type of the bindings says what a node needs for A(%s) mapping %s', (argument, mapping, needs) => {
+  const text = spec(
+    `archetype A(ref r) { a: r := r }
+variables v = 0;
+process (P \\in Ids) == instance A(${argument}) mapping ${mapping};`,
+    { extends: 'Resources', before: 'CONSTANTS Ids, Start' },
+  );
+  expect(/'~models'[^{]*\{\s*r: \{ (.*) \}/.exec(typescriptOf(text))?.[1]).toBe(needs);
+});

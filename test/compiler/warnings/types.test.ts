@@ -104,6 +104,11 @@ describe('a misspelling is reported with its correction', () => {
   });
 });
 
+it('a misspelling is found beside as many as 64 other alternatives', () => {
+  const body = tla`with (e \in {${repeated(64, (at) => `${at}, `)}m}) { print e.form }`;
+  expect(warnings(body).map(({ span }) => spanText(span))).toEqual(['form']);
+});
+
 describe('what cannot fit is reported', () => {
   it.each<[string, string, string?]>([
     [
@@ -122,6 +127,21 @@ describe('what cannot fit is reported', () => {
     ['The value is "one", which does not fit the indices of A.net.', 'net["one"] := m'],
   ])('%s', (expected, ...parts) => {
     expect(warnings(...parts).map(({ message }) => message)).toEqual([expected]);
+  });
+});
+
+describe('a part that cannot fit is reported beside one that can', () => {
+  it.each([
+    'net[1] := [type |-> "stop", count |-> IF free THEN 1 ELSE "bad"]',
+    'net[1] := [m EXCEPT !.count = IF free THEN 1 ELSE "bad"]',
+    'net[1] := CASE free -> m [] OTHER -> "bad"',
+    'net[1] := CASE free -> "bad" [] OTHER -> m',
+    'net[1] := LET same == m IN IF free THEN same ELSE "bad"',
+    'log := <<IF free THEN m ELSE "bad">>',
+    'log := Append(log, IF free THEN m ELSE "bad")',
+    tla`log := log \o <<IF free THEN m ELSE "bad">>`,
+  ])('in %s', (body) => {
+    expect(warnings(body).map(({ span }) => spanText(span))).toEqual(['"bad"']);
   });
 });
 
@@ -180,6 +200,12 @@ describe('there is no warning', () => {
       'procedure P(c, v, ref r[_]) { p: if (c) { send: r[1] := v }; last: return }',
     ],
     [
+      'for a constant at a label that no call of its procedure selects',
+      'call P(FALSE)',
+      '\\* @values P.kept: Note',
+      'procedure P(c) variables kept = [type |-> Ping, from |-> 1]; { p: if (c) { clear: kept := 1 }; last: return }',
+    ],
+    [
       'for nested definitions that each call the next twice',
       `print ${repeated(26, (at) => `LET F${at}(v${at}) == `)} m ${repeated(26, (at) => ` IN <<F${25 - at}(1), F${25 - at}(2)>>`)}`,
     ],
@@ -196,6 +222,74 @@ describe('there is no warning', () => {
 
   it('in our specs, the template and the manual', () => {
     expect([...specs, ...partlyAnnotatedSpecs].flatMap(warningsOf).map(({ message }) => message)).toEqual([]);
+  });
+});
+
+describe('a property that reads a variable of the model', () => {
+  /** The corrections in `Inv`, where `v` is mapped by the macro and `note` is a local. */
+  function corrections(macro: string, initial: string, formula: string, rest = ''): readonly string[] {
+    const annotations: Readonly<Record<string, string>> = {
+      Endpoint: '@reads A.r: Calls(Note)\n\\* @writes A.r: Replies(Note)',
+      Task: '@reads A.r: Results(Note)\n\\* @writes A.r: Note',
+    };
+    const text = tla`---- MODULE Spec ----
+EXTENDS Resources
+Note == [count: Nat]
+Zero == [count |-> 0]
+\* ${annotations[macro] ?? '@values A.r: Note'}
+\* @values A.note: Note
+(* --mpcal Spec {
+  mapping macro Whole { read { yield $variable } write { yield $value } }
+  mapping macro Own { read { yield $variable[self] } write { yield [$variable EXCEPT ![self] = $value] } }
+  mapping macro First { read { yield Head($variable) } write { yield <<$value>> } }
+  archetype A(ref r) variables note = Zero; { a: print r }
+  variables v = ${initial};
+  process (P \in {1}) == instance A(ref v) mapping v via ${macro};
+  ${rest}
+} *)
+Inv == ${formula}
+====`;
+    return check(new Source('Spec.tla', text), { findModule: () => undefined })
+      .diagnostics.filter(({ code, severity }) => code === 'MP919' || severity === 'error')
+      .map(({ span, fix, message }) => `${spanText(span)} ${fix?.text ?? message}`);
+  }
+
+  it.each([
+    ['Whole', 'Zero', 'note[1].cuont = 0'],
+    ['Whole', 'Zero', 'v.cuont = 0'],
+    ['Own', '<<Zero>>', 'v[1].cuont = 0'],
+    ['Persistent', 'Zero', 'v.cuont = 0'],
+    ['Channel', 'NewChannel(1)', 'v.values[1].cuont = 0'],
+    ['InputChannel', 'NewInputChannel({Zero}, 1)', 'v.taken[1].cuont = 0'],
+    ['InputChannel', 'NewInputChannel({Zero}, 1)', tla`\A i \in v.inputs : i.cuont = 0`],
+    ['OutputChannel', '<<>>', 'v[1].cuont = 0'],
+    ['Endpoint', 'NewEndpoint({Zero}, 1)', 'v.calls[1].request.cuont = 0'],
+    ['Endpoint', 'NewEndpoint({Zero}, 1)', 'v.calls[1].reply.cuont = 0'],
+    ['Task', 'NewTaskWithEffects({Ok(Zero)})', 'v.effects[1].input.cuont = 0'],
+    ['Task', 'NewTaskWithEffects({Ok(Zero)})', 'v.effects[1].value.cuont = 0'],
+  ])('is checked behind %s from %s: %s', (macro, initial, formula) => {
+    expect(corrections(macro, initial, formula)).toEqual(['cuont count']);
+    expect(corrections(macro, initial, formula.replace('cuont', 'count'))).toEqual([]);
+  });
+
+  it.each([
+    ['a macro stores the values in its own way', 'First', '<<Zero>>', 'v.cuont = v[1].cuont', ''],
+    [
+      'an ordinary process changes it',
+      'Whole',
+      'Zero',
+      'v.cuont = 0',
+      'process (Q = 2) { q: v := [cuont |-> 0] }',
+    ],
+    [
+      'its users map it differently',
+      'Whole',
+      'Zero',
+      'v.cuont = 0',
+      'process (Q = 2) == instance A(ref v) mapping v via First;',
+    ],
+  ])('is not checked if %s', (_, ...parts) => {
+    expect(corrections(...parts)).toEqual([]);
   });
 });
 

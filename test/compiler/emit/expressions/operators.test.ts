@@ -45,6 +45,14 @@ describe('operators of the module', () => {
     expect(text.match(/memo\[/g)).toHaveLength(1);
   });
 
+  it('a LET operator declares the result type boolean only if it is a predicate', () => {
+    const before = 'Op(n) == LET Big(x) == x > n  Next(x) == x + 1 IN IF Big(1) THEN Next(1) ELSE 0';
+    expect(typescriptOf(spec(skip, { before })).match(/const \w+ = \(x: Value\): \w+/g)).toEqual([
+      'const Big = (x: Value): boolean',
+      'const Next = (x: Value): Value',
+    ]);
+  });
+
   it('an operator keeps its comment from the spec', () => {
     expect(typescriptOf(spec(skip, { before: '(* More than half. *)\nHalf(n) == n \\div 2' }))).toContain(
       ' * More than half.\n */\nexport function half(',
@@ -103,6 +111,37 @@ describe('laziness', () => {
 
   it('a LET operator does not evaluate unneeded arguments', () => {
     expect(valueOf('', 'LET K(a, b) == a IN K(1, Head(<<>>))')).toBe('1');
+  });
+
+  it.each([
+    ['Outer(First, Head(<<>>))', '1'],
+    ['Outer(LAMBDA a, b : a, Head(<<>>))', '1'],
+    ['<<Outer(First, Head(<<>>)), Outer(+, 2), Inner(LAMBDA a, b : b, 5)>>', '<<1, 3, 5>>'],
+    ['<<Test(\\/, Head(<<>>)), Test(/\\, FALSE)>>', '<<TRUE, FALSE>>'],
+  ])('an operator that is passed on need not evaluate its arguments: %s', (expression, value) => {
+    const definitions = `First(a, b) == a
+Inner(F(_, _), x) == F(1, x)
+Outer(G(_, _), x) == Inner(G, x)
+Test(F(_, _), x) == F(TRUE, x)`;
+    expect(valueOf(definitions, expression)).toBe(value);
+  });
+
+  it.each([
+    ['n = 0 /\\ x', 'FALSE'],
+    ['n = 1 \\/ x', 'TRUE'],
+    ['n = 0 => x', 'TRUE'],
+    ['IF n = 0 THEN x ELSE 2', '2'],
+    ['CASE n = 1 -> 2 [] x -> x', '2'],
+    ['CASE n = 0 -> x [] OTHER -> 2', '2'],
+    ['{i \\in 2..n : x}', '{}'],
+    ['{x : i \\in 2..n}', '{}'],
+    ['[i \\in 2..n |-> x]', '<<>>'],
+    ['\\A i \\in 2..n : x', 'TRUE'],
+    ['[<<n>> EXCEPT ![2] = x]', '<<1>>'],
+    ['LET unused == x IN n', '1'],
+    ['LET f[i \\in 1..2] == IF i = 1 THEN 2 ELSE x IN f[n]', '2'],
+  ])('an argument x is not evaluated by %s', (body, value) => {
+    expect(valueOf(`Op(n, x) == ${body}`, 'Op(1, Head(<<>>))')).toBe(value);
   });
 
   it('an argument is evaluated at most once', () => {

@@ -3,6 +3,7 @@ import { SourceMap } from 'node:module';
 import { FairChooser, Resource } from '../../../../runtime/kernel/index.ts';
 import type { Value } from '../../../../runtime/tla/index.ts';
 import { TlaAssertionError } from '../../../../runtime/tla/index.ts';
+import { checked } from '../../../checker/checked.ts';
 import { compileText, load, outcome, run, show, spec } from '../harness.ts';
 
 /** Records every access by index. A read returns the index itself. */
@@ -356,5 +357,41 @@ describe('the set of a with', () => {
       'v := RandomElement(1..1000000); with (x \\in {v + i : i \\in 1..9}) { await x = v + 9; out := x - v }',
     );
     expect(out).toBe(9);
+  });
+});
+
+describe('a mapping macro sees its own changes of $variable', () => {
+  it.each([
+    'if ($variable = 1) { yield 1 } else { yield 0 }',
+    'await $variable = 1; yield 1',
+    'assert $variable = 1; yield 1',
+    'with (v \\in {$variable}) { yield v }',
+    'with (old = 1 \\div $variable) { $variable := 5; if ($variable = 5) { yield old } else { yield 0 } }',
+  ])('in %s', async (rest) => {
+    const text = spec(`mapping macro M { read { $variable := $variable + 1; ${rest} } write { skip } }
+      archetype A(ref r) { l: assert r = 1 }
+      process (P = 1) == instance A(0) mapping @1 via M;`);
+    expect(await checked(text, 'SPECIFICATION Spec', { optimize: false })).toMatchObject({
+      result: 'ok',
+      distinct: 2,
+    });
+  });
+});
+
+describe('the next section sees what a branch has assigned', () => {
+  it.each([
+    ['either { x := 1 } or { await FALSE; y := 1 }; z := 1', '<<1, 0, 1>>'],
+    ['either { await FALSE; x := 1 } or { y := 1 }; z := 1', '<<0, 1, 1>>'],
+    ['z := 1; either { await FALSE } or { x := 1; goto m } or { await FALSE }', '<<1, 0, 1>>'],
+    ['if (z = 0) { x := 1 } else { y := 1 }; z := 1', '<<1, 0, 1>>'],
+    ['if (z = 1) { x := 1 } else { y := 1 }; z := 1', '<<0, 1, 1>>'],
+    ['if (z = 1) { skip } else { y := 1 }; z := 1', '<<0, 1, 1>>'],
+    ['if (z = 1) { skip } else if (z = 0) { x := 1 } else { y := 1 }; z := 1', '<<1, 0, 1>>'],
+    ['if (z = 1) { z := 2 } else if (z = 0) { x := 1 } else { y := 1 }; z := 1', '<<1, 0, 1>>'],
+    ['if (z = 1) { z := 2 } else if (z = 2) { x := 1 } else { y := 1 }; z := 1', '<<0, 1, 1>>'],
+    ['with (i \\in {1}) { either { x := i } or { await FALSE } }; z := 1', '<<1, 0, 1>>'],
+  ])('%s', async (statements, expected) => {
+    const block = `archetype A(ref out) variables x = 0, y = 0, z = 0; { l: ${statements}; m: out := <<x, y, z>> }`;
+    expect(show(await outcome(block))).toBe(expected);
   });
 });

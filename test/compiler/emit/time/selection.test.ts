@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { LocalSharedVariable, newHashMap, newInputChannel } from '../../../../runtime/index.ts';
 import type { MPCalArchetype } from '../../../../runtime/kernel/index.ts';
+import { show } from '../harness.ts';
 import { archetypesOf, Stage } from './waits.ts';
 
 const variables = `due = [i \\in 0..39 |-> 5000 + i]; turn = 0; seen = <<>>;`;
@@ -53,6 +54,20 @@ describe('a remembered loop', () => {
       context.wake();
       stage.runUntil(8);
       expect(context.currentLabel).toBeUndefined();
+    },
+  );
+
+  it.each(['t * t', 'IF t % 2 = 0 THEN t * t ELSE 0'])(
+    'is evaluated afresh if its result changes in a way that cannot be followed: %s',
+    (value) => {
+      const body = `while (turn < 3) { with (t = clock) {
+        await t >= 10 * turn;
+        seen := Append(seen, Cardinality({k \\in DOMAIN due : t >= 0 /\\ (${value}) > 10 * k}));
+        turn := turn + 1; other := seen;
+      } }`;
+      const { stage, other } = started(body);
+      stage.runUntil(30, 1);
+      expect(show(other.value)).toBe('<<0, 10, 40>>');
     },
   );
 
