@@ -2,7 +2,7 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { newLocalSharedVariable } from '../../runtime/index.ts';
 import type { Activity } from '../../runtime/launch/running/idleness.ts';
-import { Idleness } from '../../runtime/launch/running/idleness.ts';
+import { Idleness, whileDraining } from '../../runtime/launch/running/idleness.ts';
 import { LaunchedNode } from '../../runtime/launch/running/launched-node.ts';
 import { useVirtualTime } from '../virtual-time.ts';
 import { settle } from '../waiting.ts';
@@ -26,7 +26,7 @@ describe('the supervisor', () => {
   /** Polls two nodes every 10 ms. The second is quiet. */
   function idleAfterMilliseconds(first: (now: number) => Partial<Activity>): number {
     const idleness = new Idleness();
-    for (let now = 0; now < 10_000; now += 10)
+    for (let now = 0; now < 100_000; now += 10)
       if (idleness.observe([{ ...quiet, ...first(now) }, quiet], now)) return now;
     return Infinity;
   }
@@ -44,6 +44,16 @@ describe('the supervisor', () => {
 
   it('begins its wait again after any progress', () => {
     expect(idleAfterMilliseconds((now) => ({ progress: Math.min(now, 1000) }))).toBe(1120);
+  });
+
+  it.each<[string, (now: number) => Partial<Activity>, number]>([
+    ['has no message left', () => ({}), 620],
+    ['has sent more than it has received', () => ({ balance: 5 }), 620],
+    ['still hears from its peers', (now) => ({ progress: now, patienceMilliseconds: Infinity }), 620],
+    ['has a message that nobody acknowledges', () => ({ undelivered: 1 }), 60_120],
+    ['delivers its last message after five seconds', (now) => ({ undelivered: Number(now < 5000) }), 5620],
+  ])('with peers elsewhere, ends a finished node that %s', (_, activity, milliseconds) => {
+    expect(idleAfterMilliseconds((now) => whileDraining({ ...quiet, ...activity(now) }))).toBe(milliseconds);
   });
 });
 
@@ -106,6 +116,10 @@ describe('a node', () => {
     ["a resource of the user's", 'variable', { x: newLocalSharedVariable(0) }, Infinity],
   ])('reports how long %s may still wake its archetype', async (_, thing, params, milliseconds) => {
     expect((await activityWhileWaiting(thing, params)).patienceMilliseconds).toBe(milliseconds);
+  });
+
+  it("ignores a stream of the user's that its archetype does not wait for", async () => {
+    expect((await activityWhileWaiting('timer', { in: silentStream })).patienceMilliseconds).toBe(3_600_000);
   });
 
   it('waits for nothing once its archetype has finished', async () => {

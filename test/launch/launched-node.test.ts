@@ -1,7 +1,7 @@
 /** Whole runs with real nodes, in this process and in virtual time. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { modelValue, newHashMap, newLocalSharedVariable } from '../../runtime/index.ts';
 import type { SystemNode } from '../../runtime/index.ts';
 import { Authority } from '../certificates.ts';
@@ -257,6 +257,39 @@ describe('a durable archetype with an endpoint', () => {
       'A run takes version and migrate from',
     );
   });
+
+  describe('and a migrate', () => {
+    const advice = 'A run takes version and migrate from';
+    let data: string;
+    beforeEach(async () => {
+      data = temporaryFolder();
+      await run(till, stored(data, { version: 2 }), 0, call(1));
+    });
+
+    it('of its module refuses the state of a higher version, and keeps it', async () => {
+      const { console } = globalThis;
+      onTestFinished(() => void Object.assign(globalThis, { console }));
+      const module = join(temporaryFolder(), 'm.mjs');
+      writeFileSync(module, 'export const version = 1; export const migrate = (stored) => stored;');
+      const { error } = await run(till, { ...stored(data), flags: { module } }, 1);
+      expect(error).toContain('Run the newer program, or give this one a version above 2');
+      expect(error).not.toContain(advice);
+      expect((await run(till, stored(data, { version: 2 }), 0, call(1))).values).toEqual([120]);
+    });
+
+    it("in a program's own settings converts such a state back, with a warning", async () => {
+      const setup = stored(data, { version: 1, migrate: (state: unknown) => state });
+      const { values, error } = await run(till, setup, 0, call(1));
+      expect([values, error]).toEqual([[120], expect.stringContaining('its version 2 is lowered to 1')]);
+    });
+
+    it('that throws gets no advice on where it belongs', async () => {
+      const migrate = (): never => expect.fail('broken');
+      const { error } = await run(till, stored(data, { version: 3, migrate }), 1);
+      expect(error).toContain('migrate failed: broken');
+      expect(error).not.toContain(advice);
+    });
+  });
 });
 
 it.each([
@@ -309,10 +342,11 @@ describe('a program with strings for the ids of its configuration', () => {
     expect([values[0], error]).toEqual([[0, { n1: 1 }], expect.stringContaining('out prints a function')]);
   });
 
-  it('gives neither warning once the settings confirm the strings', async () => {
-    expect((await runOld({ Sent: 'n1', Shown: { n1: 1 } }, 'keepModelValues: false')).error).not.toContain(
-      'warning',
-    );
+  it.each([
+    ['confirm the strings', 'keepModelValues: false'],
+    ['have a key of a later release', 'refuseAmbiguousTexts: true'],
+  ])('gives neither warning once the settings %s', async (_, yaml) => {
+    expect((await runOld({ Sent: 'n1', Shown: { n1: 1 } }, yaml)).error).not.toContain('warning');
   });
 
   it('prints a set of ids and numbers in the order of the check', async () => {

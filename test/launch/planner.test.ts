@@ -2,17 +2,19 @@
 import { mkdirSync, realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { modelValue } from '../../runtime/index.ts';
+import { modelValue, newChannel, newDummy, newLocalSharedVariable } from '../../runtime/index.ts';
 import type { Flags } from '../../runtime/launch/flags.ts';
 import { launch } from '../../runtime/launch/index.ts';
 import { findDataFolder, projectOf } from '../../runtime/launch/planning/data-folder.ts';
 import type { Deployment } from '../../runtime/launch/planning/deployment.ts';
+import { planProgram } from '../../runtime/launch/planning/program.ts';
 import { select } from '../../runtime/launch/planning/selection.ts';
 import { Settings } from '../../runtime/launch/planning/settings.ts';
 import { compareStoredIds, idsToStore } from '../../runtime/launch/planning/stored-ids.ts';
 import { examplesFor, misspellingIn } from '../../runtime/launch/running/model-inputs.ts';
 import { parseTlaValue, toTlaString } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
+import { setStandIns } from '../../runtime/tla/stand-ins.ts';
 import { temporaryFolder } from '../cli/harness.ts';
 import { moduleOf, plan } from './in-process.ts';
 import type { Setup } from './in-process.ts';
@@ -26,7 +28,9 @@ const worker = moduleOf(
       mapping @1 via Endpoint mapping @2 via Task mapping @3 via ElectionTimer;`,
     `CONSTANTS Ids, K, Nil, Model
     Requests == [finite |-> {1, 2}, records |-> [key: STRING, n: Nat \\ {0}], subsets |-> [a: SUBSET Nat],
-                 union |-> [op: {"a", "b"}, all: Seq(Nat)] \\cup [op: {"c"}]]`,
+                 union |-> [op: {"a", "b"}, all: Seq(Nat)] \\cup [op: {"c"}],
+                 kinds |-> [at: {[x |-> 1], [x |-> 2]}, n: Nat], functions |-> [a: [{1} -> Nat]],
+                 large |-> [a: SUBSET (1..7), b: SUBSET (1..7)]]`,
   ),
 );
 const work = async (): Promise<number> => 1;
@@ -184,6 +188,82 @@ describe("a macro of the user's", () => {
   });
 });
 
+describe('two processes with one global variable', () => {
+  const apart = 'nodes: { 1: {}, 2: {} }';
+  /** `P` has the id 1, and `Q` has the id 2. Each sets one element. The compiler cannot tell which `i` is. */
+  const writing = (p: string, q: string, more = ''): object =>
+    moduleOf(
+      specOf(`archetype A(ref x[_]) variables i = 1; { a: x[${p}] := 1; i := 2 }
+        archetype B(ref x[_]) variables i = 1; { b: x[${q}] := 2; i := 2 } variables v = <<0, 0>>;
+        process (P = 1) == instance A(ref v[_]); process (Q = 2) == instance B(ref v[_]); ${more}`),
+    );
+  const namesOf = ({ nodes }: Deployment): string[] => nodes.map(({ name }) => name);
+
+  it.each([
+    ['2', '2', 'A(1) and B(2) share v[2], and'],
+    ['i', '2', 'A(1) and B(2) share v, and'],
+    ['2', 'i', 'B(2) and A(1) share v, and'],
+  ])('get one node for the elements %s and %s, and cannot be kept apart', async (p, q, message) => {
+    const module = writing(p, q);
+    expect(namesOf(await plan(module))).toEqual(['1']);
+    await expect(plan(module, { yaml: apart })).rejects.toThrow(message);
+  });
+
+  it('get a node each for different elements', async () => {
+    expect(namesOf(await plan(writing('2', '1')))).toEqual(['1', '2']);
+  });
+
+  describe.each([
+    ['that a node could create', ''],
+    ['that an ordinary process changes', 'process (Env = 3) { e: v[1] := 3 }'],
+  ])('%s', (_, more) => {
+    const planWith = (a: object, b: object): Promise<Deployment> =>
+      plan(writing('1', '1', more), {
+        yaml: more === '' ? apart : `${apart}\nleaveOut: [Env]`,
+        settings: { archetypes: { A: { params: { x: a } }, B: { params: { x: b } } } },
+      });
+
+    it("may be apart with resources of the user's, which are trusted to span nodes", async () => {
+      expect(namesOf(await planWith(newDummy(), newDummy()))).toEqual(['1', '2']);
+    });
+
+    it('are refused if either of those resources is local', async () => {
+      await expect(planWith(newLocalSharedVariable([0]), newDummy())).rejects.toThrow('only have a copy');
+      await expect(planWith(newDummy(), newChannel(1))).rejects.toThrow('only have a copy');
+    });
+  });
+
+  it.each(['Timer', 'ElectionTimer'] as const)('get a node each if it is claimed as a %s', async (model) => {
+    const spec =
+      specOf(`mapping macro Expiry { read { $variable := $variable + 1; yield TRUE } write { yield $variable } }
+      archetype A(ref t) { a: await t } variables expiries = 0;
+      process (P \\in 1..2) == instance A(ref expiries) mapping @1 via Expiry;`);
+    const module = moduleOf(spec, [{ subject: 'Expiry', model, place: 's.yaml:1' }]);
+    const yaml = `macros: { Expiry: ${model} }\narchetypes: { A: { params: { t: 1s } } }`;
+    expect(namesOf(await plan(module, { yaml }))).toEqual(['1', '2']);
+  });
+
+  it('are told to use two mailboxes if they read the same one, or else which processes to join', async () => {
+    const spec =
+      specOf(`archetype A(ref net[_]) { a: await net[self \\div 3] = 1 } variables n = NewMailboxes({0, 1});
+      process (P \\in 1..3) == instance A(ref n[_]) mapping @1[_] via TcpMailbox;`);
+    await expect(plan(moduleOf(spec), { yaml: apart })).rejects.toThrow(
+      /A\(1\) and A\(2\) both read the mailbox n\[0\].*\s+Give each its own mailbox, .*processes: \[1, 2\]/,
+    );
+  });
+});
+
+it.each([
+  ['Persistent', true],
+  ['SharedVariable', false],
+])('a node whose only resource is a %s has a directory: %s', async (macro, hasDirectory) => {
+  const spec = specOf(
+    `archetype A(ref x) { a: x := 1 } process (P = 1) == instance A(0) mapping @1 via ${macro};`,
+  );
+  const { nodes } = await plan(moduleOf(spec));
+  expect(nodes.map(({ directory }) => directory !== undefined)).toEqual([hasDirectory]);
+});
+
 describe("the user's module", () => {
   function planWith(text: string, yaml = '', constants = {}): Promise<Deployment> {
     const { console } = globalThis;
@@ -214,6 +294,21 @@ describe("the user's module", () => {
     await expect(planWith(migration, '', constants)).rejects.toThrow('Add keepModelValues: true');
     expect((await planWith(migration, 'keepModelValues: true', constants)).keepsModelValues).toBe(true);
   });
+});
+
+it.each([
+  [{}, true],
+  [{ leaveOut: [] }, true],
+  [{ keepModelValues: true }, false],
+  [{ keepModelValues: false }, false],
+  [{ macros: {} }, false],
+  [{ standIns: [] }, false],
+  [{ standInRecords: [] }, false],
+  [{ refuseAmbiguousTexts: false }, false],
+  [{ dataInProject: false }, false],
+  [{ needsSettings: false }, false],
+])('the settings %j leave open whether the user expects model values: %s', async (settings, isOpen) => {
+  expect((await planWorker({ settings })).mayPredateStrings).toBe(isOpen);
 });
 
 describe('the flags', () => {
@@ -315,6 +410,37 @@ describe('stored data whose ids have changed their kind', () => {
   });
 });
 
+describe('a program whose data have its ids in the other form', () => {
+  const programs = {
+    strings: { constants: { Ids: new Set(['t1']) }, standIns: ['t1'] },
+    'model values': { constants: { Ids: new Set([modelValue('t1')]) } },
+  };
+  const module = moduleOf(
+    specOf('archetype A() { a: skip } process (P \\in Ids) == instance A();', 'CONSTANT Ids'),
+  );
+
+  it.each([
+    ['strings', 'model values', 'Give it the constants of the program of release 0.3.0', false],
+    ['model values', 'strings', 'Give it strings', true],
+  ] as const)(
+    'is refused with %s, until its settings say that the data have none',
+    async (form, formOfIds, remedy, keeps) => {
+      onTestFinished(() => void setStandIns(undefined));
+      const directories = [
+        { name: 'other', owner: '1', contents: { entries: [], fileLines: [], formOfIds } },
+      ];
+      const inputs = { flags: {}, yaml: undefined, folder: { path: 'd', directories, notes: [] } };
+      const planWith = (more: object): Promise<Deployment> =>
+        planProgram(module, { ...programs[form], ...more }, inputs);
+      await expect(planWith({})).rejects.toThrow(
+        `launch: the data in d have t1 as ${formOfIds}, but the program has ${form}. ${remedy}`,
+      );
+      await expect(planWith({ keepModelValues: !keeps })).rejects.toThrow(`add keepModelValues: ${keeps}`);
+      expect((await planWith({ keepModelValues: keeps })).keepsModelValues).toBe(keeps);
+    },
+  );
+});
+
 describe('the data folder', () => {
   it('of a program lies in its project, which is never one of node_modules', () => {
     const project = temporaryFolder();
@@ -365,6 +491,9 @@ describe("the model's inputs", () => {
     ['finite', '1 2'],
     ['records', '[key |-> "", n |-> 0]'],
     ['union', '[all |-> <<>>, op |-> "b"] [op |-> "c"]'],
+    ['kinds', '[at |-> [x |-> 1], n |-> 0] [at |-> [x |-> 2], n |-> 0]'],
+    ['functions', ''],
+    ['large', ''],
     ['subsets', ''],
     [undefined, ''],
   ])('of the kind %s have the forms %j', async (model, forms) => {
@@ -377,16 +506,46 @@ describe("the model's inputs", () => {
   });
 
   it.each([
+    ['NewInputChannel({1, 2}, 1)', 'InputChannel', [1, 2]],
+    ['<<3, 4>>', 'Own', [3, 4]],
+    ['0', 'Own', []],
+  ])('of a channel that starts as %s via %s are %j', async (initial, macro, examples) => {
+    const spec = specOf(`mapping macro Own { read { yield $variable } write { yield $value } }
+      archetype A(ref in) { a: await in = 1 } process (P = 1) == instance A(${initial}) mapping @1 via ${macro};`);
+    const claims =
+      macro === 'Own' ? [{ subject: 'Own', model: 'InputChannel', place: 's.yaml:1' } as const] : [];
+    const yaml = macro === 'Own' ? 'macros: { Own: InputChannel }' : '';
+    const process = (await plan(moduleOf(spec, claims), { yaml })).nodes[0]?.processes[0];
+    expect(examplesFor(process as never, process?.references[0] as never)).toEqual(examples);
+  });
+
+  it.each([
     ['[op |-> 1, item |-> [counts |-> 1]]', 'counts'],
     ['[op |-> 1, items |-> 1]', 'items'],
     ['[op |-> 1, item |-> [count |-> 1], notes |-> 1]', undefined],
+    ['[op |-> 1, item |-> [count |-> 1], ops |-> 1]', undefined],
+    ['[ops |-> 1, item |-> [count |-> 1]]', 'ops'],
+    ['[op |-> [ops |-> 1], item |-> 1]', undefined],
+    ['[op |-> 1, other |-> 1]', undefined],
     ['[op |-> 1]', undefined],
+    ['7', undefined],
   ])('show that %s has the misspelt field %s', (line, field) => {
     const examples = ['[op |-> 1, item |-> [count |-> 1], note |-> 1]', '[op |-> 2, item |-> [count |-> 1]]'];
     const warning = misspellingIn(
       parseTlaValue(line),
       examples.map((one) => parseTlaValue(one)),
     );
+    expect(warning?.match(/has the field (\w+)/)?.[1]).toBe(field);
+  });
+
+  it.each([
+    ['[keys |-> 1]', '<<[key |-> 1], [key |-> 1, keys |-> 1]>>', undefined],
+    ['[keys |-> 1]', '<<[key |-> 1], "stop">>', undefined],
+    ['[keys |-> 1]', '<<"stop", [key |-> 1]>>', undefined],
+    ['[a |-> [b |-> 1], keys |-> 1]', '<<[a |-> [b |-> 1], key |-> 1]>>', 'keys'],
+    ['[a |-> [b |-> 1], keys |-> 1]', '<<[a |-> [b |-> 1], c |-> 1, key |-> 1]>>', 'keys'],
+  ])('show that %s, beside %s, has the misspelt field %s', (line, examples, field) => {
+    const warning = misspellingIn(parseTlaValue(line), [...(parseTlaValue(examples) as Iterable<Value>)]);
     expect(warning?.match(/has the field (\w+)/)?.[1]).toBe(field);
   });
 });

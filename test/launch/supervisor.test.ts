@@ -130,6 +130,15 @@ it('--time-limit ends a busy run with the exit code 0', async () => {
   expect((await run.ends()).error).toContain('The time limit is reached.');
 });
 
+it('a run that ends before its --time-limit leaves no timer that would keep the command alive', async () => {
+  await passSeconds(20);
+  const before = vi.getTimerCount();
+  const { run } = await scripted({}, { 'time-limit': '60min' });
+  expect((await run.ends()).error).toContain('All archetypes have finished');
+  await passSeconds(20);
+  expect(vi.getTimerCount()).toBe(before);
+});
+
 it('a run that stays busy after its last line says once how to end it', async () => {
   const { run, supervisor } = await running();
   run.stdin.end();

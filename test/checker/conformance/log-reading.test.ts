@@ -4,7 +4,7 @@ import type { LogReaderOptions } from '../../../checker/conformance/logs/read-lo
 import { surveyOf } from '../../../checker/conformance/steps/streams.ts';
 import { LogReader } from '../../../checker/index.ts';
 import { logsOf } from './log-lines.ts';
-import { a, parsed, send } from './mail.ts';
+import { a, b, parsed, send } from './mail.ts';
 
 const step = '{"action": "Build"}';
 const read = (text: string, options?: LogReaderOptions) => new LogReader(options).read('a.log', text);
@@ -29,6 +29,31 @@ describe('the lines of a recording', () => {
     ['The clock has no entry', [first, JSON.stringify({ ...(JSON.parse(second) as object), clock: [] })]],
   ])('are refused with "%s"', (message, lines) => {
     expect(() => historiesOf([read(lines.join('\n'))])).toThrow(message);
+  });
+
+  const inFiles = (...lines: string[]) => parsed(lines.map((line, index) => [`${index}.log`, line]));
+
+  it('are put into order if they are in different files', () => {
+    const [history] = historiesOf(inFiles(second, first));
+    expect([history?.events.map(({ place }) => place.file), history?.gap]).toEqual([
+      ['1.log', '0.log'],
+      undefined,
+    ]);
+  });
+
+  it('are refused if two files have the same one', () => {
+    expect(() => historiesOf(inFiles(first, second, second))).toThrow(
+      '2.log:1: Event 2 of ASender("a") is also at 1.log:1.',
+    );
+  });
+
+  it('are refused if they forget an event of another process', () => {
+    const knowing = (...counts: number[]) =>
+      parsed(logsOf(counts.map((count, index) => ({ ...send(a, index + 1), knows: { [b]: count } }))));
+    expect(historiesOf(knowing(1, 3, 3))).toHaveLength(1);
+    expect(() => historiesOf(knowing(1, 3, 2))).toThrow(
+      '.log:3: The clock goes backwards: its entry for ASender("b") falls from 3 to 2.',
+    );
   });
 });
 

@@ -5,7 +5,7 @@ import type { ConformanceReport, KnownDifference, ValidationOptions } from '../.
 import { digestOf } from '../../../runtime/tracing/index.ts';
 import { logsOf } from './log-lines.ts';
 import { a, mailSpec, parsed, send, specOf, take } from './mail.ts';
-import { end, recordings } from './recordings.ts';
+import { end, missing, recordings } from './recordings.ts';
 
 const text = `---- MODULE relay ----
 EXTENDS Naturals, Sequences
@@ -159,7 +159,7 @@ describe('an incomplete recording', () => {
     `---- MODULE ticks ----
     (* --mpcal ticks {
       archetype ATick() { tick: while (TRUE) { skip; } }
-      process (Tick \\in {1, 2}) == instance ATick();
+      process (Tick \\in {1, 2, 3}) == instance ATick();
     } *)
     ====`,
   );
@@ -188,6 +188,37 @@ describe('an incomplete recording', () => {
     const logs = recordings([{ of: 'ATick(1)@a', lines: lines(3) }]);
     const cut = logs.map((log) => ({ ...log, unread: { file: log.file, line: 5 }, isLimited }));
     expect(validateRun(ticks, cut).result).toBe(result);
+  });
+
+  it.each([
+    ['the log that they depend on', 0, 'conforms'],
+    ['only their own log', 1, 'undecided'],
+    ['only a third log', 2, 'undecided'],
+  ])('has many unjudged events, and a limit of the user has cut %s', (_name, cut, result) => {
+    const logs = recordings([
+      { of: 'ATick(1)@a', lines: lines(3) },
+      { of: 'ATick(2)@b', lines: ['tick -> tick | ATick(1)@a:4', ...lines(5)] },
+      { of: 'ATick(3)@c', lines: lines(3) },
+    ]);
+    Object.assign(logs[cut] ?? {}, { unread: { file: logs[cut]?.file, line: 9 }, isLimited: true });
+    expect(validateRun(ticks, logs).result).toBe(result);
+  });
+
+  it.each([
+    ['a file before its first line', 0, 'conforms'],
+    ['only a file of another process', 1, 'undecided'],
+  ])('depends on a process without a log, and a limit of the user has cut %s', (_name, cut, result) => {
+    const logs = [
+      ...parsed([['first.log', '']]),
+      ...recordings([{ of: 'ATick(2)@b', lines: [...lines(3), 'tick -> tick | ATick(1)@a:1'] }]),
+    ];
+    Object.assign(logs[cut] ?? {}, { unread: { file: logs[cut]?.file, line: 1 + 5 * cut }, isLimited: true });
+    expect(validateRun(ticks, logs).result).toBe(result);
+  });
+
+  it('has no verdict if a line is missing in the middle, however few follow it', () => {
+    const logs = recordings([{ of: 'ATick(1)@a', lines: [...lines(20), missing, ...lines(1)] }]);
+    expect(validateRun(ticks, logs)).toMatchObject({ result: 'undecided', unjudged: 1 });
   });
 
   it('has no verdict if the events beyond its limit might explain the stuck one', () => {

@@ -95,6 +95,41 @@ describe('a run with missing events', () => {
     expect(validated(sale(['"h:1"', '"h:2"'], '"h:0"').slice(0, 2)).result).toBe('undecided');
   });
 
+  it('does not take an equal message to another mailbox for the unknown one', () => {
+    // The desk has sent the ticket 1 to the customer 2 when it hears of the customer 1.
+    const report = validated(sale([2, 1]).slice(0, 2), { ids: ['Customers'] });
+    expect(report.result).toBe('undecided');
+    expect(conformanceText(report)).toContain('a message from a process without a log');
+  });
+
+  it.each([
+    ['has only begun', []],
+    ['lacks its first event', [missing, ...(customers[2]?.lines.slice(1) ?? [])]],
+  ])('names only the sender whose log %s', (_name, lines) => {
+    const report = validated([desk, ...customers.slice(0, 2), { of: 'ACustomer(3)@c2', lines }]);
+    expect([report.result, report.notes.at(-1)]).toEqual([
+      'undecided',
+      'The stuck event may have read a message from ACustomer(3). Add the missing logs.',
+    ]);
+  });
+
+  it.each([
+    ['is torn', 'undecided'],
+    ['is whole', 'differs'],
+  ])('with a message that no log has sent, and a sender whose last line %s, is %s', (line, result) => {
+    const asking = { of: 'ACustomer(1)@c0', lines: ['ask -> receive: write net[0] = 1'] };
+    const silent = [2, 3].map((id) => ({ of: `ACustomer(${id})@c${id}`, lines: [end] }));
+    const logs = recordings([{ ...desk, lines: [first, second, end] }, asking, ...silent]);
+    if (line === 'is torn') Object.assign(logs[1] ?? {}, { torn: { file: logs[1]?.file, line: 3 } });
+    expect(validateRun(tickets, logs).result).toBe(result);
+  });
+
+  it('rejects a wrong reply although a process has no log', () => {
+    const wrong = { ...desk, lines: ['serve -> serve: receive net[0] = 1; write net[1] = 9', end] };
+    const asking = { of: 'ACustomer(1)@c0', lines: ['ask -> receive: write net[0] = 1', end] };
+    expect(validated([wrong, asking]).result).toBe('differs');
+  });
+
   it('blames the mailbox if every sender has a log', () => {
     expect(validated([desk, ...customers.slice(0, 2), { of: 'ACustomer(3)@c2', lines: [end] }]).result).toBe(
       'differs',

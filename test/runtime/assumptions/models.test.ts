@@ -215,6 +215,21 @@ it('the id chooses among the instances of one archetype', async () => {
 });
 
 it.each([
+  ['that the model lacks takes the instance whose ids are unknown', 2, true],
+  ['of one instance ignores another whose ids are unknown', 1, false],
+])('an id %s', async (_, self, isRefused) => {
+  const { newA } = project(
+    `archetype A(ref r) { l: r := 1 }
+    process (Cache = 1) == instance A(0);
+    process (Store \\in Stores) == instance A(0) mapping @1 via Persistent;`,
+    'CONSTANT Stores',
+  );
+  const node = await fullNode(true);
+  const outcome = await node.run(newA, { self, params: { r: rt.newLocalSharedVariable(0) } }).catch(String);
+  expect(String(outcome).includes('weaker than Persistent')).toBe(isRefused);
+});
+
+it.each([
   ['Replicated', (self: number) => ({ replicas: [self] }), 'disagree on its replicas: {1} and {2}'],
   ['SharedVariable', () => rt.newLocalSharedVariable(0), 'each may have its own copy'],
 ])('validation notices two copies of a %s', async (macro, r, text) => {

@@ -3,11 +3,12 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { toValue } from '../../../runtime/index.ts';
+import { newLocalSharedVariable, toValue } from '../../../runtime/index.ts';
 import type { Plain } from '../../../runtime/index.ts';
 import { digestOf, fullDigestOf } from '../../../runtime/tracing/digest.ts';
 import { tracingOfEnvironment } from '../../../runtime/tracing/options.ts';
 import { TraceFiles } from '../../../runtime/tracing/trace-files.ts';
+import { project } from '../assumptions/specs.ts';
 
 it.each<[string, (numbers: number[]) => Plain]>([
   ['set', (numbers) => new Set(numbers)],
@@ -23,6 +24,25 @@ it.each<[string, (numbers: number[]) => Plain]>([
   expect(covered(digestOf, 64)).toEqual([0, 1, 32, 63]);
   expect(covered(digestOf, 65)).toEqual([0, 32, 64]);
   expect(covered(fullDigestOf, 65)).toEqual([0, 1, 32, 64]);
+});
+
+it('a long local that many calls read by reference is logged as a digest in the end', async () => {
+  const long = 'x'.repeat(100);
+  const { newA, recorded, logs } = project(`procedure Show(ref from, ref to) { show: to := Len(from); return }
+    procedure Fill(ref to) { fill: to := "${long}"; return }
+    archetype A(ref out) variables text = "", n = 0; {
+      first: call Fill(ref text);
+      a: while (n < 300) { n := n + 1; call Show(ref text, ref out) } }`);
+  const context = newA({ self: 1, params: { out: newLocalSharedVariable(0) } }, recorded);
+  await context.run();
+  await context.close();
+  const [name = ''] = readdirSync(logs);
+  const reads = readFileSync(join(logs, name), 'utf8').match(/(?<=\["read","A.text",\[\],")[^\]]*/g) ?? [];
+  expect([reads.length, reads[0], reads.at(-1)]).toEqual([
+    300,
+    expect.stringContaining(long),
+    `${digestOf(long)}"`,
+  ]);
 });
 
 it('a line of many bytes is written in full', () => {

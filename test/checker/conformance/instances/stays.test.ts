@@ -221,6 +221,21 @@ Counts == Len(outputs) = n["x"]
     expect(verdict([stay('a_s1', undefined, 0, [tick(10, 1), end]), heir, late]).result).toBe('conforms');
   });
 
+  describe('after a stay that the next one does not build on', () => {
+    const after = (...lines: Recorded['lines']): ConformanceReport =>
+      verdict([stay('a_s1', undefined, 0, [tick(10, 1), end]), stay('a_s2', 'a_s1:1', 1, lines), heir]);
+
+    it('conforms without the step that this stay has not stored', () => {
+      const report = after(tick(15, 2));
+      expect([report.result, report.events]).toEqual(['conforms', 3]);
+      expect(report.notes).toContainEqual(expect.stringContaining('Not judged: 1 step of instances'));
+    });
+
+    it('is rejected if a step of that stay is wrong, and had nothing to store', () => {
+      expect(after(tick(15, 7), { unchanged: 1 }).result).toBe('differs');
+    });
+  });
+
   it('conforms if its old owner starts it again in vain', () => {
     const first = stay('a_s1', undefined, 0, [tick(10, 1), end]);
     const again = stay('c_s1', undefined, 0, [tick(90, 1)]);

@@ -263,6 +263,115 @@ describe('a failed sync', () => {
   });
 });
 
+describe('a storage that reports a failure between writes', () => {
+  function makeStore(): World & Pick<Node, 'storage' | 'store'> & { report(): void } {
+    const world = makeWorld();
+    let listener: (error: Error) => void;
+    const onFailure = (given: typeof listener): (() => void) => {
+      listener = given;
+      return () => undefined;
+    };
+    const storage = Object.assign(new ManualStorage(), { onFailure });
+    const store = new DurableStore(storage, world.scheduler);
+    return { ...world, storage, store, report: () => listener(new Error('taken over')) };
+  }
+  const small = { collect: (batch: WriteBatch) => batch.put('key', new Uint8Array()) };
+
+  it('gets no batch that was being collected then', async () => {
+    const { environment, storage, store, report } = makeStore();
+    function* slowly(batch: WriteBatch): Generator<void, void> {
+      small.collect(batch);
+      environment.clock.advance(10);
+      environment.defer(report);
+      yield;
+    }
+    store.markDirty({ collect: slowly });
+    await environment.runUntilIdle();
+    expect([store.failure?.message, storage.batches]).toEqual([expect.stringContaining('taken over'), []]);
+  });
+
+  it('gets no later batch, and no participant is asked for one', async () => {
+    const { environment, storage, store, report } = makeStore();
+    const collect = vi.fn(small.collect);
+    report();
+    store.markDirty({ collect });
+    await environment.runUntilIdle();
+    expect([collect.mock.calls, storage.batches]).toEqual([[], []]);
+  });
+
+  it('loses each waiting or later effect once, even if the write in progress succeeds', async () => {
+    const { environment, storage, store, report } = makeStore();
+    const seen: string[] = [];
+    const release = (name: string): void =>
+      store.release(
+        () => seen.push(`${name} left`),
+        () => seen.push(`${name} lost`),
+      );
+    release('early');
+    store.markDirty(small);
+    release('waiting');
+    const idle = store.whenIdle().catch((error: unknown) => error);
+    await environment.runUntilIdle();
+    report();
+    storage.releaseSyncs(1);
+    await environment.runUntilIdle();
+    release('late');
+    expect(seen).toEqual(['early left', 'waiting lost', 'late lost']);
+    expect(await idle).toBe(store.failure);
+  });
+
+  it('is closed, although closing the store rejects', async () => {
+    const { storage, store, report } = makeStore();
+    const close = vi.spyOn(storage, 'close');
+    report();
+    await expect(store.close()).rejects.toThrow('the storage failed (taken over)');
+    expect(close).toHaveBeenCalledOnce();
+  });
+});
+
+describe('the effects that wait for a sync', () => {
+  const change = { collect: (batch: WriteBatch) => batch.put('key', new Uint8Array()) };
+
+  it('are not overtaken by one that the first of them registers', async () => {
+    const { environment, storage, store } = makeNode(1);
+    const seen: string[] = [];
+    store.markDirty(change);
+    store.release(() => store.release(() => seen.push('third')));
+    store.release(() => seen.push('second'));
+    storage.releaseSyncs();
+    await environment.runUntilIdle();
+    expect(seen).toEqual(['second', 'third']);
+  });
+
+  it('still run if one of them throws, which gives a warning', async () => {
+    const { environment, storage, store } = makeNode(1);
+    const seen: string[] = [];
+    Object.assign(environment, { warn: ({ message }: Error) => seen.push(message) });
+    store.markDirty(change);
+    store.release(() => expect.fail('broken'));
+    store.release(() => seen.push('second'));
+    storage.releaseSyncs();
+    await environment.runUntilIdle();
+    expect(seen).toEqual(['broken', 'second']);
+  });
+
+  it('each run once and in order, also if thousands leave while others wait', async () => {
+    const { environment, storage, store } = makeNode(1);
+    const numbers = [...Array(10_000).keys()];
+    const seen: number[] = [];
+    for (const half of [numbers.slice(0, 5000), numbers.slice(5000)]) {
+      store.markDirty(change);
+      for (const number of half) store.release(() => seen.push(number));
+      await environment.runUntilIdle();
+    }
+    for (const count of [5000, 10_000]) {
+      storage.releaseSyncs(1);
+      await environment.runUntilIdle();
+      expect(seen).toEqual(numbers.slice(0, count));
+    }
+  });
+});
+
 describe('a participant with a large value', () => {
   it('stores a consistent snapshot in one batch while sections keep running', async () => {
     const { environment, storage, store } = makeNode(1);
@@ -302,6 +411,30 @@ describe('a participant with a large value', () => {
     await environment.runUntilIdle();
     expect(storage.batches[1]?.map(({ key }) => key)).toEqual(['2.1', '2.2', '2.3']);
     expect(seen).toEqual(['changed', 'first', 'second']);
+  });
+
+  it.each([
+    ['succeeds', [['part'], ['root']], ['released']],
+    ['fails', [['part']], ['lost']],
+  ])('goes on only after a write of its first part that %s', async (outcome, keys, effects) => {
+    const { environment, storage, store } = makeNode(1);
+    const seen: string[] = [];
+    function* collect(batch: WriteBatch): Generator<void, void> {
+      batch.putAhead?.('part', new Uint8Array(1 << 20));
+      yield;
+      batch.put('root', new Uint8Array());
+    }
+    store.markDirty({ collect });
+    store.release(
+      () => seen.push('released'),
+      () => seen.push('lost'),
+    );
+    await environment.runUntilIdle();
+    expect([storage.batches.length, seen]).toEqual([1, []]);
+    if (outcome === 'fails') storage.fail(new Error('full'));
+    storage.releaseSyncs();
+    await environment.runUntilIdle();
+    expect([storage.batches.map((batch) => batch.map(({ key }) => key)), seen]).toEqual([keys, effects]);
   });
 
   it('fails the store if its iterator throws', async () => {

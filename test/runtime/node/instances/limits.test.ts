@@ -58,6 +58,21 @@ it('due instances keep to the limit, wait outside memory, and each calls once', 
   expect([new Set(called).size, (await all.counts()).finished]).toEqual([150, 150]);
 });
 
+it('an instance that waits outside memory comes back only once, and keeps its turn', async () => {
+  const { node, called, work, pass, endAll } = await openDesk();
+  await pass(5000);
+  const ids = [...Array(80).keys()];
+  let stays = 0;
+  const params = () => ((stays += 1), { work: { work, concurrency: 10 } });
+  const all = await node.instances('one', newAOne, { params });
+  await Promise.all(ids.map((id) => all.start(id)));
+  await pass(0);
+  stays = 0;
+  for (let round = 0; round < 8; round += 1) await endAll();
+  // The queue has room for 52 calls.
+  expect([called, stays]).toEqual([ids, 80 - 52]);
+});
+
 it('an instance that waits outside memory can be stopped and deleted, and a restart does not interrupt it', async () => {
   const first = await openDesk();
   await first.pass(5000);
