@@ -39,10 +39,9 @@ export class OwnedResources {
   /** The resources, their inner resources and their carriers. Each has 1 while it counts in `users`, and then 0. */
   private readonly used = new Map<object, 0 | 1>();
 
-  /** @param carriers Those that it owns even if no resource uses them. */
+  /** @param carriers Those that it closes even if no resource uses them. It does not count as their user. */
   constructor(resources: readonly Resource[], carriers: readonly Carrier[] = []) {
     this.carriers = carriers;
-    for (const carrier of carriers) this.use(carrier);
     for (const resource of resources) this.add(resource);
   }
 
