@@ -1,14 +1,15 @@
 /** Whole runs with real nodes, in this process and in virtual time. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { modelValue, newHashMap, newLocalSharedVariable } from '../../runtime/index.ts';
-import type { SystemNode } from '../../runtime/index.ts';
+import type { DurableStore, SystemNode } from '../../runtime/index.ts';
+import { LaunchedNode } from '../../runtime/launch/running/launched-node.ts';
 import { Authority } from '../certificates.ts';
 import { temporaryFolder } from '../cli/harness.ts';
 import { useVirtualTime } from '../virtual-time.ts';
 import { settle, until } from '../waiting.ts';
-import { moduleOf, run, start } from './in-process.ts';
+import { FakeChild, moduleOf, plan, run, start } from './in-process.ts';
 import type { Setup, Supervised } from './in-process.ts';
 import { specOf } from './specs.ts';
 
@@ -289,6 +290,37 @@ describe('a durable archetype with an endpoint', () => {
       expect(error).toContain('migrate failed: broken');
       expect(error).not.toContain(advice);
     });
+  });
+});
+
+describe('a node that is stopped before it has listed its stored data', () => {
+  const counter = moduleOf(
+    specOf(
+      'archetype A(ref out) { a: out := 1 } process (P = 1) == instance A(<<>>) mapping @1 via OutputChannel;',
+    ),
+  );
+
+  async function boundNode(): Promise<LaunchedNode> {
+    const deployment = await plan(counter, { yaml: 'archetypes: { A: { durable: true } }' });
+    const node = new LaunchedNode(async () => deployment, new FakeChild().channel);
+    await node.bind(new Map([['1', await node.listen('1', true, undefined)]]), []);
+    return node;
+  }
+
+  it('closes without a failure, and without a step', async () => {
+    const node = await boundNode();
+    await Promise.all([node.run(), node.halt().then(() => node.close())]);
+    expect((await node.activity()).progress).toBe(0);
+  });
+
+  it('also closes if it cannot read the earlier list', async () => {
+    const node = await boundNode();
+    const { storage } = node['node'].store as DurableStore;
+    vi.spyOn(storage, 'entries').mockRejectedValue(new Error('no disk'));
+    await expect(node.run()).rejects.toThrow('no disk');
+    await node.halt();
+    await node.close();
+    expect((await node.activity()).progress).toBe(0);
   });
 });
 

@@ -73,7 +73,7 @@ export class LaunchedNode implements NodeCalls {
 
   // `bind` adds one entry for each process to these.
   private readonly processes: RunningProcess[] = [];
-  /** Each lets a process take its first step. */
+  /** Each lets a process take its first step, or end without one after `halt`. */
   private readonly starts: (() => void)[] = [];
   /** Each resolves when its process has ended, and any failure has been reported. */
   private readonly runs: Promise<void>[] = [];
@@ -83,6 +83,8 @@ export class LaunchedNode implements NodeCalls {
   private unprinted = 0;
   /** Each resumes a writer that waits for stdout, the oldest first. It is empty after `halt`. */
   private readonly blockedWriters: (() => void)[] = [];
+  /** The listing of the stored data, with which `run` begins. The store must stay open until it settles. */
+  private listing: Promise<void> | undefined;
   private isHalted = false;
 
   /** @param channel Leads to the supervisor. */
@@ -139,7 +141,8 @@ export class LaunchedNode implements NodeCalls {
         part.satisfiedModels?.()?.some((model) => storedModels.includes(model)),
       );
     };
-    await recordContents(this.deployment, this.planned, this.node, isStored);
+    this.listing = recordContents(this.deployment, this.planned, this.node, isStored);
+    await this.listing;
     for (const start of this.starts) start();
     await Promise.all(this.runs);
   }
@@ -173,7 +176,9 @@ export class LaunchedNode implements NodeCalls {
     // A context ends only when its outputs are consumed, so no writer may wait for the reader any more.
     this.isHalted = true;
     for (const resume of this.blockedWriters.splice(0)) resume();
-    await Promise.allSettled(this.processes.map(({ context }) => context.stop()));
+    // `run` may not have started the processes yet, or may have failed to. `close` waits for their end all the same.
+    for (const start of this.starts) start();
+    await Promise.allSettled([this.listing, ...this.processes.map(({ context }) => context.stop())]);
   }
 
   async close(): Promise<void> {
@@ -277,7 +282,10 @@ export class LaunchedNode implements NodeCalls {
     const factory: Factory = (bindings, ...configs) => {
       context = newBoundContext(archetype, bindings, [...configs, markAsLaunched]);
       const run = context.run.bind(context);
-      context.run = () => new Promise<void>((start) => this.starts.push(start)).then(run);
+      context.run = async () => {
+        await new Promise<void>((start) => this.starts.push(start));
+        if (!this.isHalted) await run();
+      };
       return context;
     };
     linkFactory(factory, archetype);
