@@ -18,7 +18,14 @@
  * The replayer judges one event in one state. The order of the events is the job of search/search.ts.
  */
 import type { Value } from '../../../runtime/tla/index.ts';
-import { TlaEvaluationError, asEvaluationError, sameValue, toTlaString } from '../../../runtime/tla/index.ts';
+import {
+  TlaEvaluationError,
+  asEvaluationError,
+  hashOf,
+  makeTupleFrom,
+  sameValue,
+  toTlaString,
+} from '../../../runtime/tla/index.ts';
 import type { Program } from '../../model/internals.ts';
 import { force, noInitialState } from '../../model/internals.ts';
 import type { BoundEvent, Change } from '../binding/bound-event.ts';
@@ -221,7 +228,8 @@ export class EventReplayer {
     report?: (mismatch: Mismatch) => void,
   ): readonly Change[] {
     const { script, machine, state } = this;
-    const outcomes: Change[] = [];
+    // A crash can lose any combination of messages, so there may be too many outcomes to compare each with all others.
+    const outcomes = new ChangeSet();
     const unfit: Change[] = [];
     script.begin(isReadingStart(event) ? event : undefined, isLenient);
     for (const outcome of (this.restarts as RestartModel).statesAfter(event, state, this.initial)) {
@@ -244,7 +252,7 @@ export class EventReplayer {
           }
           const change = { slots, values, lost, known };
           // With `x \in S`, there is a choice of initial values. The process's first event shows the one that it took.
-          if (shown === undefined || resumedMismatch(shown, next) === undefined) add(outcomes, change);
+          if (shown === undefined || resumedMismatch(shown, next) === undefined) outcomes.add(change);
           else unfit.push(change);
           return true;
         });
@@ -252,7 +260,7 @@ export class EventReplayer {
       } while (machine.choices.advance());
     }
     // If no state fits that event, keep one anyway. The event then fails, and the report names the wrong variable.
-    return outcomes.length > 0 ? outcomes : unfit.slice(0, 1);
+    return outcomes.all.length > 0 ? outcomes.all : unfit.slice(0, 1);
   }
 
   /** Computes the initial values of the starting processes. Throws `noInitialState` if one of them has none. */
@@ -308,8 +316,21 @@ function keeping(state: Value[], slots: ReadonlySet<number>): Value[] {
   });
 }
 
-/** Adds a change unless an equal one is there. Different choices often lead to the same state. */
-function add(outcomes: Change[], change: Change): void {
+/** Distinct changes, in the order in which they were added. */
+class ChangeSet {
+  readonly all: Change[] = [];
+  private readonly byHash = new Map<number, Change[]>();
+
+  add(change: Change): void {
+    const hash = hashOf(makeTupleFrom([...change.values]));
+    const similar = this.byHash.get(hash) ?? [];
+    this.byHash.set(hash, similar);
+    if (add(similar, change)) this.all.push(change);
+  }
+}
+
+/** Adds a change unless an equal one is there, and returns true if it did. Different choices often lead to the same state. */
+function add(outcomes: Change[], change: Change): boolean {
   const isKnown = outcomes.some(
     ({ slots, values }) =>
       slots.length === change.slots.length &&
@@ -319,4 +340,5 @@ function add(outcomes: Change[], change: Change): void {
       ),
   );
   if (!isKnown) outcomes.push(change);
+  return !isKnown;
 }
