@@ -127,7 +127,7 @@ class Pace {
 }
 
 /**
- * True for a test such as `sent - got < 8` or `acked = sent`, and for `open < 8` if a send raises `open` and an answer lowers it.
+ * True for a test such as `sent - got < 8` or `got = sent`, and for `open < 8` if a send raises `open` and an answer lowers it.
  * In `todo > 0`, the variable is the work that is left, even if an answer may add to it.
  */
 function limitsSends(test: CoreArgument, ofSends: ReadonlySet<object>, answer: SetStep): boolean {
