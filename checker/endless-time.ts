@@ -87,7 +87,7 @@ export async function endlessTimeNotes(
     const loop = timedLoopOf(endless, clock, finding.path);
     // A stored quotient does not shift with the times, so `await clock \div Window > last` blocks only in that model.
     const mayBeFalse = loop.length === 0 && hasOnlyExcused && facts.dividesTime();
-    return [mayBeFalse ? note('scope', dividedTimeText) : violationNote(finding, loop)];
+    return [mayBeFalse ? note('scope', dividedTimeText) : violationNote(finding, loop, hasOnlyExcused)];
   }
 
   const smaller = smallMailboxesOf(facts);
@@ -169,10 +169,10 @@ async function searchWithinLimits(
 }
 
 /** @param labels Those of the counterexample's loop, if time keeps passing in it. */
-function violationNote({ violated }: Finding, labels: readonly string[]): Note {
+function violationNote({ violated }: Finding, labels: readonly string[], isExcused: boolean): Note {
   const claim = `Assumed: the clock ends. ${violated} holds only for that reason.`;
-  if (labels.length === 0)
-    return note('short-clock', `${claim} Give NewClock a later end, and the check shows how it fails`);
+  const remedy = isExcused ? 'check without TimeIsUp to see where it waits' : 'the check shows how it fails';
+  if (labels.length === 0) return note('short-clock', `${claim} Give NewClock a later end, and ${remedy}`);
   return note(
     'race',
     `${claim} With more time, these steps can repeat for ever: ${labels.join(', ')}. If they retry after a deadline, limit the attempts or use the late result`,

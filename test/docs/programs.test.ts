@@ -117,13 +117,16 @@ it('docs/resources describes every resource factory', () => {
 
 describe('docs/resources/your-own.md', () => {
   compileSpecs('resources/your-own.md');
-  const [resource = '', program = '', ...tests] = blocks('resources/your-own.md', 'ts').map(
+  const [resource = '', program = '', durable = '', ...tests] = blocks('resources/your-own.md', 'ts').map(
     ({ text }) => text,
   );
   writeFileSync(`${folder}/publisher.ts`, resource);
 
-  it('the host program prints its documented output', async () => {
-    const { printed, announced } = await run(program);
+  it.each([
+    ['publisher', program],
+    ['invoice numbers', durable],
+  ])('the program with the %s prints its documented output', async (_, text) => {
+    const { printed, announced } = await run(text);
     expect(printed).toBe(announced);
     expect(announced).not.toBe('');
   });

@@ -564,8 +564,8 @@ describe('every call is answered', () => {
   const tick = 'await clock >= due; due := clock + 1';
 
   it.each([
-    [`either { await x = 0; ${answer} } or { ${tick} }`, ['may hide a hang']],
-    [`either { ${answer}; await x = 0 } or { ${tick}; b: skip }`, ['may hide a hang']],
+    [`either { await x = 0; ${answer} } or { ${tick} }`, ['may hide a hang', 'check without TimeIsUp']],
+    [`either { ${answer}; await x = 0 } or { ${tick}; b: skip }`, ['may hide a hang', 'repeat for ever']],
     [`either { await x = 0; ${answer} } or { ${tick}; x := 0 }`, []],
     [`either { await x = 0 \\/ clock > 9000; ${answer} } or { ${tick} }`, ['needs the time 9001']],
     [`either { ${answer}; ${tick} } or { ${tick}; ${answer} }`, []],
