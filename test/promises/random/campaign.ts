@@ -9,6 +9,7 @@
  *     --count 200    the number of mutations
  *     --seed 1
  *     --seconds 30   for each mutation, only as many test files run as took this long without it
+ *     --tests FOLDER only the tests in this folder run, which shortens the survey. It may be given several times
  */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
@@ -32,6 +33,7 @@ const { values, positionals } = parseArgs({
     count: { type: 'string', default: '200' },
     seed: { type: 'string', default: '1' },
     seconds: { type: 'string', default: '30' },
+    tests: { type: 'string', multiple: true },
   },
 });
 const budgetMilliseconds = 1000 * Number(values.seconds);
@@ -71,7 +73,9 @@ function writeSources(folder: string, mutations: readonly Mutation[]): void {
 
 async function survey(folder: string): Promise<readonly Candidate[]> {
   const visitsFile = join(folder, 'visits.ndjson');
-  const { end, errors, files } = await runTests(folder, { visitsFile }, surveyLimitMilliseconds);
+  const testFiles = values.tests?.map((tests) => join(root, tests, '**/*.test.ts'));
+  const task = { visitsFile, ...(testFiles && { testFiles }) };
+  const { end, errors, files } = await runTests(folder, task, surveyLimitMilliseconds);
   if (end === 'hung') throw new Error('The tests do not end, even without a mutation.');
   if (end === 'crashed') throw new Error(`vitest wrote no report:\n${errors}`);
   const lines = readFileSync(visitsFile, 'utf8').trim().split('\n');
