@@ -1,5 +1,6 @@
 /** Finds the timers that restarts may keep from expiring. machine/timer-restarts.ts has the reason. */
 import {
+  anyCore,
   conjunctsOf,
   spanText,
   stepExpressions,
@@ -71,7 +72,10 @@ function variablesSetByProcesses({ layout, sections }: Spec): ReadonlySet<ModelV
   return new Set(assigned);
 }
 
-/** The global variables that the code of a step names. `t.expired` and `t[i].expired` do not count, since they show no mark. */
+/**
+ * The global variables that the code of a step names. `t.expired` and `t[i].expired` do not count, since they show no mark.
+ * Neither does `t[i] := NewTimer`.
+ */
 function variablesSeenWhole(spec: Spec): readonly (ModelVariable | undefined)[] {
   const { layout, sections } = spec;
   const steps = [
@@ -79,12 +83,28 @@ function variablesSeenWhole(spec: Spec): readonly (ModelVariable | undefined)[] 
     ...layout.mappingMacros.flatMap(({ read, write }) => [...read, ...write]),
   ];
   const nodes = nodesBehind(spec, stepsWithin(steps).flatMap(stepExpressions));
-  const selectedFrom = new Set(nodes.flatMap((node) => (node.kind === 'field' ? [rootOf(node.record)] : [])));
+  const harmless = new Set([
+    ...nodes.flatMap((node) => (node.kind === 'field' ? [rootOf(node.record)] : [])),
+    ...stepsWithin(steps).flatMap(mapWithReplacedElements),
+  ]);
   return nodes.flatMap((node) =>
-    node.kind === 'name' && node.symbol.kind === 'variable' && !selectedFrom.has(node)
+    node.kind === 'name' && node.symbol.kind === 'variable' && !harmless.has(node)
       ? [layout.bySymbol.get(node.symbol)]
       : [],
   );
+}
+
+/**
+ * For `t[i] := e`, which has become `t := [t EXCEPT ![i] = e]`, the second `t`. Nothing for `t[i].expired := FALSE`, since that
+ * restart would keep the mark.
+ */
+function mapWithReplacedElements(step: Step): readonly Core[] {
+  if (step.kind !== 'set' || step.value.kind !== 'except') return [];
+  const { base, updates } = step.value;
+  const replacesWhole = ({ path, value }: (typeof updates)[number]): boolean =>
+    !path.some((key) => key.kind === 'string' && key.value === 'expired') &&
+    !anyCore(value, ({ kind }) => kind === 'atSign');
+  return base.kind === 'name' && base.symbol === step.target && updates.every(replacesWhole) ? [base] : [];
 }
 
 /** The `t` of `t[i][j]`. */

@@ -336,6 +336,23 @@ describe('a restart of a timer that changes nothing else', () => {
   });
 
   it.each([
+    ['while (TRUE) { v[1] := NewTimer }', 'property', []],
+    ['v[1] := NewTimer', 'ok', []],
+    ['while (TRUE) { v[1].expired := FALSE }', 'ok', ['forced-timer']],
+    ['while (TRUE) { v := [v EXCEPT ![1] = @] }', 'ok', ['forced-timer']],
+  ])('is seen in `%s` of an ordinary process, or the verdict has a doubt', async (code, result, doubts) => {
+    const block = tla`archetype Waiter(ref t[_]) { a: await t[self] }
+      variables v = [id \in {1} |-> NewTimer];
+      fair process (W = 1) == instance Waiter(ref v[_]) mapping @1[_] via Timer;
+      process (E = 9) { e: ${code} }`;
+    const report = await check(block, { properties: [`<>(${done})`] });
+    expect(report.result).toBe(result);
+    expect(report.noteDetails.map(({ kind }) => kind).filter((kind) => kind === 'forced-timer')).toEqual(
+      doubts,
+    );
+  });
+
+  it.each([
     [
       'two kinds of timer',
       system('Timer ElectionTimer', 'NewTimer', 'await r', 'while (TRUE) { r := FALSE }'),
