@@ -20,7 +20,7 @@ import { isFunctionLike, sameValue, toTlaString } from '../../../runtime/tla/ind
 import type { Value } from '../../../runtime/tla/index.ts';
 import { elementsOf } from '../../model/machine/callers.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
-import { constantOf } from '../../model/plan/time-uses.ts';
+import { constantOf, nodesBehind } from '../../model/plan/time-uses.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { isInput, placeTextOf } from './checked-program.ts';
@@ -85,7 +85,48 @@ function obstacleOf(
   }
   const [wait] = readers.flatMap((reader) => waitsInstead(program, reader, burst));
   if (wait !== undefined) return `its reader waits at ${wait}`;
-  return replyTo(sender, relays) ?? lastingBacklogAmong(program, [burst, ...relays]);
+  return (
+    replyTo(sender, relays) ??
+    lastingBacklogAmong(program, [burst, ...relays]) ??
+    readerWithoutLoop(program, readers, burst)
+  );
+}
+
+/**
+ * `while (sent < Jobs)` leaves no message unread if `Jobs = 1` and the reader reads once. But a constant can be larger in the
+ * program, and then only a reader with a loop keeps up.
+ */
+function readerWithoutLoop(
+  program: CheckedProgram,
+  readers: readonly ProgramParameter[],
+  { sender, section, send }: Burst,
+): string | undefined {
+  const target = constantIndexOf(program, send);
+  if (target === undefined || !hasReader(program, sender, target) || isBounded(program, sender))
+    return undefined;
+  const loop = new ControlFlow(program.bodiesOf(sender.declaration)).loopThrough(section);
+  const conditions = conditionsAmong(loop.flatMap(({ body }) => stepsWithin(body)));
+  const dependsOnConstant = nodesBehind(program.model.spec, conditions).some(
+    (node) => node.kind === 'name' && node.symbol.kind === 'constant',
+  );
+  const readsInLoop = (reader: ProgramParameter): boolean => {
+    const bodies = program.bodiesOf(reader.declaration);
+    const flow = new ControlFlow(bodies);
+    return bodies
+      .flatMap(({ sections }) => sections)
+      .some(
+        (one) =>
+          program.readBy(one.body, reader.declaration).includes(reader) && flow.loopThrough(one).length > 0,
+      );
+  };
+  if (!dependsOnConstant || readers.length === 0 || readers.some(readsInLoop)) return undefined;
+  return `the reader of ${sender.variable.name}[${toTlaString(target)}] has no loop`;
+}
+
+/** True if the model's mailboxes have a capacity, so that a sender blocks there too. */
+function isBounded(program: CheckedProgram, sender: ProgramParameter): boolean {
+  const initial = elementsOf(program.initialValueOf(sender) ?? false, 1);
+  return initial.every(([, mailbox]) => isFunctionLike(mailbox) && mailbox.get('capacity') !== undefined);
 }
 
 /** True if the relay keeps the sender of the burst from reading on, and if its messages can come back to that sender. */
@@ -113,15 +154,13 @@ function lastingBacklogAmong(program: CheckedProgram, loops: readonly SendingLoo
   return loops.map((loop) => lastingBacklog(program, loop)).find((text) => text !== undefined);
 }
 
-/** Describes a mailbox whose reader stops before the sender does. A bounded one blocks the sender in the model too. */
+/** Describes a mailbox whose reader stops before the sender does. */
 function lastingBacklog(program: CheckedProgram, { sender, send, later }: SendingLoop): string | undefined {
   const ids = program
     .processesOf(sender.declaration)
     .map((one) => program.model.processes[one]?.self ?? false);
   const target = constantIndexOf(program, send);
-  const initial = elementsOf(program.initialValueOf(sender) ?? false, 1);
-  if (initial.every(([, mailbox]) => isFunctionLike(mailbox) && mailbox.get('capacity') !== undefined))
-    return undefined;
+  if (isBounded(program, sender)) return undefined;
   // An unread "done" after the loop fills no buffer.
   const lastCount = later.filter(
     ({ variable, write }) => variable === sender.variable && mayMeet(program, send, write),

@@ -223,6 +223,17 @@ describe('a reader that stops', () => {
     expect(await notesOf('backlog', { ...direct, algorithm })).toHaveLength(count);
   });
 
+  it.each([
+    ['Jobs', 'look: m := net[self];', 1],
+    ['Jobs', upTo(1), 0],
+    ['1', 'look: m := net[self];', 0],
+  ])('needs a loop if a larger constant can send more: up to %s, with `%s`', async (limit, code, count) => {
+    const algorithm = reading(code).algorithm.replace('sent < 3', `sent < ${limit}`);
+    const given = { algorithm, constants: 'Jobs', config: 'CONSTANT Jobs = 1' };
+    const notes = await notesOf('backlog', { ...given, options: { properties: ['Termination'] } });
+    expect(notes).toEqual(Array.from({ length: count }, () => expect.stringContaining('has no loop')));
+  });
+
   it('may leave a message from after the loop unread', async () => {
     const ending = 'done: net[2] := 0';
     expect(await notesOf('backlog', reading(upTo(3), undefined, ending))).toEqual([]);
