@@ -36,8 +36,6 @@ import type { Path } from './trace/index.ts';
 /** The second search may generate this many states for each of the first, but at least `FEWEST_STATES`. */
 const STATES_PER_STATE = 10;
 const FEWEST_STATES = 10_000;
-/** A search that stops leaves no doubt if every property has TimeIsUp, so it is worth less time then. */
-const STATES_PER_EXCUSED_STATE = 3;
 /** The same for its depth. A sequence that grows makes deep states costly. */
 const DEPTH_PER_DEPTH = 4;
 const LEAST_DEPTH = 50;
@@ -66,17 +64,9 @@ export async function endlessTimeNotes(
   const clockSlots = facts?.slotsWith('Clock') ?? [];
   if (facts === undefined || clockSlots.length === 0) return [];
 
-  const conjuncts = temporal.flatMap((property) =>
-    conjunctsOf(property.formula).map((formula) => ({ ...property, formula })),
-  );
-  // If the time never ends, nothing is left for TimeIsUp to excuse.
-  const properties = conjuncts.map((one) => ({
-    ...one,
-    formula: withoutTimeIsUp(one.formula) ?? one.formula,
-  }));
-  const hasOnlyExcused = conjuncts.every(({ formula }) => withoutTimeIsUp(formula) !== undefined);
+  const { properties, areExcused } = claimsWithoutExcuses(temporal);
   const forgetful = resetOfUnread(model, facts, properties);
-  const limits = limitsAfter(first, hasOnlyExcused);
+  const limits = limitsAfter(first);
 
   const clock = new EndlessClock(model, clockSlots, forgetful);
   const endless = clock.modelWith(properties);
@@ -86,26 +76,56 @@ export async function endlessTimeNotes(
   if (finding.isLiveness && finding.path !== undefined) {
     const loop = timedLoopOf(endless, clock, finding.path);
     // A stored quotient does not shift with the times, so `await clock \div Window > last` blocks only in that model.
-    const mayBeFalse = loop.length === 0 && hasOnlyExcused && facts.dividesTime();
-    return [mayBeFalse ? note('scope', dividedTimeText) : violationNote(finding, loop, hasOnlyExcused)];
+    const mayBeFalse = loop.length === 0 && areExcused && facts.dividesTime();
+    return [mayBeFalse ? note('scope', dividedTimeText) : violationNote(finding, loop, areExcused)];
   }
 
+  let last = outcome;
   const smaller = smallMailboxesOf(facts);
   if (smaller !== undefined) {
     const finite = new EndlessClock(model, clockSlots, (values) => smaller(forgetful(values))).modelWith(
       properties,
     );
-    const searched = await searchWithinLimits(model, finite, limits, options);
+    last = await searchWithinLimits(model, finite, limits, options);
     // A violation may come from the small capacity alone, so it is no better than the doubt below.
-    if ((await checkOnGraph(finite, properties, searched, options)).result === 'ok')
+    if ((await checkOnGraph(finite, properties, last, options)).result === 'ok')
       return [note('scope', smallMailboxesText)];
   }
 
-  if (options.signal?.aborted) return [note('race', interruptedText)];
-  const count = grouped(outcome.statistics.distinct);
+  return [options.signal?.aborted ? note('race', interruptedText) : unfinishedNote(last, areExcused)];
+}
+
+/**
+ * If the time never ends, nothing is left for TimeIsUp to excuse. So this gives the conjuncts of the properties without it.
+ * `areExcused` says that each of them had it.
+ */
+function claimsWithoutExcuses(temporal: readonly TemporalProperty[]): {
+  readonly properties: readonly TemporalProperty[];
+  readonly areExcused: boolean;
+} {
+  const properties: TemporalProperty[] = [];
+  let areExcused = true;
+  for (const property of temporal)
+    for (const conjunct of conjunctsOf(property.formula)) {
+      const stronger = withoutTimeIsUp(conjunct);
+      if (stronger === undefined) areExcused = false;
+      properties.push({ ...property, formula: stronger ?? conjunct });
+    }
+  return { properties, areExcused };
+}
+
+/**
+ * A property with TimeIsUp says itself that it may need more time than the model has. So a search that was merely too large
+ * does not doubt it. One that got too deep does: it has followed a behaviour that kept reaching new states, as a retry does
+ * that counts its attempts.
+ */
+function unfinishedNote({ verdict, statistics }: SearchOutcome, areExcused: boolean): Note {
+  const count = grouped(statistics.distinct);
   const text = `Assumed: no loop misses its deadline each time. The model cannot show one, because its clock ends, and a search without that end stopped after ${count} states`;
-  // A property with TimeIsUp says itself that it may need more time than the model has.
-  return hasOnlyExcused ? [note('scope', text)] : [note('race', `${text}. Look for such a loop yourself`)];
+  const isTooDeep = verdict.kind === 'incomplete' && verdict.reason === 'depth-bound';
+  return areExcused && !isTooDeep
+    ? note('scope', text)
+    : note('race', `${text}. Look for such a loop yourself`);
 }
 
 /** Returns a function that gives their initial values back to the variables that neither steps nor formulas depend on. */
@@ -144,10 +164,9 @@ interface Limits {
   readonly maximumDepth: number;
 }
 
-function limitsAfter({ statistics }: SearchOutcome, hasOnlyExcused: boolean): Limits {
-  const factor = hasOnlyExcused ? STATES_PER_EXCUSED_STATE : STATES_PER_STATE;
+function limitsAfter({ statistics }: SearchOutcome): Limits {
   return {
-    mostStates: Math.max(FEWEST_STATES, factor * statistics.generated),
+    mostStates: Math.max(FEWEST_STATES, STATES_PER_STATE * statistics.generated),
     maximumDepth: Math.max(LEAST_DEPTH, DEPTH_PER_DEPTH * statistics.depth),
   };
 }

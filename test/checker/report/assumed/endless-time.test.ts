@@ -65,6 +65,7 @@ Ends == \A w \in Workers : <>(pc[w] = "Done" \/ TimeIsUp(time))`,
     ['tries := tries + 1; isLate := tries < 3', 0],
     ['either { skip } or { isLate := FALSE }', 1],
     ['(* @fair *) either { skip } or { isLate := FALSE }', 0],
+    ['tries := tries + 1; await tries > 0; either { skip } or { isLate := FALSE }', 1],
   ])('with a pause that TimeIsUp excuses, and then `%s`, gets %i notes', async (verdict, count) => {
     const code = `try: while (isLate) { start := clock + 1; wait: await clock >= start; ${verdict} }`;
     const given = looping(code, '<>(pc[1] = "Done" \\/ TimeIsUp(time))');
