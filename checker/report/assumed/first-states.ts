@@ -66,3 +66,27 @@ export function firstStates(model: ExecutableModel, slot: number): readonly Vert
   }
   return [...vertices.values()];
 }
+
+/**
+ * The most items, such as messages in a queue, that wait in a state from which no later step takes one away.
+ * @param counts The items in each state. A missing state has none.
+ * @param isFinal Judges a state whose successors are unknown. Unless it is final, a later step may take an item.
+ */
+export function mostStranded(
+  vertices: readonly Vertex[],
+  counts: ReadonlyMap<Vertex, number>,
+  isFinal: (vertex: Vertex) => boolean,
+): number {
+  const countIn = (vertex: Vertex): number => counts.get(vertex) ?? 0;
+  const mayShrink = new Set(
+    vertices.filter(
+      (vertex) => vertex.successors?.some((next) => countIn(next) < countIn(vertex)) ?? !isFinal(vertex),
+    ),
+  );
+  // Iterating over a Set also visits the elements added on the way.
+  for (const { predecessors } of mayShrink) for (const vertex of predecessors) mayShrink.add(vertex);
+  return vertices.reduce(
+    (most, vertex) => (mayShrink.has(vertex) ? most : Math.max(most, countIn(vertex))),
+    0,
+  );
+}

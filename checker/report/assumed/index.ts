@@ -20,6 +20,7 @@ import { deciderNotes } from './deciders.ts';
 import { fileContentNotes } from './file-contents.ts';
 import { filePathNotes } from './file-paths.ts';
 import { forcedTimerNotes } from './forced-timers.ts';
+import { heldCallNotes } from './held-calls.ts';
 import { lateStartNotes, sharedTaskNotes } from './late-starts.ts';
 import { majorityNotes } from './majorities.ts';
 import { outputOrderNotes } from './output-order.ts';
@@ -45,6 +46,7 @@ const rules: readonly Rule[] = [
   strongFairnessNotes,
   forcedTimerNotes,
   steadyLoadNotes,
+  heldCallNotes,
   majorityNotes,
   raceNotes,
   clockSkewNotes,

@@ -7,7 +7,7 @@ import type { Value } from '../../../runtime/tla/index.ts';
 import type { ExecutableModel } from '../../model/executable-model.ts';
 import { elementsOf } from '../../model/machine/callers.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
-import { firstStates } from './first-states.ts';
+import { firstStates, mostStranded } from './first-states.ts';
 import type { Vertex } from './first-states.ts';
 
 /** The messages from one process to one mailbox. */
@@ -38,7 +38,7 @@ export function queuesOf(model: ExecutableModel, argument: ProgramParameter): re
     const readers = readersOf(model, argument, mailbox);
     const hasFinished = ({ values }: Vertex): boolean =>
       readers?.every((reader) => labelOf(model, values, reader) === 'Done') ?? false;
-    return { mailbox, sender, strandedCount: strandedCount(vertices, lengths, hasFinished) };
+    return { mailbox, sender, strandedCount: mostStranded(vertices, lengths, hasFinished) };
   });
 }
 
@@ -60,25 +60,4 @@ export function readersOf(
 
 function labelOf({ slots }: ExecutableModel, values: Vertex['values'], process: number): Value | undefined {
   return values[slots.findIndex((slot) => slot.variable === 'pc' && slot.process === process)];
-}
-
-/** A state whose successors are unknown may lead to a read, unless all readers have finished. */
-function strandedCount(
-  vertices: readonly Vertex[],
-  lengths: ReadonlyMap<Vertex, number>,
-  haveReadersFinished: (vertex: Vertex) => boolean,
-): number {
-  const lengthIn = (vertex: Vertex): number => lengths.get(vertex) ?? 0;
-  const mayRead = new Set(
-    vertices.filter(
-      (vertex) =>
-        vertex.successors?.some((next) => lengthIn(next) < lengthIn(vertex)) ?? !haveReadersFinished(vertex),
-    ),
-  );
-  // Iterating over a Set also visits the elements added on the way.
-  for (const { predecessors } of mayRead) for (const vertex of predecessors) mayRead.add(vertex);
-  return vertices.reduce(
-    (most, vertex) => (mayRead.has(vertex) ? most : Math.max(most, lengthIn(vertex))),
-    0,
-  );
 }

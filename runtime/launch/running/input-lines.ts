@@ -7,6 +7,7 @@
  * A bad line is reported and skipped, and no input can exhaust the memory. This file checks only the envelope. The node
  * checks the data against the spec (line-receiver.ts).
  */
+import { mostPendingLines } from '../../../catalogue/call-limits.ts';
 import { reasonOf } from '../../kernel/errors.ts';
 import { isPlainObject } from '../../tla/host/plain.ts';
 import type { Value } from '../../tla/index.ts';
@@ -32,8 +33,6 @@ interface LineHandlers {
   complain(text: string): void;
 }
 
-/** Reading pauses while this many lines are pending. */
-const mostPending = 4096;
 const longestLine = 16 * 1024 * 1024;
 const deepestLine = 1000;
 /** The arrays and objects in one line. */
@@ -42,7 +41,7 @@ const mostContainers = 1_000_000;
 export class InputLines {
   /** A sample line for messages, such as `{"to":1,"param":"api","call":...}`. Undefined if no process takes lines. */
   readonly example: string | undefined;
-  /** The calls without a reply, and the inputs that wait for room in their channel. It never exceeds `mostPending`. */
+  /** The calls without a reply, and the inputs that wait for room in their channel. It never exceeds `mostPendingLines`. */
   pending = 0;
   /** True once no further line will be read. The supervisor sets it to stop the reading. */
   hasEnded = false;
@@ -68,13 +67,13 @@ export class InputLines {
 
   /** True if no further line is read until the nodes make progress. */
   get isExhausted(): boolean {
-    return this.hasEnded || this.pending >= mostPending;
+    return this.hasEnded || this.pending >= mostPendingLines;
   }
 
   /** A sentence for the user if the limit on pending lines keeps further ones from being read. */
   get limitText(): string | undefined {
-    if (this.pending < mostPending) return undefined;
-    return `Only ${mostPending} lines can be pending, so any later ones were not read. Send those that the spec waits for first.`;
+    if (this.pending < mostPendingLines) return undefined;
+    return `Only ${mostPendingLines} lines can be pending, so any later ones were not read. Send those that the spec waits for first.`;
   }
 
   /** Reads until the input ends, or `hasEnded` is set. */
@@ -82,7 +81,7 @@ export class InputLines {
     let number = 0;
     for await (const line of linesIn(chunks)) {
       number += 1;
-      while (this.pending >= mostPending)
+      while (this.pending >= mostPendingLines)
         await new Promise<void>((resume) => {
           this.onRoom = resume;
         });

@@ -1,3 +1,4 @@
+import { defaultEndpointCapacity } from '../../../catalogue/call-limits.ts';
 import { onAbort } from '../../abort.ts';
 import { Deque } from '../../deque.ts';
 import type { Environment } from '../../kernel/environment.ts';
@@ -110,7 +111,7 @@ export class Endpoint<Request = Plain, Reply = Plain> extends Resource {
     super();
     checkResourceOptions('an endpoint', options, { capacity: true, environment: true });
     this.warner = options.environment ?? nodeEnvironment();
-    this.capacity = options.capacity ?? 16_384;
+    this.capacity = options.capacity ?? defaultEndpointCapacity;
     requireNumber('the capacity of an endpoint', this.capacity, 1, true);
     this.requests = requests;
     this.replies = replies;

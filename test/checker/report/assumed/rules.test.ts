@@ -226,3 +226,30 @@ it.each([
   });
   expect(notes.filter((text) => text.startsWith('Each call restarts A.timer'))).toHaveLength(count);
 });
+
+describe('calls that stay open', () => {
+  const serving = (answers: string, claim: Case['options']): Case => ({
+    algorithm: tla`archetype A(ref api) variables waiting = <<>>, isOpen = FALSE; {
+        serve: while (TRUE) {
+          either with (c = api) { waiting := Append(waiting, c.id); isOpen := isOpen \/ c.request = "open" }
+          or { await ${answers} /\ waiting # <<>>; api := [id |-> Head(waiting), reply |-> 0]; waiting := Tail(waiting) }
+        }
+      }
+      fair process (P = 1) == instance A(NewEndpoint({"wait", "open"}, 3)) mapping @1 via Endpoint;`,
+    options: claim,
+  });
+  const liveness = { properties: ['isOpen ~> waiting = <<>>'] };
+  const heldNotesOf = async (given: Case): Promise<readonly string[]> =>
+    (await notesOf('scope', given)).filter((text) => text.includes('keeps calls open'));
+
+  it('are named with the limits of a program if only a later call releases them', async () => {
+    expect(await heldNotesOf(serving('isOpen', liveness))).toEqual([
+      expect.stringMatching(/^A.api keeps.* 16,384 .* 4,096 /),
+    ]);
+  });
+
+  it('need no note if they are answered anyway, or if no liveness is checked', async () => {
+    expect(await heldNotesOf(serving('TRUE', liveness))).toEqual([]);
+    expect(await heldNotesOf(serving('isOpen', { invariants: ['Len(waiting) <= 3'] }))).toEqual([]);
+  });
+});
