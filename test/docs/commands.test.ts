@@ -50,8 +50,12 @@ async function follow(folder: string, transcript: string, shouldFail: boolean): 
   }
 }
 
-/** test/package follows the tutorial. The other two pages check large models. */
-const elsewhere = ['docs/tutorial.md', ...sized(['docs/job-queue.md', 'docs/orders.md'], [])];
+/** These pages check large models, or start many programs. */
+const slowPages = ['job-queue', 'orders', 'hosting/changing', 'hosting/running', 'checking/restarts'].map(
+  (name) => `docs/${name}.md`,
+);
+/** test/package follows the tutorial. */
+const elsewhere = ['docs/tutorial.md', ...sized(slowPages, [])];
 const withTranscripts = pages.filter(
   (page) => !elsewhere.includes(page) && read(page).includes('```console'),
 );
