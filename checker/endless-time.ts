@@ -80,19 +80,18 @@ export async function endlessTimeNotes(
     return [mayBeFalse ? note('scope', dividedTimeText) : violationNote(finding, loop, areExcused)];
   }
 
-  let last = outcome;
   const smaller = smallMailboxesOf(facts);
   if (smaller !== undefined) {
     const finite = new EndlessClock(model, clockSlots, (values) => smaller(forgetful(values))).modelWith(
       properties,
     );
-    last = await searchWithinLimits(model, finite, limits, options);
+    const searched = await searchWithinLimits(model, finite, limits, options);
     // A violation may come from the small capacity alone, so it is no better than the doubt below.
-    if ((await checkOnGraph(finite, properties, last, options)).result === 'ok')
+    if ((await checkOnGraph(finite, properties, searched, options)).result === 'ok')
       return [note('scope', smallMailboxesText)];
   }
 
-  return [options.signal?.aborted ? note('race', interruptedText) : unfinishedNote(last, areExcused)];
+  return [options.signal?.aborted ? note('race', interruptedText) : unfinishedNote(outcome, areExcused)];
 }
 
 /**
@@ -114,18 +113,11 @@ function claimsWithoutExcuses(temporal: readonly TemporalProperty[]): {
   return { properties, areExcused };
 }
 
-/**
- * A property with TimeIsUp says itself that it may need more time than the model has. So a search that was merely too large
- * does not doubt it. One that got too deep does: it has followed a behaviour that kept reaching new states, as a retry does
- * that counts its attempts.
- */
-function unfinishedNote({ verdict, statistics }: SearchOutcome, areExcused: boolean): Note {
+/** A property with TimeIsUp says itself that it may need more time than the model has, so it gets no doubt. */
+function unfinishedNote({ statistics }: SearchOutcome, areExcused: boolean): Note {
   const count = grouped(statistics.distinct);
   const text = `Assumed: no loop misses its deadline each time. The model cannot show one, because its clock ends, and a search without that end stopped after ${count} states`;
-  const isTooDeep = verdict.kind === 'incomplete' && verdict.reason === 'depth-bound';
-  return areExcused && !isTooDeep
-    ? note('scope', text)
-    : note('race', `${text}. Look for such a loop yourself`);
+  return areExcused ? note('scope', text) : note('race', `${text}. Look for such a loop yourself`);
 }
 
 /** Returns a function that gives their initial values back to the variables that neither steps nor formulas depend on. */

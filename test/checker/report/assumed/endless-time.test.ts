@@ -65,7 +65,6 @@ Ends == \A w \in Workers : <>(pc[w] = "Done" \/ TimeIsUp(time))`,
     ['tries := tries + 1; isLate := tries < 3', 0],
     ['either { skip } or { isLate := FALSE }', 1],
     ['(* @fair *) either { skip } or { isLate := FALSE }', 0],
-    ['tries := tries + 1; await tries > 0; either { skip } or { isLate := FALSE }', 1],
   ])('with a pause that TimeIsUp excuses, and then `%s`, gets %i notes', async (verdict, count) => {
     const code = `try: while (isLate) { start := clock + 1; wait: await clock >= start; ${verdict} }`;
     const given = looping(code, '<>(pc[1] = "Done" \\/ TimeIsUp(time))');
@@ -98,6 +97,14 @@ Ends == \A w \in Workers : <>(pc[w] = "Done" \/ TimeIsUp(time))`,
   ])('is doubted if it counts its attempts, and then runs `%s`', async (use, text) => {
     const given = looping(`try: while (isLate) { tries := tries + 1; ${use}; ${attempt} }`);
     expect(await notesOf('race', given)).toEqual([expect.stringContaining(text)]);
+  });
+
+  it('has its assumption named if TimeIsUp excuses it, and its count keeps the search from ending', async () => {
+    const retry = 'tries := tries + 1; await tries > 0; either { skip } or { isLate := FALSE }';
+    const code = `try: while (isLate) { start := clock + 1; wait: await clock >= start; ${retry} }`;
+    expect(await notesOf('scope', looping(code, '<>(pc[1] = "Done" \\/ TimeIsUp(time))'))).toEqual([
+      expect.stringMatching(/^Assumed: no loop misses its deadline.* stopped after/),
+    ]);
   });
 
   it('gets no doubt for a wait for the next window of time', async () => {
