@@ -86,6 +86,22 @@ export function stepsBeside(steps: readonly Step[], target: Step): readonly Step
   });
 }
 
+/** The statements that may run after `target` in the same step. The others of its section may lead elsewhere. */
+export function stepsAfter(steps: readonly Step[], target: Step): readonly Step[] {
+  const position = steps.findIndex((step) => stepsWithin([step]).includes(target));
+  const block = blocksOf(steps[position] as Step).find((one) => stepsWithin(one).includes(target));
+  const inner = block === undefined ? [] : stepsAfter(block, target);
+  return alwaysLeaves(inner) ? inner : [...inner, ...steps.slice(position + 1)];
+}
+
+/** True if each way through the statements ends in a jump, a call or a return. */
+function alwaysLeaves(steps: readonly Step[]): boolean {
+  return steps.some((step) => {
+    const blocks = blocksOf(step);
+    return blocks.length > 0 ? blocks.every(alwaysLeaves) : ['jump', 'call', 'return'].includes(step.kind);
+  });
+}
+
 export function blocksOf(step: Step): readonly (readonly Step[])[] {
   if (step.kind === 'if') return [step.then, step.else];
   if (step.kind === 'either') return step.branches;

@@ -23,7 +23,7 @@ import { nodesBehind } from '../../model/plan/time-uses.ts';
 import { isTimer } from '../../model/plan/timer-uses.ts';
 import { isInput } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { ControlFlow, stepsBeside } from './control-flow.ts';
+import { ControlFlow, stepsAfter, stepsBeside } from './control-flow.ts';
 import { isComparison, operandsOf, operatorOf } from './data-flow.ts';
 
 /** A statement in a loop that sends through the argument `sender`. */
@@ -53,6 +53,7 @@ export function burstsOf(program: CheckedProgram, sender: ProgramParameter): rea
       if (loop.length === 0) continue;
       const isBurst = (send: WriteStep): boolean =>
         program.writtenBy([send], declaration).includes(sender) &&
+        pace.comesBack(section, send) &&
         !isBroadcast(program, loop, send) &&
         (!readsElsewhere || pace.branchRepeatsFreely(section, send)) &&
         !pace.isWindow(loop, section, send);
@@ -81,6 +82,11 @@ class Pace {
     return !this.program.readBy(body, this.declaration).some(pacesSender);
   }
 
+  /** True if the section can run again after the send. One that follows a `while` stands in its section, but outside its loop. */
+  comesBack(section: Section, send: WriteStep): boolean {
+    return this.flow.reachedFrom(stepsAfter(section.body, send), (one) => this.isOwn(one)).includes(section);
+  }
+
   /** True if an `either` around the send has a branch that reads, or if the step looks at the length of a mailbox. */
   mayReadInstead(section: Section, send: WriteStep): boolean {
     const { program, declaration } = this;
@@ -92,7 +98,7 @@ class Pace {
     );
   }
 
-  /** True if the branch with the send can run again and again, while the other branches of its section do not. */
+  /** True if the branch with the send needs nothing from the other branches of its section, or from the time. */
   branchRepeatsFreely(section: Section, send: WriteStep): boolean {
     const steps = stepsBeside(section.body, send);
     const waits = resourcesReadBeside(this.program, this.declaration, section, send).some(
@@ -100,8 +106,7 @@ class Pace {
     );
     const tested = symbolsIn(conditionsAmong(steps));
     const setsFlag = assignmentsAmong(steps).some((step) => tested.has(step.target) && !isUpdate(step));
-    const jumps = steps.filter(({ kind }) => kind === 'jump');
-    return !waits && !setsFlag && this.flow.reachedFrom(jumps, (one) => this.isOwn(one)).includes(section);
+    return !waits && !setsFlag;
   }
 
   /** True if a test of the loop compares its sends with the answers, and if it can send again after a single answer. */
@@ -128,16 +133,25 @@ class Pace {
 
 /**
  * True for a test such as `sent - got < 8` or `got = sent`, and for `open < 8` if a send raises `open` and an answer lowers it.
- * In `todo > 0`, the variable is the work that is left, even if an answer may add to it.
+ * In `todo > 0` and `sent < total`, the variable is the work that there is, even if an answer may add to it.
  */
 function limitsSends(test: CoreArgument, ofSends: ReadonlySet<object>, answer: SetStep): boolean {
   const operands = operandsOf(test);
   const tested = symbolsIn(operands);
   if (!tested.has(answer.target)) return false;
-  if (!ofSends.has(answer.target))
-    return !isNothing(answer.value) && [...tested].some((one) => ofSends.has(one));
-  const testsForWork = operatorOf(test) !== '=' && operands.some(isNothing);
-  return isUpdate(answer) && !testsForWork;
+  if (ofSends.has(answer.target)) return isUpdate(answer) && !testsForWork(test);
+  const comparesWithTotal = operatorOf(test) !== '=' && operands.every(({ kind }) => kind === 'name');
+  return !comparesWithTotal && !isNothing(answer.value) && [...tested].some((one) => ofSends.has(one));
+}
+
+/** True for `todo > 0`, `todo # {}` and `todo >= 1`. */
+function testsForWork(test: CoreArgument): boolean {
+  const operator = operatorOf(test) ?? '';
+  const [left, right] = operandsOf(test);
+  const isOne = (core: Core | undefined): boolean => core?.kind === 'integer' && Number(core.value) === 1;
+  if (['>=', '\\geq'].includes(operator) && isOne(right)) return true;
+  if (['<=', '=<', '\\leq'].includes(operator) && isOne(left)) return true;
+  return operator !== '=' && operandsOf(test).some(isNothing);
 }
 
 /** 0, `{}` or `<<>>`. */

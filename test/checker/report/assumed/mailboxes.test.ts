@@ -75,6 +75,28 @@ describe('a loop that sends', () => {
   });
 
   it.each([
+    ['sent < total', 'sent := sent + 1', 'total := total + m - m', 1],
+    ['total >= 1', 'total := total - 1; sent := sent + 1', 'total := total + m - m', 1],
+    [tla`sent < 2 /\ sent < got + 2`, 'sent := sent + 1', 'got := got + 1', 0],
+  ])(
+    'while `%s` is told from a window, although an answer changes the test',
+    async (test, send, answer, count) => {
+      const given = collecting(
+        `send: while (${test}) { ${send}; net["worker"] := sent }; collect: m := net[self]; ${answer}; goto send`,
+      );
+      const algorithm = given.algorithm.replace('sent = 0,', 'sent = 0, got = 0, total = 2,');
+      expect(await notesOf('backlog', { ...given, algorithm })).toHaveLength(count);
+    },
+  );
+
+  it.each([
+    'send: while (sent < 2) { sent := sent + 1 }; net["worker"] := sent',
+    'send: while (TRUE) { sent := sent + 1; if (sent = 2) { net["worker"] := sent; goto collect } }',
+  ])('only once, as it ends, needs no note: %s', async (code) => {
+    expect(await notesOf('backlog', collecting(`${code}; collect: m := net[self]`))).toEqual([]);
+  });
+
+  it.each([
     ['await sent < 2; sent := sent + 1', 'if (m = "put") { net[3 - self] := "ack" }', 1],
     ['await sent < 2; sent := sent + 1', 'skip', 0],
     [
