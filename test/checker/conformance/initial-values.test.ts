@@ -164,6 +164,21 @@ describe('after a restart', () => {
   });
 });
 
+it('a durable archetype that starts again although its steps were stored is rejected at its next step', () => {
+  const first = life('a', '500', [`${show('500')} | held`, { released: 1 }], durable);
+  expect(judged(clock, [first, life('b', '900', [show('900')], durable)]).differences).toMatchObject([
+    { file: 'A(1)@b.log', label: 'a' },
+  ]);
+});
+
+it('a variable that does not start with the value that it has read is named', () => {
+  const initial = { accesses: [['read', 'A.r', [], '500']], clock: { 'A(1)@a': 0 }, end: 0 };
+  const lines = [{ locals: { 'A.t': '7' }, initial }, show('7')];
+  expect(judged(clock, [{ of: 'A(1)@a', header: durable, lines }]).differences[0]?.reasons).toMatchObject([
+    { message: 'A.t is 500 in the spec; the log has 7' },
+  ]);
+});
+
 it('the read of an initial value may be an input or a known difference', () => {
   const resultWith = (options: ValidationOptions): string =>
     judged(['SharedVariable', '0'], [life('a', '5', [show('5')])], '', options).result;

@@ -31,6 +31,11 @@ describe('the lines of a recording', () => {
     expect(() => historiesOf([read(lines.join('\n'))])).toThrow(message);
   });
 
+  it.each([[7], [[7, 1]], [['ab', 1]], [[['A', '1'], 'one']]])('are refused with %j in a clock', (entry) => {
+    const line = JSON.stringify({ ...(JSON.parse(first) as object), clock: [entry] });
+    expect(() => read(line)).toThrow('a.log:1: "clock" must be a list of [[archetype, self], count]');
+  });
+
   const inFiles = (...lines: string[]) => parsed(lines.map((line, index) => [`${index}.log`, line]));
 
   it('are put into order if they are in different files', () => {

@@ -98,6 +98,20 @@ describe('a recording', () => {
     );
   });
 
+  it.each([
+    ['assertion failed', undefined],
+    ['assertion failed\n  at x > 0 (peers.tla:5:7)', { file: 'peers.tla', line: 5, column: 7 }],
+  ])('has the position of a failure only if its message has one: %j', (message, place) => {
+    const { differences } = judged([first(raise(0), { stopped: 'failure', message })]);
+    expect(differences[0]?.reasons.map((reason) => reason.place)).toEqual([place]);
+  });
+
+  it.each([[7], [{ 'A(1)@a': 'one' }], [{ 'A(1)@a': -1 }]])('is refused if a replica has seen %j', (seen) => {
+    expect(() => judged([first({ ...event, accesses: [['read', 'A.hits', [], '0', seen]] })])).toThrow(
+      '@a.log:2: "accesses" must be a list in which a fifth part is an object of counts',
+    );
+  });
+
   it.each<[string, Recorded[], ValidationOptions?]>([
     ['@a.log:2: The event writes A.y', [first('act -> act: write y = 1')]],
     ['@b.log:2: The event does not belong to A(2)', [second(event)]],

@@ -85,6 +85,25 @@ describe('the report of a rejection', () => {
     );
   });
 
+  it('names the wrong event of each independent process, however far the search has run it', () => {
+    const apart = specOf(
+      'apart',
+      `---- MODULE apart ----
+      (* --mpcal apart {
+        archetype A(ref x[_]) { set: while (TRUE) { x[self] := 1; } }
+        variables cells = <<0, 0>>;
+        process (P \\in {1, 2}) == instance A(ref cells[_]);
+      } *)
+      ====`,
+    );
+    const contexts = [1, 2].map((self) => ({
+      of: `A(${self})@p${self}`,
+      lines: [...[1, 1, 1, 9].map((value) => `set -> set: write x[${self}] = ${value}`), end],
+    }));
+    const { differences } = validateRun(apart, recordings(contexts));
+    expect(differences.map(({ process, line }) => `${process}:${line}`).sort()).toEqual(['A(1):5', 'A(2):5']);
+  });
+
   it.each([1, 2])('begins with the alternative whose value is closest to the log: branch %i', (branch) => {
     const pick = specOf(
       'pick',

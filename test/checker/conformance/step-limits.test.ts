@@ -4,8 +4,9 @@ import { matchesJson } from '../../../checker/conformance/index.ts';
 import { validateRun } from '../../../checker/index.ts';
 import type { ConformanceReport, TraceSpec, ValidationOptions } from '../../../checker/index.ts';
 import { parseTlaValue } from '../../../runtime/index.ts';
+import { hashOf } from '../../../runtime/tla/index.ts';
 import { mailSpec, parsed } from './mail.ts';
-import { jsonLines, reviewSpec } from './review.ts';
+import { jsonLines, plainSpec, reviewSpec } from './review.ts';
 
 type Files = Readonly<Record<string, readonly object[]>>;
 
@@ -67,6 +68,30 @@ it('any step may be unlogged on request, but it must keep the invariants', () =>
 
 it('a search that runs out of attempts gives no verdict', () => {
   expect(judged({ 'a.log': [approve, approve, build, merge] }, { maxAttempts: 1 }).result).toBe('undecided');
+});
+
+it('a search takes no more attempts than its limit', () => {
+  const spec = plainSpec("VARIABLE n Init == n = 0 Next == n' = n + 1");
+  const files = { 'a.log': Array<object>(3).fill({ action: 'Next' }) };
+  expect([2, 3].map((maxAttempts) => judged(files, { maxAttempts }, spec).result)).toEqual([
+    'undecided',
+    'conforms',
+  ]);
+});
+
+it('a state is not taken for another one with the same hash', () => {
+  const seen = new Map<number, string>();
+  let word = 'w';
+  for (let count = 1; !seen.has(hashOf(word)); count += 1) {
+    seen.set(hashOf(word), word);
+    word = `w${Math.imul(count, 0x9e3779b1).toString(36)}`;
+  }
+  const words = [word, seen.get(hashOf(word))];
+  const spec = plainSpec(`VARIABLE x Init == x \\in {"${words.join('", "')}"} Next == UNCHANGED x`);
+  expect(words.map((x) => judged({ 'a.log': [{ vars: { x } }] }, {}, spec).result)).toEqual([
+    'conforms',
+    'conforms',
+  ]);
 });
 
 it.each(['INVARIANT', 'PROPERTY'])(

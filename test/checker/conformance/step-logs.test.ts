@@ -52,6 +52,18 @@ describe('the arguments of an action', () => {
     ).toBe('conforms');
     expect(validated([{ label: 'go', args: { x: 'c' } }], {}, spec).result).toBe('differs');
   });
+
+  it('of a label do not come from a definition of the same name', () => {
+    const spec = specOf(
+      'twin',
+      `---- MODULE twin ----
+go(x, y) == TRUE
+(* --mpcal twin { archetype A() { go: skip; } process (P \\in {1, 2}) == instance A(); } *)
+====`,
+    );
+    const resultWith = (id: number): string => validated([{ label: 'go', args: [id] }], {}, spec).result;
+    expect([2, 3].map(resultWith)).toEqual(['conforms', 'differs']);
+  });
 });
 
 describe('an action inside another action', () => {
@@ -202,6 +214,23 @@ describe('a strict validation', () => {
     const lines = [{ action: 'Approve', data: { size: 1 } }, line];
     expect(validated(lines).warnings).toEqual([expect.stringContaining(message)]);
     expect(() => validated(lines, { strict: true })).toThrow(message);
+  });
+
+  it('names the steps that may be missing, but only if it fails', () => {
+    const hintsOn = (lines: readonly object[], options: ValidationOptions): string[] =>
+      validated(lines, options).notes.filter((note) => note.includes('name them with'));
+    expect(hintsOn(unbuilt, { strict: true })).toEqual([expect.stringMatching(/--unlogged: Build\.$/)]);
+    expect(hintsOn([approve('ann')], { strict: true })).toEqual([]);
+    expect(hintsOn([merge, merge], {})).toEqual([]);
+    expect(hintsOn([build, approve('ann'), merge], { strict: true })).toEqual([]);
+  });
+
+  it('is not needed for a warning, which comes once for each misplaced variable', () => {
+    const lines = [
+      { ...approve('ann'), 'opinion.ann': 'yes' },
+      { ...approve('ben'), 'opinion.ben': 'yes' },
+    ];
+    expect(validated(lines).warnings).toEqual([expect.stringContaining('run.log:1: "opinion.ann"')]);
   });
 
   it('fails on a violated invariant', () => {

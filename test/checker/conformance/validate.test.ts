@@ -69,6 +69,13 @@ describe('validation', () => {
     });
   });
 
+  it('refuses clocks that form a cycle, and names its events', () => {
+    const attempts = [{ ...send(a, 1), knows: { [box]: 1 } }, take(1, 0, { [a]: 1 })];
+    expect(() => validated(attempts)).toThrow(
+      `${box}.log:1: The clocks put this event both before and after ${a}.log:1.`,
+    );
+  });
+
   it('infers which messages were lost', () => {
     const sent = [send(a, 1), send(a, 2), send(a, 3)];
     expect(validated([...sent, take(3, 0, { [a]: 3 })], 'Lossy').result).toBe('conforms');
@@ -133,6 +140,11 @@ EXTENDS Naturals
     expect(report.differences.map(({ process }) => process).sort()).toEqual([a, b]);
   });
 
+  it('leaves out a furthest point whose stuck event another order gets past', () => {
+    const { differences } = validated([send(a, 1), send(a, 2), send(a, 3), send(b, 1)]);
+    expect(differences.map(({ process, line }) => `${process}:${line}`).sort()).toEqual([`${a}:3`, `${b}:1`]);
+  });
+
   it('does not blame an event that another guess explains', () => {
     const report = validated(
       [send(a, 1), send(a, 2), send(a, 3), take(2, 0, { [a]: 2 }), take(7, 2)],
@@ -186,6 +198,12 @@ describe('a killed process', () => {
     while (validated(sent, 'Fifo', { maxAttempts }).result === 'undecided') maxAttempts += 1;
     expect(validated(sent, 'Fifo', { maxAttempts }).notes).toContainEqual(note);
     expect(validated(sent).notes).not.toContainEqual(note);
+  });
+
+  it('an unlogged send may explain a read if the logs have no clocks, but only one read', () => {
+    const attempts = [send(a, 1), take(1, 0), take(2, 1)];
+    expect(validated(attempts).notes).toContainEqual(expect.stringContaining(`${a} took one more step`));
+    expect(validated([...attempts, take(3, 3)]).result).toBe('differs');
   });
 
   it('an unlogged send cannot explain a read whose clock omits it', () => {

@@ -1,6 +1,8 @@
 /** The steps and data that the storage of instances may lose, and those that it must keep. */
 import { describe, expect, it } from 'vitest';
-import { end } from '../recordings.ts';
+import { validateRun } from '../../../../checker/index.ts';
+import { specOf } from '../mail.ts';
+import { end, recordings } from '../recordings.ts';
 import type { Recorded } from '../recordings.ts';
 import { act, count, judged, raise, stay } from './guests.ts';
 
@@ -76,6 +78,31 @@ it('the end of a stay resets its own variables in memory, and no shared ones', (
     });
   expect(resultsWith([])).toEqual(['conforms', 'differs']);
   expect(resultsWith(['AGuest.cell'])).toEqual(['differs', 'conforms']);
+});
+
+it('the end of a stay may lose what others have sent to a mailbox that closes with it', () => {
+  const spec = specOf(
+    'post',
+    `---- MODULE post ----
+EXTENDS Naturals, Resources
+(* --mpcal post {
+  archetype ASender(ref net[_]) { one: net[1] := 1; two: net[1] := 2; }
+  archetype AGuest(ref net[_]) { act: while (TRUE) { either { skip } or { await net[self] > 0 } } }
+  variables boxes = NewMailboxes({1});
+  process (Sender = 0) == instance ASender(ref boxes[_]) mapping boxes[_] via TcpMailbox;
+  process (Guest \\in {1}) == instance AGuest(ref boxes[_]) mapping boxes[_] via TcpMailbox;
+} *)
+====`,
+  );
+  const resultWith = (shared: readonly string[]): string => {
+    const contexts = [
+      { of: 'ASender(0)@s', lines: ['one -> two: write net[1] = 1', 'two -> Done: write net[1] = 2', end] },
+      stay('1@a_s1', ['act -> act', end], { shared }),
+      stay('1@a_s2', ['act -> act: receive net[1] = 2 | ASender(0)@s:2', end], { shared, after: 'a_s1:1' }),
+    ];
+    return validateRun(spec, recordings(contexts)).result;
+  };
+  expect([resultWith([]), resultWith(['AGuest.net'])]).toEqual(['conforms', 'differs']);
 });
 
 it('a stay whose earlier one ran on a node without logs gets no verdict', () => {

@@ -70,6 +70,20 @@ describe('a run from stored data', () => {
     ]);
   });
 
+  it('does not begin with a value that is found only after an earlier life has used the variable', () => {
+    const resultWith = (sum: number): string =>
+      judged(life('a', [resumes(3), add(3, sum)]), from(4, sum + 1, 'b')).result;
+    // The first life does not say what it found, so its read of 5 may be right.
+    expect([0, 5].map(resultWith)).toEqual(['conforms', 'undecided']);
+  });
+
+  it('begins with the value on the disk of a replica', () => {
+    const header = { stored: [], resources: { sum: [{ kind: 'Replica', replicas: ['sum', '{1}'] }] } };
+    const resultWith = (sum: number): string =>
+      judged(life('a', [resumes(3), found(3), add(3, sum)], header)).result;
+    expect([3, 0].map(resultWith)).toEqual(['conforms', 'differs']);
+  });
+
   const tailCall = '[procedure |-> "P", label |-> "p", variables |-> ("&x" :> 1), references |-> <<>>]';
 
   it.each([

@@ -8,6 +8,7 @@ import { edited, loadCompiled } from '../../../specs/compiled-spec.ts';
 import { settle } from '../../../waiting.ts';
 import { specOf } from '../mail.ts';
 import { end, recordings } from '../recordings.ts';
+import type { Recorded } from '../recordings.ts';
 
 /** The counter uses only library models, a local variable, a procedure and a persistent variable. */
 const text = `---- MODULE counter ----
@@ -204,6 +205,37 @@ EXTENDS Naturals, Resources
   it('has a note on a value parameter that differs from the spec', () => {
     expect(run([1], '2').notes.join()).toContain('ran with ASender.step = 2, but the spec passes 1');
   });
+});
+
+it('a step that a life without steps has found on the disk cannot be lost later', () => {
+  const ticks = specOf(
+    'ticks',
+    `---- MODULE ticks ----
+EXTENDS Naturals
+(* --mpcal ticks {
+  archetype ATick() variables n = 0; { tick: while (TRUE) { n := n + 1; } }
+  process (Tick = 1) == instance ATick();
+} *)
+====`,
+  );
+  const life = (name: string, n: number, ...lines: Recorded['lines']): Recorded => ({
+    of: `ATick(1)@${name}`,
+    header: { node: 'n', durable: true },
+    lines: [{ locals: { 'ATick.n': `${n}` } }, ...lines],
+  });
+  const tick = 'tick -> tick | held';
+  const aborted = {
+    label: 'ATick.tick',
+    next: null,
+    choices: [],
+    accesses: [],
+    clock: { 'ATick(1)@b': 1 },
+    end: 1,
+  };
+  const resultWith = (n: number): string =>
+    validateRun(ticks, recordings([life('a', 0, tick, tick), life('b', 2, aborted), life('c', n, tick)]))
+      .result;
+  expect([2, 1].map(resultWith)).toEqual(['conforms', 'differs']);
 });
 
 it('logs that begin with stored data conform, and the verdict says what it assumed', async () => {

@@ -23,6 +23,7 @@ AckedIsStored == acked <= stored
 SentIsStored == \\A version \\in Unread(network[0]) : version <= stored
 NeverTwo == stored # 2
 AllShown == Len(shown) = stored
+Paired == [][stored' > stored => Len(shown') > Len(shown)]_stored
 OnlySecond == \\A i \\in DOMAIN shown : shown[i] = 2
 ====`;
 
@@ -99,6 +100,7 @@ describe('the output of a step that a crash has kept', () => {
     return (...lives) => conformanceText(validateRun(spec, recordings(lives), { strict: true }));
   };
   const allShown = judge('AllShown');
+  const onlySecond = judge('OnlySecond');
 
   it('counts as lost unless it has left', () => {
     for (const ending of [[], [fullDisk]])
@@ -106,7 +108,7 @@ describe('the output of a step that a crash has kept', () => {
         '@b.log:1: the run violates the invariant AllShown',
       );
     expect(allShown(backup('a', shows(1), { released: 1 }), next)).toContain('satisfies AllShown');
-    expect(judge('OnlySecond')(backup('a', shows(1)), next)).toMatch(
+    expect(onlySecond(backup('a', shows(1)), next)).toMatch(
       /Counted as lost: .* of 1 step.*satisfies OnlySecond/s,
     );
   });
@@ -114,6 +116,43 @@ describe('the output of a step that a crash has kept', () => {
   it('may be missing until the restart, which can undo the step', () => {
     expect(allShown(backup('a', shows(1)), backup('b', shows(1), end))).toContain('satisfies AllShown');
     expect(allShown(backup('a', shows(1)))).toContain('Not judged: AllShown');
+  });
+
+  it.each<[string, Recorded['lines'], boolean]>([
+    ['is queued for the host', [{ queued: [1, 2] }], true],
+    ['is queued when its archetype ends', [{ queued: [1, 2] }, end], true],
+    ['was queued and taken', [{ queued: [1, 2] }, { taken: [1, 2] }], false],
+    ['is queued when the log reaches its limit', [{ queued: [1, 2] }, { stopped: 'limit' }], false],
+  ])('that is released and %s is lost only if the log shows that', (_, lines, isLost) => {
+    const text = onlySecond(backup('a', shows(1), { released: 1 }, ...lines), next);
+    expect(text.includes('violates the invariant OnlySecond')).toBe(!isLost);
+  });
+
+  it('is not lost in the queue while its node may still run', () => {
+    expect(allShown(backup('a', shows(1), { released: 1 }, { queued: [1, 2] }))).toContain(
+      'satisfies AllShown',
+    );
+  });
+
+  it('is not lost if the log ends for another reason than a crash or its disk', () => {
+    const failure = { stopped: 'failure', message: 'The host has thrown.' };
+    for (const ending of [end, failure])
+      expect(allShown(backup('a', shows(1), ending))).toContain('satisfies AllShown');
+  });
+
+  it('is not noted as arrived if it counts as lost', () => {
+    const spec = specOf('acks', textWith('TcpMailbox'));
+    const notesOn = (...contexts: Recorded[]): string[] =>
+      validateRun(spec, recordings(contexts)).notes.filter((note) => note.includes('the outputs'));
+    expect(notesOn(backup('a', shows(1)), next)).toEqual([
+      expect.stringMatching(/^Counted as lost: .* 1 step/),
+    ]);
+  });
+
+  it('excuses no property of the step itself', () => {
+    expect(judge('NeverTwo PROPERTY Paired')(backup('a', shows(1)))).toContain(
+      'violates the property Paired',
+    );
   });
 
   it('excuses no invariant on other variables', () => {

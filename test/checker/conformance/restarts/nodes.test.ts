@@ -109,3 +109,44 @@ describe('the restart of a node with several archetypes', () => {
     expect(verdict(marked, till('1@b', [show('FALSE')]))).toMatch(/^differs/);
   });
 });
+
+describe('the sales that a crash may leave on the disk', () => {
+  /** The totals from 0 to 3 with which the node may start again. */
+  const totalsAfter = (...contexts: readonly Recorded[]): number[] =>
+    [0, 1, 2, 3].filter(
+      (total) => verdict(...contexts, till('1@z', [sell(total)]), till('2@z', [])) === 'conforms',
+    );
+  const three = [sell(0), sell(1), sell(2)];
+  const clerk = { durable: false, stored: [] };
+
+  it.each<[string, Recorded[], number[]]>([
+    ['any number of unseen ones', [till('1@a', three)], [0, 1, 2, 3]],
+    ['all up to a release', [till('1@a', [...three, { released: 2 }])], [2, 3]],
+    ['all before an output that has left', [till('1@a', [sell(0), show('FALSE'), sell(1)])], [1, 2]],
+    [
+      'all that another node has seen',
+      [till('1@a', three), till('3@o', [after(cache(0), '1@a', 2)], { node: 'other' })],
+      [2, 3],
+    ],
+    [
+      'all that an output of another archetype depends on',
+      [till('1@a', three), till('3@a', [after(show('FALSE'), '1@a', 2)], clerk)],
+      [2, 3],
+    ],
+    [
+      'all before a stored step that was seen, since the disk keeps the order',
+      [till('1@a', [sell(0)]), till('2@a', [show('FALSE')])],
+      [1],
+    ],
+    ['all that an earlier restart has found', [till('1@a', [sell(0)]), till('1@b', [sell(1)])], [1, 2]],
+  ])('are %s', (_, contexts, totals) => {
+    expect(totalsAfter(...contexts)).toEqual(totals);
+  });
+});
+
+it('a restart does not reset a variable that another node uses too', () => {
+  const other = till('3@o', [after(cache(1), '1@a')], { node: 'other' });
+  const resultWith = (count: number): string =>
+    verdict(till('1@a', [cache(0)]), other, till('1@b', [after(cache(count), '3@o')]));
+  expect([2, 0].map(resultWith)).toEqual(['conforms', expect.stringMatching(/^differs/)]);
+});

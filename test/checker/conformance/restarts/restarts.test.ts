@@ -115,6 +115,18 @@ describe('a restarted process', () => {
     );
   });
 
+  it.each([
+    [
+      '[cashed |-> stored]',
+      'restarts.recovery: The spec has no global variable cashed. Did you mean cached?',
+    ],
+    ['stored', 'restarts.recovery: The value must be a record'],
+    ['[cached |-> ', 'restarts.recovery: '],
+  ])('the recovery %s is refused', async (recovery, message) => {
+    const logs = await restartedWith(2);
+    expect(() => validateRun(spec, logs, { restarts: { ...rules, recovery } })).toThrow(message);
+  });
+
   it('a restart without restart rules is an error', async () => {
     const logs = await restartedWith(2);
     expect(() => validateRun(spec, logs)).toThrow('ACounter("c") starts a second time');

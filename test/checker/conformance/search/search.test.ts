@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { validateRun } from '../../../../checker/index.ts';
 import { emptyConfig } from '../../../../checker/config/index.ts';
 import { bindLogs } from '../../../../checker/conformance/binding/bind-logs.ts';
 import type { BoundEvent } from '../../../../checker/conformance/binding/bound-event.ts';
@@ -106,4 +107,33 @@ it('the search of interleavings agrees with brute force on random logs', { timeo
     verdicts.add(expected);
   }
   expect(verdicts.size).toBe(2);
+});
+
+it('the clocks of a receiver lead the search to the order of the messages', () => {
+  const spec = specOf(
+    'queue',
+    `---- MODULE queue ----
+EXTENDS Naturals, Resources
+(* --mpcal queue {
+  archetype S(ref q) { send: q := self; }
+  archetype R(ref q) { take: while (TRUE) { await q > 0; } }
+  variables line = NewChannel(9);
+  process (Sender \\in 1..7) == instance S(ref line) mapping line via Channel;
+  process (Receiver = 0) == instance R(ref line) mapping line via Channel;
+} *)
+====`,
+  );
+  const order = [4, 7, 2, 6, 1, 5, 3];
+  const attempts = order.flatMap((id, at): Attempt[] => [
+    { of: `S(${id})`, step: 'send -> Done', does: [`write q = ${id}`] },
+    {
+      of: 'R(0)',
+      step: 'take -> take',
+      does: [`read q = ${id}`],
+      knows: Object.fromEntries(order.slice(0, at + 1).map((known) => [`S(${known})`, 1])),
+    },
+  ]);
+  expect(validateRun(spec, parsed(logsOf(attempts)), { maxAttempts: attempts.length }).result).toBe(
+    'conforms',
+  );
 });
