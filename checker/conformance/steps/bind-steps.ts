@@ -169,7 +169,8 @@ export class StepBinder {
     const definition = model.spec.operators.find(
       ({ symbol }) => through.length > 0 && symbol.name === wanted,
     );
-    return { process, steps, isInner, isInitial, parameters: definition?.params.map(({ name }) => name) };
+    const parameters = isInitial ? [] : definition?.params.map(({ name }) => name);
+    return { process, steps, isInner, isInitial, parameters };
   }
 
   private readerOf(name: string, { place }: LoggedStep, { process }: StepKind): Observation['valueIn'] {
