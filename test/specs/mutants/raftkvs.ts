@@ -304,6 +304,7 @@ export const raftkvsMutants: readonly RaftkvsMutant[] = [
     edits: [['IF reveals THEN Trusted ELSE Unknown', 'IF reveals THEN Unknown ELSE Unknown']],
     model: 'MC_trusted.cfg',
     caughtBy: ['LossIsMarked'],
+    under: 'a trusted learner',
   },
   {
     name: 'own_trust_ignored',
@@ -311,6 +312,7 @@ export const raftkvsMutants: readonly RaftkvsMutant[] = [
     edits: [['IF isTrusted THEN {-server}', 'IF isTrusted THEN {}']],
     model: 'MC_trusted.cfg',
     caughtBy: ['LossIsMarked'],
+    under: 'a trusted learner',
   },
   {
     name: 'paused_leader_stays',
@@ -318,6 +320,7 @@ export const raftkvsMutants: readonly RaftkvsMutant[] = [
     edits: [['HasQuorum(members, {j \\in DOMAIN learners : learners[j].voted # term})', 'FALSE']],
     model: 'MC_paused.cfg',
     caughtBy: ['RevisionsAdvance'],
+    under: 'a majority that loses its disks',
   },
   {
     name: 'trusted_follows',
@@ -325,6 +328,7 @@ export const raftkvsMutants: readonly RaftkvsMutant[] = [
     edits: [['/\\ votedFor[srvId] # m.msource)', '/\\ FALSE)']],
     model: 'MC_paused_trusted.cfg',
     caughtBy: ['RevisionsAdvance'],
+    under: 'a trusted learner',
   },
   {
     name: 'doubt_ignored',
@@ -332,6 +336,7 @@ export const raftkvsMutants: readonly RaftkvsMutant[] = [
     edits: [['THEN plain @@ [sure |-> sure] ELSE plain', 'THEN plain ELSE plain']],
     model: 'MC_paused.cfg',
     caughtBy: ['OneValuePerRevision'],
+    under: 'a majority that loses its disks',
   },
   {
     name: 'doubt_forgotten',
@@ -339,6 +344,7 @@ export const raftkvsMutants: readonly RaftkvsMutant[] = [
     edits: [['THEN [sure |-> sure] @@ whole ELSE whole', 'THEN whole ELSE whole']],
     model: 'MC_alone.cfg',
     caughtBy: ['OneValuePerRevision'],
+    under: 'a server that continues alone',
   },
   {
     name: 'always_long',
@@ -346,6 +352,7 @@ export const raftkvsMutants: readonly RaftkvsMutant[] = [
     edits: [['IF isShort THEN ShortTime(time) ELSE time', 'time']],
     model: 'MC_alone.cfg',
     caughtBy: ['RevisionsAreShort'],
+    under: 'a majority that loses its disks',
   },
   {
     name: 'always_short',
@@ -353,6 +360,7 @@ export const raftkvsMutants: readonly RaftkvsMutant[] = [
     edits: [['IF isShort THEN ShortTime(time) ELSE time', 'ShortTime(time)']],
     model: 'MC_jumped.cfg',
     caughtBy: ['RevisionsAdvance'],
+    under: 'a majority of level 6 that loses its disks',
   },
   {
     name: 'never_unanimous',
@@ -501,6 +509,7 @@ export const raftkvsMutants: readonly RaftkvsMutant[] = [
     edits: [['CommonLevel(known, config, logged)', 'CommonLevel(known, config, KeysLevel)']],
     model: 'MC_level_outdated.cfg',
     caughtBy: ['LevelOK'],
+    under: 'a server that announces no level',
   },
   {
     name: 'level_unchecked',
@@ -508,6 +517,7 @@ export const raftkvsMutants: readonly RaftkvsMutant[] = [
     edits: [['CommonLevel(versions, config, logged) >= level', 'TRUE']],
     model: 'MC_level_outdated.cfg',
     caughtBy: ['LevelOK'],
+    under: 'transactions on servers of level 4',
   },
   {
     name: 'revisions_too_early',
@@ -515,6 +525,7 @@ export const raftkvsMutants: readonly RaftkvsMutant[] = [
     edits: [['IF isFirst THEN RevisionsLevel ELSE KeysLevel', 'KeysLevel']],
     model: 'MC_level_revisions.cfg',
     caughtBy: ['RevisionsWait'],
+    under: 'transactions on servers of level 4',
   },
   {
     name: 'watch_stays_held',
@@ -522,6 +533,7 @@ export const raftkvsMutants: readonly RaftkvsMutant[] = [
     edits: [['if (woken # {})', 'if (FALSE)']],
     model: 'MC_watches.cfg',
     caughtBy: ['HeldWatchesOK'],
+    under: workload,
   },
   {
     name: 'watch_skips_change',
@@ -529,6 +541,7 @@ export const raftkvsMutants: readonly RaftkvsMutant[] = [
     edits: [['RequestsOf(watchers, clients, watched)', 'RequestsOf(watchers, clients, watched + 1)']],
     model: 'MC_watches.cfg',
     caughtBy: ['WatchAnswersOK'],
+    under: workload,
   },
   {
     name: 'level_forgotten',
@@ -536,6 +549,7 @@ export const raftkvsMutants: readonly RaftkvsMutant[] = [
     edits: [['CommonLevel(versions, config, logged)', 'CommonLevel(versions, config, FirstLevel)']],
     model: 'MC_level.cfg',
     caughtBy: ['LevelSuffices'],
+    under: 'a server that announces no level',
   },
   {
     name: 'successor_behind',

@@ -86,6 +86,48 @@ export const loseData: Incident = (site) =>
     site.server(id).restart();
   });
 
+/** Waits until all three servers have the same log, and gives their ids. */
+async function leaderAndFollowers(site: Site): Promise<readonly [number, number, number]> {
+  await site.world.sleep(500);
+  await site.allCaughtUp();
+  const { id, voters } = await site.leader();
+  return [id, ...voters.filter((other) => other !== id)] as [number, number, number];
+}
+
+/** Both followers lose their data, while the leader stays in office and logs writes that it cannot commit. */
+export const loseMajority: Incident = async (site) => {
+  const [, ...followers] = await leaderAndFollowers(site);
+  await Promise.all(followers.map((id) => site.loseData(id, false)));
+  await site.world.sleep(200);
+  for (const id of followers) site.server(id).restart();
+};
+
+/** One follower is down, and the other returns without its data. Gives the ids of the leader and of that learner. */
+async function leaveOneLearner(site: Site): Promise<readonly [leader: number, learner: number]> {
+  const [leader, learner, absent] = await leaderAndFollowers(site);
+  await site.loseData(learner, false);
+  await site.server(absent).crash({ milliseconds: Infinity });
+  site.server(learner).restart();
+  await site.world.sleep(1_000);
+  return [leader, learner];
+}
+
+/** An operator trusts a learner, so that it makes a majority with the leader. */
+export const trustLearner: Incident = async (site) => {
+  const [, learner] = await leaveOneLearner(site);
+  await site.trust(learner);
+  await site.world.sleep(2_000);
+};
+
+/** An operator trusts the last server. It waits ten seconds for the others, and then continues alone. */
+export const continueAlone: Incident = async (site) => {
+  const [leader, learner] = await leaveOneLearner(site);
+  // With its data, the leader would revive the old cluster once the run heals.
+  await site.loseData(leader, false);
+  await site.trust(learner);
+  await site.world.sleep(12_000);
+};
+
 /** Adds or removes a server. Two voters stay, so that one of them may lose its data. */
 export const changeServer: Incident = (site) =>
   site.inTurn(async () => {

@@ -52,6 +52,8 @@ export class Site {
   /** The latest life of each server, which may be over. */
   private readonly lives = new Map<number, RunningServer>();
   private readonly notes = new Map<number, Map<string, string>>();
+  /** The directory that the operator trusts, for each server that has one. */
+  private readonly trusted = new Map<number, string>();
   private readonly options: SiteOptions;
   private requests = 0;
   private lastTask: Promise<void> = Promise.resolve();
@@ -212,7 +214,15 @@ export class Site {
   /** Empties the data directory, and perhaps the rest of the disk too. */
   async loseData(id: number, isWholeDisk: boolean): Promise<void> {
     await this.server(id).crash({ erase: true, milliseconds: Infinity });
+    this.trusted.delete(id);
     if (isWholeDisk) this.notes.get(id)?.clear();
+  }
+
+  /** Restarts a server with `--trust-data`. */
+  async trust(id: number): Promise<void> {
+    const { incarnation } = await this.server(id).retry((running) => running.status());
+    this.trusted.set(id, incarnation);
+    await this.server(id).crash({ milliseconds: 50 });
   }
 
   private startServer(id: number): void {
@@ -220,7 +230,8 @@ export class Site {
     const noteFiles = { read: notes.get.bind(notes), write: notes.set.bind(notes) };
     const host = async (): Promise<RunningServer> => {
       this.options.beforeStart?.();
-      const server = await startServer(this.config, id, { logger, noteFiles, ...this.options.hooks });
+      const options = { logger, noteFiles, trustData: this.trusted.get(id), ...this.options.hooks };
+      const server = await startServer(this.config, id, options);
       void server.failed.catch(() => server.stop());
       this.lives.set(id, server);
       return server;

@@ -4,12 +4,17 @@ import { join } from 'node:path';
 import { simulate } from 'mpcal-ts/testing';
 import type { SimulationOptions } from 'mpcal-ts/testing';
 import type { TraceSpec, ValidationOptions } from '../../../checker/index.ts';
-import { loseData } from './incidents.ts';
+import { continueAlone, loseData, loseMajority, trustLearner } from './incidents.ts';
 import { raftkvsAssumptions, recordedSpec } from './recorded-spec.ts';
 import { faults } from './simulated-site.ts';
 import { withSmallLimits } from './small-build.ts';
 import { idsFrom, runTurmoil } from './turmoil.ts';
 import type { Turmoil } from './turmoil.ts';
+
+const lossesOfData = new Set([loseData, loseMajority, trustLearner, continueAlone]);
+
+const losesData = (incidents: Turmoil['incidents']): boolean =>
+  incidents.some((one) => lossesOfData.has(one));
 
 function invariantsOf({ incidents, upgradeMilliseconds = 0 }: Turmoil): readonly string[] {
   return [
@@ -22,7 +27,7 @@ function invariantsOf({ incidents, upgradeMilliseconds = 0 }: Turmoil): readonly
     'MembersOK',
     'OneChangeAtATime',
     // A server that has lost its disk breaks these until it has caught up.
-    ...(incidents.includes(loseData) ? [] : ['CommittedOnQuorum', 'LeaderStateOK', 'NewVotersCount']),
+    ...(losesData(incidents) ? [] : ['CommittedOnQuorum', 'LeaderStateOK', 'NewVotersCount']),
     // The first version commits entries in a cluster that has no name.
     ...(upgradeMilliseconds > 0 ? [] : ['OneCluster']),
   ];
@@ -55,7 +60,7 @@ export function assumptionsOf({ spares = 0, hasGuests = false, incidents }: Turm
   const { inputs = [], restarts } = raftkvsAssumptions;
   return {
     ...raftkvsAssumptions,
-    ...(incidents.includes(loseData) && {
+    ...(losesData(incidents) && {
       inputs: [...inputs, 'isLearner'],
       restarts: { ...restarts, rollback: true },
     }),

@@ -4,12 +4,14 @@ import {
   blink,
   changeInVain,
   changeServer,
+  continueAlone,
   crash,
   deafenLeader,
   handOver,
   isolateLeader,
   jumpClocks,
   loseData,
+  loseMajority,
   muteLeader,
   pauseLeader,
   pick,
@@ -17,6 +19,7 @@ import {
   restartClient,
   splitVotes,
   strandClient,
+  trustLearner,
 } from './incidents.ts';
 import type { Incident } from './incidents.ts';
 import { receiptsModel } from './random-requests.ts';
@@ -24,7 +27,7 @@ import type { Request } from './random-requests.ts';
 import { useRevisions } from './simulated-workload.ts';
 import { Site } from './simulated-site.ts';
 import { receiptsPerGeneration } from './small-build.ts';
-import { upgradeAt } from './simulated-upgrade.ts';
+import { announcing, upgradeAt } from './simulated-upgrade.ts';
 
 /** A cluster, and the incidents that happen to it. */
 export interface Turmoil {
@@ -41,9 +44,17 @@ export interface Turmoil {
   readonly upgradeMilliseconds?: number;
   /** The clients use transactions, leases, watches and locks. */
   readonly usesRevisions?: boolean;
+  /** The levels of features that the servers seem to announce, by id. */
+  readonly levels?: readonly number[];
+  /** Correct servers may lose writes, refuse requests or stay down. So only validation can judge a run. */
+  readonly mayFail?: boolean;
+  /** `make conformance` ends a run after this time. Default: 12 seconds. */
+  readonly recordedMilliseconds?: number;
 }
 
 export const workloadTurmoil = 'transactions, leases, watches and locks';
+
+const disaster = { founders: 3, count: 1, mayFail: true } as const;
 
 export const turmoils = {
   'one server that crashes': { founders: 1, incidents: [crash, restartClient] },
@@ -64,6 +75,18 @@ export const turmoils = {
     founders: 1,
     spares: 2,
     incidents: [changeServer, loseData, crash],
+  },
+  'a majority that loses its disks': { ...disaster, incidents: [loseMajority] },
+  'a majority of level 6 that loses its disks': { ...disaster, levels: [6, 6, 6], incidents: [loseMajority] },
+  'a trusted learner': { ...disaster, incidents: [trustLearner] },
+  'a server that continues alone': { ...disaster, incidents: [continueAlone], recordedMilliseconds: 18_000 },
+  'a server that announces no level': { ...disaster, levels: [7, 7], incidents: [crash] },
+  'transactions on servers of level 4': {
+    ...disaster,
+    levels: [4, 4, 4],
+    usesRevisions: true,
+    hasGuests: true,
+    incidents: [crash],
   },
   [workloadTurmoil]: {
     founders: 3,
@@ -99,9 +122,11 @@ export async function runTurmoil(world: World, turmoil: Turmoil): Promise<void> 
     count = 6,
     hasFailures = false,
     upgradeMilliseconds = 0,
+    levels,
   } = turmoil;
   const site = new Site(world, idsFrom(1, founders), {
     ...(upgradeMilliseconds > 0 && upgradeAt(upgradeMilliseconds, idsFrom(1, founders))),
+    ...(levels !== undefined && announcing(levels, idsFrom(1, founders))),
     spares: idsFrom(founders + 1, spares),
     settings: {
       numClients: clientIds.length,
