@@ -31,16 +31,19 @@ because the log shows each value that the code reads or computes. A run needs on
 to follow. The mutants of dqueue are left out: they edit only mapping macros and fairness, which no program runs.
 
 The edited programs run on their real hosts, in a seeded [simulation](../../docs/testing/simulation.md). For raftkvs, its faults
-suit the edit. Every simulated run of raftkvs, and the spec that judges it, has small limits:
-a batch has two entries, a snapshot has two parts, and a generation of receipts has two keys.
+suit the edit. An edit gets one seed after the other until a run is rejected, or only a few if it is known to pass.
+Every simulated run of raftkvs, and the spec that judges it, has small limits: a batch has two entries, a snapshot has
+two parts, and a generation of receipts has two keys. In the runs that name a level, the servers are current ones, and
+the simulation supplies the levels that they seem to announce.
 
 Validation checks the invariant \`ElectionSafety\` of raftkvs. If a program skips a read of an input, the validator takes
-the spec's own value. That decides two edits. \`successor_outdated\` is rejected because it never reads \`versions\`,
-although no server of the run is outdated. \`leaving_leader_appends\` passes because it never reads \`isHandingOver\` for a
-request. \`HandOverOK\` depends on that input too, so only the models check it.
+the spec's own value. That decides three edits. \`successor_outdated\` and \`level_unchecked\` are rejected because they never
+read \`versions\`, whatever the servers of the run announce. \`leaving_leader_appends\` passes because it never reads
+\`isHandingOver\` for a request. \`HandOverOK\` depends on that input too, so only the models check it.
 
 The READMEs of [raftkvs](../../specs/raftkvs/README.md#mutants) and [locksvc](../../specs/locksvc/README.md#mutants)
-describe each edit, and what else catches it.
+describe each edit, and what else catches it. The tables below name the label of the first event in a rejection's report.
+That may be the receipt of a message that the edit has caused, rather than the edited step.
 
 ${results.map(section).join('\n\n')}`;
 }

@@ -10,6 +10,9 @@ import type { Validation } from './recording.ts';
 import { systems } from './systems.ts';
 import type { System } from './systems.ts';
 
+/** A mutant that is known to pass gets only this many runs. */
+const runsOfUndetected = 3;
+
 /** Validation must accept every correct run, and reject the runs of the mutants. Returns that part of the page. */
 export async function judgeEditedSpecs(isWanted: (system: string) => boolean): Promise<string> {
   const results: SystemResults[] = [];
@@ -40,18 +43,21 @@ async function judge(system: System): Promise<SystemResults> {
 
 async function verdictOn(system: System, spec: string, mutant: SpecMutant): Promise<Validation | string> {
   const text = mutant.edits.reduce((result, [find, replace]) => edited(result, find, replace), spec);
+  const reason = system.undetected?.[mutant.name];
   let runs = 0;
   for await (const recording of system.defectiveRuns?.(mutant.name, text) ?? []) {
     runs += 1;
     const report = recording(spec);
-    if (report.result !== 'differs') continue;
+    if (report.result !== 'differs') {
+      if (reason !== undefined && runs === runsOfUndetected) break;
+      continue;
+    }
     // The control shows that the defect causes the rejection. Its run may end in a failed assertion.
     const control = recording(text);
     if (control.events === control.judged) return report;
     unexpected(`${mutant.name} rejects its own run:\n${conformanceText(control)}`);
     break;
   }
-  const reason = system.undetected?.[mutant.name];
   if (reason === undefined) unexpected(`${mutant.name} was not rejected`);
-  return reason ?? `The defect did not show in ${counted(runs, 'run')}.`;
+  return `${reason ?? 'The defect did not show.'} It got ${counted(runs, 'run')}.`;
 }

@@ -1,8 +1,9 @@
 import type { TraceSpec } from '../../checker/index.ts';
+import type { World } from '../../simulation/index.ts';
 import { wholeSpec } from '../specs/compiled-spec.ts';
 import { installSmallBuild } from '../systems/raftkvs/small-build.ts';
 import { assumptionsOf, specOf, turmoilOptions } from '../systems/raftkvs/turmoil-spec.ts';
-import { idsFrom, runTurmoil, turmoils } from '../systems/raftkvs/turmoil.ts';
+import { runTurmoil, turmoils } from '../systems/raftkvs/turmoil.ts';
 import type { Turmoil, TurmoilName } from '../systems/raftkvs/turmoil.ts';
 import type { Recording } from './recording.ts';
 import { simulatedLogs, validated } from './recording.ts';
@@ -19,29 +20,26 @@ function cachedSpecOf(text: string, turmoil: Turmoil): TraceSpec {
   return spec;
 }
 
-/** Records the seeds from 1 to `count`, in which the real servers and clients run the code of `text`. */
+/** Records one run for each seed, in which the real servers and clients run the code of `text`. */
 export async function* simulatedRuns(
   text: string,
   name: TurmoilName,
-  count: number,
+  seeds: readonly number[],
 ): AsyncGenerator<Recording> {
-  const turmoil = turmoils[name];
+  const turmoil: Turmoil = turmoils[name];
+  const run = (world: World): Promise<void> => runTurmoil(world, turmoil);
   const uninstall = await installSmallBuild(text);
   try {
-    // Most defects show in the first run, and each call of `simulate` costs two more runs.
-    for (let first = 1; first <= count; first *= 3) {
-      const seeds = idsFrom(first, Math.min(2 * first, count + 1 - first));
-      const options = { ...turmoilOptions, maxSteps: 30_000, seeds };
-      for (const logs of await simulatedLogs(options, (world) => runTurmoil(world, turmoil)))
-        yield (judge) => validated(cachedSpecOf(judge, turmoil), logs, assumptionsOf(turmoil));
-    }
+    const options = { ...turmoilOptions, maxSteps: 30_000, seeds };
+    for await (const logs of simulatedLogs(options, run, turmoil.recordedMilliseconds))
+      yield (judge) => validated(cachedSpecOf(judge, turmoil), logs, assumptionsOf(turmoil));
   } finally {
     uninstall();
   }
 }
 
-/** The first run of the real spec. */
+/** A run of the real spec, with random faults. */
 export async function recordSimulation(name: TurmoilName): Promise<Recording> {
-  for await (const recording of simulatedRuns(realText, name, 1)) return recording;
+  for await (const recording of simulatedRuns(realText, name, [1])) return recording;
   throw new Error(`the simulation of ${name} made no run`);
 }

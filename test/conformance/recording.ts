@@ -1,10 +1,15 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { LogReader, readLogs, validateRun } from '../../checker/index.ts';
 import type { ConformanceReport, Log, TraceSpec, ValidationOptions } from '../../checker/index.ts';
-import { simulate, SimulationFailure } from '../../simulation/index.ts';
 import type { SimulatedRun, SimulationOptions, World } from '../../simulation/index.ts';
+import { settingsOf } from '../../simulation/options.ts';
+import { planOf } from '../../simulation/plan.ts';
+import type { PlannedFault } from '../../simulation/plan.ts';
+import { Run } from '../../simulation/run.ts';
+import type { RunResult } from '../../simulation/run.ts';
+import { inSandbox } from '../../simulation/sandbox.ts';
 
 /** A report, with the assumptions under which it holds. */
 export type Validation = ConformanceReport & { readonly assumptions: ValidationOptions };
@@ -35,26 +40,22 @@ export function logsOf({ logs }: SimulatedRun): readonly Log[] {
   return Object.entries(logs).map(([file, text]) => reader.read(file, text));
 }
 
-const longestRunMilliseconds = 12_000;
-
-/** The logs of each seed. A run that stops the simulation, for example with a busy loop, is the last. */
-export async function simulatedLogs(
+/**
+ * The logs of each seed, which runs only when they are needed. These are the runs of `simulate`, without its repetitions.
+ * A run that fails, for example with a busy loop, gives its logs so far.
+ */
+export async function* simulatedLogs(
   options: Omit<SimulationOptions, 'spec'>,
   run: (world: World) => Promise<void>,
-): Promise<readonly (readonly Log[])[]> {
+  longestRunMilliseconds = 12_000,
+): AsyncGenerator<readonly Log[]> {
   // A mutant may get stuck or answer wrongly. Only validation judges it here.
   const scenario = (world: World): Promise<void> =>
     Promise.race([run(world).catch(() => undefined), world.sleep(longestRunMilliseconds)]);
-  const runs: (readonly Log[])[] = [];
-  const onRun = (one: SimulatedRun): void => void runs.push(logsOf(one));
-  const directory = mkdtempSync(join(tmpdir(), 'mpcal-ts-conformance-'));
-  try {
-    await simulate({ ...options, spec: false, directory, onRun }, scenario);
-  } catch (failure) {
-    if (!(failure instanceof SimulationFailure) || failure.page === undefined) throw failure;
-    runs.push(readLogs([dirname(failure.page)]));
-  } finally {
-    rmSync(directory, { recursive: true });
-  }
-  return runs;
+  const settings = settingsOf({ ...options, spec: false });
+  const execute = (seed: number, plan: readonly PlannedFault[]): Promise<RunResult> =>
+    inSandbox(() => new Run(scenario, settings, seed, plan).execute());
+  const faultless = await execute(0, []);
+  for (const seed of settings.seeds)
+    yield logsOf(seed === 0 ? faultless : await execute(seed, planOf(seed, faultless, settings)));
 }

@@ -11,9 +11,11 @@ import { simulatedLogs, validated } from './recording.ts';
 export async function recordScenario(system: SystemName, seed: number, text?: string): Promise<Recording> {
   const { options, run } = scenarios[system];
   const build = text === undefined ? undefined : await loadCompiled(system, text);
-  const [logs = []] = await withFlawedNodes(build, () =>
-    simulatedLogs({ ...options, seeds: [seed] }, (world) => run(flawedWorld(world, { on: '' }))),
-  );
+  const runs = simulatedLogs({ ...options, seeds: [seed] }, (world) => run(flawedWorld(world, { on: '' })));
+  const logs = await withFlawedNodes(build, async () => {
+    for await (const first of runs) return first;
+    return [];
+  });
   const { texts, options: assumptions } = validationOf(system);
   return (judge) => validated({ ...texts, source: new Source(`${system}.tla`, judge) }, logs, assumptions);
 }

@@ -1,4 +1,5 @@
 import { raftkvsMutants, usualTurmoil } from '../specs/mutants/raftkvs.ts';
+import { idsFrom } from '../systems/raftkvs/turmoil.ts';
 import { recordCluster } from './raftkvs-cluster.ts';
 import { recordSimulation, simulatedRuns } from './raftkvs-simulation.ts';
 import type { Recording } from './recording.ts';
@@ -15,13 +16,20 @@ export interface System {
   readonly undetected?: Readonly<Record<string, string>>;
 }
 
-const mostSeeds = 26;
+/** Seed 0 has no random faults. It costs nothing, because the plans of the others need its run. */
+const seeds = idsFrom(0, 27);
 
 const simulatedControls = [
   'isolated leaders',
   'hand-overs',
   'changing members',
   'lost disks of three servers',
+  'a majority that loses its disks',
+  'a majority of level 6 that loses its disks',
+  'a trusted learner',
+  'a server that continues alone',
+  'a server that announces no level',
+  'transactions on servers of level 4',
 ] as const;
 
 export const systems: readonly System[] = [
@@ -29,7 +37,7 @@ export const systems: readonly System[] = [
     name: 'locksvc',
     runs: { 'simulated: 4 clients': () => recordScenario('locksvc', 1) },
     async *defectiveRuns(_mutant, text) {
-      for (let seed = 1; seed <= mostSeeds; seed += 1) yield await recordScenario('locksvc', seed, text);
+      for (const seed of seeds) yield await recordScenario('locksvc', seed, text);
     },
     undetected: { lazy_server: 'It only drops fairness, and a finite run cannot violate fairness.' },
   },
@@ -48,15 +56,8 @@ export const systems: readonly System[] = [
       ),
     },
     defectiveRuns: (mutant, text) =>
-      simulatedRuns(
-        text,
-        raftkvsMutants.find(({ name }) => name === mutant)?.under ?? usualTurmoil,
-        mostSeeds,
-      ),
+      simulatedRuns(text, raftkvsMutants.find(({ name }) => name === mutant)?.under ?? usualTurmoil, seeds),
     undetected: {
-      level_assumed: 'All servers of the runs have one level.',
-      level_unchecked: 'All servers of the runs have one level.',
-      level_forgotten: 'The leaders of the runs have heard from every member.',
       leaving_leader_appends:
         'The spec explains its steps, and the validator takes `isHandingOver` to be FALSE.',
     },
