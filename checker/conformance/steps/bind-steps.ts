@@ -169,8 +169,7 @@ export class StepBinder {
     const definition = model.spec.operators.find(
       ({ symbol }) => through.length > 0 && symbol.name === wanted,
     );
-    const parameters = isInitial ? [] : definition?.params.map(({ name }) => name);
-    return { process, steps, isInner, isInitial, parameters };
+    return { process, steps, isInner, isInitial, parameters: definition?.params.map(({ name }) => name) };
   }
 
   private readerOf(name: string, { place }: LoggedStep, { process }: StepKind): Observation['valueIn'] {

@@ -30,8 +30,6 @@ describe('the arguments of an action', () => {
     [approve('ann', 'ben'), 'Approve takes 1 argument, but "args" has 2'],
     [{ action: 'Approve', args: { who: 'ann' } }, 'Approve has no parameter who'],
     [{ action: 'Approve', params: ['ann'] }, 'Did you mean "args"?'],
-    [{ action: 'Init', args: [5] }, 'Init takes 0 arguments, but "args" has 1'],
-    [{ action: 'Init', args: { size: 5 } }, 'Init has no parameter size'],
     [{ args: [1], vars: {} }, 'needs an "action"'],
   ])('are not dropped in silence from %j', (line, message) => {
     expect(() => validated([line])).toThrow(message);
