@@ -305,7 +305,7 @@ export const kernelMutants: readonly CodeMutant[] = [
       'clear(this.touched);\n    clear(this.effects);\n  }\n\n  // --- commit',
       'clear(this.touched);\n  }\n\n  // --- commit',
     ],
-    caughtBy: [['runtime/kernel/context.test.ts', 'prints nothing for a vetoed attempt']],
+    caughtBy: [['runtime/kernel/context.test.ts', 'prints nothing for a branch that has blocked']],
   },
   {
     name: 'answer-without-lease',

@@ -13,6 +13,7 @@ import {
   withScheduler,
 } from '../../../runtime/kernel/index.ts';
 import type { CommitScope, MPCalContextConfig } from '../../../runtime/kernel/index.ts';
+import { makeTuple } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import {
   Answering,
@@ -148,6 +149,19 @@ describe('a section', () => {
     }
   });
 
+  it('prints nothing for a branch that has blocked', () => {
+    const { environment, scheduler } = makeWorld();
+    let attempts = 0;
+    const only: Body = (iface) => {
+      iface.choose(0, 2);
+      iface.print((attempts += 1));
+      return attempts === 1 ? BLOCKED : DONE;
+    };
+    void newMPCalContext(1, archetypeOf('Print', { only }), withScheduler(scheduler)).run();
+    environment.runDeferred();
+    expect(environment.printed).toEqual(['2']);
+  });
+
   it('fails with label, process and cause when its body throws', async () => {
     const { environment, scheduler } = makeWorld();
     const x = new Shared(0);
@@ -228,6 +242,23 @@ describe('a parked context', () => {
       await environment.runUntilIdle();
       await run;
     }
+  });
+
+  it('is not woken by a resource that it waited for at an earlier label', () => {
+    const { environment, scheduler } = makeWorld();
+    const x = new Shared(0);
+    const y = new Shared(0);
+    let attempts = 0;
+    const first: Body = (iface) => (iface.read(x) === iface.read(y) ? BLOCKED : 1);
+    const second: Body = () => ((attempts += 1), BLOCKED);
+    void newMPCalContext(1, archetypeOf('Two', { first, second }), withScheduler(scheduler)).run();
+    for (const changed of [x, y]) {
+      environment.runDeferred();
+      changed.value = 1;
+      changed.wake();
+    }
+    environment.runDeferred();
+    expect(attempts).toBe(1);
   });
 
   it('reruns its section when a suspended read completes', async () => {
@@ -542,6 +573,7 @@ describe('stopping', () => {
     await environment.runUntilIdle();
     await context.stop();
     await run;
+    context.wake();
     expect(context.currentLabel).toBeUndefined();
   });
 
@@ -668,5 +700,20 @@ describe('configuring a context', () => {
     expect(() => new Outside().read({ self: 1, touch: () => undefined })).toThrow(
       'Outside does not support read',
     );
+  });
+});
+
+describe('a read inside a closure', () => {
+  it.each([
+    [[], '<<<<1, 2>>, <<3, 4>>>>'],
+    [[2], '<<3, 4>>'],
+    [[2, 1], '3'],
+  ])('at the indices %j gives %s', (indices, expected) => {
+    const { environment, scheduler } = makeWorld();
+    const x = new Shared(makeTuple(makeTuple(1, 2), makeTuple(3, 4)));
+    const only: Body = (iface) => (iface.print(iface.readNested(x, indices)), DONE);
+    void newMPCalContext(1, archetypeOf('Nested', { only }), withScheduler(scheduler)).run();
+    environment.runDeferred();
+    expect(environment.printed).toEqual([expected]);
   });
 });
