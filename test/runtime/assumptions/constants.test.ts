@@ -67,6 +67,23 @@ it('an argument that stands for a constant must satisfy its assumptions', async 
   expect((await validate({ constants: ['N = 1'] })).message).toContain('breaks the assumption N > 0');
 });
 
+it.each([
+  [1, ['ASSUMPTION_BROKEN']],
+  [2, []],
+  [3, []],
+])(
+  'an argument stands for a constant only if each line that may declare process %i says so',
+  async (self, codes) => {
+    const { newA } = project(
+      'archetype A(n) { l: skip } process (P = 1) == instance A(N); process (Q = 2) == instance A(0);',
+      'CONSTANT N ASSUME N > 0',
+    );
+    const node = await testNode();
+    await node.run(newA, { self, params: { n: 0 } });
+    expect(node.warnings).toMatchObject(codes.map((code) => ({ code })));
+  },
+);
+
 it("validation prefers the program's constants, and completes them from the configuration", async () => {
   const { newA, recorded, validate } = project(block, majority);
   await (await testNode()).run(newA, { constants: { Q: 1 } }, recorded);

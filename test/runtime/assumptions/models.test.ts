@@ -238,3 +238,23 @@ it.each([
   for (const self of [1, 2]) await (await testNode({ self })).run(newA, { params: { r: r(self) } }, recorded);
   expect(JSON.stringify(await validate())).toContain(text);
 });
+
+it('validation notes a channel for a parameter without a mapping macro', async () => {
+  const { newA, recorded, validate } = project(`archetype A(ref r) { l: if (FALSE) { r := r } }
+    variables v = 0;
+    process (P = 1) == instance A(ref v);`);
+  await (await testNode()).run(newA, { params: { r: rt.newChannel(1) } }, recorded);
+  expect((await validate()).notes.join()).toMatch(/A\.r as a plain variable.*the resource is no variable/);
+});
+
+it.each([
+  ['skip', []],
+  ['if (FALSE) { disk := 1 }', [{ code: 'ASSUMPTION_BROKEN' }]],
+])('a placeholder suits a mapping only if the archetype never uses it: %s', async (statement, warnings) => {
+  const { newA } = project(`archetype A(ref disk) { l: ${statement} }
+    variables v = 0;
+    process (P = 1) == instance A(ref v) mapping v via Persistent;`);
+  const node = await testNode();
+  await node.run(newA, { params: { disk: rt.newPlaceholder('disk') } });
+  expect(node.warnings).toMatchObject(warnings);
+});

@@ -422,6 +422,32 @@ describe('closing a context', () => {
     expect(log).toEqual(['own', 'shared', 'hub']);
   });
 
+  it('closes a resource whose other user has ended, although nobody has closed that one', async () => {
+    const log: string[] = [];
+    const x = new Carried('x', newHub(log), log);
+    const scheduled = withScheduler(makeWorld().scheduler);
+    const make = (self: number) => newMPCalContext(self, waits, ...binding({ x }), scheduled);
+    const ended = make(1);
+    const last = make(2);
+    const live = make(3);
+    await ended.stop();
+    await live.close();
+    expect(log).toEqual([]);
+    await last.close();
+    expect(log).toEqual(['x', 'hub']);
+  });
+
+  it('leaves a resource open that a live context has inside a map', async () => {
+    const log: string[] = [];
+    const x = new Carried('x', newHub(log), log);
+    const scheduled = withScheduler(makeWorld().scheduler);
+    const live = newMPCalContext(1, waits, ...binding({ x: newHashMap([[1, x]]) }), scheduled);
+    await newMPCalContext(2, waits, ...binding({ x }), scheduled).close();
+    expect(log).toEqual([]);
+    await live.close();
+    expect(new Set(log)).toEqual(new Set(['x', 'hub']));
+  });
+
   it('works before run(), during startup, and more than once', async () => {
     const world = makeWorld();
     const x = newLocalSharedVariable(false);
@@ -485,4 +511,31 @@ describe('closing a context', () => {
     expect(await outcomeOf(world, context.run())).toBe('resolved');
     expect(isOver).toBe(true);
   });
+});
+
+it.each([
+  ['warns if the host has no handler', false, ['Fails.only of process 1 failed: disk full']],
+  ["goes only to the host's handler", true, []],
+])('the failure of a context with a store %s', async (_, isHandled, expected) => {
+  const world = makeWorld();
+  const warnings: string[] = [];
+  Object.assign(world.environment, { warn: ({ message }: Error) => warnings.push(message) });
+  const configs = [withScheduler(world.scheduler), withDurability(newDisk(world).store)];
+  const run = newMPCalContext(1, archetypeOf('Fails', { only: fail }), ...configs).run();
+  if (isHandled) run.catch(() => undefined);
+  await world.environment.runUntilIdle();
+  expect(warnings).toEqual(expected);
+});
+
+it('a disk that fails after the last section gives one warning if the host has no handler', async () => {
+  const world = makeWorld();
+  const warnings: string[] = [];
+  Object.assign(world.environment, { warn: ({ name }: Error) => warnings.push(name) });
+  const { storage, store } = newDisk(world);
+  const target = await newPersistentValue('x', store, 0);
+  void newMPCalContext(1, writes(1), ...binding({ target }), withScheduler(world.scheduler)).run();
+  await world.environment.runUntilIdle();
+  storage.fail(new Error('full'));
+  await world.environment.runUntilIdle();
+  expect(warnings).toEqual(['DurabilityError']);
 });

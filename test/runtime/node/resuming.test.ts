@@ -97,3 +97,31 @@ it.each([0, 4])('a migrated state is stored although no section follows, after %
   const second = await life(first.disk, spec.newANested, idle(), { version: 2, migrate: (state) => state });
   expect((await life(second.disk, spec.newANested, idle(), { version: 2 })).results).toEqual([]);
 });
+
+/** A host's resource that gives each index to its one task. */
+class Desk extends rt.Resource {
+  private readonly task = endless();
+
+  override readAt(attempt: rt.Attempt): rt.Value | undefined {
+    return this.task.read(attempt);
+  }
+
+  override writeAt(attempt: rt.Attempt, _index: rt.Value, value: rt.Value): boolean {
+    return this.task.write(attempt, value);
+  }
+
+  override innerResources(): rt.Resource[] {
+    return [this.task];
+  }
+
+  override commit(): void {}
+  override abort(): void {}
+}
+
+it.each([
+  ['a parameter', own, () => new Desk()],
+  ['an element of a map', nested, () => rt.newIncrementalMap(() => new Desk())],
+])('a task behind the indices of a resource that is %s counts as interrupted', async (_, factory, work) => {
+  const { disk } = await life(rt.newMemoryStorage(), factory, { work: work() });
+  expect((await life(disk, factory, { work: work() })).results).toEqual(interrupted);
+});

@@ -3,6 +3,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import * as rt from '../../../runtime/index.ts';
 import { loadCompiled } from '../../specs/compiled-spec.ts';
 import { eventually } from '../../waiting.ts';
+import { Shared } from '../kernel/archetypes.ts';
 import { testNode } from './fixtures.ts';
 
 const text = String.raw`---- MODULE bank ----
@@ -85,6 +86,12 @@ describe('a variable that a durable archetype changes in memory', () => {
     const from = await other.persistent('savings', 10);
     await other.run(newAPay, { durable: true, params: { from }, waive: ['log'] } as never);
     expect(other.warnings).toEqual([]);
+  });
+
+  it("a resource of the host's own gets no warning, since it may have a disk of its own", async () => {
+    const node = await nodeWithDisk();
+    await node.run(newAPay, { durable: true, params: { from: new Shared(10) } } as never);
+    expect(namesIn(node)).toEqual(['paid']);
   });
 
   it('an archetype that is not durable gets no warning', async () => {

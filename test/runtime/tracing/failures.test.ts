@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { validateRun } from '../../../checker/index.ts';
 import * as rt from '../../../runtime/index.ts';
+import { asInteger } from '../../../runtime/tla/index.ts';
 import { parsed, specOf } from '../../checker/conformance/mail.ts';
 import { archetypeOf, load, spec } from '../../compiler/emit/harness.ts';
 
@@ -61,4 +62,10 @@ it('an initial value that reads an empty input channel fails, and says that only
   await expect(context.run()).rejects.toThrow(
     'an initial value reads a resource that has nothing to give yet, and only a step can wait. Read it in the first step.',
   );
+});
+
+it("an evaluation error inside a resource is not logged as the spec's", async () => {
+  const broken = Object.assign(inMemory(), { read: () => asInteger('seven') });
+  const lines = await linesOfFailure(textWith('0', 'x := r;'), broken);
+  expect(JSON.parse(lines.at(-1) ?? '')).toHaveProperty('failure', { kind: 'other' });
 });

@@ -60,6 +60,27 @@ describe('a job in the background', () => {
     expect(steps()).toBe(100);
   });
 
+  it.each([
+    ['rests again if the earlier job has ended', true, 1],
+    ['must catch up too if the earlier job has not', false, 100],
+  ])('that follows one which was far behind %s', (_, hasEnded, expected) => {
+    const { environment, background, change } = started();
+    change(5_000_000);
+    if (hasEnded) environment.runDeferred();
+    let steps = 0;
+    function* next(): Writing {
+      while (steps < 100) {
+        steps += 1;
+        environment.clock.advance(1);
+        if (steps === 1) change(100);
+        yield;
+      }
+    }
+    background.start(next());
+    environment.runDeferred();
+    expect(steps).toBe(expected);
+  });
+
   it('leaves no timer behind when it is abandoned', () => {
     const { environment, background, change } = started();
     change(100);

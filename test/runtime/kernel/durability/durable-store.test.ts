@@ -9,6 +9,7 @@ import {
   withScheduler,
 } from '../../../../runtime/kernel/index.ts';
 import type { MPCalContext, WriteBatch } from '../../../../runtime/kernel/index.ts';
+import type { Writing } from '../../../../runtime/kernel/durability/background-writes.ts';
 import { archetypeOf, BLOCKED, DONE, DurableNumber, Outside, resourceOf } from '../archetypes.ts';
 import { makeWorld, ManualStorage } from '../world.ts';
 import type { World } from '../world.ts';
@@ -437,6 +438,14 @@ describe('a participant with a large value', () => {
     expect([storage.batches.map((batch) => batch.map(({ key }) => key)), seen]).toEqual([keys, effects]);
   });
 
+  it('is written in the turn that began its batch, if its parts are quick', async () => {
+    const { environment, storage, store } = makeNode(1);
+    environment.clock.advance(1000);
+    store.markDirty({ collect: () => [undefined, undefined].values() });
+    await environment.runUntilIdle();
+    expect([storage.batches.length, environment.turns]).toEqual([1, 1]);
+  });
+
   it('fails the store if its iterator throws', async () => {
     const { environment, store } = makeNode(1);
     const next = (): never => {
@@ -486,4 +495,99 @@ describe('a context without a store', () => {
     await environment.runUntilIdle();
     expect(((await failure) as Error).message).toContain('add withDurability');
   });
+});
+
+describe('a job in the background', () => {
+  const change = { collect: (batch: WriteBatch) => batch.put('change', new Uint8Array()) };
+  const keysOf = ({ batches }: ManualStorage): string[] =>
+    batches.map((batch) => batch.map(({ key }) => key).join());
+
+  function* pages(count: number, bytes: number): Writing {
+    for (let page = 1; page <= count; page += 1)
+      yield { kind: 'put', key: `${page}`, value: new Uint8Array(bytes) };
+  }
+
+  it('begins after the earlier changes are synced, and its records precede the later ones', async () => {
+    const { environment, storage, store } = makeNode(1);
+    store.markDirty(change);
+    store.writeInBackground(pages(2, 1));
+    await environment.runUntilIdle();
+    storage.releaseSyncs();
+    await environment.runUntilIdle();
+    store.markDirty(change);
+    await environment.runUntilIdle();
+    expect(keysOf(storage)).toEqual(['change', '1,2,change']);
+  });
+
+  it('writes a full batch at a time, for which no effect waits', async () => {
+    const { environment, storage, store } = makeNode(1);
+    store.writeInBackground(pages(4, 200_000));
+    await environment.runUntilIdle();
+    const effect = vi.fn();
+    store.release(effect);
+    expect([keysOf(storage), effect.mock.calls.length]).toEqual([['1,2'], 1]);
+    storage.releaseSyncs();
+    await environment.runUntilIdle();
+    expect(keysOf(storage)).toEqual(['1,2', '3,4']);
+  });
+
+  it('does not let its own sync pass for that of a later change', async () => {
+    const { environment, storage, store } = makeNode(1);
+    store.writeInBackground(pages(2, 200_000));
+    await environment.runUntilIdle();
+    const effect = vi.fn();
+    store.markDirty(change);
+    store.release(effect);
+    for (const calls of [0, 1]) {
+      storage.releaseSyncs(1);
+      await environment.runUntilIdle();
+      expect(effect).toHaveBeenCalledTimes(calls);
+    }
+  });
+
+  it('fails the store if it throws', async () => {
+    const { environment, store } = makeNode(1);
+    store.writeInBackground(pages(1, -1));
+    await environment.runUntilIdle();
+    expect(store.failure?.cause).toBeInstanceOf(RangeError);
+  });
+
+  it.each(['before', 'after'])('is abandoned if the store closes %s its start', async (order) => {
+    const { environment, storage, store } = makeNode(1);
+    if (order === 'after') store.writeInBackground(pages(4, 200_000));
+    await store.close();
+    if (order === 'before') store.writeInBackground(pages(4, 200_000));
+    await environment.runUntilIdle();
+    expect([storage.batches, store.failure]).toEqual([[], undefined]);
+  });
+});
+
+it('a store is idle only once the changes that came during a write are synced too', async () => {
+  const { environment, storage, store } = makeNode(1);
+  const change = { collect: () => undefined };
+  const idle = vi.fn();
+  store.markDirty(change);
+  await environment.runUntilIdle();
+  void store.whenIdle().then(idle);
+  store.markDirty(change);
+  for (const calls of [0, 1]) {
+    storage.releaseSyncs(1);
+    await environment.runUntilIdle();
+    expect(idle).toHaveBeenCalledTimes(calls);
+  }
+});
+
+it('a store tells how long its disk has been busy, and how long each sync took', async () => {
+  const { environment, storage, store, context } = makeNode(1);
+  environment.clock.advance(1000);
+  void context.run();
+  await environment.runUntilIdle();
+  environment.clock.advance(8);
+  expect(store.writingMilliseconds).toBe(8);
+  storage.releaseSyncs(1);
+  await environment.runUntilIdle();
+  const { boundsMilliseconds, counts, totalMilliseconds } = store.syncs;
+  expect([store.writingMilliseconds, totalMilliseconds, boundsMilliseconds[counts.indexOf(1)]]).toEqual([
+    0, 8, 8,
+  ]);
 });

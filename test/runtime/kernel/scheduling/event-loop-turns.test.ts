@@ -29,3 +29,28 @@ it('a lone peer gets immediate replies until a second peer sends input', async (
     false,
   ]);
 });
+
+it('an action that throws loses none of the others, and repeats none', async () => {
+  const turns = new EventLoopTurns();
+  const peer = {};
+  const order: string[] = [];
+  for (let input = 0; input < 3; input += 1) turns.respond(peer, () => undefined);
+  const take = (): void => {
+    turns.defer(() => turns.defer(() => order.push('deferred by the first')));
+    turns.defer(() => expect.fail('broken'));
+    turns.defer(() => order.push('third'));
+  };
+  expect(() => turns.respond(peer, take)).toThrow('broken');
+  await setImmediate();
+  expect(order).toEqual(['third', 'deferred by the first']);
+});
+
+it("a lone peer's input waits for the end of the turn if other actions do", async () => {
+  const turns = new EventLoopTurns();
+  const peer = {};
+  const order: string[] = [];
+  turns.defer(() => order.push('action'));
+  for (let input = 0; input < 5; input += 1) turns.respond(peer, () => order.push('input'));
+  await setImmediate();
+  expect(order.indexOf('action')).toBe(5);
+});
