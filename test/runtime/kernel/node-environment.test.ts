@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { nodeEnvironment } from '../../../runtime/kernel/index.ts';
 import { stopTheClock } from '../../waiting.ts';
@@ -30,4 +31,18 @@ describe('an action deferred by another deferred action', () => {
   it('yields to I/O if the first action was slow', async () => {
     expect(await orderOf(2)).toEqual(['section', 'next turn', 'answer']);
   });
+});
+
+it('a process with nothing left to do tells those who still listen, before it exits', () => {
+  const urlOf = (path: string): string => new URL(path, import.meta.url).href;
+  const program = `
+    import { nodeEnvironment } from ${JSON.stringify(urlOf('../../../runtime/kernel/node-environment.ts'))};
+    const listen = (name) => {
+      const stop = nodeEnvironment().onStandstill(() => (stop(), console.log(name)));
+      return stop;
+    };
+    listen('gone')();
+    listen('waiting');`;
+  const args = ['--import', urlOf('../../loading/register.js'), '--input-type=module', '--eval', program];
+  expect(spawnSync(process.execPath, args, { encoding: 'utf8' }).stdout).toBe('waiting\n');
 });
