@@ -152,7 +152,12 @@ export async function start(
   }
   return new Supervised(deployment, setup.flags ?? {}, (child) => {
     const node = new LaunchedNode(async () => deployment, child.channel);
-    child.release = async () => child.killed && node.close().catch(() => undefined);
+    // `close` waits for the processes that are bound, and only `halt` ends those that have not started.
+    child.release = async () => {
+      if (!child.killed) return;
+      await node.halt();
+      await node.close().catch(() => undefined);
+    };
   });
 }
 

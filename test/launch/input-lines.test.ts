@@ -32,6 +32,11 @@ it.each([
   ['{"to":3,"call":5}', '{"id":1,"error":"stdin:1: 3 is no process that takes this call.'],
   ['{"to":1,"input":5}', 'no process here takes inputs'],
   ['{"to":1,"id":[],"call":5}', '{"id":1,"error":"stdin:1: the id must be a string or a number."}'],
+  ['{"to":1,"id":0,"call":5}', 'A(1) gets 0'],
+  ['{"to":1,"id":null,"call":5}', 'A(1) gets 1'],
+  ['{"to":1,"id":9007199254740991,"call":5}', 'A(1) gets 9007199254740991'],
+  ['{"to":1,"id":-9007199254740993,"call":5}', 'would come back rounded'],
+  ['{"to":1,"call":5,"input":5}', 'a line needs either "call" or "input"'],
   ['{"to":1}', 'a line needs either "call" or "input"'],
   ['no\n{"to":1,"call":5}', 'A(1) gets 2'],
 ])('the line %j gives: %s', async (text, event) => {

@@ -117,6 +117,14 @@ describe('the list in a store', () => {
     expect(await site.refusal(await site.remedy(first))).toBe('');
   });
 
+  it('guards a variable under the name with which it is stored', async () => {
+    const site = new Site();
+    const named = (name: string): string => `archetypes: { A: { params: { n: { name: ${name} } } } }`;
+    await site.run(named('old'));
+    expect(await site.refusal(named('old'))).toBe('');
+    expect(await site.refusal(named('new'))).toContain('would not resume the variable old of 1.');
+  });
+
   it('refuses to leave behind what the run resumes', async () => {
     const refusal = await new Site().refusal(`${durable}\nleaveBehind: { 1: ['${archetype}'] }`);
     expect(refusal).toContain(`s.yaml:2: this run keeps ${archetype} in the directory 1. Remove that`);

@@ -1,10 +1,11 @@
 /** Whole runs with real nodes, in this process and in virtual time. */
-import { writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { modelValue, newHashMap, newLocalSharedVariable } from '../../runtime/index.ts';
 import type { DurableStore, SystemNode } from '../../runtime/index.ts';
 import { LaunchedNode } from '../../runtime/launch/running/launched-node.ts';
+import { NetworkError } from '../../runtime/net/index.ts';
 import { Authority } from '../certificates.ts';
 import { temporaryFolder } from '../cli/harness.ts';
 import { useVirtualTime } from '../virtual-time.ts';
@@ -81,6 +82,32 @@ describe('nodes with mailboxes', () => {
     );
   });
 
+  it('note a refused message in the recording, so that validation sees the loss too', async () => {
+    const logs = temporaryFolder();
+    vi.stubEnv('MPCAL_TRACE_DIR', logs);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    await run(relay, { ...sending({ Message: 'five' }), flags: { 'time-limit': '1s' } }, 1);
+    expect(readdirSync(logs).map((name) => readFileSync(join(logs, name), 'utf8'))).toContainEqual(
+      expect.stringContaining('"lost":'),
+    );
+  });
+
+  it('apply --start-anew only on the node of its process', async () => {
+    const yaml = 'archetypes: { A: { durable: true } }';
+    const { error } = await run(relay, { ...sending({}), yaml, flags: { 'start-anew': 'A(1)' } });
+    expect(error.match(/has stored no position/g)).toHaveLength(1);
+  });
+
+  it('name the remedy if two processes of one node create the same mailbox', async () => {
+    const net = {
+      create: ({ node }: { node: SystemNode }) => node.tcpMailboxes(undefined, { local: ['box'] }),
+    };
+    const settings = { nodes: { main: { processes: [1, 2], params: { net } } } };
+    expect((await run(relay, sending({}, settings), 1)).error).toContain(
+      'has opened the same mailbox. Give each its own',
+    );
+  });
+
   it("reach mailboxes that the user's module has created", async () => {
     const net = {
       create: ({ node }: { node: SystemNode }) => node.tcpMailboxes(undefined, { local: ['box'] }),
@@ -88,6 +115,17 @@ describe('nodes with mailboxes', () => {
     const settings = { archetypes: { B: { params: { net, fd: { pullIntervalMilliseconds: 20 } } } } };
     expect((await run(relay, sending({}, settings))).values).toEqual([5, 1]);
   });
+});
+
+it("the user's create gets its process's id and the constants as plain data, and the operators", async () => {
+  const spec = specOf(
+    'archetype A(ref x) { a: await x \\in Own(Ids) } process (P = <<1, 2>>) == instance A(0);',
+    'CONSTANTS Ids, Own(_)',
+  );
+  const constants = { Ids: new Set([0, 1]), Own: (one: unknown) => one };
+  const create = vi.fn((_given: object) => newLocalSharedVariable(0));
+  await run(moduleOf(spec), { settings: { constants, archetypes: { A: { params: { x: { create } } } } } });
+  expect(create.mock.calls[0]?.[0]).toEqual({ node: expect.anything(), self: [1, 2], constants });
 });
 
 it('replicas on two nodes agree on their variable', async () => {
@@ -134,6 +172,7 @@ describe('a node with an input channel', () => {
 
   it.each([
     ['returns nothing', () => undefined, 'it gave nothing. Return the resource.'],
+    ['rejects without a reason', vi.fn().mockRejectedValue(undefined), 'undefined'],
     ['throws', () => Promise.reject(new Error('no disk')), 'no disk'],
   ])("takes no step if the user's create %s", async (_, create, reason) => {
     const { error } = await run(
@@ -300,10 +339,10 @@ describe('a node that is stopped before it has listed its stored data', () => {
     ),
   );
 
-  async function boundNode(): Promise<LaunchedNode> {
+  async function boundNode(isWhole = true): Promise<LaunchedNode> {
     const deployment = await plan(counter, { yaml: 'archetypes: { A: { durable: true } }' });
     const node = new LaunchedNode(async () => deployment, new FakeChild().channel);
-    await node.bind(new Map([['1', await node.listen('1', true, undefined)]]), []);
+    await node.bind(new Map([['1', await node.listen('1', isWhole, undefined)]]), []);
     return node;
   }
 
@@ -311,6 +350,20 @@ describe('a node that is stopped before it has listed its stored data', () => {
     const node = await boundNode();
     await Promise.all([node.run(), node.halt().then(() => node.close())]);
     expect((await node.activity()).progress).toBe(0);
+  });
+
+  const undelivered = new NetworkError('MESSAGES_UNDELIVERED', 'one message');
+
+  it.each([
+    ['fails to close with a message for another machine', false, undelivered, 'rejected'],
+    ['closes with a message for a node that has stopped too', true, undelivered, 'fulfilled'],
+    ['fails to close if its store does', true, new Error('no disk'), 'rejected'],
+  ])('%s', async (_, isWhole, error, status) => {
+    const node = await boundNode(isWhole);
+    await node.halt();
+    await node['node'].close();
+    vi.spyOn(node['node'], 'close').mockRejectedValueOnce(error);
+    expect(await Promise.allSettled([node.close()])).toMatchObject([{ status }]);
   });
 
   it('also closes if it cannot read the earlier list', async () => {
@@ -372,6 +425,11 @@ describe('a program with strings for the ids of its configuration', () => {
   it('warns if it prints a function on the ids as an object', async () => {
     const { values, error } = await runOld({ Shown: [0, { n1: 1 }] });
     expect([values[0], error]).toEqual([[0, { n1: 1 }], expect.stringContaining('out prints a function')]);
+  });
+
+  it('warns if it prints such an object among the results of another function', async () => {
+    const { error } = await runOld({ Shown: new Map([[7, { n1: 1 }]]) });
+    expect(error).toContain('out prints a function');
   });
 
   it.each([

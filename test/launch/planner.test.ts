@@ -1,12 +1,15 @@
 /** The planner's choices and refusals. These tests start no node. */
 import { mkdirSync, realpathSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { modelValue, newChannel, newDummy, newLocalSharedVariable } from '../../runtime/index.ts';
 import type { Flags } from '../../runtime/launch/flags.ts';
 import { launch } from '../../runtime/launch/index.ts';
-import { findDataFolder, projectOf } from '../../runtime/launch/planning/data-folder.ts';
+import { waiversOf } from '../../runtime/launch/planning/assumptions.ts';
+import { findDataFolder, folderNameOf, projectOf } from '../../runtime/launch/planning/data-folder.ts';
+import { archetypesIn } from '../../runtime/launch/planning/deployment.ts';
 import type { Deployment } from '../../runtime/launch/planning/deployment.ts';
+import { Problems } from '../../runtime/launch/planning/problems.ts';
 import { planProgram } from '../../runtime/launch/planning/program.ts';
 import { select } from '../../runtime/launch/planning/selection.ts';
 import { Settings } from '../../runtime/launch/planning/settings.ts';
@@ -115,7 +118,7 @@ it.each<[string, Setup, object, string]>([
     'a version among the params',
     { yaml: 'archetypes: { A: { params: { version: 2 } } }' },
     {},
-    'export const version = 2',
+    'version is no parameter of A. A run takes version and migrate from',
   ],
   [
     'TLS for only one node',
@@ -156,6 +159,51 @@ describe('a spec with several declarations', () => {
     const { nodes } = await plan({ newA, newB }, { settings, yaml: 'nodes: { 1: { mailboxes: [1, 2] } }' });
     expect(nodes[0]?.processes[0]?.references[0]?.elements).toEqual([1, 2]);
   });
+});
+
+it("a value parameter with a type needs none of the constants of the model's argument", async () => {
+  const spec = specOf(
+    `\\* @values A.order: Seq(Nat)
+    archetype A(order) { a: await order # <<>> } process (P = 1) == instance A(<<Model>>);`,
+    'CONSTANT Model',
+  );
+  const { nodes } = await plan(moduleOf(spec), { yaml: 'archetypes: { A: { params: { order: [4, 3] } } }' });
+  expect(toTlaString(nodes[0]?.processes[0]?.values['order'] as Value)).toBe('<<4, 3>>');
+});
+
+it.each([
+  ['seen', 'archetypes read its changes to seen.'],
+  ['unused', 'Not running: Env'],
+])('an ordinary process that changes the variable %s gives: %s', async (variable, message) => {
+  const spec = specOf(`archetype A(ref x) { a: await x = 1 } variables seen = 0, unused = 0;
+    process (P = 1) == instance A(ref seen); process (Env = 2) { e: ${variable} := 1 }`);
+  expect(await plan(moduleOf(spec)).then(({ notes }) => notes.join(), String)).toContain(message);
+});
+
+it('the planner refuses ids that depend on a choice of the model', async () => {
+  const spec = specOf(
+    'archetype A() { a: skip } variables n \\in 1..2; process (P \\in 1..n) == instance A();',
+  );
+  await expect(plan(moduleOf(spec))).rejects.toThrow('a program cannot compute the ids of P.');
+});
+
+it.each([
+  [10, 'problem 9'],
+  [11, 'There are 1 more.'],
+])('a refusal with %i problems ends with: %s', (count, last) => {
+  const problems = new Problems();
+  for (let number = 0; number < count; number += 1) problems.add(`problem ${number}`);
+  expect(() => problems.refuseAny()).toThrow(new RegExp(`\\n${last}$`));
+});
+
+it('a waiver with the name of an archetype applies only to that one', () => {
+  const spec = specOf(`archetype A() { a: skip } archetype B() { b: skip }
+    process (P = 1) == instance A(); process (Q = 2) == instance B();`);
+  const settings = new Settings([{ data: { waive: ['Small', 'A.net', 'B.disk'] }, placeOf: () => 's.yaml' }]);
+  expect(archetypesIn(moduleOf(spec), 's.tla').map((one) => waiversOf(one, settings))).toEqual([
+    ['Small', 'net'],
+    ['Small', 'disk'],
+  ]);
 });
 
 it('the planner warns of ids that mix integers and strings, which a check would refuse', async () => {
@@ -289,6 +337,27 @@ describe("the user's module", () => {
     await expect(planWith(text, yaml)).rejects.toThrow(message);
   });
 
+  it('overrides the program, and is overridden by the file of settings', async () => {
+    const constantWith = async (yaml: string): Promise<unknown> =>
+      (await planWith('export const constants = { K: 1 }', yaml)).constants['K'];
+    expect([await constantWith(''), await constantWith('constants: { K: 2 }')]).toEqual([1, 2]);
+  });
+
+  it('is that of --module, although the file of settings names another', async () => {
+    const { nodes } = await planWith(migration, 'module: other.mjs');
+    expect(nodes[0]?.processes[0]?.durable).toMatchObject({ version: 2 });
+  });
+
+  it('makes no archetype durable by its version', async () => {
+    const { nodes } = await planWith(migration, 'archetypes: { A: { durable: false } }');
+    expect(nodes[0]?.processes[0]?.durable).toBe(false);
+  });
+
+  it('may have the same version as the settings', async () => {
+    const { nodes } = await planWith(migration, 'archetypes: { A: { durable: { version: 2 } } }');
+    expect(nodes[0]?.processes[0]?.durable).toMatchObject({ version: 2 });
+  });
+
   it('may migrate model values only if the settings tell the check of them', async () => {
     const constants = { Ids: new Set([modelValue('t1')]) };
     await expect(planWith(migration, '', constants)).rejects.toThrow('Add keepModelValues: true');
@@ -321,10 +390,23 @@ describe('the flags', () => {
     [{ 'resume-at': 'A(1).back' }, 'back is no label of A(1)'],
     [{ 'resume-at': 'A(1).tell' }, 'may wait for ever for work'],
     [{ 'resume-at': 'A(1).take', 'start-anew': 'A(1)' }, 'both name A(1)'],
+    [{ node: 'front' }, 'front is no node. Use 1, 2.'],
     [{ until: 'idle', node: '1' }, 'one node cannot tell that all are idle'],
   ])('%j are refused', async (flags, message) => {
     const deployment = await planWorker({ yaml: apart });
     expect(() => select(deployment, flags)).toThrow(message);
+  });
+
+  it('may move one process to a label, and another to its start', async () => {
+    expect(select(await planWorker(), { 'start-anew': 'A(1)', 'resume-at': 'A(2).take' }).abandoned).toEqual([
+      { title: 'A(1)', label: undefined },
+      { title: 'A(2)', label: 'take' },
+    ]);
+  });
+
+  it('cannot move an archetype that is not durable', async () => {
+    const deployment = await planWorker({ yaml: 'archetypes: { A: { durable: false } }' });
+    expect(() => select(deployment, { 'start-anew': 'A(1)' })).toThrow('A(1) is no durable archetype');
   });
 
   it('cannot start two nodes on one address, or more than 64 nodes', async () => {
@@ -370,12 +452,14 @@ describe('the flags', () => {
       for (const spy of spies) spy.mockRestore();
     });
     process.argv = ['node', 'main.js', flag];
-    const exited = new Promise((resolve) => exit.mockImplementation(resolve as never));
+    const exited = new Promise((done) => exit.mockImplementation(done as never));
     launch({});
     expect([await exited, written.mock.calls.join()]).toEqual([
       code,
       expect.stringContaining('--time-limit'),
     ]);
+    // Without these, `--help | head -1` could crash the program.
+    for (const on of spies.slice(2)) expect(on).toHaveBeenCalledWith('error', expect.any(Function));
   });
 });
 
@@ -401,6 +485,20 @@ describe('stored data whose ids have changed their kind', () => {
     expect(compareStoredIds(accepted)).toEqual([]);
     const { kindsOfNames } = idsToStore(accepted, accepted.folder.directories[0]?.contents);
     expect(Object.values(kindsOfNames)).toEqual(['string', 'string']);
+  });
+
+  it("are not accepted by a list with other names, or by a program's own list", async () => {
+    const wrongList = await secondRun(false, 'standIns: [east]');
+    const { folder } = wrongList;
+    const ownList = { ...(await planWorker({ settings: { standIns: [] } }, constants)), folder };
+    for (const deployment of [{ ...wrongList, standIns: [] }, ownList])
+      expect(() => compareStoredIds(deployment)).toThrow('west was a stand-in');
+  });
+
+  it('keep the earlier kind while nobody accepts the change, so that each run warns', async () => {
+    const second = await secondRun(true);
+    const { kindsOfNames } = idsToStore(second, second.folder.directories[0]?.contents);
+    expect(Object.values(kindsOfNames).sort()).toEqual(['model value', 'string']);
   });
 
   it('only get a warning if they keep their model values', async () => {
@@ -441,7 +539,58 @@ describe('a program whose data have its ids in the other form', () => {
   );
 });
 
+describe('a node with stored data', () => {
+  const module = moduleOf(
+    specOf(
+      `archetype A(ref n) { a: n := n + 1 } variables count = 0;
+      process (P \\in Ids) == instance A(ref count) mapping @1 via Persistent;`,
+      'CONSTANT Ids',
+    ),
+  );
+
+  it.each<[string, string[], Record<string, string>, object, string, string]>([
+    ['keeps its name and id when a process joins it', ['a', 'm'], { m: '"m"' }, {}, 'm', 'm'],
+    ['keeps them when the process with its id leaves', ['m'], { P: '"a"' }, {}, 'P', 'a'],
+    ['prefers the directory with its present name', ['a', 'm'], { P: '"m"', a: '"a"' }, {}, 'P', 'm'],
+    ['takes only the first directory of its processes', ['a', 'm'], { a: '"a"', m: '"m"' }, {}, 'a', 'a'],
+    [
+      'takes the name that the settings give',
+      ['m'],
+      { m: '"m"' },
+      { main: { processes: ['P'] } },
+      'main',
+      'm',
+    ],
+  ])('%s', async (_, ids, owners, nodes, name, self) => {
+    onTestFinished(() => void setStandIns(undefined));
+    const contents = { entries: [], fileLines: [], formOfIds: 'strings' } as const;
+    const directories = Object.entries(owners).map(([one, owner]) => ({ name: one, owner, contents }));
+    const inputs = { flags: {}, yaml: undefined, folder: { path: 'd', directories, notes: [] } };
+    const deployment = await planProgram(module, { constants: { Ids: new Set(ids) }, nodes }, inputs);
+    expect(deployment.nodes).toMatchObject([{ name, self, directory: join('d', name) }]);
+  });
+});
+
 describe('the data folder', () => {
+  it.each([
+    ['front', 'front'],
+    ['a.b', 'a.b'],
+    ['', '%'],
+    ['%', '%25'],
+    ['..', '%2E.'],
+    ['../a', '%2E.%2Fa'],
+  ])('has the node %j in its directory %s', (node, name) => {
+    expect(folderNameOf(node)).toBe(name);
+  });
+
+  it('is relative to the file of settings that names it, and --data overrides that', async () => {
+    const home = temporaryFolder();
+    const pathWith = async (flags: Flags): Promise<string> =>
+      (await planWorker({ yaml: 'data: d', flags: { settings: join(home, 's.yaml'), ...flags } })).folder
+        .path;
+    expect([await pathWith({}), await pathWith({ data: 'e' })]).toEqual([join(home, 'd'), resolve('e')]);
+  });
+
   it('of a program lies in its project, which is never one of node_modules', () => {
     const project = temporaryFolder();
     const inner = join(project, 'node_modules/tool');
@@ -464,6 +613,13 @@ describe('the data folder', () => {
     expect(folder.path).toBe(join(project, path));
   });
 
+  it('of a program without dataInProject lies in the current folder', async () => {
+    const before = process.cwd();
+    process.chdir(temporaryFolder());
+    onTestFinished(() => process.chdir(before));
+    expect((await planWorker({ settings: { data: undefined } })).folder.path).toBe(resolve('s.data'));
+  });
+
   it('of release 0.3.0 is still found in the current folder, with a warning', async () => {
     const current = temporaryFolder();
     const home = temporaryFolder();
@@ -477,6 +633,9 @@ describe('the data folder', () => {
     expect(await find()).toMatchObject({ notes: [expect.stringContaining('another folder would not find')] });
     mkdirSync(join(home, 's.data'));
     expect(await find()).toMatchObject({ notes: [expect.stringContaining('would use the other data')] });
+    expect(await findDataFolder(new Settings([]), 's', current)).toMatchObject({ notes: [] });
+    const named = new Settings([{ data: { data: home }, placeOf: () => '--data' }]);
+    expect(await findDataFolder(named, 's', home)).toMatchObject({ path: home, notes: [] });
   });
 });
 

@@ -232,3 +232,117 @@ it('a run in which a node cannot start takes no step, and removes only the folde
   expect([run.error, calls.at(-1)]).toEqual(['1: no such option\nNothing has run.\n', '2 bind']);
   expect([existsSync(join(home, 'new')), readdirSync(join(home, 'data'))]).toEqual([false, ['2']]);
 });
+
+it.each([
+  ['another command has filled, and whose lock it did not get', 'listen', {}],
+  ['it has made with --node, since a replica may have answered other machines', 'bind', { node: '1' }],
+])('a run without a step keeps a new directory that %s', async (_, phase, flags) => {
+  const data = temporaryFolder();
+  const fillAndFail = async (): Promise<never> => {
+    mkdirSync(join(data, '1/contents'), { recursive: true });
+    throw new Error('no start');
+  };
+  const settings = { data, nodes: addresses, archetypes: { A: { durable: true } } };
+  const { run } = await scripted({ [phase]: fillAndFail }, flags, settings);
+  expect(await run.result).toMatchObject({ exitCode: 1, hasRun: false });
+  expect(readdirSync(join(data, '1'))).toEqual(['contents']);
+});
+
+it('no node is bound if one cannot listen', async () => {
+  const { run, calls } = await scripted({ listen: () => Promise.reject(new Error('the port is taken')) });
+  await run.ends(1);
+  expect([run.error, calls]).toEqual(['1: the port is taken\nNothing has run.\n', ['2 listen']]);
+});
+
+it('a process that cannot be started fails the run', async () => {
+  const { run } = await scripted({ listen: never });
+  run.children.get('1')?.emit('error', new Error('spawn EAGAIN'));
+  expect((await run.ends(1)).error).toBe(
+    '1: the node ended unexpectedly (spawn EAGAIN).\nNothing has run.\n',
+  );
+});
+
+it.each(['halt', 'close'])('a node that fails to %s fails a run that has finished', async (phase) => {
+  const { run, calls } = await scripted({ [phase]: () => Promise.reject(new Error('no disk')) });
+  expect((await run.ends(1)).error).toContain('All archetypes have finished.\n1: no disk');
+  expect(calls.at(-1)).toBe('2 close');
+});
+
+it.each<[string, number, (supervisor: SupervisorCalls) => unknown]>([
+  ['a failure', 14, (supervisor) => supervisor.fail('an assertion failed', 14)],
+  ['a loss', 143, (supervisor) => supervisor.lose('a loss', 200)],
+  ['another signal', 143, (supervisor) => supervisor.interrupt('SIGINT')],
+])('SIGTERM and then %s give the exit code %i', async (_, exitCode, follow) => {
+  const { run, supervisor } = await running();
+  void supervisor.interrupt('SIGTERM');
+  follow(supervisor);
+  await run.ends(exitCode);
+});
+
+it.each(['idle', 'answered'])('a node may take any time to close after --until %s', async (ending) => {
+  let closed: (() => void) | undefined;
+  const close = (): Promise<void> => new Promise((resolve) => (closed = resolve));
+  const { run } = await scripted({ ...(ending === 'answered' && busy), close }, { until: ending });
+  run.stdin.end();
+  await until(() => closed !== undefined);
+  await passSeconds(20);
+  closed?.();
+  expect((await run.result).exitCode, run.error).toBe(0);
+});
+
+it.each(['call', 'input'])('--until answered waits for the last %s', async (kind) => {
+  let unreadInputs = kind === 'input' ? 1 : 0;
+  let answer = (): void => undefined;
+  const script = {
+    run: never,
+    activity: async () => ({ ...(await busy.activity()), unreadInputs }),
+    ...(kind === 'call' && { deliver: () => new Promise<void>((resolve) => (answer = resolve)) }),
+  };
+  const { run, calls } = await running(script, { until: 'answered' });
+  run.stdin.end('{"to":1,"call":1}');
+  await passSeconds(3);
+  expect(calls).not.toContain('2 halt');
+  unreadInputs = 0;
+  answer();
+  expect((await run.result).exitCode, run.error).toBe(0);
+});
+
+it('a finished run waits until a slow reader has taken its last line', async () => {
+  const { run, supervisor, calls } = await running({ run: never });
+  let take = (): void => undefined;
+  run.reader = (done) => (take = () => done(new Error('no space')));
+  void supervisor.print('{}');
+  run.stdin.end();
+  await until(() => calls.includes('2 close'));
+  await passSeconds(1);
+  take();
+  expect((await run.result).exitCode, run.error).toBe(1);
+});
+
+it('a run does not wait for a slow reader after a signal', async () => {
+  const { run, supervisor } = await running();
+  run.reader = () => undefined;
+  void supervisor.print('{}');
+  void supervisor.interrupt('SIGINT');
+  await run.ends(130);
+});
+
+it('unread inputs are no failure if the reader has closed the output', async () => {
+  const { run, supervisor } = await running({
+    run: never,
+    activity: async () => ({ ...quiet, unreadInputs: 2 }),
+  });
+  run.reader = (done) => done(Object.assign(new Error('EPIPE'), { code: 'EPIPE' }));
+  void supervisor.print('{}');
+  expect((await run.result).exitCode, run.error).toBe(0);
+});
+
+it.each([
+  [[], false],
+  [['2'], true],
+])('a run that finds the directories %j has resumed: %s', async (names, hasResumed) => {
+  const data = temporaryFolder();
+  for (const name of names) mkdirSync(join(data, name));
+  const { run } = await scripted({}, {}, { data, archetypes: { A: { durable: true } } });
+  expect(await run.result).toEqual({ exitCode: 0, hasRun: true, hasResumed });
+});

@@ -38,3 +38,28 @@ it('an id has the address of the node that runs its process or reads its mailbox
     undefined,
   ]);
 });
+
+it('two variables of mailboxes may have the same id on different nodes', async () => {
+  const spec = specOf(`archetype A(ref own[_], ref other[_]) { a: other["box"] := 1; b: await own["box"] = 1 }
+    variables east = NewMailboxes({"box"}), west = NewMailboxes({"box"});
+    process (P = 1) == instance A(ref east[_], ref west[_]) mapping @1[_] via TcpMailbox mapping @2[_] via TcpMailbox;
+    process (Q = 2) == instance A(ref west[_], ref east[_]) mapping @1[_] via TcpMailbox mapping @2[_] via TcpMailbox;`);
+  const deployment = await plan(moduleOf(spec));
+  const wiring = new Wiring(deployment);
+  wiring.addresses = (await wired()).addresses;
+  const [first] = deployment.nodes;
+  const addresses = first?.processes[0]?.references.map((reference) => {
+    const addressOf = wiring.optionsOf(reference.plan as never, first)['addressOf'] as (id: string) => string;
+    return addressOf('box');
+  });
+  expect(addresses).toEqual(['host:1', 'host:2']);
+  expect(['1', '2'].map((node) => wiring.mayActAs(node, 'box'))).toEqual([true, true]);
+});
+
+it('a node answers for the id of its stored data after the process with that id has left', async () => {
+  const deployment = await plan(relay);
+  const nodes = deployment.nodes.map((node) => ({ ...node, self: node.name === '1' ? 7 : 1 }));
+  const wiring = new Wiring({ ...deployment, nodes });
+  wiring.addresses = (await wired()).addresses;
+  expect([7, 1].map((id) => wiring.addressesOf(id)?.address)).toEqual(['host:1', 'host:1']);
+});
