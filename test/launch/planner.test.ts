@@ -101,6 +101,12 @@ it.each<[string, Setup, object, string]>([
   ],
   ['a run without processes', { yaml: 'leaveOut: [P]' }, {}, 'no process is left to run'],
   ['too many processes', {}, { Ids: new Set(Array(10_001).keys()) }, 'P has more than 10000 ids'],
+  [
+    'an unknown archetype',
+    { yaml: 'archetypes: { Clerk: { durable: true } }' },
+    {},
+    'Clerk is no archetype of s',
+  ],
   ['a missing constant', {}, { K: undefined }, 'A needs a value for K'],
   [
     'a migrate in YAML',
@@ -255,6 +261,13 @@ describe('two processes with one global variable', () => {
     const module = writing(p, q);
     expect(namesOf(await plan(module))).toEqual(['1']);
     await expect(plan(module, { yaml: apart })).rejects.toThrow(message);
+  });
+
+  it('are told how to share it, and which processes to join', async () => {
+    const three = writing('2', '2', 'process (R = 3) == instance B(ref v[_]);');
+    await expect(plan(three, { yaml: apart })).rejects.toThrow(
+      /Use mailboxes, Replicated or Crdt, or put them on one node .*processes: \[1, 2, 3\]/,
+    );
   });
 
   it('get a node each for different elements', async () => {
