@@ -5,8 +5,8 @@
  * The limits are large, and such a spec is right for any load below them. So the note names them, but does not doubt the
  * verdict.
  */
-import { defaultEndpointCapacity, mostPendingLines } from '../../../catalogue/call-limits.ts';
 import { grouped } from '../../../compiler/internals.ts';
+import { defaultEndpointCapacity, mostPendingLines } from '../../../runtime/call-limits.ts';
 import { fieldOf, TlaRecord } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { elementsOf } from '../../model/machine/callers.ts';

@@ -1,5 +1,5 @@
-import { defaultEndpointCapacity } from '../../../catalogue/call-limits.ts';
 import { onAbort } from '../../abort.ts';
+import { defaultEndpointCapacity } from '../../call-limits.ts';
 import { Deque } from '../../deque.ts';
 import type { Environment } from '../../kernel/environment.ts';
 import { reasonOf } from '../../kernel/errors.ts';
