@@ -4,8 +4,8 @@ import type { Log, TraceSpec } from '../../checker/index.ts';
 import { Source } from '../../compiler/index.ts';
 import { epochMilliseconds } from '../../simulation/clocks.ts';
 import { specText, twinsText } from './grammar/spec-text.ts';
-import { idsOf, usersOf } from './grammar/system.ts';
-import type { System } from './grammar/system.ts';
+import { idsOf, mentions, usersOf } from './grammar/system.ts';
+import type { Process, System } from './grammar/system.ts';
 import { pauseMilliseconds, unitMilliseconds } from './running/deployment.ts';
 import type { Trial } from './running/trial.ts';
 
@@ -25,8 +25,8 @@ export class Validator {
   }
 
   objectionTo(trial: Trial, logs: readonly Log[], invariant: string): Objection | undefined {
-    if (trial.outcome.sections === 0 || hasSplitOutput(this.system) || hasSharedTask(this.system))
-      return undefined;
+    if (trial.outcome.sections === 0 || hasSplitOutput(this.system)) return undefined;
+    if (hasSharedTask(this.system) || hasLateTwin(this.system)) return undefined;
     // A crash with thousands of unread messages takes many minutes to explain.
     const isLoaded = trial.options.rounds !== this.system.rounds;
     if (isLoaded && trial.outcome.sightings.faults.includes('crash')) return undefined;
@@ -76,6 +76,14 @@ function hasSharedTask(system: System): boolean {
     .filter(({ kind, form }) => system.isStressed === true && kind === 'Task' && form === 'global')
     .map((variable) => usersOf(system, variable))
     .some((users) => users.flatMap(idsOf).length > 1 && users.some(({ life }) => life !== 'volatile'));
+}
+
+/** So would one whose twins read in their initial values a variable that they share. */
+function hasLateTwin(system: System): boolean {
+  const shared = system.variables.filter(({ kind }) => kind === 'Persistent' || kind === 'SharedVariable');
+  const readsAtStart = ({ hasTwin, initial }: Process): boolean =>
+    hasTwin === true && shared.some(({ name }) => mentions({ sections: [], initial }, name));
+  return system.isStressed === true && system.processes.some(readsAtStart);
 }
 
 /** A node may crash before its processes start. Then no log shows that life, or the loss of the messages that it had taken. */
