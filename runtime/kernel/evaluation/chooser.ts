@@ -128,6 +128,7 @@ export class FairChooser implements Chooser {
       digit.ceiling = ceiling;
       digit.tried = 1;
       digit.branches = isFair ? this.branchesAt(site, ceiling) : undefined;
+      this.fixedDepth = depth + 1;
     } else if (digit.ceiling !== ceiling || digit.site !== site) this.revise(digit, site, ceiling, isFair);
     if (digit.branches === undefined) return digit.chosen;
     const taken = digit.branches[digit.chosen] as FairBranch;
