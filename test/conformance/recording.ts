@@ -53,8 +53,14 @@ export async function* simulatedLogs(
   const scenario = (world: World): Promise<void> =>
     Promise.race([run(world).catch(() => undefined), world.sleep(longestRunMilliseconds)]);
   const settings = settingsOf({ ...options, spec: false });
-  const execute = (seed: number, plan: readonly PlannedFault[]): Promise<RunResult> =>
-    inSandbox(() => new Run(scenario, settings, seed, plan).execute());
+  const execute = async (seed: number, plan: readonly PlannedFault[]): Promise<RunResult> => {
+    const result = await inSandbox(() => new Run(scenario, settings, seed, plan).execute());
+    const { problem, sections } = result;
+    // Such a run says nothing about the mutant, and its empty logs would hide the cause.
+    if (problem !== undefined && (sections === 0 || problem.code === 'REAL_WORLD'))
+      throw new Error(`The run of seed ${seed} has failed: ${problem.message}`, { cause: problem.cause });
+    return result;
+  };
   const faultless = await execute(0, []);
   for (const seed of settings.seeds)
     yield logsOf(seed === 0 ? faultless : await execute(seed, planOf(seed, faultless, settings)));
