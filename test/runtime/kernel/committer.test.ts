@@ -154,7 +154,7 @@ describe('a vote', () => {
   ])('keeps its write while a section that has found it locked %s', async (_, rest) => {
     const { start, idle } = setUp();
     const vote = later<boolean>();
-    const x = Object.assign(voting(vote.promise), { doubtsReads: () => true });
+    const x = doubting(vote.promise);
     const run = start({ only: writing([x]) });
     await idle();
     const body = rest();

@@ -44,5 +44,5 @@ it('a process with nothing left to do tells those who still listen, before it ex
     listen('gone')();
     listen('waiting');`;
   const args = ['--import', urlOf('../../loading/register.js'), '--input-type=module', '--eval', program];
-  expect(spawnSync(process.execPath, args, { encoding: 'utf8' }).stdout).toBe('waiting\n');
+  expect(spawnSync(process.execPath, args, { encoding: 'utf8', timeout: 60_000 }).stdout).toBe('waiting\n');
 });
