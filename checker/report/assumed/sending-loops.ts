@@ -120,7 +120,10 @@ class Pace {
     const countsAnswers = (other: Section): boolean =>
       assignmentsAmong(stepsWithin(other.body))
         .filter((step) => !steps.includes(step))
-        .some((answer) => comparisons.some((test) => limitsSends(test, ofSends, answer)));
+        .some((answer) => {
+          const isCount = this.countsOneByOne(answer.target);
+          return comparisons.some((test) => limitsSends(test, ofSends, answer, isCount));
+        });
     // A section that can repeat by itself may collect all answers first.
     const leadsBackAtOnce = (other: Section): boolean =>
       this.flow.reachedFrom(other.body).includes(section) &&
@@ -129,18 +132,34 @@ class Pace {
       .reachedFrom(section.body)
       .some((other) => !this.isOwn(other) && countsAnswers(other) && leadsBackAtOnce(other));
   }
+
+  /** True for a local that starts at a number, as in `credit = 8`, and that only `credit := credit + 1` changes. */
+  private countsOneByOne(local: SetStep['target']): boolean {
+    const bodies = this.program.bodiesOf(this.declaration);
+    const declared = bodies.flatMap(({ variables }) => variables).find(({ symbol }) => symbol === local);
+    const steps = bodies.flatMap(({ sections }) => sections).flatMap(({ body }) => stepsWithin(body));
+    const assignments = assignmentsAmong(steps).filter(({ target }) => target === local);
+    return declared?.initial?.value.kind === 'integer' && assignments.every(addsOne);
+  }
 }
 
 /**
  * True for a test such as `sent - got < 8` or `got = sent`, and for `open < 8` if a send raises `open` and an answer lowers it.
- * In `todo > 0` and `sent < total`, the variable is the work that there is, even if an answer may add to it.
+ * In `todo > 0` and `sent < total`, the variable is the work that there is, even if an answer may add to it. The test
+ * `sent < credit` looks the same, and is a window only if `isCount`: the answer's variable counts one by one from a number.
  */
-function limitsSends(test: CoreArgument, ofSends: ReadonlySet<object>, answer: SetStep): boolean {
+function limitsSends(
+  test: CoreArgument,
+  ofSends: ReadonlySet<object>,
+  answer: SetStep,
+  isCount: boolean,
+): boolean {
   const operands = operandsOf(test);
   const tested = symbolsIn(operands);
   if (!tested.has(answer.target)) return false;
   if (ofSends.has(answer.target)) return isUpdate(answer) && !testsForWork(test);
-  const comparesWithTotal = operatorOf(test) !== '=' && operands.every(({ kind }) => kind === 'name');
+  const comparesWithTotal =
+    !isCount && operatorOf(test) !== '=' && operands.every(({ kind }) => kind === 'name');
   return !comparesWithTotal && !isNothing(answer.value) && [...tested].some((one) => ofSends.has(one));
 }
 
@@ -148,10 +167,19 @@ function limitsSends(test: CoreArgument, ofSends: ReadonlySet<object>, answer: S
 function testsForWork(test: CoreArgument): boolean {
   const operator = operatorOf(test) ?? '';
   const [left, right] = operandsOf(test);
-  const isOne = (core: Core | undefined): boolean => core?.kind === 'integer' && Number(core.value) === 1;
   if (['>=', '\\geq'].includes(operator) && isOne(right)) return true;
   if (['<=', '=<', '\\leq'].includes(operator) && isOne(left)) return true;
   return operator !== '=' && operandsOf(test).some(isNothing);
+}
+
+function isOne(core: Core | undefined): boolean {
+  return core?.kind === 'integer' && Number(core.value) === 1;
+}
+
+/** True for `got := got + 1`. */
+function addsOne({ target, value }: SetStep): boolean {
+  const [left, right] = operandsOf(value);
+  return operatorOf(value) === '+' && left?.kind === 'name' && left.symbol === target && isOne(right);
 }
 
 /** 0, `{}` or `<<>>`. */

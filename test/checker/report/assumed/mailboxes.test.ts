@@ -90,6 +90,20 @@ describe('a loop that sends', () => {
   );
 
   it.each([
+    ['credit = 1', 'skip', 0],
+    ['credit = Len(<<"job">>)', 'skip', 1],
+    ['credit = 0', 'credit := Len(<<"job">>)', 1],
+  ])('is a window if its credit counts from a number: `%s`, and then `%s`', async (initial, first, count) => {
+    const given = collecting(
+      tla`open: ${first};
+        send: while (sent < 2 /\ sent < credit) { sent := sent + 1; net["worker"] := sent };
+        collect: m := net[self]; credit := credit + 1; goto send`,
+    );
+    const algorithm = given.algorithm.replace('sent = 0,', `sent = 0, ${initial},`);
+    expect(await notesOf('backlog', { ...given, algorithm })).toHaveLength(count);
+  });
+
+  it.each([
     'send: while (sent < 2) { sent := sent + 1 }; net["worker"] := sent',
     'send: while (TRUE) { sent := sent + 1; if (sent = 2) { net["worker"] := sent; goto collect } }',
   ])('only once, as it ends, needs no note: %s', async (code) => {
