@@ -13,7 +13,7 @@ import {
 import type { Value } from '../../runtime/tla/index.ts';
 import { partIn, setPart } from '../model/internals.ts';
 import type { SlotValues } from '../model/internals.ts';
-import { isOfResources } from '../model/machine/references.ts';
+import { isOfResources } from '../model/plan/built-in.ts';
 import { DeploymentProblem, fieldsOf } from './processes.ts';
 import type { Binding, Process } from './processes.ts';
 import type { Release } from './release.ts';

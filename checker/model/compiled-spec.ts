@@ -43,6 +43,7 @@ import { bodyOf } from './plan/plan.ts';
 import type { SafetyParts } from './plan/safety-parts.ts';
 import { safetyParts } from './plan/safety-parts.ts';
 import { constantsOfSteps } from './plan/time-uses.ts';
+import { withTimersReplacedWhole } from './plan/timer-assignments.ts';
 import { tlcIntegers } from './plan/tlc-integers.ts';
 import { Unfolding } from './plan/unfold.ts';
 
@@ -119,7 +120,8 @@ export class CompiledSpec implements MachineSpec {
   private readonly constantCode = new WeakMap<Core, PhaseResult<LoadedProgram | undefined>>();
 
   constructor(given: BoundSpec, settings: SpecSettings) {
-    const bound = { ...given, ...readyToEmit(withDistinctLabels(given.spec), given.added) };
+    const rewritten = withTimersReplacedWhole(withDistinctLabels(given.spec));
+    const bound = { ...given, ...readyToEmit(rewritten, given.added) };
     const { algorithm, variables, operators } = bound.spec;
     this.bound = bound;
     this.settings = settings;

@@ -13,6 +13,7 @@ import {
   toTlaString,
 } from '../../../runtime/tla/index.ts';
 import { suggestion } from '../../config/index.ts';
+import { isOfResources } from '../plan/built-in.ts';
 import type { PlannedPredicate } from '../plan/plan.ts';
 import { changesMemory, isOutsideByClaim, isStoredByClaim } from '../plan/program-plan.ts';
 import type { PlannedUse, RestartPlan } from '../plan/restart-plan.ts';
@@ -21,7 +22,7 @@ import { ownersAmong } from './machine.ts';
 import type { Evaluate, Placement } from './placement.ts';
 import type { Program } from './program.ts';
 import type { ElementUse, ModelledCrash, StatePart } from './restart.ts';
-import { isOfResources, restartsOf } from './references.ts';
+import { restartsOf } from './references.ts';
 import { RestartProblem } from './restart-problem.ts';
 import { modelledCrashes } from './restart.ts';
 

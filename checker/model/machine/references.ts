@@ -1,4 +1,4 @@
-import type { ModelLayout, ModelVariable, Span } from '../../../compiler/internals.ts';
+import type { ModelLayout, ModelVariable } from '../../../compiler/internals.ts';
 import { slotOf } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import {
@@ -8,6 +8,7 @@ import {
   makeTupleFrom,
   toTlaString,
 } from '../../../runtime/tla/index.ts';
+import { isBuiltInMacro } from '../plan/built-in.ts';
 import { siteOf } from '../sites.ts';
 import type { Machine, ProcessPlace } from './machine.ts';
 import type { Program } from './program.ts';
@@ -44,7 +45,7 @@ export function referencesOf(place: ProcessPlace, layout: ModelLayout, program: 
     const macro = instance?.mappings[position];
     const number = layout.mappingMacros.findIndex(({ name }) => name === macro);
     const bodies = program.mappings[number];
-    const isBuiltIn = isOfResources(layout.mappingMacros[number]?.refused?.[0]?.span);
+    const isBuiltIn = isBuiltInMacro(layout.mappingMacros[number]);
     const owner = variable.place.kind === 'own' ? place.self : undefined;
     const reference =
       bodies === undefined
@@ -55,11 +56,6 @@ export function referencesOf(place: ProcessPlace, layout: ModelLayout, program: 
   });
   for (const [name, reference] of byName) reference.parameter = `${body?.name}.${String(name)}`;
   return { references, referencesByName: byName };
-}
-
-/** Compares names, because a worker thread has only a copy of the source. */
-export function isOfResources(span: Span | undefined): boolean {
-  return span?.source.name === 'Resources.tla';
 }
 
 /** The record that a restart operator gets for one element, without its `index`. See docs/resources/your-own.md. */

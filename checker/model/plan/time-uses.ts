@@ -16,6 +16,7 @@ import {
   stepExpressions,
   stepsWithin,
 } from '../../../compiler/internals.ts';
+import { isOfResources } from './built-in.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { partsOfPlan } from './formula-plan.ts';
 import type { FormulaPlan } from './formula-plan.ts';
@@ -38,7 +39,7 @@ export function watchesTime(spec: Spec, plan: Plan, expressions: readonly ModelE
   ];
   const cores = indices.flatMap((index) => expressions[index]?.core ?? []);
   return nodesBehind(spec, cores).some(
-    (node) => node.kind === 'field' && node.name === 'now' && node.span.source.name !== 'Resources.tla',
+    (node) => node.kind === 'field' && node.name === 'now' && !isOfResources(node.span),
   );
 }
 
@@ -50,7 +51,7 @@ export function watchesCalls(spec: Spec, plan: Plan, expressions: readonly Model
   const cores = indices.flatMap((index) => expressions[index]?.core ?? []);
   return nodesBehind(spec, cores).some((node) =>
     node.kind === 'field'
-      ? node.name === 'calls' && node.span.source.name !== 'Resources.tla'
+      ? node.name === 'calls' && !isOfResources(node.span)
       : ['OpenCalls', 'CallsSoFar'].includes(definitionUsedBy(node)?.name ?? ''),
   );
 }

@@ -95,8 +95,8 @@ function variablesSeenWhole(spec: Spec): readonly (ModelVariable | undefined)[] 
 }
 
 /**
- * For `t[i] := e`, which has become `t := [t EXCEPT ![i] = e]`, the second `t`. Nothing for `t[i].expired := FALSE`, since that
- * restart would keep the mark.
+ * For `t[i] := e`, which has become `t := [t EXCEPT ![i] = e]`, the second `t`. Nothing if the update would keep the mark: if
+ * it uses `@`, or sets only the field `expired`. timer-assignments.ts has rewritten the usual form of that.
  */
 function mapWithReplacedElements(step: Step): readonly Core[] {
   if (step.kind !== 'set' || step.value.kind !== 'except') return [];

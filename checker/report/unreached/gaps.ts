@@ -11,7 +11,7 @@ import { branchesOf, levelOf, spanText } from '../../../compiler/internals.ts';
 import { callersOf, callsOf, hasBranch } from '../../model/branches.ts';
 import type { ExecutableModel } from '../../model/executable-model.ts';
 import { NOBODY } from '../../model/index.ts';
-import { isOfResources } from '../../model/machine/references.ts';
+import { isOfResources } from '../../model/plan/built-in.ts';
 import type { TransitionTree } from '../../model/plan/transitions.ts';
 import { placeOf, placeText } from '../../trace/index.ts';
 

@@ -338,7 +338,10 @@ describe('a restart of a timer that changes nothing else', () => {
   it.each([
     ['while (TRUE) { v[1] := NewTimer }', 'property', []],
     ['v[1] := NewTimer', 'ok', []],
-    ['while (TRUE) { v[1].expired := FALSE }', 'ok', ['forced-timer']],
+    ['while (TRUE) { v[1].expired := FALSE }', 'property', []],
+    ['v[1].expired := FALSE', 'ok', []],
+    ['while (TRUE) { v[1].expired := TRUE }', 'ok', []],
+    [tla`while (TRUE) { v := [v EXCEPT ![1].expired = @ /\ FALSE] }`, 'ok', ['forced-timer']],
     ['while (TRUE) { v := [v EXCEPT ![1] = @] }', 'ok', ['forced-timer']],
   ])('is seen in `%s` of an ordinary process, or the verdict has a doubt', async (code, result, doubts) => {
     const block = tla`archetype Waiter(ref t[_]) { a: await t[self] }
@@ -350,6 +353,28 @@ describe('a restart of a timer that changes nothing else', () => {
     expect(report.noteDetails.map(({ kind }) => kind).filter((kind) => kind === 'forced-timer')).toEqual(
       doubts,
     );
+  });
+
+  it.each([
+    ['while (beats < 2) { beats := beats + 1; v.expired := FALSE }', 'ok'],
+    ['while (TRUE) { v.expired := FALSE }', 'property'],
+  ])('is seen when an ordinary process sets the field of a single timer: `%s`', async (code, result) => {
+    const block = tla`archetype Waiter(ref t) { a: await t }
+      variables v = NewTimer, beats = 0;
+      fair process (W = 1) == instance Waiter(ref v) mapping v via Timer;
+      fair process (E = 9) { e: ${code} }`;
+    const report = await check(block, { properties: [`<>(${done})`] });
+    expect(report.result).toBe(result);
+    expect(report.noteDetails.map(({ kind }) => kind)).not.toContain('forced-timer');
+  });
+
+  it('keeps the other fields of a variable whose macro is only named Timer', async () => {
+    const block = tla`mapping macro Timer { read { yield $variable.expired } write { yield $variable } }
+      archetype Waiter(ref t) { a: await t }
+      variables v = [expired |-> FALSE, owner |-> 1];
+      process (W = 1) == instance Waiter(ref v) mapping v via Timer;
+      process (E = 9) { e: v.expired := TRUE }`;
+    expect((await checked(spec(block), '', { invariants: ['v.owner = 1'] })).result).toBe('ok');
   });
 
   it.each([
