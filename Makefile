@@ -300,6 +300,10 @@ bench-grpc: $(DIST)
 bench-tails: $(DIST)
 	npx tsx tools/bench/raftkvs-tails.ts $(ARGS)
 
+# Measure the memory and the directory of one raftkvs server, as it stores 150,000 values and overwrites them.
+bench-size: $(DIST)
+	npx tsx tools/bench/raftkvs-size.ts
+
 # Measure the HTTP API of raftkvs beside etcd's JSON gateway.
 bench-http: $(DIST)
 	npx tsx tools/bench/raftkvs-http.ts

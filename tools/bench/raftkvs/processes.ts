@@ -76,6 +76,11 @@ export function memoryMegabytes(pid: number): number {
   return Number(/VmRSS:\s+(\d+)/u.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
 }
 
+/** The most resident memory that a process has had since its start. */
+export function peakMemoryMegabytes(pid: number): number {
+  return Number(/VmHWM:\s+(\d+)/u.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
+}
+
 /** Resolves when `condition` holds; throws after the time limit. */
 export async function waitUntil(
   what: string,
