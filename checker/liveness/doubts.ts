@@ -85,7 +85,7 @@ export class MergingJudge {
     const ofInstances = yield* doubtAboutSymmetry(model, this.checked, graph, watchMemory);
     if (ofInstances !== undefined) return inDoubt(ofInstances);
     if (model.asymmetry === undefined) return { assumed: ['symmetry'] };
-    const asymmetry = model.asymmetry();
+    const asymmetry = model.asymmetry('liveness');
     if (asymmetry === undefined) return certain;
     const { kind, name } = asymmetry;
     if (kind === 'constant')

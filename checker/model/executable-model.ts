@@ -465,8 +465,8 @@ export class ExecutableModel implements Model {
     return assumptions.every((each) => this.predicates.binder.isFairnessOfSteps(each));
   }
 
-  asymmetry(): Asymmetry | undefined {
-    return asymmetryOf(this.parts, (value) => this.isPermuted(value));
+  asymmetry(claims: 'safety' | 'liveness'): Asymmetry | undefined {
+    return asymmetryOf(this.parts, claims, (value) => this.isPermuted(value));
   }
 
   withoutView(): Model | undefined {

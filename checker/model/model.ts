@@ -248,8 +248,8 @@ export interface Model {
   readonly symmetrySize?: number;
   /** The same model without its SYMMETRY, or undefined if it has none. The two accept each other's states. */
   withoutSymmetry?(): Model | undefined;
-  /** Undefined if the text of the spec shows that its steps and temporal formulas respect the SYMMETRY. */
-  asymmetry?(): Asymmetry | undefined;
+  /** Undefined if the text of the spec shows that its steps, and its claims of that kind, respect the SYMMETRY. */
+  asymmetry?(claims: 'safety' | 'liveness'): Asymmetry | undefined;
   readonly hasView: boolean;
   /** Like `withoutSymmetry`, for the VIEW. */
   withoutView?(): Model | undefined;

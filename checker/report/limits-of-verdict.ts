@@ -4,6 +4,7 @@ import type { BuiltModel, Model } from '../model/index.ts';
 import { note, notesOfKind } from './notes.ts';
 import type { Note } from './notes.ts';
 import type { Finding } from './report.ts';
+import { unexploredNotes } from './unexplored.ts';
 import type { SearchStatistics } from '../search/index.ts';
 import { placeOf, placeText } from '../trace/index.ts';
 
@@ -42,6 +43,7 @@ export function qualifyVerdict(
     ...notesOfKind('search-order', registerNotes(model)),
     ...notesOfKind('no-step', isReduced ? [] : stepNotes(model, statistics)),
     ...notesOfKind('no-claim', claimNotes(model)),
+    ...unexploredNotes(model),
     ...(statistics.skipped ?? []).toSorted().map(skippedNote),
   ];
   const draws = model.impurities?.initialValues.filter(isDraw) ?? [];

@@ -21,8 +21,7 @@ import {
 import type { Value } from '../../../runtime/tla/index.ts';
 import type { ModelParts } from '../model-parts.ts';
 import type { Asymmetry } from '../model.ts';
-import type { FormulaPlan } from '../plan/formula-plan.ts';
-import { leafIndices, livenessParts } from './temporal-parts.ts';
+import { leafIndices, livenessParts, safetyParts } from './temporal-parts.ts';
 
 /** No operator of these modules depends on the order of a set's elements, apart from `ToString`. */
 const orderlessModules: ReadonlySet<string> = new Set([
@@ -35,19 +34,31 @@ const orderlessModules: ReadonlySet<string> = new Set([
   'TLC',
 ]);
 
-/** Undefined if the steps, the constraints, fairness and the temporal properties are all symmetric. */
-export function asymmetryOf(parts: ModelParts, isPermuted: (value: Value) => boolean): Asymmetry | undefined {
+/**
+ * Undefined if the steps, the constraints and the claims are all symmetric. The claims of safety are the invariants and the
+ * properties that need no cycle. Those of liveness are the other properties, with the fairness conditions.
+ */
+export function asymmetryOf(
+  parts: ModelParts,
+  claims: 'safety' | 'liveness',
+  isPermuted: (value: Value) => boolean,
+): Asymmetry | undefined {
   const { plan, expressions, spec } = parts;
-  const nodesOf = (formulas: readonly FormulaPlan[]): readonly CoreArgument[] =>
+  const nodesOf = (indices: readonly number[]): readonly CoreArgument[] =>
     nodesIn(
       parts,
-      leafIndices(formulas).map((index) => (expressions[index] as ModelExpression).core),
+      indices.map((index) => (expressions[index] as ModelExpression).core),
     );
   const steps = nodesIn(parts, codeOfSteps(parts));
   // Fairness usually repeats the code of the steps.
   const inSteps = new Set(steps.map(({ span }) => span));
-  const fairness = nodesOf(plan.specification.assumptions).filter(({ span }) => !inSteps.has(span));
-  const formulas = [...nodesOf(livenessParts(plan)), ...fairness];
+  const formulas =
+    claims === 'safety'
+      ? nodesOf([...plan.invariants.map(({ index }) => index), ...leafIndices(safetyParts(plan))])
+      : [
+          ...nodesOf(leafIndices(livenessParts(plan))),
+          ...nodesOf(leafIndices(plan.specification.assumptions)).filter(({ span }) => !inSteps.has(span)),
+        ];
   for (const node of [...formulas, ...steps]) {
     const symbol = node.kind === 'name' ? node.symbol : operatorUsedBy(node);
     const value = symbol?.kind === 'constant' ? spec.bound.values.get(symbol) : undefined;

@@ -23,8 +23,16 @@ export function conjunctsOfPlan(plan: FormulaPlan): readonly FormulaPlan[] {
   return plan.kind === 'forAll' ? conjunctsOfPlan(plan.body) : [plan];
 }
 
-/** The conjuncts of the properties, without `P`, `[]P` and `[][A]_v`, which need no cycle. */
+/** The conjuncts of the properties that need no cycle: `P`, `[]P` and `[][A]_v`. */
+export function safetyParts({ properties }: Plan): readonly FormulaPlan[] {
+  return properties.flatMap(({ formula }) => conjunctsOfPlan(formula)).filter(needsNoCycle);
+}
+
+/** The other conjuncts of the properties. */
 export function livenessParts({ properties }: Plan): readonly FormulaPlan[] {
-  const isSafety = (part: FormulaPlan): boolean => 'index' in (part.kind === 'always' ? part.operand : part);
-  return properties.flatMap(({ formula }) => conjunctsOfPlan(formula)).filter((part) => !isSafety(part));
+  return properties.flatMap(({ formula }) => conjunctsOfPlan(formula)).filter((part) => !needsNoCycle(part));
+}
+
+function needsNoCycle(part: FormulaPlan): boolean {
+  return 'index' in (part.kind === 'always' ? part.operand : part);
 }

@@ -441,7 +441,7 @@ Orders == Permutations(Ids)`);
   it('is trusted with a doubt if only a step uses CHOOSE', async () => {
     const spec = counters(tla`CHOOSE k \in {1, 2, 3} : k = @ + 1`, tla`<>(\A p \in Ids : n[p] = 3)`);
     const { result, noteDetails } = await check(spec, config);
-    expect([result, noteDetails.map(({ kind }) => kind)]).toEqual(['ok', ['merging']]);
+    expect([result, noteDetails.map(({ kind }) => kind)]).toEqual(['ok', ['merging', 'scope']]);
   });
 });
 
