@@ -64,6 +64,7 @@ test.each([
   ['constraint', '/docs/checking/modelling.html'],
   ['restart', '/docs/checking/restarts.html'],
   ['MP202', '/docs/reference/diagnostics.html#mp202'],
+  ['not-in-domain', '/docs/reference/errors.html#evaluation'],
 ])('a search for "%s" finds %s first', async (query, address) => {
   await open('/');
   await page.getByRole('button', { name: 'Search' }).click();

@@ -6,8 +6,11 @@ import type { DefaultTheme } from 'vitepress';
 
 export const miniSearch: NonNullable<DefaultTheme.LocalSearchOptions['miniSearch']> = {
   options: {
-    // A code such as INSTANCE_IN_DOUBT is one word.
-    tokenize: (text) => text.replace(/&#?\w+;/gu, ' ').match(/[\p{L}\p{N}_]+/gu) ?? [],
+    // A code such as INSTANCE_IN_DOUBT is one word. One such as not-in-domain counts both whole and by its parts.
+    tokenize: (text) =>
+      (text.replace(/&#?\w+;/gu, ' ').match(/[\p{L}\p{N}_]+(?:-[\p{L}\p{N}_]+)*/gu) ?? []).flatMap((word) =>
+        word.includes('-') ? [word, ...word.split('-')] : word,
+      ),
     // "restart", "restarts" and "restarting" are one term. Words that every question has are none.
     processTerm: (term) => {
       const word = term.toLowerCase();
