@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { problems } from '../../systems/raftkvs/gateway/problems.ts';
 import { runIn } from './harness.ts';
 
 const explain = (...args: readonly string[]): ReturnType<typeof runIn> => runIn('.', 'explain', ...args);
@@ -50,6 +51,10 @@ Right:
     ['not-in-domain', /An\s+index,\s+element\s+or\s+length/],
   ])('explains the error code %s', async (name, text) => {
     expect(await explain(name)).toMatchObject({ code: 0, out: expect.stringMatching(text) as string });
+  });
+
+  it.each(Object.keys(problems))('explains %s, a code of the HTTP API of raftkvs', async (name) => {
+    expect(await explain(name)).toMatchObject({ code: 0 });
   });
 
   it('prints JSON', async () => {
