@@ -71,6 +71,11 @@ describe('"Open in the playground"', () => {
     );
   });
 
+  it('takes the constants of a page that only generates tests', () => {
+    const generate = block('console', "$ npx mpcal-ts trace generate M.tla --const 'Keys={a,b}' -o paths\n");
+    expect(projectOf(spec, [spec, generate])?.config).toBe('CONSTANT Keys={a,b}\n');
+  });
+
   it('takes a configuration that the page shows before that check', () => {
     const config = block('cfg', 'CONSTANT N = 1\n', 'M.cfg');
     expect(projectOf(spec, [spec, config, check('--const N=2')])?.config).toBe('CONSTANT N=2\n');

@@ -37,9 +37,12 @@ function usedBy(spec: string, candidates: Files): Files {
   return [...used].slice(1);
 }
 
-/** The flags of a block's first command that checks a spec, as words. Undefined if it has no such command. */
+/** The flags of a block's first command that searches a spec, as words. Undefined if it has no such command. */
 function checkIn({ text }: Block, module: string): readonly string[] | undefined {
-  const pattern = new RegExp(`mpcal-ts (?:check|simulate|explore) (?:\\S*/)?${module}\\.tla\\b(.*)`, 'u');
+  const pattern = new RegExp(
+    `mpcal-ts (?:check|simulate|explore|trace generate) (?:\\S*/)?${module}\\.tla\\b(.*)`,
+    'u',
+  );
   const flags = pattern.exec(text.replaceAll('\\\n', ''))?.[1];
   return flags === undefined
     ? undefined
