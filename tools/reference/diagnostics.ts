@@ -40,7 +40,9 @@ function section(code: DiagnosticCode): readonly string[] {
   const { meaning, examples, modules = {}, option } = explanation;
   const blocks = [`### ${code}: ${diagnosticTitles[code]}`, wrapped(escaped(meaning))];
   if (examples === undefined) return blocks;
-  for (const text of Object.values(modules)) blocks.push('Given this module:', fenced('tla', text));
+  // In a cycle, the wrong example is one of the modules itself.
+  const others = Object.values(modules).filter((text) => text.trim() !== examples.wrong);
+  for (const text of others) blocks.push('Given this module:', fenced('tla', text));
   blocks.push(
     option === undefined ? 'Wrong:' : `Wrong, with ${inline(option)}:`,
     fenced('tla', examples.wrong),
