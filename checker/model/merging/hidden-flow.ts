@@ -82,7 +82,7 @@ export class HiddenFlow {
       case 'quantifier':
         if (core.quantifier !== '\\E' || !this.parts.analysis.determination.determines(core)) break;
         for (const bound of core.bounds) {
-          this.forbid(bound.set);
+          this.choosesFrom(bound.set, undefined);
           for (const symbol of boundSymbols([bound])) this.name(symbol, bound.set, undefined);
         }
         return this.action(core.body);
@@ -205,7 +205,7 @@ export class HiddenFlow {
         this.name(step.symbol, step.value, body);
         return this.statements(step.body, body);
       case 'choose':
-        if (!isNonEmptyLiteral(step.set)) this.forbid(step.set, body);
+        this.choosesFrom(step.set, body);
         this.name(step.symbol, step.set, body);
         return this.statements(step.body, body);
       case 'if':
@@ -252,6 +252,11 @@ export class HiddenFlow {
         core.kind === 'name' && this.parts.layout.bySymbol.get(core.symbol) === target;
       this.isSteady &&= isOld(value) || advances(value, isOld);
     }
+  }
+
+  /** A choice is a guard too, because its set may be empty. */
+  private choosesFrom(set: Core, body: LoweredArchetype | undefined): void {
+    if (!isNonEmptyLiteral(set)) this.decides(set, body);
   }
 
   private decides(core: Core, body: LoweredArchetype | undefined): void {
