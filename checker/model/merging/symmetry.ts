@@ -18,6 +18,7 @@ import {
   stepExpressions,
   stepsWithin,
 } from '../../../compiler/internals.ts';
+import { makeSet } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import type { ModelParts } from '../model-parts.ts';
 import type { Asymmetry } from '../model.ts';
@@ -43,7 +44,7 @@ export function asymmetryOf(
   claims: 'safety' | 'liveness',
   isPermuted: (value: Value) => boolean,
 ): Asymmetry | undefined {
-  const { plan, expressions, spec } = parts;
+  const { plan, expressions } = parts;
   const nodesOf = (indices: readonly number[]): readonly CoreArgument[] =>
     nodesIn(
       parts,
@@ -59,16 +60,37 @@ export function asymmetryOf(
           ...nodesOf(leafIndices(livenessParts(plan))),
           ...nodesOf(leafIndices(plan.specification.assumptions)).filter(({ span }) => !inSteps.has(span)),
         ];
-  for (const node of [...formulas, ...steps]) {
-    const symbol = node.kind === 'name' ? node.symbol : operatorUsedBy(node);
-    const value = symbol?.kind === 'constant' ? spec.bound.values.get(symbol) : undefined;
-    if (symbol !== undefined && value !== undefined && isPermuted(value))
-      return { kind: 'constant', name: symbol.name };
-  }
+  const singling = singlingConstant(parts, [...formulas, ...steps], isPermuted);
+  if (singling !== undefined) return { kind: 'constant', name: singling };
   const inFormula = formulas.map(orderedBy).find((name) => name !== undefined);
   if (inFormula !== undefined) return { kind: 'order in formula', name: inFormula };
   const inStep = steps.map(orderedBy).find((name) => name !== undefined);
   return inStep === undefined ? undefined : { kind: 'order in step', name: inStep };
+}
+
+/**
+ * The name of a constant whose value the SYMMETRY changes. The elements of `{a, b, c}` do not count if it only exchanges them
+ * for each other.
+ */
+function singlingConstant(
+  { spec }: ModelParts,
+  nodes: readonly CoreArgument[],
+  isPermuted: (value: Value) => boolean,
+): string | undefined {
+  const constantOf = (node: CoreArgument): { readonly name: string; readonly value: Value } | undefined => {
+    const symbol = node.kind === 'name' ? node.symbol : operatorUsedBy(node);
+    const value = symbol?.kind === 'constant' ? spec.bound.values.get(symbol) : undefined;
+    return symbol === undefined || value === undefined ? undefined : { name: symbol.name, value };
+  };
+  const isSymmetricSet = (elements: readonly Core[]): boolean =>
+    !isPermuted(makeSet(elements.flatMap((element) => constantOf(element)?.value ?? []).filter(isPermuted)));
+  const inSymmetricSets = new Set<CoreArgument>(
+    nodes.flatMap((node) => (node.kind === 'set' && isSymmetricSet(node.elements) ? node.elements : [])),
+  );
+  return nodes
+    .filter((node) => !inSymmetricSets.has(node))
+    .map(constantOf)
+    .find((constant) => constant !== undefined && isPermuted(constant.value))?.name;
 }
 
 /** The name of a construct whose result may depend on the order of model values. */
