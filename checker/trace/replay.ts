@@ -1,7 +1,7 @@
 import { TlaEvaluationError, sameValue, toTlaString } from '../../runtime/tla/index.ts';
 import { safetyPartOf } from '../liveness/index.ts';
 import { awaitsCrash, haveSameView, readsUnsent, retracing, sameState } from '../model/index.ts';
-import { isCounterexample } from './real-behaviour.ts';
+import { isCounterexample, realBehaviour } from './real-behaviour.ts';
 import type { Formula, Model, ModelStep, State } from '../model/index.ts';
 import { holdsOn, isFair, lassoOf, starvedBy } from './lasso.ts';
 import { areAllFaults, failureBy, initialStatesOf, possibleMoves } from './moves.ts';
@@ -213,8 +213,17 @@ function propertyConclusion(model: Model, path: Path, trace: RecordedTrace): Rep
     if (starved !== undefined) return harmless(`the behaviour is unfair: its loop could ${starved.text}`);
     if (!model.assumedFormulas.every((formula) => holdsOn(formula, lasso)))
       return harmless('the specification does not allow this behaviour');
+    if (!canRepeat(model, { ...path, end: ended }, property.formula))
+      return harmless('a variable that the VIEW hides ends its loop');
   }
   return { kind: 'reproduced', path: { ...path, end: ended } };
+}
+
+/** A loop that returns only to the same view must go on for as many rounds as a search would follow it. */
+function canRepeat(model: Model, path: Path, formula: Formula): boolean {
+  const reached = path.end?.kind === 'lasso' ? path.end.reached : undefined;
+  if (reached === undefined) return true;
+  return realBehaviour(model, path, [...path.states.slice(1), reached], formula) !== undefined;
 }
 
 /**

@@ -1,6 +1,6 @@
 /** Liveness under VIEW, SYMMETRY and constraints, where an edge of the search's graph does not show the whole step. */
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { checkModel } from '../../../checker/index.ts';
+import { checkModel, readTrace, replay, reportToJson } from '../../../checker/index.ts';
 import type { CheckOptions, CheckReport } from '../../../checker/index.ts';
 import { Search } from '../../../checker/search/index.ts';
 import { exitCodeOf } from '../../../cli/checking/exit-codes.ts';
@@ -362,6 +362,54 @@ it('a VIEW that no test can clear keeps its verdict, with a doubt', async () => 
   const { result, noteDetails } = await check(wear('age + 1', 'age < 0', 'View == <<phase, age % 2>>'), view);
   expect(result).toBe('ok');
   expect(noteDetails).toContainEqual(expect.objectContaining({ kind: 'merging' }));
+});
+
+describe('a choice from a set that the VIEW hides', () => {
+  const claim = 'Claim == []<>(phase = "idle")';
+  const asActions = moduleOf(tla`VARIABLES phase, free
+Ask == phase = "idle" /\ phase' = "waiting" /\ UNCHANGED free
+Grant == phase = "waiting" /\ \E id \in free : phase' = "idle" /\ free' = free \ {id}
+Spec == phase = "idle" /\ free = 1..13 /\ [][Ask \/ Grant]_<<phase, free>> /\ WF_<<phase, free>>(Ask \/ Grant)
+${claim}
+View == phase`);
+  const asAlgorithm = moduleOf(tla`(* --fair algorithm Spec { variables phase = "idle", free = 1..13; {
+  ask: while (TRUE) { phase := "waiting"; grant: with (id \in free) { free := free \ {id}; phase := "idle" } }
+} } *)
+${claim}
+View == <<pc, phase>>`);
+
+  // The set runs out only after more states than a view gets without a suspicion.
+  it.each([asActions, asAlgorithm])('is a guard, since the set may become empty (%#)', async (spec) => {
+    expect((await check(spec, view)).result).toBe('property');
+  });
+});
+
+it('a replay refutes a loop that a hidden counter now ends', async () => {
+  const trace = readTrace(JSON.stringify(reportToJson(await check(retry('= tries + 1'), view))));
+  const { model } = prepared({
+    spec: retry('= IF tries < 3 THEN tries + 1 ELSE 3'),
+    config: `SPECIFICATION Spec PROPERTY Claim CHECK_DEADLOCK FALSE ${view}`,
+  });
+  expect(replay(model, trace)).toMatchObject({
+    kind: 'harmless',
+    reason: 'a variable that the VIEW hides ends its loop',
+  });
+});
+
+it.each([
+  ['{a, b, c}', false],
+  ['{a, b, c} \\ {c}', true],
+])('constants that form the set %s need a search without SYMMETRY: %s', async (stoppers, isNeeded) => {
+  const spec = token(
+    tla`SF_vars(\E i \in ${stoppers} : Stop(i))`,
+    tla`<>stopped \/ []<>~stopped`,
+    'CONSTANTS a, b, c',
+  );
+  const { result, notes } = await check(
+    spec.replace('Ids :', `${stoppers} :`),
+    'CONSTANTS Ids = {a, b, c} a = a b = b c = c SYMMETRY Symmetry',
+  );
+  expect([result, notes.join().includes('second search')]).toEqual(['ok', isNeeded]);
 });
 
 it('a loop is unrolled until the hidden variables repeat', async () => {
