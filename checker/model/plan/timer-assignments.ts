@@ -6,9 +6,10 @@
  *
  * The spec cannot tell them apart, because `expired` is a timer's only field between two steps. A check of liveness can: it
  * marks a timer with a further field (machine/timer-marks.ts), which each restart must remove. So the second form is
- * rewritten to replace the whole timer, as the first does.
+ * rewritten to replace the whole timer, as the first does. That needs the value TRUE or FALSE, because an
+ * assignment such as `t.expired := t.expired \/ isUrgent` may leave the timer running.
  */
-import { anyCore, mapSpec } from '../../../compiler/internals.ts';
+import { mapSpec } from '../../../compiler/internals.ts';
 import type { Core, LoweredAlgorithm, LoweredSpec } from '../../../compiler/internals.ts';
 import { isBuiltInMacro } from './built-in.ts';
 import { isTimer } from './timer-uses.ts';
@@ -22,8 +23,7 @@ export function withTimersReplacedWhole(spec: LoweredSpec): LoweredSpec {
     const [update, ...further] = core.updates;
     if (update === undefined || further.length > 0) return undefined;
     const { path, value } = update;
-    // `@` would mean the timer, and no longer its field.
-    if (!isFieldExpired(path.at(-1)) || anyCore(value, ({ kind }) => kind === 'atSign')) return undefined;
+    if (!isFieldExpired(path.at(-1)) || value.kind !== 'boolean') return undefined;
     const timer: Core = { kind: 'record', fields: [{ name: 'expired', value }], span: core.span };
     return path.length === 1 ? timer : { ...core, updates: [{ path: path.slice(0, -1), value: timer }] };
   });

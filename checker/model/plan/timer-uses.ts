@@ -96,7 +96,7 @@ function variablesSeenWhole(spec: Spec): readonly (ModelVariable | undefined)[] 
 
 /**
  * For `t[i] := e`, which has become `t := [t EXCEPT ![i] = e]`, the second `t`. Nothing if the update would keep the mark: if
- * it uses `@`, or sets only the field `expired`. timer-assignments.ts has rewritten the usual form of that.
+ * it uses `@`, or sets only the field `expired`. timer-assignments.ts has rewritten that if the value is TRUE or FALSE.
  */
 function mapWithReplacedElements(step: Step): readonly Core[] {
   if (step.kind !== 'set' || step.value.kind !== 'except') return [];

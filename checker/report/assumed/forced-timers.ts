@@ -19,7 +19,7 @@ export function forcedTimerNotes({ model }: CheckedProgram): readonly Note[] {
 function exposedTimerNote(name: string): Note {
   const text =
     `Assumed: ${name} expires even if it is restarted again and again, because a process uses it without its mapping macro. ` +
-    'Let that process use only its field `expired`, or assign NewTimer';
+    'Let that process read only its field `expired`, and restart it with NewTimer';
   return note('forced-timer', text);
 }
 

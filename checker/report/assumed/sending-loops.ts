@@ -26,6 +26,9 @@ import type { CheckedProgram } from './checked-program.ts';
 import { ControlFlow, stepsAfter, stepsBeside } from './control-flow.ts';
 import { isComparison, operandsOf, operatorOf } from './data-flow.ts';
 
+/** A real mailbox holds this many messages. */
+const LARGEST_WINDOW = 1000;
+
 /** A statement in a loop that sends through the argument `sender`. */
 export interface SendingLoop {
   readonly sender: ProgramParameter;
@@ -133,13 +136,21 @@ class Pace {
       .some((other) => !this.isOwn(other) && countsAnswers(other) && leadsBackAtOnce(other));
   }
 
-  /** True for a local that starts at a number, as in `credit = 8`, and that only `credit := credit + 1` changes. */
+  /** True for a local that starts at a small number, as in `credit = 8`, and to which only an answer adds one. */
   private countsOneByOne(local: SetStep['target']): boolean {
     const bodies = this.program.bodiesOf(this.declaration);
     const declared = bodies.flatMap(({ variables }) => variables).find(({ symbol }) => symbol === local);
-    const steps = bodies.flatMap(({ sections }) => sections).flatMap(({ body }) => stepsWithin(body));
-    const assignments = assignmentsAmong(steps).filter(({ target }) => target === local);
-    return declared?.initial?.value.kind === 'integer' && assignments.every(addsOne);
+    const initial = declared?.initial?.value;
+    if (initial?.kind !== 'integer' || initial.value > LARGEST_WINDOW) return false;
+    const onlyCountsAnswers = (section: Section): boolean =>
+      assignmentsAmong(stepsWithin(section.body))
+        .filter(({ target }) => target === local)
+        .every((step) => addsOne(step) && this.followsAnswer(section, step));
+    return bodies.flatMap(({ sections }) => sections).every(onlyCountsAnswers);
+  }
+
+  private followsAnswer(section: Section, statement: Step): boolean {
+    return resourcesReadBeside(this.program, this.declaration, section, statement).some(pacesSender);
   }
 }
 

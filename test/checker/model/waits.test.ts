@@ -341,7 +341,7 @@ describe('a restart of a timer that changes nothing else', () => {
     ['while (TRUE) { v[1].expired := FALSE }', 'property', []],
     ['v[1].expired := FALSE', 'ok', []],
     ['while (TRUE) { v[1].expired := TRUE }', 'ok', []],
-    [tla`while (TRUE) { v := [v EXCEPT ![1].expired = @ /\ FALSE] }`, 'ok', ['forced-timer']],
+    [tla`while (TRUE) { v[1].expired := v[1].expired \/ FALSE }`, 'ok', ['forced-timer']],
     ['while (TRUE) { v := [v EXCEPT ![1] = @] }', 'ok', ['forced-timer']],
   ])('is seen in `%s` of an ordinary process, or the verdict has a doubt', async (code, result, doubts) => {
     const block = tla`archetype Waiter(ref t[_]) { a: await t[self] }

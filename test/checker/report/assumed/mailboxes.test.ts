@@ -92,7 +92,9 @@ describe('a loop that sends', () => {
   it.each([
     ['credit = 1', 'skip', 0],
     ['credit = Len(<<"job">>)', 'skip', 1],
+    ['credit = 10000', 'skip', 1],
     ['credit = 0', 'credit := Len(<<"job">>)', 1],
+    ['credit = 0', 'while (credit < 1) { credit := credit + 1 }', 1],
   ])('is a window if its credit counts from a number: `%s`, and then `%s`', async (initial, first, count) => {
     const given = collecting(
       tla`open: ${first};
