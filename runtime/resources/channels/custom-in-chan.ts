@@ -98,9 +98,12 @@ export class CustomInChan extends Resource {
     return Promise.resolve();
   }
 
-  /** Node only: no context uses it now, so its alarm must not keep it in memory. The next wait sets the alarm again. */
+  /**
+   * Node only: its known users have ended, so its alarm must not keep it in memory. The next wait sets the alarm again.
+   * The node does not know the users of an element of a map, so one of those may still wait.
+   */
   onUnused(): void {
-    this.alarm.disarm();
+    if (!this.hasParked) this.alarm.disarm();
   }
 
   protected override readValue(attempt: Attempt): Value | undefined {

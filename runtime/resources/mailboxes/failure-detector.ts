@@ -87,8 +87,12 @@ export class FailureDetector extends Resource {
     await Promise.all([...this.suspicions.values()].map((suspicion) => suspicion.close()));
   }
 
-  /** Node only: no context uses it now. Monitoring starts anew at the next read. */
+  /**
+   * Node only: its known users have ended, and monitoring starts anew at the next read. The node does not know the
+   * users of an element of a map, so one of those may still wait.
+   */
   onUnused(): void {
+    if ([...this.suspicions.values()].some((suspicion) => suspicion.isAwaited)) return;
     this.stopPolling();
     this.suspicions = new ValueMap();
   }
@@ -152,6 +156,10 @@ class Suspicion extends Resource {
   declare readonly '~read'?: () => boolean;
   private isSuspected = false;
   private closed = false;
+
+  get isAwaited(): boolean {
+    return this.hasParked;
+  }
 
   set(isSuspected: boolean): void {
     if (this.isSuspected === isSuspected || this.closed) return;
