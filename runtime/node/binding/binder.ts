@@ -88,6 +88,8 @@ export class Binder {
   private readonly lasting = new Pool();
   /** The stored variables of processes with ids of their own. There may be any number, and a later start reads them again. */
   private readonly storedByProcess = new Pool();
+  /** For those of them to which a start has given the option `name`, that name. A later start may leave it out. */
+  private readonly givenNames = new Map<string, unknown>();
   /** For each shared variable, true if the node creates its resource, and false if the host does. */
   private readonly isBoundByNode = new Map<string, boolean>();
   /** By the default name of each set of mailboxes, the specs that have used it. */
@@ -186,11 +188,12 @@ export class Binder {
         `${mapping.place}: a node has one replica of ${parameter}, but this process has an id of its own. ` +
           `List the ids of the nodes in the option ${model === 'Crdt' ? 'peers' : 'replicas'}.`,
       );
+    const keyOf = (): string =>
+      [archetype.module.name, name, ...indices.map((index) => toTlaString(index))].join(' ');
     const shared: ResourceRequest['shared'] = (agreed, create) => {
       if (method === 'instances') return create();
-      const key = [archetype.module.name, name, ...indices.map((index) => toTlaString(index))].join(' ');
       const pool = this.poolOf(start, plan) ?? binding.pool;
-      const made = pool.take(key, binding, `${archetype.name}.${parameter}`, agreed, create);
+      const made = pool.take(keyOf(), binding, `${archetype.name}.${parameter}`, agreed, create);
       return pool === binding.pool ? made : this.kept(made);
     };
     const request: ResourceRequest = {
@@ -208,7 +211,20 @@ export class Binder {
       alongside: (work) => void binding.work.push(work),
     };
     const forMaker = Object.entries(options).filter(([key]) => !claimOptionsOf(model, mapping).includes(key));
-    return (makers[model] as Maker<object>).make(request, Object.fromEntries(forMaker));
+    const given = Object.fromEntries(forMaker);
+    const isOfProcess = method !== 'instances' && this.poolOf(start, plan) === this.storedByProcess;
+    return (makers[model] as Maker<object>).make(
+      request,
+      isOfProcess ? this.withName(keyOf(), given) : given,
+    );
+  }
+
+  /** The options of a stored variable that has closed since its last run. Without its name, it would open other data. */
+  private withName(key: string, options: Readonly<Record<string, unknown>>): object {
+    const name = options['name'] ?? this.givenNames.get(key);
+    if (name === undefined) return options;
+    this.givenNames.set(key, name);
+    return { ...options, name };
   }
 
   /** Undefined if the resource belongs to one start. */

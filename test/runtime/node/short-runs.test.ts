@@ -103,6 +103,24 @@ describe.each(['run', 'start'] as const)('a finished node.%s leaves nothing in m
   });
 });
 
+it.each([
+  ['Timer', 'NewTimer', 'await r[1]'],
+  ['IntervalChannel', 'NewIntervalChannel(1, "tick")', 'out := r[1]'],
+])('the %s in a shared map still wakes one run after another has finished', async (macro, initial, wait) => {
+  const { newA } = project(`archetype A(ref r[_], ref out) { l: if (self = 1) { ${wait} } }
+    variables v = [i \\in {1} |-> ${initial}];
+    process (P \\in 1..2) == instance A(ref v[_], <<>>) mapping v[_] via ${macro} mapping @2 via OutputChannel;`);
+  const clock = new ManualClock();
+  const node = await testNode({ environment: { ...rt.nodeEnvironment(), clock } });
+  const params = { r: { milliseconds: 1000, onOneNode: true }, out };
+  const waiting = node.run(newA as never, { self: 1, params } as never);
+  await eventually(() => clock.timersPending > 0);
+  await node.run(newA as never, { self: 2, params } as never);
+  expect(clock.timersPending).toBe(1);
+  clock.advance(1000);
+  await waiting;
+});
+
 describe('a node lets go', () => {
   it('of the endpoints that node.start has handed out, but for the last few that were called', async () => {
     const { newA } = job(
@@ -180,6 +198,17 @@ describe('a node lets go', () => {
       expect([outputs, await census.survivors()]).toEqual([expected, []]);
     },
   );
+
+  it('of a stored variable with a name of its own, but gives the next run that name', async () => {
+    const { newA } = job('Persistent', '0', 'r := r + 1; out := r');
+    const node = await testNode({ storage: rt.newMemoryStorage() });
+    const census = new Census();
+    const outputs: unknown[] = [];
+    const params = { out: (value: unknown) => outputs.push(value) };
+    await node.run(newA, { self: 2, params: { ...params, r: { name: 'renamed' } } }, census.config);
+    await node.run(newA, { self: 2, params }, census.config);
+    expect([outputs, await census.survivors()]).toEqual([[1, 2], []]);
+  });
 
   it('of a stored variable from node.start once the host has closed it, and not before', async () => {
     const { newA } = job('Persistent', '0', 'r := r + 1');
