@@ -253,7 +253,7 @@ export class Endpoint<Request = Plain, Reply = Plain> extends Resource {
 
   protected override writeValue(answer: Value): boolean {
     if (this.closure !== undefined) throw this.closure();
-    const id = isRecord(answer) && answer.size === 2 ? answer.get('id') : undefined;
+    const id = isRecord(answer) ? answer.get('id') : undefined;
     const value = isRecord(answer) ? answer.get('reply') : undefined;
     if (typeof id !== 'number' || value === undefined) {
       const message = `an endpoint takes [id |-> n, reply |-> x], but the spec wrote ${abbreviate(answer)}`;

@@ -126,6 +126,13 @@ describe('an endpoint', () => {
     expect(api.pending).toBe(0);
   });
 
+  it('ignores further fields of an answer, as its model does', async () => {
+    const { harness, api } = setUp();
+    const reply = api.call({ items: [1] });
+    section(harness, api, 'read', { write: { id: 1, reply: 'a', ok: true } });
+    expect(await reply).toBe('a');
+  });
+
   it('refuses a wrong request with its path and the expected type', async () => {
     const { harness, api } = setUp();
     await expect(api.call({ items: [1, -2] })).rejects.toMatchObject({
