@@ -53,6 +53,8 @@ const vetoesPerChoice = 6;
 interface Effect {
   readonly run: () => void;
   readonly lost: ((cause: Error) => void) | undefined;
+  /** Set for those of `releaseFirst`, which keep their order among each other. */
+  readonly isFirst?: boolean;
 }
 
 /** The end of a commit: the next label, a failure, or undefined after a veto. */
@@ -492,6 +494,12 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
 
   release(effect: () => void, lost?: (cause: Error) => void): void {
     this.effects.push({ run: effect, lost });
+  }
+
+  releaseFirst(effect: () => void, lost?: (cause: Error) => void): void {
+    this.release(effect, lost);
+    const added = { ...(this.effects.pop() as Effect), isFirst: true };
+    this.effects.splice(this.effects.filter(({ isFirst }) => isFirst).length, 0, added);
   }
 
   follow(outlet: Outlet): void {

@@ -42,6 +42,11 @@ export interface AttemptBookkeeping {
 export interface CommitScopeBookkeeping {
   /** The name of the archetype, if its label and variables survive a restart. */
   readonly durableArchetype?: string | undefined;
+  /**
+   * Like `release`, for an effect that stores something, such as a file. It runs before the messages and outputs of its
+   * section, since these may announce it.
+   */
+  releaseFirst?(effect: () => void, lost?: (cause: Error) => void): void;
 }
 
 /** The base class of `Resource`, and of nothing else. So `this` is always a `Resource`. */

@@ -70,14 +70,14 @@ export class FileResource extends Resource implements Outlet {
     scope.follow?.(this);
     const store = scope.dependsOnStores?.[0];
     const onPublished = store && RedoLog.of(store).add(this.recovery.home, this.path, written);
-    scope.release(
-      () => this.publish(staged, onPublished),
-      () => {
-        this.discard(staged);
-        this.endPublishing();
-        this.wake();
-      },
-    );
+    const publish = (): void => this.publish(staged, onPublished);
+    const lost = (): void => {
+      this.discard(staged);
+      this.endPublishing();
+      this.wake();
+    };
+    if (scope.releaseFirst === undefined) scope.release(publish, lost);
+    else scope.releaseFirst(publish, lost);
     this.wake();
   }
 

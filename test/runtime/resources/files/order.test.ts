@@ -1,0 +1,21 @@
+import { readdirSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { newMemoryStorage } from '../../../../runtime/index.ts';
+import { project } from '../../assumptions/specs.ts';
+import { testNode } from '../../node/fixtures.ts';
+
+it.each([false, true])(
+  "a step's files exist when its output announces them (durable: %s)",
+  async (durable) => {
+    const { newA, folder } =
+      project(`archetype A(ref files[_], ref out) { l: out := "saved"; files["a"] := "1"; files["b"] := "2" }
+    process (P = 1) == instance A(NewFiles({"a", "b"}), <<>>) mapping @1[_] via FileSystem mapping @2 via OutputChannel;`);
+    const node = await testNode({ storage: newMemoryStorage() });
+    let found: readonly string[] = [];
+    const out = (): void => {
+      found = readdirSync(folder);
+    };
+    await node.run(newA as never, { params: { files: folder, out }, durable } as never);
+    expect(found).toEqual(expect.arrayContaining(['a', 'b']));
+  },
+);
