@@ -3,6 +3,7 @@ import { isSlotBeside, slotOf } from '../../../compiler/internals.ts';
 import { DONE } from '../../../runtime/kernel/index.ts';
 import type { Site, Value } from '../../../runtime/tla/index.ts';
 import {
+  TlaEvaluationError,
   TlaTuple,
   applyFunction,
   asEvaluationError,
@@ -363,7 +364,8 @@ export class Machine implements ActionMachine, TypeCheckMachine {
     const known = this.referencesByName.get(value);
     if (known !== undefined) return known;
     if (value instanceof TlaTuple) return this.calls.frameVariable(value, this.layout);
-    throw new Error('model: a reference parameter that stands for nothing');
+    const message = `A process passes the global variable ${String(value)} by ref, which the checker cannot follow. Let the procedure use that variable by its name.`;
+    throw new TlaEvaluationError('unknown-variable', message, []);
   }
 
   frameReference(variable: number, procedure: number): Value {

@@ -330,3 +330,10 @@ test('each body of Modular PlusCal has its own labels', () => {
     process (P = 1) == instance A(ref x);`);
   expect(finalValuesOf(modelOf({ spec }), 'x')).toEqual(['<<2, 1, 1, 3, 4>>']);
 });
+
+test('a process that passes a global by ref gets an error of the spec', () => {
+  const spec = mpcal(`procedure Set(ref r) { s: r := 1; return }
+    variables x = 0;
+    process (P = 1) { l: call Set(ref x) }`);
+  expect(() => explore(modelOf({ spec }))).toThrow(/passes the global variable x by ref/u);
+});

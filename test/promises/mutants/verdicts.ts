@@ -76,7 +76,7 @@ export const verdictMutants: readonly CodeMutant[] = [
     name: 'named-value-ignored',
     promise: 'A formula that names a value of the SYMMETRY does not give a false ok.',
     file: 'checker/model/merging/symmetry.ts',
-    edit: ['&& isPermuted(value)', '&& false'],
+    edit: ['&& isPermuted(constant.value)', '&& false'],
     caughtBy: [['checker/liveness/real-steps.test.ts', 'a search without SYMMETRY decides if %s']],
   },
   {
