@@ -15,6 +15,11 @@ function hasElement(value: Value | undefined, type: string): boolean {
   return f.size > 0 && typeof f.valueAt(0) === type;
 }
 
+/** A host program has a string where its check had a model value, so it fails at a test such as `holder = 0`. */
+function isIdAndNumber(id: Value | undefined, number: Value | undefined): boolean {
+  return typeof id === 'string' && (number === 0 || number === -1);
+}
+
 const selectOne =
   'Select an element, as in x[id], or test all with \\A. A local of a process set has an element for each process.';
 
@@ -40,6 +45,8 @@ export function adviceOn(
       if (typeof other === 'number' && other < 0) return 'The last element of s is s[Len(s)].';
       return isSet(other) ? 'Write SubSeq(s, from, to) for a part of a sequence.' : undefined;
     case 'incomparable':
+      if (isIdAndNumber(value, other) || isIdAndNumber(other, value))
+        return 'Only a model value may be compared with anything. If the number stands for "nobody", use a model value such as Nil.';
       return (typeof other !== 'object' && hasElement(value, typeof other)) ||
         (typeof value !== 'object' && hasElement(other, typeof value))
         ? selectOne
