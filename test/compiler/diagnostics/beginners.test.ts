@@ -45,7 +45,7 @@ async function adviceOn(text: string): Promise<string> {
 
 it.each([
   ['index 0', value('q[0]'), 'Sequences start at 1'],
-  ['0 for nobody', value('"ann" = 0'), 'use a model value such as Nil'],
+  ['0 for nobody', value('("ann" = 0)'), 'use a model value such as Nil'],
   ['a record with a colon', value('[a: 1]'), '[a |-> 1]'],
   ['an object literal', value('{a: 1}'), '[name |-> value'],
   ['an object literal with two fields', value('{a: x, b: "c"}'), '[name |-> value'],

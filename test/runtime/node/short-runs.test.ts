@@ -107,7 +107,7 @@ it.each([
   ['Timer', 'NewTimer', 'await r[1]'],
   ['IntervalChannel', 'NewIntervalChannel(1, "tick")', 'out := r[1]'],
 ])('the %s in a shared map still wakes one run after another has finished', async (macro, initial, wait) => {
-  const { newA } = project(`archetype A(ref r[_], ref out) { l: if (self = 1) { ${wait} } }
+  const { newA } = project(`archetype A(ref r[_], ref out) { l: either { ${wait} } or { await self = 2 } }
     variables v = [i \\in {1} |-> ${initial}];
     process (P \\in 1..2) == instance A(ref v[_], <<>>) mapping v[_] via ${macro} mapping @2 via OutputChannel;`);
   const clock = new ManualClock();
