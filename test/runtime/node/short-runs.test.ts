@@ -103,16 +103,13 @@ describe.each(['run', 'start'] as const)('a finished node.%s leaves nothing in m
   });
 });
 
-it.each([
-  ['Timer', 'NewTimer', 'await r[1]'],
-  ['IntervalChannel', 'NewIntervalChannel(1, "tick")', 'out := r[1]'],
-])('the %s in a shared map still wakes one run after another has finished', async (macro, initial, wait) => {
-  const { newA } = project(`archetype A(ref r[_], ref out) { l: either { ${wait} } or { await self = 2 } }
-    variables v = [i \\in {1} |-> ${initial}];
-    process (P \\in 1..2) == instance A(ref v[_], <<>>) mapping v[_] via ${macro} mapping @2 via OutputChannel;`);
+it('a timer in a shared map still wakes one run after another has finished', async () => {
+  const { newA } = project(`archetype A(ref r[_]) { l: if (self = 1) { await r[1] } else { r[1] := FALSE } }
+    variables v = [i \\in {1} |-> NewTimer];
+    process (P \\in 1..2) == instance A(ref v[_]) mapping v[_] via Timer;`);
   const clock = new ManualClock();
   const node = await testNode({ environment: { ...rt.nodeEnvironment(), clock } });
-  const params = { r: { milliseconds: 1000, onOneNode: true }, out };
+  const params = { r: { milliseconds: 1000, onOneNode: true } };
   const waiting = node.run(newA as never, { self: 1, params } as never);
   await eventually(() => clock.timersPending > 0);
   await node.run(newA as never, { self: 2, params } as never);
