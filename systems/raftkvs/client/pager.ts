@@ -64,7 +64,7 @@ export async function readPagesWithRetries(
   }
 }
 
-export function isRefusal(result: Result, cause: 'too large' | 'compacted'): boolean {
+export function isRefusal(result: Result, cause: 'too large' | 'compacted' | 'future'): boolean {
   return result.kind === 'error' && result.error === cause;
 }
 

@@ -6,6 +6,7 @@
 import { fieldOf } from 'mpcal-ts/runtime';
 import type { Value } from 'mpcal-ts/runtime';
 import { codeOf } from '../../shared/text.ts';
+import { isRefusal } from '../client/pager.ts';
 import type { Operation, Result } from '../protocol/operations.ts';
 import { revisionOf } from '../protocol/server-variables.ts';
 import type { LocalReads } from '../server/local-reads.ts';
@@ -68,8 +69,11 @@ export class SerializableBackend implements Backend {
       if (result !== undefined) return result;
     }
     this.machine ??= await this.reads.latest();
-    if (this.machine !== undefined) return await this.reads.execute(operation, this.machine);
-    // The leader answers once the recovery has given out the new revisions.
+    if (this.machine !== undefined) {
+      const result = await this.reads.execute(operation, this.machine);
+      if (!isRefusal(result, 'future')) return result;
+    }
+    // Only a leader can answer: a recovery is giving out new revisions, or the read names one that may be committed.
     this.hasLeaderAnswered = true;
     return await this.cluster.execute(operation);
   }

@@ -179,6 +179,18 @@ export const raftkvsEtcdMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'etcd-committed-revision-is-future',
+    promise: 'a serializable read at a revision that its server has not applied goes to the leader',
+    file: 'systems/raftkvs/etcd/serializable.ts',
+    edit: ["!isRefusal(result, 'future')", 'true'],
+    caughtBy: [
+      [
+        'systems/raftkvs/etcd-serializable.test.ts',
+        'reads at a committed revision that the follower has not applied yet',
+      ],
+    ],
+  },
+  {
     name: 'etcd-replays-uncommitted',
     promise: 'a serializable read shows only committed writes',
     file: 'systems/raftkvs/server/local-reads.ts',

@@ -3,6 +3,8 @@ import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
 import type { TestContext } from 'vitest';
 import { LevelStorage } from '../../../runtime/resources/durable/level-storage.ts';
+import type { RangeRequest } from '../../../systems/raftkvs/etcd/messages.ts';
+import type { Draft } from '../../../systems/raftkvs/etcd/protobuf.ts';
 import { useVirtualTime } from '../../virtual-time.ts';
 import { quickSettings, TestCluster, until, watchedLogger } from './cluster.ts';
 import { etcdRefusal, serveEtcdDuring } from './etcd-api.ts';
@@ -72,9 +74,10 @@ it('answers serializable reads without a majority as the leader did, and no othe
     succeeded: true,
     responses: [{ responseRange: { kvs: [{ value: '3' }] } }],
   });
-  await expect(hasty.call('Range', { ...all, revision: 99, serializable: true })).rejects.toMatchObject({
-    code: 11,
-  });
+  // The others may have committed that revision.
+  await expect(hasty.call('Range', { ...all, revision: 99, serializable: true })).rejects.toMatchObject(
+    timedOut,
+  );
   await expect(hasty.call('Range', { key: 'k3-3' })).rejects.toMatchObject(timedOut);
   for (const failure of [
     [{ requestRange: all }],
@@ -98,6 +101,36 @@ it("shows a follower's callers their own writes and compactions", async (context
   await expect(client.call('Range', { key: 'a', revision: 3, serializable: true })).rejects.toMatchObject(
     etcdRefusal(11, 'mvcc: required revision has been compacted'),
   );
+});
+
+it('reads at a committed revision that the follower has not applied yet', async (context) => {
+  const cluster = await TestCluster.during(context);
+  const { id } = await cluster.leader();
+  const follower = (id % 3) + 1;
+  const writer = await serveEtcdDuring(context, cluster, id);
+  const { client } = await serveEtcdDuring(context, cluster, follower);
+  const rangeOf = async (request: Draft<RangeRequest>) => await client.call('Range', request);
+  const txnOf = async (requestRange: Draft<RangeRequest>) =>
+    (await client.call('Txn', { success: [{ requestRange }] })).responses[0]?.responseRange;
+  const put = async (value: string): Promise<number> =>
+    (await writer.client.call('Put', { key: 'k', value })).header?.revision ?? 0;
+  for (const read of [rangeOf, txnOf])
+    for (const keys of [{ key: 'k' }, all, { ...all, sortTarget: 4, sortOrder: 2 }]) {
+      await put('old');
+      await cluster.settled();
+      const request = { ...keys, revision: await put('new'), serializable: true };
+      expect(await read(request)).toMatchObject({ kvs: [{ value: 'new' }] });
+      await expect(read({ ...request, revision: request.revision + 1 })).rejects.toMatchObject(
+        etcdRefusal(11, 'mvcc: required revision is a future revision'),
+      );
+    }
+
+  // The follower learns of this commit only from the next leader.
+  const revision = await put('last');
+  await cluster.stopServer(id);
+  expect(await rangeOf({ key: 'k', revision, serializable: true })).toMatchObject({
+    kvs: [{ value: 'last' }],
+  });
 });
 
 it('stops waiting for a leader that has gone', async (context) => {
