@@ -88,7 +88,9 @@ export class QuietProofs {
     const deletes = deletesSince(ranges, range, start);
     const knowsDeletes =
       start >= from && deletes.every(({ revision, isExact }) => isExact && revision === start);
-    const changes = deletes.map(({ key }) => changeOf({ ...noPair, key, modified: start }));
+    const changes = knowsDeletes
+      ? deletes.map(({ key }) => changeOf({ ...noPair, key, modified: start }))
+      : [];
     if (knowsDeletes && !hasPuts) return { changes, next };
     if (!knowsDeletes && range.end.length > 0) return undefined;
 
@@ -100,8 +102,9 @@ export class QuietProofs {
     });
     if (isRefusal(result, 'compacted')) return 'outdated';
     if (result.kind !== 'pairs' || (isTouchedLater as boolean)) return undefined;
-    // One key that has stayed as it was before the start needs no tombstones.
-    if (!knowsDeletes) return result.count === 1 && recent.length === 0 ? { changes: [], next } : undefined;
+    // One key that has existed since before the start needs no tombstones. A newer one may hide a delete in that revision.
+    const hasAlwaysExisted = result.count === 1 && recent.every(({ created }) => created < start);
+    if (!knowsDeletes && !hasAlwaysExisted) return undefined;
 
     for (const { key } of recent) {
       const found = await this.read({ key, end: [] }, through, 'pairs', signal, (pair) =>

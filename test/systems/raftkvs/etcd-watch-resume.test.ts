@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { TestContext } from 'vitest';
@@ -36,7 +36,8 @@ async function storeDuring(context: TestContext) {
     (await api.client.call('Put', { key, value })).header?.revision ?? 0;
   return {
     put,
-    cluster,
+    /** The file in which the server remembers old deletes. */
+    note: join(cluster.config.dataDir, '.server-1.deletes'),
     client: () => api.client,
     open: () => new WatchCall(context, api.address),
     remove: async (key: string, rangeEnd = ''): Promise<number> =>
@@ -105,7 +106,7 @@ it('a quiet watch gets no progress unasked, and resumes after a restart', async 
   expect(await watched({ key: 'gone', startRevision: startRevision - 1 })).toBe('compacted');
 
   // With a damaged note, only a key that exists can show that it was quiet.
-  const note = join(store.cluster.config.dataDir, '.server-1.deletes');
+  const { note } = store;
   await store.restart(() => writeFileSync(note, readFileSync(note, 'utf8').replaceAll('gone', 'gona')));
   expect(await watched({ key: 'gone' })).toBe('compacted');
   expect(await watched({ key: 'a/1' })).toEqual(['put a/1=new']);
@@ -139,6 +140,26 @@ it('a delete of very many keys is remembered as one range', async (context) => {
   for (const key of ['m/10/0', 'm/31']) expect(await store.watched({ key, startRevision }), key).toEqual([]);
 });
 
+it('a watch of one key resumes at its last put, although the deletes around it are blurred', async (context) => {
+  const store = await storeDuring(context);
+  for (let group = 10; group < 31; group++)
+    await store.transact(Array.from({ length: 100 }, (_, count) => putOf(`m/${group}/${100 + count}`, '')));
+  await store.put('m/20', 'old');
+  const startRevision = (await store.put('~z', 'old')) + 1;
+  // A delete without an upper bound may share its revision with a put of the same key.
+  await store.transact([putOf('m/20', 'new'), deleteOf('~z', ''), putOf('~z', 'new')]);
+  await store.transact([deleteOf('m/', 'm/20'), deleteOf('m/20/', 'm0')]);
+  await store.turnHistoryOver();
+  expect(await store.watched({ key: 'm/20', startRevision })).toEqual(['put m/20=new']);
+  expect(await store.watched({ key: 'm/20', startRevision, filters: [0] })).toEqual([]);
+  expect(await store.watched({ key: 'm/20', startRevision: startRevision - 1 })).toBe('compacted');
+  expect(await store.watched({ key: '~z', startRevision })).toEqual(['delete ~z', 'put ~z=new']);
+
+  await store.restart(() => rmSync(store.note));
+  expect(await store.watched({ key: 'm/20', startRevision })).toEqual(['put m/20=new']);
+  expect(await store.watched({ key: '~z', startRevision })).toBe('compacted');
+});
+
 it('a watch from before the history gets all its events, or ends as compacted', async (context) => {
   const seed = Number(process.env['SEED'] ?? 1);
   const random = seededRandom(seed);
@@ -162,7 +183,9 @@ it('a watch from before the history gets all its events, or ends as compacted', 
   const responses = await all.untilProgress();
   await store.restart();
   const outcomes = new Set<string>();
-  for (let trial = 0; trial < sized(60, 600); trial++) {
+  const trialsWithNote = sized(60, 600);
+  for (let trial = 0; trial < 1.5 * trialsWithNote; trial++) {
+    if (trial === trialsWithNote) await store.restart(() => rmSync(store.note));
     const key = anyKey();
     const rangeEnd = random() < 0.5 ? '' : `k${Number(key[1]) + 1}~`.replace('k10', 'l');
     const startRevision = first + Math.floor(random() * (last + 2 - first));
@@ -177,7 +200,16 @@ it('a watch from before the history gets all its events, or ends as compacted', 
     const expected = eventsOf(due, 0n);
     const found = await store.watched({ key, rangeEnd, startRevision });
     const isQuiet = expected.every((event) => event.endsWith('recent'));
-    if (isQuiet || found !== 'compacted')
+    const pair = responses
+      .flatMap(({ events }) => events)
+      .findLast(({ kv }) => kv?.key === key && kv.value !== 'recent')?.kv;
+    const needsNoNote =
+      rangeEnd === '' &&
+      pair !== undefined &&
+      pair.version > 0 &&
+      pair.created < startRevision &&
+      pair.modified <= startRevision;
+    if ((isQuiet && trial < trialsWithNote) || needsNoNote || found !== 'compacted')
       expect(found, `seed ${seed}: ${key} to ${rangeEnd} from ${startRevision}`).toEqual(expected);
     outcomes.add(found === 'compacted' ? found : 'resumed');
   }
