@@ -36,7 +36,12 @@ export interface NodeSettings {
   readonly params?: Readonly<Record<string, unknown>>;
 }
 
-type Given<Params> = { readonly [Name in keyof Params]?: Params[Name] | ResourceMaker };
+/** With `subfolders`, each file system of the model gets its own folder in the directory. */
+type WithSubfolders<Options> = Options extends { readonly directory: string }
+  ? Options & { readonly subfolders?: boolean }
+  : Options;
+
+type Given<Params> = { readonly [Name in keyof Params]?: WithSubfolders<Params[Name]> | ResourceMaker };
 
 /** The facts that the spec cannot know. A file of `--settings` has the same keys, and overrides these. */
 export interface LaunchSettings<Factories extends Record<string, Factory> = Record<string, Factory>> {

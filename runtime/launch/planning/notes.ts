@@ -4,6 +4,8 @@
  * the run.
  */
 import { formatList } from '../refusal.ts';
+import { sharedDirectoryWarnings } from './file-systems.ts';
+import type { FileUse } from './file-systems.ts';
 import type { BoundProcess, PlanningContext } from './parameters.ts';
 import { defaultMilliseconds, hasDuration } from './resource-options.ts';
 
@@ -63,5 +65,14 @@ export function notesOn(
   // integers.
   if (standIns.length === 0 && kindsOfIds.has('number') && kindsOfIds.has('string'))
     notes.push('warning: the ids mix integers and strings, so check and validation refuse this spec.');
+  notes.push(...sharedDirectoryWarnings(processes.flatMap(fileUsesOf)));
   return notes;
+}
+
+function fileUsesOf(process: BoundProcess): readonly FileUse[] {
+  return process.references.flatMap(({ name, mapping, plan }) =>
+    plan?.model === 'FileSystem' && mapping.uses !== ''
+      ? { process, parameter: name, mapping, directory: plan.options['directory'] as string }
+      : [],
+  );
 }

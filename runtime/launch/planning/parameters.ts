@@ -22,11 +22,12 @@ import type { JsonReader } from '../json-reader.ts';
 import { orRefuse } from '../refusal.ts';
 import type { Constants } from './constants.ts';
 import type { ClaimWithOptions } from './description.ts';
+import { needsSubfolders, subfolderOf } from './file-systems.ts';
 import { durabilityOf } from './migration.ts';
 import { constantRemedy } from './placement.ts';
 import type { PlacedProcess } from './placement.ts';
 import type { Problems } from './problems.ts';
-import { claimedOptions, filledInByNode, optionsOf, ownFolderOf } from './resource-options.ts';
+import { claimedOptions, filledInByNode, optionsOf } from './resource-options.ts';
 import type { Setting, Settings } from './settings.ts';
 
 /** A `ref` parameter of one process. */
@@ -111,12 +112,13 @@ export function bindProcess(
   for (const [name, mapping] of mappings) {
     const setting = settingOf(name);
     const ofClaim = claimedOptions(placed, name, planning);
-    params[name] = optionsOf(mapping, setting, ofClaim, mailboxes, ownFolderOf(placed, name, mapping));
+    params[name] = optionsOf(mapping, setting, ofClaim, mailboxes, subfolderOf(placed, name));
   }
 
   const start = { ...bare, params: { ...values, ...params } };
   const { plans, refusals } = planOf(start);
-  for (const refusal of refusals) reportUnbound(placed, refusal, settingOf(refusal.parameter), problems);
+  for (const refusal of refusals)
+    reportUnbound(placed, iface, refusal, settingOf(refusal.parameter), problems);
   const references = mappings.flatMap(([name, mapping]): Reference[] => {
     if (refusals.some(({ parameter }) => parameter === name)) return [];
     const plan = plans.find(({ parameter }) => parameter === name);
@@ -146,6 +148,7 @@ function keyOf({ archetype }: PlacedProcess, parameter: string): string {
 /** Adds the problem of a parameter that cannot be bound, with a remedy in terms of the settings or the module. */
 function reportUnbound(
   placed: PlacedProcess,
+  iface: ArchetypeInterface,
   { parameter, mapping, lack, cause, remedy }: BindingRefusal,
   given: Setting | undefined,
   problems: Problems,
@@ -164,6 +167,10 @@ function reportUnbound(
   if (mapping?.macro === 'Task') return needCode('async (input) => result');
   if (isMailbox(mapping?.macro))
     return add(`List them as nodes.${placed.node}.mailboxes in the file of --settings.`);
+  if (needsSubfolders(placed, parameter, iface))
+    return add(
+      `Pass { directory: PATH, subfolders: true } as ${keyOf(placed, parameter)}. Each file system of the model then gets its own folder.`,
+    );
   add(`${remedy.replace(/\.$/, '')} as ${keyOf(placed, parameter)}.`);
 }
 

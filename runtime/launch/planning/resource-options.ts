@@ -17,10 +17,8 @@ import { isResource } from '../../node/binding/plan.ts';
 import { newPlaceholder } from '../../resources/index.ts';
 import { isPlainObject } from '../../tla/host/plain.ts';
 import type { Value } from '../../tla/index.ts';
-import { nameOf } from '../json.ts';
 import { Refusal } from '../refusal.ts';
 import type { ResourceMaker } from '../types.ts';
-import { folderNameOf } from './data-folder.ts';
 import type { ClaimWithOptions } from './description.ts';
 import type { PlacedProcess } from './placement.ts';
 import type { Setting, Settings } from './settings.ts';
@@ -85,30 +83,18 @@ function requireOneVariable(
 }
 
 /**
- * The folder of a process inside the directory of a claimed file system. In the model, each process has its own files
- * unless the argument is a global variable.
- */
-export function ownFolderOf(
-  { archetype, self }: PlacedProcess,
-  parameter: string,
-  { claim, variable }: CompiledMapping,
-): string {
-  if (claim === undefined || variable !== undefined) return '';
-  return join(`${archetype.name}.${parameter}`, folderNameOf(nameOf(self)));
-}
-
-/**
  * The entry of `params` with which a parameter is planned: its options, or the user's resource. Anything malformed is
  * passed on as it is, so that the binder refuses it.
  * @param ofClaim Its options apply unless `setting` has them too.
  * @param mailboxes The ids that the settings list for the node. They apply where the spec does not tell.
+ * @param subfolder That of a file system. See file-systems.ts.
  */
 export function optionsOf(
   mapping: CompiledMapping,
   setting: Setting | undefined,
   ofClaim: Setting | undefined,
   mailboxes: readonly Value[] | undefined,
-  ownFolder: string,
+  subfolder: string,
 ): unknown {
   const model = bindableModelOf(mapping);
   const given = setting?.value ?? {};
@@ -120,9 +106,18 @@ export function optionsOf(
   if (!isPlainObject(given) && main === undefined) return given;
   const own = isPlainObject(given) ? given : { [main as string]: given };
   const options = {
-    ...withUnits((ofClaim?.value ?? {}) as Options, ofClaim, ownFolder),
-    ...withUnits(own, setting, ownFolder),
+    ...withUnits((ofClaim?.value ?? {}) as Options, ofClaim),
+    ...withUnits(own, setting),
   };
+  if (model === 'FileSystem') {
+    const { directory, subfolders = mapping.claim !== undefined && mapping.variable === undefined } = options;
+    if (typeof subfolders !== 'boolean')
+      throw new Refusal(`${(setting ?? ofClaim)?.place}: subfolders needs true or false.`);
+    // Only the launcher has this option.
+    delete options['subfolders'];
+    if (subfolders && typeof directory === 'string' && directory !== '')
+      options['directory'] = join(directory, subfolder);
+  }
   if (main === 'milliseconds') options[main] ??= defaultMilliseconds;
   if (main === 'consumer' || main === 'monitors') options[main] ??= filledInByNode;
   // Equal election timers would split the vote again and again.
@@ -136,13 +131,12 @@ export function optionsOf(
 type Options = Record<string, unknown>;
 
 /** Reads the durations among the options of a setting, and resolves its directory. */
-function withUnits(given: Readonly<Options>, setting: Setting | undefined, ownFolder: string): Options {
+function withUnits(given: Readonly<Options>, setting: Setting | undefined): Options {
   const options = { ...given };
   for (const [name, value] of Object.entries(options)) {
     if (typeof value !== 'string') continue;
     if (/milliseconds$/i.test(name)) options[name] = durationOf(value, setting?.place ?? '');
-    if (name === 'directory' && value !== '')
-      options[name] = resolve(setting?.folder ?? '', value, ownFolder);
+    if (name === 'directory' && value !== '') options[name] = resolve(setting?.folder ?? '', value);
   }
   return options;
 }
