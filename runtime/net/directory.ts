@@ -76,6 +76,11 @@ export class Directory {
     for (const slot of this.slots.values()) if (slot.inbox !== undefined) yield slot.id;
   }
 
+  /** The number of reliable messages that wait for a mailbox to open at `id`. */
+  keptFor(id: Value): number {
+    return this.slots.get(id)?.keptMessages ?? 0;
+  }
+
   has(id: Value): boolean {
     return this.slots.get(id)?.inbox !== undefined;
   }

@@ -220,6 +220,11 @@ export class Hub {
     return this.context.peers.own.features;
   }
 
+  /** Launcher only: the number of reliable messages that a closed mailbox has left unread, or that came later. */
+  keptFor(id: Value): number {
+    return this.directory.keptFor(id);
+  }
+
   /** Describes the reliable messages that were undelivered when the hub closed, if any. */
   get loss(): NetworkError | undefined {
     return this.lossOnClose;

@@ -57,6 +57,11 @@ export class MailboxSlot {
     this.id = id;
   }
 
+  /** The number of messages that are held for the next mailbox. */
+  get keptMessages(): number {
+    return this.kept.length;
+  }
+
   /** Nothing would be lost if this slot were forgotten. */
   get isIdle(): boolean {
     return (

@@ -117,6 +117,32 @@ describe('nodes with mailboxes', () => {
   });
 });
 
+describe.each([
+  ['TcpMailbox', 'NewMailboxes({2})'],
+  ['Channel', '[id \\in {2} |-> NewChannel(9)]'],
+])('messages that are still in a %s at the end of a run', (macro, initial) => {
+  async function errorWith(worker: string, until: string): Promise<string> {
+    const spec = specOf(`archetype A(ref api, ref net[_]) {
+        a: while (TRUE) with (c = api) { net[2] := c.request; api := [id |-> c.id, reply |-> "queued"] } }
+      archetype B(ref net[_]) { ${worker} } variables jobs = ${initial};
+      process (P = 1) == instance A(NewEndpoint({1}, 1), ref jobs[_]) mapping @1 via Endpoint mapping @2[_] via ${macro};
+      process (Q = 2) == instance B(ref jobs[_]) mapping @1[_] via ${macro};`);
+    const { error } = await run(moduleOf(spec), { flags: { until } }, 0, { call: 1 }, { call: 2 });
+    return error;
+  }
+
+  it('get a warning', async () => {
+    const worker = 'b: await net[2] = 0';
+    expect(await errorWith(worker, 'idle')).toMatch(/warning: jobs(\[2\])? has lost 2 unread messages/);
+    // These may not have arrived yet.
+    expect(await errorWith(worker, 'answered')).toMatch(/warning: .*\d (unread )?messages?/);
+  });
+
+  it('get none if their reader has finished', async () => {
+    expect(await errorWith('b: await net[2] = 1', 'idle')).not.toContain('warning');
+  });
+});
+
 it("the user's create gets its process's id and the constants as plain data, and the operators", async () => {
   const spec = specOf(
     'archetype A(ref x) { a: await x \\in Own(Ids) } process (P = <<1, 2>>) == instance A(0);',

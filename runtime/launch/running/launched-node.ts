@@ -45,6 +45,7 @@ import type { Addresses, Delivery, IpcChannel, NodeCalls, SupervisorCalls } from
 import type { RunningProcess } from './running-process.ts';
 import { StandInWarning } from './stand-in-warning.ts';
 import { adviceAfter } from './stuck-archetypes.ts';
+import { unreadWarnings } from './unread-messages.ts';
 import { Wiring } from './wiring.ts';
 
 const anyPort = '127.0.0.1:0';
@@ -78,6 +79,8 @@ export class LaunchedNode implements NodeCalls {
   /** Each resolves when its process has ended, and any failure has been reported. */
   private readonly runs: Promise<void>[] = [];
 
+  /** The processes that have reached their end before `halt`. */
+  private readonly finished = new Set<RunningProcess>();
   private readonly warned = new Set<string>();
   /** The lines that were sent to the supervisor, and that stdout has not yet taken. */
   private unprinted = 0;
@@ -183,10 +186,13 @@ export class LaunchedNode implements NodeCalls {
 
   async close(): Promise<void> {
     await this.node.close().catch((error: unknown) => {
-      // If the whole run is here, all receivers have stopped, so an undelivered message is no loss.
+      // If the whole run is here, all receivers have stopped. The hub's warning of undelivered messages is enough.
       if (!(this.isWhole && error instanceof NetworkError)) throw error;
     });
     await Promise.all([...this.runs, this.monitor?.close()]);
+    // A process that has finished would never have read its messages, in the model either.
+    const stopped = this.processes.filter((one) => !this.finished.has(one));
+    for (const text of new Set(stopped.flatMap(unreadWarnings))) say(`${this.planned.name}: ${text}`);
   }
 
   private processTitled(title: string): RunningProcess | undefined {
@@ -317,7 +323,9 @@ export class LaunchedNode implements NodeCalls {
     for (const id of ids) this.monitor?.register(id);
     const finish = (): void => {
       // A process that `halt` has stopped has not finished, and its peers must not react as if it had.
-      if (!this.isHalted) for (const id of ids) this.monitor?.markFinished(id);
+      if (this.isHalted) return;
+      this.finished.add(started);
+      for (const id of ids) this.monitor?.markFinished(id);
     };
     this.runs.push(running.then(finish, (error: unknown) => this.fail(started, error)));
   }

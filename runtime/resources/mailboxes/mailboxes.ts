@@ -178,6 +178,7 @@ export class Mailboxes<T = Plain> extends Resource {
   private readonly isRelaxed: boolean;
   private readonly capacity: { readonly messages: number; readonly bytes: number };
   private readonly locals = new ValueMap<LocalMailbox>();
+  private readonly localIds: Value[] = [];
   private readonly usual: RemoteMailboxes;
   private readonly urgent: RemoteMailboxes;
   /** Ends the subscription that wakes blocked writers when the hub closes. */
@@ -249,6 +250,7 @@ export class Mailboxes<T = Plain> extends Resource {
       id,
       new LocalMailbox(this.options.hub, this.hubIdOf(id), addressOf, this.capacity, this.isRelaxed, receive),
     );
+    this.localIds.push(id);
   }
 
   /** Urgent messages overtake others, which neither model allows. Forgetting a peer loses messages. */
@@ -263,6 +265,11 @@ export class Mailboxes<T = Plain> extends Resource {
   /** The mailbox of a local id; undefined for others. */
   localMailbox(id: Value): LocalMailbox | undefined {
     return this.locals.get(id);
+  }
+
+  /** Launcher only: once the set has closed, its local ids, each with the number of its unread TCP messages. */
+  leftUnread(): (readonly [id: Value, count: number])[] {
+    return this.localIds.map((id) => [id, this.options.hub.keptFor(this.hubIdOf(id))]);
   }
 
   override sharedCarriers(): readonly Carrier[] {
