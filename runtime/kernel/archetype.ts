@@ -212,7 +212,10 @@ export interface CompiledMapping extends Mapping {
    * Sets of the mailboxes that the process reads, or of the elements of a shared variable that it uses. Default: any.
    */
   readonly elements?: (iface: ArchetypeInterface, argument: (name: string) => Value) => readonly Value[];
-  /** The state of the model of an endpoint or an input channel without `reads`. Only `mpcal-ts run` compiles it in. */
+  /**
+   * The state of the model of a failure detector, or of an endpoint or an input channel without `reads`. Only
+   * `mpcal-ts run` compiles it in.
+   */
   readonly examples?: Computed;
   /** The schemas of the data that the host gives and gets. */
   readonly reads?: Computed<Schema<unknown>>;

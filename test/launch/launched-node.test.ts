@@ -4,7 +4,9 @@ import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { modelValue, newHashMap, newLocalSharedVariable } from '../../runtime/index.ts';
 import type { DurableStore, SystemNode } from '../../runtime/index.ts';
+import type { BoundProcess, Reference } from '../../runtime/launch/planning/parameters.ts';
 import { LaunchedNode } from '../../runtime/launch/running/launched-node.ts';
+import { Wiring } from '../../runtime/launch/running/wiring.ts';
 import { NetworkError } from '../../runtime/net/index.ts';
 import { Authority } from '../certificates.ts';
 import { temporaryFolder } from '../cli/harness.ts';
@@ -140,6 +142,34 @@ describe.each([
 
   it('get none if their reader has finished', async () => {
     expect(await errorWith('b: await net[2] = 1', 'idle')).not.toContain('warning');
+  });
+});
+
+describe('a failure detector whose model has an id without a process', () => {
+  const watching = (id: string): object =>
+    moduleOf(
+      specOf(`archetype A(ref fd[_], ref out) { a: out := fd[${id}] }
+        process (P = "app") == instance A(NewFailureDetector({"app", "db"}), <<>>)
+          mapping @1[_] via FailureDetector mapping @2 via OutputChannel;`),
+    );
+
+  it('only gets a warning while nobody reads that id', async () => {
+    const { error, values } = await run(watching('self'));
+    expect(error).toMatch(/s.tla:6: warning: A fails if it reads fd .* is called "db"\. Correct the id/);
+    expect(values).toEqual([false]);
+  });
+
+  it('names the option monitors when a read fails', async () => {
+    const { error } = await run(watching('"db"'), {}, 1);
+    expect(error).toMatch(/no monitor is known: .*"db".*params.fd .*\{ monitors:/);
+  });
+
+  it('gets no warning if the settings list the monitors', async () => {
+    const yaml = "archetypes: { A: { params: { fd: { monitors: { db: '127.0.0.1:1' } } } } }";
+    const deployment = await plan(watching('"db"'), { yaml });
+    const watcher = deployment.nodes[0]?.processes[0] as BoundProcess;
+    const warning = new Wiring(deployment).unmonitoredWarning(watcher, watcher.references[0] as Reference);
+    expect(warning).toBeUndefined();
   });
 });
 

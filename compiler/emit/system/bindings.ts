@@ -50,7 +50,7 @@ export interface BoundParameter extends MappedParameter {
   readonly initial?: Core | undefined;
   /** Sets of the mailboxes that the process reads, or of the elements of a shared variable that it uses. */
   readonly elements?: readonly Core[] | undefined;
-  /** The state of the model of an endpoint or an input channel. See `LoweredInstance.keepsExamples`. */
+  /** The model's state of an endpoint, an input channel or a failure detector. See `LoweredInstance.keepsExamples`. */
   readonly examples?: Core | undefined;
   /** The type of the host's data that the resource delivers, if an annotation gives it. */
   readonly reads?: SpecType | undefined;
@@ -247,7 +247,7 @@ export class Bindings {
 
   private examplesOf(one: MappedParameter, model: BindableModel, isOwnElement: boolean): Core | undefined {
     if (one.instance.keepsExamples !== true) return undefined;
-    if (model !== 'Endpoint' && model !== 'InputChannel') return undefined;
+    if (model !== 'Endpoint' && model !== 'InputChannel' && model !== 'FailureDetector') return undefined;
     const whole = this.computable.initially(one.argument);
     return whole && isOwnElement ? elementAtSelf(whole) : whole;
   }

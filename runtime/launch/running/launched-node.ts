@@ -364,6 +364,8 @@ export class LaunchedNode implements NodeCalls {
       if (given !== undefined) this.standInWarning.report();
       return isMaker(given) ? this.createResource(given, bound, param) : given;
     }
+    const unmonitored = this.wiring.unmonitoredWarning(bound, reference);
+    if (unmonitored !== undefined) void this.supervisor.sayOnce(unmonitored);
     const options = this.standInWarning.watchOptions(reference, this.wiring.optionsOf(plan, this.planned));
     if (stream !== 'output') return options;
     const consumer = (output: Plain, ...index: Plain[]): unknown => {

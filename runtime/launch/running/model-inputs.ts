@@ -18,15 +18,20 @@ const mostExamples = 10_000;
 /** One element of each infinite built-in set. */
 const samples: Readonly<Record<string, Value>> = { Nat: 0, Int: 0, STRING: '' };
 
-/** The model's inputs for a parameter. Empty if they are unknown. */
-export function examplesFor({ iface }: BoundProcess, { mapping, stream }: Reference): readonly Value[] {
-  let state: Value;
+/** The initial state of a parameter's model, if the module has it. See `CompiledMapping.examples`. */
+export function modelStateOf({ iface }: BoundProcess, { mapping }: Reference): Value | undefined {
   try {
-    state = mapping.examples?.(iface) ?? false;
+    return mapping.examples?.(iface);
   } catch {
-    // They depend on a constant that only the model has.
-    return [];
+    // It depends on a constant that only the model has.
+    return undefined;
   }
+}
+
+/** The model's inputs for a parameter. Empty if they are unknown. */
+export function examplesFor(process: BoundProcess, reference: Reference): readonly Value[] {
+  const { mapping, stream } = reference;
+  const state = modelStateOf(process, reference) ?? false;
   // A macro of the user's usually takes its inputs from a sequence.
   if (mapping.claim !== undefined) return isTuple(state) ? [...state] : [];
   const inputs = isRecord(state) ? state.get(stream === 'call' ? 'requests' : 'inputs') : undefined;

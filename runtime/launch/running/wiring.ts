@@ -8,14 +8,19 @@
  * no node has gets no address.
  */
 import { isMailbox } from '../../../catalogue/resource-models.ts';
+import { NetworkError } from '../../net/index.ts';
 import type { Plan } from '../../node/binding/plan.ts';
-import { toValue, ValueMap } from '../../tla/index.ts';
+import { toTlaString, toValue, ValueMap } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
+import { entriesOf } from '../../tla/leaves.ts';
 import type { Deployment, PlannedNode } from '../planning/deployment.ts';
+import type { BoundProcess, Reference } from '../planning/parameters.ts';
 import { filledInByNode } from '../planning/resource-options.ts';
 import { isReplica } from '../planning/selection.ts';
 import { isOfMailboxes } from '../planning/sharing.ts';
 import type { VariableUse } from '../planning/sharing.ts';
+import { formatList } from '../refusal.ts';
+import { modelStateOf } from './model-inputs.ts';
 import type { Addresses } from './rpc.ts';
 
 export class Wiring {
@@ -54,15 +59,35 @@ export class Wiring {
   }
 
   /** The planned options of a resource on the node `own`, completed with the addresses and ids of its peers. */
-  optionsOf({ model, mapping, options }: Plan, own: PlannedNode): Record<string, unknown> {
+  optionsOf({ parameter, model, mapping, options }: Plan, own: PlannedNode): Record<string, unknown> {
     const all: Record<string, unknown> = { ...options };
     // The planner has refused any variable that two nodes would share.
     if (mapping.isShared === true) all['onOneNode'] = true;
     if (isMailbox(model)) all['addressOf'] ??= this.addressBooks.get(mapping.variable);
-    if (all['monitors'] === filledInByNode) all['monitors'] = (id: Plain) => this.addressesOf(id)?.monitor;
+    if (all['monitors'] === filledInByNode) all['monitors'] = (id: Plain) => this.monitorOf(id, parameter);
     if (isReplica(model))
       all[model === 'Crdt' ? 'peers' : 'replicas'] ??= this.replicaIds(mapping.variable, own);
     return all;
+  }
+
+  /**
+   * A warning if the model of a failure detector has ids that are on no node. It is no refusal, because the archetype
+   * may never ask about them.
+   */
+  unmonitoredWarning(process: BoundProcess, reference: Reference): string | undefined {
+    const { name, mapping, plan } = reference;
+    if (plan?.options['monitors'] !== filledInByNode || mapping.uses === '') return undefined;
+    const ids = entriesOf(modelStateOf(process, reference) ?? false).map(([id]) => id);
+    const unknown = ids.filter((id) => this.nodeOfId.get(id) === undefined);
+    if (unknown.length === 0) return undefined;
+    return `${mapping.place}: warning: ${process.archetype.name} fails if it reads ${name} for an id without a monitor: ${unmonitoredText(unknown, name)}`;
+  }
+
+  /** Throws if the id is on no node. That fails the step that has read the failure detector. */
+  private monitorOf(id: Plain, parameter: string): string | undefined {
+    const value = toValue(id);
+    if (this.nodeOfId.get(value) !== undefined) return this.addressesOf(id)?.monitor;
+    throw new NetworkError('UNKNOWN_MAILBOX', `no monitor is known: ${unmonitoredText([value], parameter)}`);
   }
 
   private addMailboxes(variable: string, uses: readonly VariableUse[]): void {
@@ -91,4 +116,9 @@ export class Wiring {
   private addressesOfNode(node: string | undefined): Addresses | undefined {
     return node === undefined ? undefined : this.addresses.get(node);
   }
+}
+
+function unmonitoredText(ids: readonly Value[], parameter: string): string {
+  const list = formatList(ids.map((id) => toTlaString(id)));
+  return `no process or mailbox of the run is called ${list}. Correct the id. To watch another program, give params.${parameter} the address of each watched id in the file of --settings: { monitors: { ID: 'host:port' } }`;
 }
