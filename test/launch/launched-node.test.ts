@@ -173,6 +173,20 @@ describe('a failure detector whose model has an id without a process', () => {
   });
 });
 
+it.each([
+  ['a reply', '2 * c.request', 'out := 0'],
+  ['an output', 'c.request', 'out := 2 * c.request'],
+])('a call is skipped if a later step would write %s outside its type', async (_, reply, write) => {
+  const spec = specOf(`\\* @writes A.api: Replies(0..1000)
+    \\* @writes A.out: 0..1000
+    archetype A(ref api, ref out) variables c; {
+      take: while (TRUE) { c := api; tell: api := [id |-> c.id, reply |-> ${reply}]; ${write} } }
+    process (P = 1) == instance A(NewEndpoint({1}, 2), <<>>) mapping @1 via Endpoint mapping @2 via OutputChannel;`);
+  const { lines } = await run(moduleOf(spec), {}, 1, { call: 600 }, { call: 0 });
+  expect(lines).toContainEqual(skipped(1));
+  expect(lines).toContainEqual({ from: 1, param: 'api', id: 2, reply: 0 });
+});
+
 it("the user's create gets its process's id and the constants as plain data, and the operators", async () => {
   const spec = specOf(
     'archetype A(ref x) { a: await x \\in Own(Ids) } process (P = <<1, 2>>) == instance A(0);',

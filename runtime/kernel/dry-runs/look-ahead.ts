@@ -37,6 +37,8 @@ export interface ResourceView {
    * - An `opaque` resource, such as a mailbox, ends the look-ahead, because nothing is known of it.
    */
   readonly kind: 'variable' | 'state' | 'sink' | 'opaque';
+  /** Throws the error with which the resource would fail the write of this value, such as a reply of the wrong type. */
+  readonly checkWrite?: ((value: Value) => void) | undefined;
 }
 
 /** The launcher's side of the look-ahead. It knows which resources deliver inputs, and can discard those. */
@@ -158,7 +160,8 @@ class LookAhead extends DryRun {
       if (indices.length === 0) this.variablesOf(resource)[resource.field] = value;
       return indices.length === 0;
     }
-    const { name, kind } = this.screen.viewOf(resource);
+    const { name, kind, checkWrite } = this.screen.viewOf(resource);
+    checkWrite?.(value);
     if (kind !== 'variable') return kind === 'sink';
     const writes = this.writes.get(name) ?? { arity: indices.length, values: new Map() };
     if (writes.arity !== indices.length) return false;

@@ -10,12 +10,14 @@
  * The look-ahead stops at a send, a task and the like, so a later failure still ends the run. See stuck-archetypes.ts.
  */
 import { Deque } from '../../deque.ts';
+import { reasonOf } from '../../kernel/errors.ts';
 import type { ArchetypeError, Resource } from '../../kernel/index.ts';
 import type { InputScreen, ResourceView } from '../../kernel/dry-runs/look-ahead.ts';
 import { RecordedContext } from '../../kernel/recording/recorded-context.ts';
 import type { InputChannel } from '../../resources/index.ts';
 import { Endpoint, ResourceError } from '../../resources/index.ts';
-import { TlaEvaluationError } from '../../tla/index.ts';
+import { anyValue } from '../../schema/index.ts';
+import { isRecord, TlaEvaluationError } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import type { Deployment } from '../planning/deployment.ts';
 import type { BoundProcess, Reference } from '../planning/parameters.ts';
@@ -54,6 +56,12 @@ const kindsOfModels: Readonly<Record<string, ResourceView['kind'] | undefined>> 
   Endpoint: 'sink',
   OutputChannel: 'sink',
 };
+
+/**
+ * Their resources fail a step whose written value does not fit its type. So does a task, but a busy one blocks the
+ * write, and the step may then take another branch.
+ */
+const modelsWithTypedWrites: readonly string[] = ['Endpoint', 'OutputChannel', 'SingleOutputChannel'];
 
 export class LineReceiver {
   private readonly deployment: Deployment;
@@ -107,12 +115,15 @@ export class LineReceiver {
   private screenOf(process: RunningProcess, targets: readonly LineTarget[]): InputScreen {
     const { references, context } = process;
     const views = new Map<Resource | undefined, ResourceView>();
-    for (const { name, mapping, plan } of references)
+    for (const reference of references) {
+      const { name, mapping, plan } = reference;
       views.set(context.refParams.get(name), {
         // The dot keeps a parameter without a variable apart from a variable of the same name.
         name: mapping.variable ?? `.${name}`,
         kind: (plan && kindsOfModels[plan.model]) ?? 'opaque',
+        checkWrite: writeCheckOf(process, reference),
       });
+    }
     return {
       hasTakenInput: () => targets.some(({ hasTaken }) => hasTaken),
       viewOf: (resource) => views.get(resource) ?? { name: '', kind: 'opaque' },
@@ -139,6 +150,27 @@ export class LineReceiver {
     this.places.set(channel, places);
     return places;
   }
+}
+
+/**
+ * Tests a written value against the `@writes` type, as the resource would. Undefined unless the resource hands the
+ * value to the host, as a reply or an output.
+ */
+function writeCheckOf(
+  { iface }: BoundProcess,
+  { name, mapping, plan }: Reference,
+): ResourceView['checkWrite'] {
+  if (plan === undefined || !modelsWithTypedWrites.includes(plan.model)) return undefined;
+  const schema = mapping.writes?.(iface) ?? anyValue;
+  const isEndpoint = plan.model === 'Endpoint';
+  return (value) => {
+    const data = isEndpoint && isRecord(value) ? value.get('reply') : value;
+    try {
+      if (data !== undefined) schema.fromValue(data, isEndpoint ? 'the reply' : `the value for ${name}`);
+    } catch (cause) {
+      throw new ResourceError('RESOURCE_BAD_VALUE', reasonOf(cause), { cause });
+    }
+  };
 }
 
 /**
