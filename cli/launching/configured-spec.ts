@@ -33,6 +33,8 @@ export interface ConfiguredArguments extends Pick<SpecArguments, 'spec' | 'confi
 export interface Compilation {
   readonly leaveOut?: readonly string[];
   readonly claims?: readonly Claim[];
+  /** The constant operators that the user's module gives. They win over the configuration, but not over `--const`. */
+  readonly operators?: readonly string[];
 }
 
 export interface ConfiguredSpec {
@@ -41,6 +43,8 @@ export interface ConfiguredSpec {
   readonly config: string | undefined;
   /** The definitions and constant operators that the configuration replaces. The code has their replacements. */
   readonly overridden: readonly string[];
+  /** The constant operators that the configuration replaces, and that the code takes from the user's module instead. */
+  readonly ofModule: readonly string[];
   /** The statements of the configuration that only bound the search, and that the code therefore lacks. */
   readonly bounds: readonly { readonly name: string; readonly span: Span }[];
   /** Those that it has nevertheless, because the archetypes depend on the set. */
@@ -66,7 +70,7 @@ const ofFlag = '--const';
 /** Prints the diagnostics. Throws InputProblem. */
 export function configureSpec(
   args: ConfiguredArguments,
-  { leaveOut = [], claims = [] }: Compilation,
+  { leaveOut = [], claims = [], operators = [] }: Compilation,
   terminal: Terminal,
 ): ConfiguredSpec {
   const {
@@ -91,6 +95,7 @@ export function configureSpec(
     );
   let derived: readonly Statement[] = [];
   let overridden: string[] = [];
+  let ofModule: string[] = [];
   let removed: string[] = [];
   const values: Record<string, Uint8Array> = {};
   let facts: Pick<ConfiguredSpec, 'bounds' | 'keptBounds' | 'claimable' | 'claimed'> | undefined;
@@ -113,11 +118,18 @@ export function configureSpec(
       module === undefined && spec.constants.some((one) => one.name === name.text && one.arity === 0);
     // These stay constants, so that their ASSUMEs are compared and the settings can replace them.
     derived = statements.filter((one) => 'by' in one && isConstant(one));
-    overridden = statements
+    const isOfModule = ({ name, module, span }: Statement): boolean =>
+      module === undefined &&
+      span.source.name !== ofFlag &&
+      operators.includes(name.text) &&
+      spec.constants.some((one) => one.name === name.text && one.arity > 0);
+    ofModule = statements.filter(isOfModule).map(({ name }) => name.text);
+    const compiledIn = statements.filter((one) => !derived.includes(one) && !isOfModule(one));
+    overridden = compiledIn
       .filter((one) => !isConstant(one) && ('by' in one || spec.outline.visible.has(one.name.text)))
       .map(({ name }) => name.text)
       .filter((name) => name !== defaultInitValue.name);
-    const given = givenOf(statements.filter((one) => !derived.includes(one)));
+    const given = givenOf(compiledIn);
     const bound = accepted(
       bindConstants(spec, [], given, { defaultInitValue, isStrict: (span) => span.source.name === ofFlag }),
     );
@@ -178,6 +190,7 @@ export function configureSpec(
     typescript,
     config: config?.name,
     overridden,
+    ofModule,
     removed,
     values,
     recordsWith: (standIns) => recordsWithStandIns(program as LoweredSpec, standIns),

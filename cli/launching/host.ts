@@ -11,7 +11,7 @@ import { archetypesIn } from '../../runtime/launch/planning/deployment.ts';
 import { claimsIn, requireClaimable } from '../../runtime/launch/planning/description.ts';
 import { Settings } from '../../runtime/launch/planning/settings.ts';
 import { readSources, yamlLayer } from '../../runtime/launch/planning/sources.ts';
-import { orRefuse, Refusal, reportRefusal, say } from '../../runtime/launch/refusal.ts';
+import { formatList, orRefuse, Refusal, reportRefusal, say } from '../../runtime/launch/refusal.ts';
 import { supervise } from '../../runtime/launch/running/supervisor.ts';
 import type { RunResult } from '../../runtime/launch/running/supervisor.ts';
 import { isPlainObject } from '../../runtime/tla/host/plain.ts';
@@ -49,6 +49,9 @@ export async function runSpec(
     const configured = configure({
       leaveOut: settings.get<readonly string[]>('leaveOut')?.value ?? [],
       claims,
+      operators: settings
+        .entries('constants')
+        .flatMap(([name, { value }]) => (typeof value === 'function' ? name : [])),
     });
     const { typescript, config, overridden, removed, values } = configured;
     requireClaimable(claims, configured.claimable);
@@ -108,13 +111,24 @@ function homeOf(spec: string, settings: string | undefined): string {
   return isInstalled ? dirname(settings ?? '.') : own;
 }
 
-function notesOnConfig({ config, overridden, bounds, keptBounds }: ConfiguredSpec): readonly string[] {
+function notesOnConfig({
+  config,
+  overridden,
+  ofModule,
+  bounds,
+  keptBounds,
+}: ConfiguredSpec): readonly string[] {
   if (config === undefined) return [];
   const replaced = overridden.length > 0 ? `, with replacements for ${overridden.join(', ')}` : '';
   const unbounded =
     bounds.length > 0 ? `, but without its bounds on ${bounds.map(({ name }) => name).join(', ')}` : '';
   return [
     `Using ${config}${replaced}${unbounded}.`,
+    ...(ofModule.length > 0
+      ? [
+          `Taking ${formatList(ofModule)} from your module. Checks and validation use the replacement in ${config}, so that must give the same results.`,
+        ]
+      : []),
     ...keptBounds.map(
       (name) =>
         `warning: the archetypes depend on the elements of ${name}, so the program keeps the replacement of ${config}, also in its types. If that only bounds the search, give the set a constant of its own.`,

@@ -289,3 +289,18 @@ itInBulk('written programs pass tsc, and their runs conform', async () => {
   expect((await new Run(folder, '--record logs', ['dist/main0.js']).ends(0, votes)).lines).toHaveLength(3);
   expect((await runIn(folder, 'trace', 'validate', 's.tla', 'logs', '--strict')).code).toBe(0);
 });
+
+it("the module's constant operator runs, and validation compares it with the configuration's", async () => {
+  const files = (factor: number): Record<string, string> => ({
+    ...specOf(
+      'archetype A(ref out) { a: out := Fee(7) } process (P = 1) == instance A(<<>>) mapping @1 via OutputChannel;',
+      'CONSTANT Fee(_) MCFee(x) == 2 * x',
+    ),
+    's.cfg': 'CONSTANT Fee <- MCFee',
+    'fee.mjs': `export const constants = { Fee: (x) => ${factor} * x };`,
+  });
+  const words = 's.tla --validate --record logs --module fee.mjs';
+  expect((await start(files(2), '', words).ends(0)).values).toEqual([14]);
+  const { values, error } = await start(files(3), '', words).ends(12);
+  expect([values, error]).toEqual([[21], expect.stringContaining('Taking Fee from your module.')]);
+});
