@@ -350,6 +350,15 @@ describe("the user's module", () => {
     await expect(planWith(text, yaml)).rejects.toThrow(message);
   });
 
+  it('is to be built first if Node cannot load its TypeScript', async () => {
+    const { console } = globalThis;
+    onTestFinished(() => void Object.assign(globalThis, { console }));
+    // The tests run with a loader, so the module throws Node's error itself.
+    const module = join(temporaryFolder(), 'm.mts');
+    writeFileSync(module, "throw Object.assign(new Error('no'), { code: 'ERR_UNKNOWN_FILE_EXTENSION' });");
+    await expect(planWorker({ flags: { module } })).rejects.toThrow('pass its JavaScript file with --module');
+  });
+
   it('overrides the program, and is overridden by the file of settings', async () => {
     const constantWith = async (yaml: string): Promise<unknown> =>
       (await planWith('export const constants = { K: 1 }', yaml)).constants['K'];

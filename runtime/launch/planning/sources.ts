@@ -53,7 +53,7 @@ export async function loadSettings(
   if (module === undefined) return settings;
   orRefuse(module.place, () => readFileSync(module.value), 'Name the file of your module.');
   beforeModule?.();
-  const { layer, migration } = await loadModule(module.value);
+  const { layer, migration } = await loadModule(module.value, beforeModule !== undefined);
   return new Settings([program, layer, ...later], migration);
 }
 
@@ -84,18 +84,25 @@ export async function yamlLayer(path: string, text: string): Promise<Layer> {
   return { data: orRefuse(path, () => document.toJS() as unknown), placeOf, folder: dirname(resolve(path)) };
 }
 
+const typeScriptRemedy =
+  'Unlike mpcal-ts run, a program does not translate TypeScript. Build the module, and pass its JavaScript file with --module. Or start the program with a loader, as in node --import tsx.';
+
 /**
  * Imports a user's module. Apart from `constants`, `version` and `migrate`, each export has the `params` of one
  * archetype.
  */
 async function loadModule(
   path: string,
+  hasLoader: boolean,
 ): Promise<{ readonly layer: Layer; readonly migration: DurableStateOptions }> {
   const place = relative('', path);
   // stdout is reserved for lines of JSON, so the module's `console.log` must go to stderr.
   globalThis.console = new Console(process.stderr);
   const loaded = (await import(pathToFileURL(path).href).catch((error: unknown) => {
-    throw new Refusal(`${place}: the module does not load: ${reasonOf(error)}`);
+    // Node reads no TypeScript, or only some. Its own errors have such a code, unlike one that the module throws.
+    const isOfNode = String((error as NodeJS.ErrnoException | undefined)?.code).startsWith('ERR_');
+    const remedy = isOfNode && !hasLoader && /\.[cm]?ts$/.test(path) ? `\n  ${typeScriptRemedy}` : '';
+    throw new Refusal(`${place}: the module does not load: ${reasonOf(error)}${remedy}`);
   })) as Record<string, object | undefined>;
   // A CommonJS module has its exports under `default`, and newer versions of Node repeat them as `module.exports`.
   const {
