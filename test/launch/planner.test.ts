@@ -69,6 +69,28 @@ describe('a constant in the file of settings', () => {
     expect((await read(model, yaml))[0]).toBe(value);
   });
 
+  it.each([
+    ['2', '30s', 'the string "30s" where the model has the integer 2'],
+    ['{7}', '["7"]', 'the string "7" where the model has the integer 7'],
+    ['<<2, 1>>', '{ 1: 2, 2: 1 }', 'the string "1" where the model has the integer 1'],
+    ['[a |-> 1, b |-> "x"]', '{ a: 1, b: 2 }', 'the integer 2 where the model has the string "x"'],
+    ['[a |-> 1]', '[[a, 1]]', 'the set {<<"a", 1>>} where the model has the function [a |-> 1]'],
+  ])('gets a warning for a part of another kind: %s and %s', async (model, yaml, warning) => {
+    expect((await read(model, yaml))[1]).toContain(`s.yaml:1: warning: K has ${warning}.`);
+  });
+
+  it.each([
+    ['{7}', `!tla '{"7"}'`],
+    ['{}', '[a]'],
+    ['{u1}', '[1, 2]'],
+    ['{"s1"}', '[1, 2]'],
+    ['2', 'Nil'],
+    ['[a |-> 1]', '{ a: 2, b: x }'],
+    ['<<1, "x">>', '[2, y]'],
+  ])('gets no warning of its kind for %s and %s', async (model, yaml) => {
+    expect((await read(model, yaml, { standIns: ['s1'] }))[1]).not.toContain('where the model has');
+  });
+
   it('gets a warning if release 0.3.0 read its lists in another way', async () => {
     expect((await read('{{1}}', '[[4]]'))[1]).toContain('Release 0.3.0 read these lists in another way');
     expect((await read('{{1}}', '[[4]]', { keepModelValues: false }))[1]).not.toContain('Release 0.3.0');
@@ -79,6 +101,13 @@ describe('a constant in the file of settings', () => {
     expect((await read('{"a"}', '[ann, Nil]'))[1]).toContain(doubt);
     await expect(read('{"a"}', '[ann, Nil]', { refuseAmbiguousTexts: true })).rejects.toThrow(doubt);
   });
+});
+
+it('a value parameter of another kind than its argument gets one warning', async () => {
+  const { notes } = await planWorker({ yaml: 'archetypes: { A: { params: { peers: [ann] } } }' });
+  expect(notes.filter((note) => note.includes('A.peers has the string "ann" where the model'))).toHaveLength(
+    1,
+  );
 });
 
 it("a node's params replace those of its archetypes, and an election timer adds up to as much at random", async () => {

@@ -22,6 +22,7 @@ import { isListable } from '../../tla/value.ts';
 import { JsonReader } from '../json-reader.ts';
 import { orRefuse, Refusal, requireAmong } from '../refusal.ts';
 import { mayBeForRelease030 } from './form-of-ids.ts';
+import { kindWarning } from './kinds.ts';
 import type { Settings } from './settings.ts';
 import { keptAmong } from './stand-ins.ts';
 
@@ -59,7 +60,8 @@ export function constantsOf(
   const kept = keptAmong(values, archetype, keepsModelValues);
   const reader = new JsonReader(Object.values(values), { kept });
   const own: Record<string, Value | PlainOperator> = {};
-  for (const [name, { value, place, folder }] of settings.entries('constants')) {
+  for (const [name, setting] of settings.entries('constants')) {
+    const { value, place, folder } = setting;
     requireAmong(name, [...constantNames, ...constantOperatorNames], `constant of ${module.name}`, place);
     if (constantOperatorNames.includes(name)) {
       if (typeof value !== 'function')
@@ -86,6 +88,8 @@ export function constantsOf(
         if (settings.get('refuseAmbiguousTexts')?.value === true) throw new Refusal(`${place}: ${doubt}`);
         warn?.(`${place}: warning: ${doubt}`);
       }
+      const ofOtherKind = kindWarning(name, setting, read, values[name]);
+      if (ofOtherKind !== undefined) warn?.(ofOtherKind);
       // Release 0.3.0 knew only the given values, and made no set of an inner list.
       const earlier =
         Array.isArray(value) && !isTuple((given[name] ?? false) as Value) ? new Set(value) : value;

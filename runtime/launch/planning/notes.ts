@@ -3,11 +3,14 @@
  * them later. So a run begins with notes on what the launcher has chosen, has left out, or takes on trust. None stops
  * the run.
  */
+import type { Value } from '../../tla/index.ts';
 import { formatList } from '../refusal.ts';
 import { sharedDirectoryWarnings } from './file-systems.ts';
 import type { FileUse } from './file-systems.ts';
+import { kindWarning } from './kinds.ts';
 import type { BoundProcess, PlanningContext } from './parameters.ts';
 import { defaultMilliseconds, hasDuration } from './resource-options.ts';
+import type { Settings } from './settings.ts';
 
 interface Choices {
   /** The processes that do not run. */
@@ -66,7 +69,30 @@ export function notesOn(
   if (standIns.length === 0 && kindsOfIds.has('number') && kindsOfIds.has('string'))
     notes.push('warning: the ids mix integers and strings, so check and validation refuse this spec.');
   notes.push(...sharedDirectoryWarnings(processes.flatMap(fileUsesOf)));
+  notes.push(...new Set(processes.flatMap((process) => parameterWarnings(process, settings))));
   return notes;
+}
+
+/** Compares each value parameter without a type that the settings give with the argument of the process declaration. */
+function parameterWarnings(
+  { archetype, declaration, node, iface, values }: BoundProcess,
+  settings: Settings,
+): readonly string[] {
+  return Object.entries(values).flatMap(([name, value]) => {
+    const title = `${archetype.name}.${name}`;
+    const setting =
+      settings.get('nodes', node, 'params', name) ??
+      settings.get('archetypes', archetype.name, 'params', name);
+    if (setting === undefined || archetype.schemas?.(iface)[title] !== undefined) return [];
+    let argument: Value | undefined;
+    try {
+      argument = declaration.values[name]?.value?.(iface);
+    } catch {
+      // It depends on a constant that only the model has.
+      return [];
+    }
+    return kindWarning(title, setting, value, argument) ?? [];
+  });
 }
 
 function fileUsesOf(process: BoundProcess): readonly FileUse[] {

@@ -39,10 +39,12 @@ export async function planProgram(
   const settings = await loadSettings(inputs, ownSettings);
   const namesAt = (key: string): readonly string[] => settings.get<readonly string[]>(key)?.value ?? [];
   const declared = { names: namesAt('standIns'), records: namesAt('standInRecords') };
-  // A constant such as {"n1", 0} mixes an id with other values, so we must allow that before we read any. The second
+  // A constant such as {"n1", 0} mixes an id with other values, so we must allow that before we read any. The last
   // call of `adoptStandIns`, below, finds out which ids are in use.
   adoptStandIns(declared, {});
   const ownConstants = constantsOf(first, new Settings([{ data: ownSettings, placeOf: () => 'launch' }]), {});
+  // The settings are compared with these, so we must know which of their strings were model values.
+  adoptStandIns(declared, valuesAmong(ownConstants));
   if (settings.get('needsSettings')?.value === true && inputs.yaml === undefined)
     throw new Refusal(
       'This program has the constants of the model, and its real ones are in a file of settings. Pass that file with --settings.',
