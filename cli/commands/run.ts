@@ -4,6 +4,7 @@ import { basename, join } from 'node:path';
 import type { Argv, ArgumentsCamelCase } from 'yargs';
 import { launchFlags } from '../../runtime/launch/flags.ts';
 import type { Flags } from '../../runtime/launch/flags.ts';
+import { shellWord } from '../../runtime/launch/refusal.ts';
 import type { Command } from '../command.ts';
 import { UsageError } from '../failures.ts';
 import { writing } from '../files.ts';
@@ -74,13 +75,22 @@ async function run(args: Arguments, terminal: Terminal): Promise<ExitCode> {
     terminal.error(isRemoved ? withoutPlacesIn(record as string, report) : report);
     if (verdict === exitCode.ok) return code;
     terminal.error(`The recording is in ${record}.\n`);
-    if (outcome.hasResumed === true)
-      terminal.error('The run began with earlier data. To start afresh, pass --data with a new folder.\n');
+    if (outcome.hasResumed === true) terminal.error(resumptionAdvice(args));
     temporary = undefined;
     return code === exitCode.assertion || code === exitCode.evaluation ? code : verdict;
   } finally {
     if (temporary !== undefined) rmSync(temporary, { recursive: true, force: true });
   }
+}
+
+/** The report may ask for missing logs. Those are of earlier runs, and exist only if the user has kept them. */
+function resumptionAdvice({ spec, settings }: Arguments): string {
+  const words = [spec, 'FIRST', 'SECOND', '...', ...(settings === undefined ? [] : ['--settings', settings])];
+  return [
+    'The run began with earlier data, so validation may need the logs of the runs that stored them. --validate reads only those of this run, and without --record it deletes logs that pass.',
+    '  To validate a single run, pass --data with a new folder.',
+    `  To validate across restarts, give each run its own --record folder, from the first on. Then run: mpcal-ts trace validate ${words.map(shellWord).join(' ')}\n`,
+  ].join('\n');
 }
 
 /** Drops places such as `(folder/trace-1.log:1)`, which the user could not open. */

@@ -304,3 +304,16 @@ it("the module's constant operator runs, and validation compares it with the con
   const { values, error } = await start(files(3), '', words).ends(12);
   expect([values, error]).toEqual([[21], expect.stringContaining('Taking Fee from your module.')]);
 });
+
+itInBulk('a resumed run that gets no verdict says how to validate it with the earlier one', async () => {
+  const folder = folderWith(
+    specOf(`archetype A(ref api, ref seen) {
+        a: while (TRUE) with (c = api) { seen := AddElement(c.request); api := [id |-> c.id, reply |-> seen] } }
+      variables all = DurableCrdt(NewAddWinsSet);
+      process (P \\in 1..2) == instance A(NewEndpoint(1..2, 1), ref all) mapping @1 via Endpoint mapping @2 via Crdt;`),
+  );
+  await new Run(folder, 's.tla --validate --record first').ends(0, '{"to":1,"call":1}');
+  const { error } = await new Run(folder, 's.tla --validate --record second').ends(1, '{"to":1,"call":2}');
+  expect(error).toContain('Then run: mpcal-ts trace validate s.tla FIRST SECOND');
+  expect((await runIn(folder, 'trace', 'validate', 's.tla', 'first', 'second')).code).toBe(0);
+});
