@@ -6,90 +6,151 @@
  *     send:    while (sent < Jobs) { sent := sent + 1; net[worker] := sent };     work: while (TRUE) { net[boss] := net[self] }
  *     collect: while (got < Jobs) { got := got + 1; sum := sum + net[self] };
  *
- * The rule looks for a loop that sends without reading. It then looks for a reader that sends back, directly or through
- * others, that waits for something which the sender provides after the loop, or that leaves messages unread for ever.
- * sending-loops.ts finds the loops.
+ * sending-loops.ts finds the loops that send without reading, and message-routes.ts finds the loops that must go on for their
+ * readers to read. The rule doubts a burst if these lead back to its sender. It also doubts one if a reader on the way waits
+ * for the end of the burst (barriers.ts), or leaves messages unread for ever.
  *
  * Reading in another branch of the loop helps only if that branch does not send. Two peers that acknowledge each other's
  * messages can both block at an acknowledgement. And a process that sends itself two messages for each that it reads
  * blocks at its own mailbox.
  */
 import { coreNodes, stepsWithin } from '../../../compiler/internals.ts';
-import type { ReadStep, Section, Step, WriteStep } from '../../../compiler/internals.ts';
+import type { Section, Step } from '../../../compiler/internals.ts';
 import { isFunctionLike, sameValue, toTlaString } from '../../../runtime/tla/index.ts';
-import type { Value } from '../../../runtime/tla/index.ts';
 import { elementsOf } from '../../model/machine/callers.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
-import { constantOf, nodesBehind } from '../../model/plan/time-uses.ts';
+import { nodesBehind } from '../../model/plan/time-uses.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
+import { Barriers } from './barriers.ts';
 import { isInput, placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { ControlFlow, stepsBeside } from './control-flow.ts';
 import { isComparison, operandsOf } from './data-flow.ts';
+import { MessageRoutes, constantIndexOf, mayMeet, readsIn, takesMessages } from './message-routes.ts';
+import type { Downstream } from './message-routes.ts';
 import { hasReader } from './readers.ts';
-import {
-  burstsOf,
-  conditionsAmong,
-  pacesSender,
-  resourcesReadBeside,
-  writesAfter,
-  writesIn,
-} from './sending-loops.ts';
+import { conditionsAmong, pacesSender, resourcesReadBeside } from './sending-loops.ts';
 import type { Burst, SendingLoop } from './sending-loops.ts';
 
-export function backlogNotes(program: CheckedProgram): readonly Note[] {
-  if (!program.model.parts.waiting.checksProgress) return [];
-  const mailboxes = program.parametersWith('TcpMailbox');
-  const texts = new Set<string>();
-  for (const sender of mailboxes)
-    for (const { loop, obstacle } of obstaclesOf(program, mailboxes, sender)) {
-      const { body, section } = loop;
-      if (obstacle === undefined) continue;
-      texts.add(
-        `Assumed: ${sender.variable.name} holds all that the loop at ${body.name}.${section.label} (${placeTextOf(section.span)}) sends, while ${obstacle}. A real sender blocks at a full mailbox. Limit the messages that are under way, or read in a branch that sends nothing`,
-      );
-    }
-  return [...texts].map((text) => note('backlog', text));
+/** A loop that sends to a mailbox, and the reason why it may block for ever. */
+interface Backlog {
+  readonly loop: SendingLoop;
+  readonly obstacle: string;
 }
 
-/** The loops that send through an argument, each with the reason why it may block for ever, if there is one. */
-function obstaclesOf(
+export function backlogNotes(program: CheckedProgram): readonly Note[] {
+  if (!program.model.parts.waiting.checksProgress || program.parametersWith('TcpMailbox').length === 0)
+    return [];
+  const routes = new MessageRoutes(program);
+  const texts = routes.queues
+    .flatMap((sender) =>
+      isMailbox(sender) ? backlogsOf(program, routes, sender) : backlogsBehind(program, routes, sender),
+    )
+    .map(
+      ({ loop: { sender, body, section }, obstacle }) =>
+        `Assumed: ${sender.variable.name} holds all that the loop at ${body.name}.${section.label} (${placeTextOf(section.span)}) sends, while ${obstacle}. A real sender blocks at a full mailbox. Limit the messages that are under way, or read in a branch that sends nothing`,
+    );
+  return [...new Set(texts)].map((text) => note('backlog', text));
+}
+
+function isMailbox({ model }: ProgramParameter): boolean {
+  return model === 'TcpMailbox';
+}
+
+function backlogsOf(
   program: CheckedProgram,
-  mailboxes: readonly ProgramParameter[],
+  routes: MessageRoutes,
   sender: ProgramParameter,
-): readonly { readonly loop: SendingLoop; readonly obstacle: string | undefined }[] {
-  const multiplying = relaysOf(program, mailboxes, sender.declaration).filter(
-    (relay) => relay.sender === sender && sendsItselfTwice(relay),
-  );
+): readonly Backlog[] {
+  const multiplying = routes
+    .relaysOf(sender.declaration)
+    .filter((relay) => relay.sender === sender && sendsItselfTwice(relay));
   return [
-    ...burstsOf(program, sender).map((loop) => ({ loop, obstacle: obstacleOf(program, mailboxes, loop) })),
+    ...routes.burstsOf(sender).flatMap((loop) => {
+      const obstacle = obstacleOf(program, routes, loop);
+      return obstacle === undefined ? [] : [{ loop, obstacle }];
+    }),
     ...multiplying.map((loop) => ({ loop, obstacle: 'it may send itself more messages than it reads' })),
   ];
 }
 
-function obstacleOf(
+/** A channel is as small in the model as in the program. But the answers to a burst into it may pile up in a mailbox. */
+function backlogsBehind(
   program: CheckedProgram,
-  mailboxes: readonly ProgramParameter[],
-  burst: Burst,
-): string | undefined {
-  const { sender, send } = burst;
-  const readers = readersOf(program, mailboxes, send, sender);
-  const relays = relaysBehind(program, mailboxes, readers);
+  routes: MessageRoutes,
+  channel: ProgramParameter,
+): readonly Backlog[] {
+  return routes
+    .burstsOf(channel)
+    .filter(({ readsMeanwhile }) => !readsMeanwhile)
+    .flatMap((burst) => {
+      const { relays, isCircle } = downstreamOf(program, routes, burst);
+      const loop = isCircle ? relays.findLast(({ sender }) => isMailbox(sender)) : undefined;
+      return loop === undefined
+        ? []
+        : [{ loop, obstacle: `${labelOf(burst)} fills a channel instead of reading` }];
+    });
+}
+
+function obstacleOf(program: CheckedProgram, routes: MessageRoutes, burst: Burst): string | undefined {
+  const { sender } = burst;
+  const readers = routes.readersOf(burst);
+  const { relays, bursts, isCircle } = downstreamOf(program, routes, burst);
   if (burst.readsMeanwhile) {
     const answering = relays.find(
       (relay) =>
-        relay.sender.declaration === sender.declaration && answersInCircle(program, mailboxes, relay, burst),
+        relay.sender.declaration === sender.declaration && answersInCircle(program, routes, relay, burst),
     );
     return answering && `it stops reading whenever its send at ${placeTextOf(answering.send.span)} blocks`;
   }
-  const [wait] = readers.flatMap((reader) => waitsInstead(program, reader, burst));
+  const loops = [burst, ...relays, ...bursts];
+  const wait =
+    readers.flatMap((reader) => waitsInstead(program, reader, burst))[0] ??
+    barrierAmong(program, routes, burst, loops);
   if (wait !== undefined) return `its reader waits at ${wait}`;
   return (
-    replyTo(sender, relays) ??
+    replyTo(routes, sender, relays) ??
+    (isCircle ? `its reader still sends at ${labelOf(bursts[0] ?? burst)}` : undefined) ??
     lastingBacklogAmong(program, [burst, ...relays]) ??
     readerWithoutLoop(program, readers, burst)
   );
+}
+
+/** For all the processes that run the loop. */
+function downstreamOf(program: CheckedProgram, routes: MessageRoutes, loop: SendingLoop): Downstream {
+  const all = program
+    .processesOf(loop.sender.declaration)
+    .map((process) => routes.downstreamOf(loop, process));
+  return {
+    relays: [...new Set(all.flatMap(({ relays }) => relays))],
+    bursts: [...new Set(all.flatMap(({ bursts }) => bursts))],
+    isCircle: all.some(({ isCircle }) => isCircle),
+  };
+}
+
+function labelOf({ body, section }: SendingLoop): string {
+  return `${body.name}.${section.label}`;
+}
+
+/** The label at which a reader of one of the loops waits for the end of the burst, before it reads the first message. */
+function barrierAmong(
+  program: CheckedProgram,
+  routes: MessageRoutes,
+  burst: Burst,
+  loops: readonly SendingLoop[],
+): string | undefined {
+  const barriers = new Barriers(program, burst);
+  return loops
+    .flatMap((loop) =>
+      routes
+        .readersOf(loop)
+        .filter((reader) => routes.isReaderOf(loop, reader))
+        .map((reader) =>
+          barriers.labelBefore(reader, (section) => takesMessages(program, reader, section, loop.send)),
+        ),
+    )
+    .find((label) => label !== undefined);
 }
 
 /**
@@ -132,17 +193,18 @@ function isBounded(program: CheckedProgram, sender: ProgramParameter): boolean {
 /** True if the relay keeps the sender of the burst from reading on, and if its messages can come back to that sender. */
 function answersInCircle(
   program: CheckedProgram,
-  mailboxes: readonly ProgramParameter[],
-  { sender, section, send, readers }: Relay,
+  routes: MessageRoutes,
+  relay: SendingLoop,
   burst: Burst,
 ): boolean {
+  const { sender, section, send } = relay;
   const holdsUpReading =
     section !== burst.section ||
     resourcesReadBeside(program, sender.declaration, section, send).some(pacesSender);
-  return holdsUpReading && replyTo(sender, relaysBehind(program, mailboxes, readers)) !== undefined;
+  return holdsUpReading && replyTo(routes, sender, downstreamOf(program, routes, relay).relays) !== undefined;
 }
 
-function sendsItselfTwice({ section, send }: Relay): boolean {
+function sendsItselfTwice({ section, send }: SendingLoop): boolean {
   const isToSelf = (step: Step): boolean =>
     step.kind === 'write' &&
     step.parameter === send.parameter &&
@@ -160,7 +222,7 @@ function lastingBacklog(program: CheckedProgram, { sender, send, later }: Sendin
     .processesOf(sender.declaration)
     .map((one) => program.model.processes[one]?.self ?? false);
   const target = constantIndexOf(program, send);
-  if (isBounded(program, sender)) return undefined;
+  if (!isMailbox(sender) || isBounded(program, sender)) return undefined;
   // An unread "done" after the loop fills no buffer.
   const lastCount = later.filter(
     ({ variable, write }) => variable === sender.variable && mayMeet(program, send, write),
@@ -173,72 +235,16 @@ function lastingBacklog(program: CheckedProgram, { sender, send, later }: Sendin
   return queue && `the reader of ${sender.variable.name}[${toTlaString(queue.mailbox)}] has stopped reading`;
 }
 
-/** The arguments through which processes may read what a statement sends. A constant index selects the process with that id. */
-function readersOf(
-  program: CheckedProgram,
-  mailboxes: readonly ProgramParameter[],
-  send: WriteStep,
-  { variable }: ProgramParameter,
-): readonly ProgramParameter[] {
-  const { model } = program;
-  const readers = mailboxes.filter((one) => one.variable === variable && one.mapping.uses.includes('r'));
-  const id = constantIndexOf(program, send);
-  const addressed = readers.filter(({ declaration }) =>
-    program
-      .processesOf(declaration)
-      .some((process) => id !== undefined && sameValue(model.processes[process]?.self ?? false, id)),
-  );
-  return addressed.length > 0 ? addressed : readers;
-}
-
-/** A loop that takes messages and sends others. It sends as many as it gets. */
-interface Relay extends SendingLoop {
-  readonly readers: readonly ProgramParameter[];
-}
-
-/** Follows the messages of a burst from reader to reader. */
-function relaysBehind(
-  program: CheckedProgram,
-  mailboxes: readonly ProgramParameter[],
-  firstReaders: readonly ProgramParameter[],
-): readonly Relay[] {
-  const relays: Relay[] = [];
-  const reached = new Set(firstReaders.map(({ declaration }) => declaration));
-  // Iterating over a Set also visits the elements added on the way.
-  for (const declaration of reached)
-    for (const relay of relaysOf(program, mailboxes, declaration)) {
-      relays.push(relay);
-      for (const reader of relay.readers) reached.add(reader.declaration);
-    }
-  return relays;
-}
-
-function relaysOf(
-  program: CheckedProgram,
-  mailboxes: readonly ProgramParameter[],
-  declaration: number,
-): readonly Relay[] {
-  const flow = new ControlFlow(program.bodiesOf(declaration));
-  const relays: Relay[] = [];
-  for (const body of program.bodiesOf(declaration))
-    for (const section of body.sections) {
-      const loop = flow.loopThrough(section);
-      if (!loop.some((one) => program.readBy(one.body, declaration).some(isInput))) continue;
-      const later = writesAfter(program, declaration, flow, section, loop);
-      for (const send of writesIn(section.body))
-        for (const sender of program.writtenBy([send], declaration)) {
-          if (!mailboxes.includes(sender)) continue;
-          const readers = readersOf(program, mailboxes, send, sender);
-          relays.push({ sender, body, section, send, later, readers });
-        }
-    }
-  return relays;
-}
-
 /** Describes a statement that sends the messages of a burst back to its sender, if there is any. */
-function replyTo(sender: ProgramParameter, relays: readonly Relay[]): string | undefined {
-  const relay = relays.find(({ readers }) => readers.some((one) => one.declaration === sender.declaration));
-  return relay && `the messages from ${relay.body.name}.${relay.section.label} stay unread`;
+function replyTo(
+  routes: MessageRoutes,
+  sender: ProgramParameter,
+  relays: readonly SendingLoop[],
+): string | undefined {
+  const relay = relays.find((one) =>
+    routes.readersOf(one).some(({ declaration }) => declaration === sender.declaration),
+  );
+  return relay && `the messages from ${labelOf(relay)} stay unread`;
 }
 
 /** The labels at which a reader waits for the end of the loop or for many messages, before it reads the first. */
@@ -249,12 +255,7 @@ function waitsInstead(
 ): readonly string[] {
   const { declaration } = reader;
   const flow = new ControlFlow(program.bodiesOf(declaration));
-  const readsIn = (section: Section): readonly ReadStep[] =>
-    stepsWithin(section.body).filter((step) => step.kind === 'read');
-  const takesMessages = (section: Section): boolean =>
-    readsIn(section).some(
-      (read) => program.readBy([read], declaration).includes(reader) && mayMeet(program, send, read),
-    );
+  const isTaking = (section: Section): boolean => takesMessages(program, reader, section, send);
   // `await length[self] >= Batch` waits for more messages than a mailbox holds, if Batch is large.
   const awaitsMany = ({ body }: Section): boolean =>
     program
@@ -283,21 +284,7 @@ function waitsInstead(
     .bodiesOf(declaration)
     .flatMap((body) =>
       body.sections
-        .filter((one) => waits(one) && !takesMessages(one) && flow.reachedFrom(one.body).some(takesMessages))
+        .filter((one) => waits(one) && !isTaking(one) && flow.reachedFrom(one.body).some(isTaking))
         .map(({ label }) => `${body.name}.${label}`),
     );
-}
-
-/** False if the two accesses have different constant indices. */
-function mayMeet(program: CheckedProgram, write: WriteStep, other: WriteStep | ReadStep): boolean {
-  const written = constantIndexOf(program, write);
-  const wanted = constantIndexOf(program, other);
-  return written === undefined || wanted === undefined || sameValue(written, wanted);
-}
-
-function constantIndexOf(
-  { model }: CheckedProgram,
-  { indices: [index] }: WriteStep | ReadStep,
-): Value | undefined {
-  return index?.kind === 'string' ? index.value : index && constantOf(model.spec, index);
 }

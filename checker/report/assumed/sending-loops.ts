@@ -40,6 +40,8 @@ export interface SendingLoop {
 }
 
 export interface Burst extends SendingLoop {
+  /** The sections that the sender repeats without waiting. */
+  readonly loop: readonly Section[];
   /** True if the loop can read while its send is blocked, as in `either { send } or { receive }`. */
   readonly readsMeanwhile: boolean;
 }
@@ -63,7 +65,15 @@ export function burstsOf(program: CheckedProgram, sender: ProgramParameter): rea
       const send = writesIn(section.body).find(isBurst);
       if (send === undefined) continue;
       const later = writesAfter(program, declaration, flow, section, loop);
-      bursts.push({ sender, body, section, send, later, readsMeanwhile: pace.mayReadInstead(section, send) });
+      bursts.push({
+        sender,
+        body,
+        section,
+        send,
+        later,
+        loop,
+        readsMeanwhile: pace.mayReadInstead(section, send),
+      });
     }
   return bursts;
 }

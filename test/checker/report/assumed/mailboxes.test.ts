@@ -230,6 +230,157 @@ describe('a loop that sends', () => {
   });
 });
 
+/** Each archetype has one process, or those of `ids`. All get the mailboxes `net` and `ctl`, a channel and a flag. */
+function systemOf(codes: Readonly<Record<string, string>>, ids: Readonly<Record<string, string>> = {}): Case {
+  const names = Object.keys(codes);
+  const all = names.map((name) => ids[name] ?? `{"${name}"}`);
+  const archetypes = names.map(
+    (name) =>
+      `archetype A${name}(ref net[_], ref ctl[_], ref queue, ref flag) variables sent = 0, got = 0, m = 0; { ${codes[name]} }`,
+  );
+  const instances = names.map(
+    (
+      name,
+      at,
+    ) => tla`fair process (P${name} \in ${all[at]}) == instance A${name}(ref data[_], ref control[_], ref jobs, ref isSet)
+      mapping @1[_] via TcpMailbox mapping @2[_] via TcpMailbox mapping @3 via Channel;`,
+  );
+  const mailboxes = `NewMailboxes(${all.join(tla` \cup `)})`;
+  return {
+    algorithm: `${archetypes.join('\n')}
+      variables data = ${mailboxes}, control = ${mailboxes}, jobs = NewChannel(1), isSet = FALSE; ${instances.join('\n')}`,
+    options: { properties: [tla`<>(\E id \in DOMAIN pc : pc[id] = "Done")`] },
+  };
+}
+
+const sendAll = (target: string): string => `send: while (sent < 2) { sent := sent + 1; ${target} := sent };`;
+const takeAll = 'take: while (got < 2) { got := got + 1; m := net[self] };';
+
+describe('a reader that sends before it reads', () => {
+  it.each([
+    ['two peers', systemOf({ p: `${sendAll('net[3 - self]')} ${takeAll}` }, { p: '1..2' })],
+    ['a ring', systemOf({ p: `${sendAll('net[1 + (self % 3)]')} ${takeAll}` }, { p: '1..3' })],
+    ['one process', systemOf({ p: `${sendAll('net[self]')} ${takeAll}` })],
+    [
+      'two archetypes',
+      systemOf({ a: `${sendAll('net["b"]')} ${takeAll}`, b: `${sendAll('net["a"]')} ${takeAll}` }),
+    ],
+  ])('is doubted in a circle of %s', async (_, given) => {
+    expect(await notesOf('backlog', given)).toContainEqual(
+      expect.stringMatching(/its reader still sends at A\w.send/),
+    );
+  });
+
+  it.each([
+    [
+      'peers that take turns',
+      systemOf({ a: `${sendAll('net["b"]')} ${takeAll}`, b: `${takeAll} ${sendAll('net["a"]')}` }),
+    ],
+    [
+      'turns and a farewell',
+      systemOf({
+        a: `${sendAll('net["b"]')} ${takeAll} bye: net["b"] := 0`,
+        b: `${takeAll} ${sendAll('net["a"]')} bye: m := net[self]`,
+      }),
+    ],
+    ['a chain', systemOf({ a: sendAll('net["b"]'), b: `${sendAll('net["c"]')} ${takeAll}`, c: takeAll })],
+    [
+      'a root that runs the code of its readers',
+      systemOf(
+        { p: `role: if (self = 1) { ${sendAll('net[self + 1]')} got := 2 }; ${takeAll}` },
+        { p: '1..2' },
+      ),
+    ],
+    [
+      'a pool that answers once',
+      systemOf({
+        boss: tla`send: while (sent < 2) with (w \in {"w"}) { sent := sent + 1; net[w] := sent };
+          collect: while (got < 1) { got := got + 1; m := net[self] }`,
+        w: `${takeAll} sum: net["boss"] := m`,
+      }),
+    ],
+  ])('needs no note for %s', async (_, given) => {
+    expect(await notesOf('backlog', given)).toEqual([]);
+  });
+});
+
+describe('a channel on the way of a burst', () => {
+  const intake = 'pass: while (TRUE) { queue := net[self] }';
+  const working = (target: string): string => `work: while (TRUE) { net["${target}"] := queue }`;
+
+  it.each([
+    ['in the middle', { boss: `${sendAll('net["in"]')} ${takeAll}`, in: intake, w: working('boss') }],
+    ['at the start', { boss: `${sendAll('queue')} ${takeAll}`, w: working('boss') }],
+    ['at the end', { boss: `${sendAll('net["in"]')} ${takeAll.replace('net[self]', 'queue')}`, in: intake }],
+  ])('is doubted %s of a circle', async (_, codes) => {
+    expect(await notesOf('backlog', systemOf(codes))).toHaveLength(1);
+  });
+
+  it.each([
+    ['a pipeline', { boss: sendAll('net["in"]'), in: intake, w: working('sink'), sink: takeAll }],
+    ['a pipeline that it starts', { boss: sendAll('queue'), w: working('sink'), sink: takeAll }],
+    [
+      'a sender that reads each answer',
+      {
+        boss: 'ask: while (sent < 2) { sent := sent + 1; queue := sent; hear: m := net[self] }',
+        w: working('boss'),
+      },
+    ],
+  ])('needs no note in %s', async (_, codes) => {
+    expect(await notesOf('backlog', systemOf(codes))).toEqual([]);
+  });
+});
+
+describe('a reader that waits for a third process', () => {
+  const map = `${sendAll('net["reduce"]')} ctl["master"] := "mapped"`;
+  const hear = (label: string): string => `${label}: m := ctl[self];`;
+  const tell = (label: string): string => `${label}: ctl["reduce"] := 0;`;
+  const reduce = `${hear('wait')} ${takeAll}`;
+  const master = `${hear('a')} ${tell('b')}`;
+
+  it.each([
+    ['a message', { map, master, reduce }],
+    ['a flag', { map, master: `${hear('a')} flag := TRUE`, reduce: `wait: await flag; ${takeAll}` }],
+    ['a second message', { map, master: `${tell('first')} ${master}`, reduce: `${hear('first')} ${reduce}` }],
+    [
+      'a message, and reports back',
+      { map, master: `${master} ${hear('c')}`, reduce: `${reduce} ctl["master"] := 0` },
+    ],
+    [
+      'a message, behind a relay',
+      {
+        map: map.replace('"reduce"', '"in"'),
+        in: 'pass: while (TRUE) { net["reduce"] := net[self] }',
+        master,
+        reduce,
+      },
+    ],
+  ])('is doubted if the end of the loop reaches it as %s', async (_, codes) => {
+    expect(await notesOf('backlog', systemOf(codes))).toEqual([
+      expect.stringContaining('waits at Areduce.wait'),
+    ]);
+  });
+
+  it.each([
+    ['is started at once', { map, master: `${tell('a')} ${hear('b')}`, reduce }],
+    ['is stopped later', { map, master: `${tell('first')} ${master}`, reduce: `${reduce} ${hear('stop')}` }],
+    [
+      'is started before the loop',
+      { map: `first: ctl["master"] := 0; ${map}`, master: `${master} ${hear('c')}`, reduce },
+    ],
+    [
+      'registers first',
+      {
+        map,
+        master: `serve: while (TRUE) { if (ctl[self] = "hello") { ctl["reduce"] := 0 } }`,
+        reduce: `hello: ctl["master"] := "hello"; ${reduce}`,
+      },
+    ],
+  ])('needs no note if it %s', async (_, codes) => {
+    expect(await notesOf('backlog', systemOf(codes))).toEqual([]);
+  });
+});
+
 describe('a reader that stops', () => {
   const reading = (code: string, mailboxes = 'NewMailboxes({2})', ending = ''): Case => ({
     algorithm: tla`archetype Scan(ref net[_]) variables sent = 0; { send: while (sent < 3) { sent := sent + 1; net[2] := sent }; ${ending} }
