@@ -101,7 +101,7 @@ export class DataFlow {
 
   /** A parameter of a procedure may also stand for a local of its caller. */
   private behind(parameter: object): readonly Holder[] {
-    return this.variables.get(parameter) ?? [parameter];
+    return [parameter, ...(this.variables.get(parameter) ?? [])];
   }
 
   private assignedBy(step: Step, program: CheckedProgram): readonly Assignment[] {
@@ -125,10 +125,12 @@ export class DataFlow {
         return params.flatMap((parameter, position): Assignment[] => {
           const argument = step.args[position];
           if (argument?.kind === 'value') return [[parameter, argument.value]];
-          if (argument?.kind !== 'variable') return [];
+          const local = argument?.kind === 'reference' ? argument.parameter : argument?.variable;
+          // `variables` already links the parameters that stand for a resource.
+          if (local === undefined || this.variables.has(local)) return [];
           return [
-            [parameter, { kind: 'name', symbol: argument.variable, span }],
-            [argument.variable, { kind: 'nestedRead', parameter, indices: [], span }],
+            [parameter, { kind: 'name', symbol: local, span }],
+            [local, { kind: 'nestedRead', parameter, indices: [], span }],
           ];
         });
       }

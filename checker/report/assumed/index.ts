@@ -10,6 +10,7 @@ import { ExecutableModel } from '../../model/executable-model.ts';
 import type { BuiltModel } from '../../model/index.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import type { Note } from '../notes.ts';
+import { answerIdNotes } from './answer-ids.ts';
 import { backlogNotes } from './backlogs.ts';
 import { callIdNotes } from './call-ids.ts';
 import { CheckedProgram } from './checked-program.ts';
@@ -53,6 +54,7 @@ const rules: readonly Rule[] = [
   lateDecisionNotes,
   largeTimeNotes,
   callIdNotes,
+  answerIdNotes,
   filePathNotes,
   fileContentNotes,
   backlogNotes,
