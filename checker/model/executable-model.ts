@@ -265,18 +265,30 @@ export class ExecutableModel implements Model {
     this.drawing(draw, () => this.visitInitialStates(visit));
   }
 
+  /** The initial states if the declared values are replaced, before the locals read them. An INIT of the spec's own is kept. */
+  initialStatesWith(replace: (value: Value, slot: number) => Value, visit: (state: State) => void): void {
+    this.drawing(undefined, () => this.visitInitialStates(visit, replace));
+  }
+
   /** Without `draw`, a fixed seed lets a counterexample find its random initial values again. */
   private drawing<T>(draw: (() => number) | undefined, run: () => T): T {
     const random = new Random(0);
     return this.context.with({ random: draw ?? (() => random.fraction()) }, run);
   }
 
-  private visitInitialStates(visit: (state: State) => void): void {
+  private visitInitialStates(
+    visit: (state: State) => void,
+    replace?: (value: Value, slot: number) => Value,
+  ): void {
     const { initial } = this.parts.plan.specification;
     const { runner, stepping, machine } = this.engine;
     const { crashes } = this;
     let declared: SlotValues | undefined;
-    const onDeclared = crashes && ((values: SlotValues): void => void (declared = values.slice()));
+    const onDeclared = (values: Value[]): void => {
+      if (replace !== undefined)
+        for (const [slot, value] of values.entries()) values[slot] = replace(value, slot);
+      if (crashes !== undefined) declared = values.slice();
+    };
     const generate = (onValues: (values: SlotValues) => void): void => {
       if (initial === undefined) stepping.initialStates(onValues, onDeclared);
       else visitInitialStates(initial, this.parts.program, machine, this.slots.length, onValues);

@@ -36,8 +36,8 @@ export interface Stepping {
   writesOf(step: number): readonly number[];
   /** True if the step may do more than its code says: see `BoundedRunner`. */
   mayMeetBound?(step: number): boolean;
-  /** `onDeclared` sees each state before the initial values of locals, which may read through mapping macros. */
-  initialStates(visit: (state: SlotValues) => void, onDeclared?: (state: SlotValues) => void): void;
+  /** `onDeclared` may change each state before the initial values of locals, which may read through mapping macros. */
+  initialStates(visit: (state: SlotValues) => void, onDeclared?: (state: Value[]) => void): void;
   successorsOf(state: SlotValues, step: number, sink: SlotValuesSink): void;
 }
 
@@ -105,7 +105,7 @@ export class SectionRunner implements Stepping {
 
   // --- initial states ---
 
-  initialStates(visit: (state: SlotValues) => void, onDeclared?: (state: SlotValues) => void): void {
+  initialStates(visit: (state: SlotValues) => void, onDeclared?: (state: Value[]) => void): void {
     const { machine, scratch } = this;
     const { choices } = machine;
     choices.reset();
@@ -117,7 +117,7 @@ export class SectionRunner implements Stepping {
   }
 
   /** Sets the scratch state to the initial state for the current choices. Returns false if there is none. */
-  private initialise(onDeclared: ((state: SlotValues) => void) | undefined): boolean {
+  private initialise(onDeclared: ((state: Value[]) => void) | undefined): boolean {
     const { machine, program, scratch } = this;
     // Without processes, the globals are the variables of the main body. Those of procedures may read them.
     const { isSequential } = this.layout;

@@ -14,9 +14,10 @@ import { answerIdNotes } from './answer-ids.ts';
 import { backlogNotes } from './backlogs.ts';
 import { callIdNotes } from './call-ids.ts';
 import { CheckedProgram } from './checked-program.ts';
+import { catchUpNotes } from './catching-up.ts';
 import { claimedReadNotes } from './claimed-reads.ts';
 import { clockEndNotes } from './clock-ends.ts';
-import { clockSkewNotes, largeTimeNotes, lateDecisionNotes } from './clocks.ts';
+import { clockSkewNotes, largeTimeNotes, lateDecisionNotes, mayHideOverflow } from './clocks.ts';
 import { deciderNotes } from './deciders.ts';
 import { fileContentNotes } from './file-contents.ts';
 import { filePathNotes } from './file-paths.ts';
@@ -53,6 +54,7 @@ const rules: readonly Rule[] = [
   clockSkewNotes,
   lateDecisionNotes,
   largeTimeNotes,
+  catchUpNotes,
   callIdNotes,
   answerIdNotes,
   filePathNotes,
@@ -75,7 +77,7 @@ export function unchangedTestNotes(model: BuiltModel): readonly Note[] {
   return program === undefined ? [] : clockEndNotes(program);
 }
 
-/** What the search with an endless clock needs to know about a program. */
+/** What the searches with another clock need to know about a program. */
 export interface ProgramFacts {
   /** The slots of the variables that the program replaces with this resource. */
   slotsWith(resource: NonNullable<ProgramParameter['model']>): readonly number[];
@@ -83,6 +85,8 @@ export interface ProgramFacts {
   unreadVariables(): readonly string[];
   /** See times.ts. */
   dividesTime(): boolean;
+  /** See clocks.ts. */
+  mayHideOverflow(): boolean;
 }
 
 /** The facts share one analysis of the archetypes' arguments, which takes time for a large spec. */
@@ -96,6 +100,7 @@ export function programFactsOf(model: BuiltModel): ProgramFacts | undefined {
     },
     unreadVariables: () => unreadVariablesOf(program),
     dividesTime: () => dividesTime(program),
+    mayHideOverflow: () => mayHideOverflow(program),
   };
 }
 

@@ -42,6 +42,8 @@ export interface Lookout {
   readonly bounds: readonly Bound[];
   readonly passed?: readonly ModelBound[];
   readonly isSatisfied?: boolean;
+  /** Replaces the initial states of the model. */
+  initialStates?(visit: (state: State) => void): void;
   /** Gets one initial state before the first trip. */
   begin?(start: State): void;
   /** For each trip of a round, the bounds that it may pass. */
@@ -98,10 +100,11 @@ export class Scout {
     const { model, lookout, random } = this;
     const { passed = [] } = lookout;
     const starts: State[] = [];
+    const add = (state: State): void => {
+      if (starts.push(state.slice()) === MOST_SUCCESSORS) throw ENOUGH;
+    };
     this.attempt(() =>
-      model.initialStates((state) => {
-        if (starts.push(state.slice()) === MOST_SUCCESSORS) throw ENOUGH;
-      }),
+      lookout.initialStates === undefined ? model.initialStates(add) : lookout.initialStates(add),
     );
     if (starts.length === 0) return;
     this.attempt(() => lookout.begin?.(starts[0] as State));

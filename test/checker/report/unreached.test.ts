@@ -244,7 +244,7 @@ describe('a failure after the end of a clock', () => {
     ['a: n := r + 5; b: assert r < n;', true],
     ['a: while (TRUE) { await r >= 2 * n; n := <<1, 2>>[n + 1]; }', true],
     ['a: n := r; b: assert r >= n;', false],
-    ['a: n := r; b: n := n * n * n;', false],
+    ['a: n := r; b: n := (r - n) * (r - n) * (r - n);', false],
   ])('gets a note: %s', async (code, fails) => {
     const { notes, result } = await reportOf(using('Clock', 'NewClock(2)', code), { requireCoverage: true });
     expect(notes.join().includes('the end of the clock `v`: a state in which')).toBe(fails);

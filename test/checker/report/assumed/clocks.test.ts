@@ -97,6 +97,52 @@ describe('a step with a clock and a replicated variable', () => {
   });
 });
 
+describe('the start of a clock', () => {
+  const starting = (last: string, code: string): Case => ({
+    algorithm: `archetype A(ref clock) variables last = ${last}, n = 0; { a: ${code} }
+      process (P = 1) == instance A(NewClock(2)) mapping @1 via Clock;`,
+    constants: 'Start',
+    config: 'CONSTANT Start = 0',
+  });
+  const refill = 'with (now = clock) { n := (now - last) * 10000; last := now }';
+  const catchUp = 'while (last + 1 <= clock) { last := last + 1 }';
+
+  it.each([refill, 'n := (clock * 1024 + self) * 4096', 'n := 10000; b: n := n * clock'])(
+    'is doubted if a real time overflows in %s',
+    async (code) => {
+      const doubt = [expect.stringMatching(/A\.[ab] .* computes a number beyond 2\^53/)];
+      expect(await notesOf('short-clock', starting('0', code))).toEqual(doubt);
+      expect(await notesOf('short-clock', { ...starting('0', code), options: { restarts: 1 } })).toEqual(
+        doubt,
+      );
+    },
+  );
+
+  it.each([catchUp, 'while (last < 2) { await clock >= last; last := last + 1 }'])(
+    'is doubted if a counter must catch up with it in %s',
+    async (code) => {
+      expect(await notesOf('short-clock', starting('0', code))).toEqual([
+        expect.stringContaining('can catch up'),
+      ]);
+    },
+  );
+
+  it.each([
+    ['clock', refill],
+    ['0', `last := clock; b: ${refill}`],
+    ['0', 'with (now = clock) { n := IF last = 0 THEN 0 ELSE (now - last) * 10000; last := now }'],
+    ['0', 'n := clock * 1000'],
+    ['0', 'n := (clock % 1000) * 1000000'],
+    ['clock', catchUp],
+    ['0', `last := clock; b: ${catchUp}`],
+    ['clock', 'while (n < 1) { n := n + 1; await clock >= last + n }'],
+    ['0', 'while (n < 1) { n := n + 1; await clock >= Start + n }'],
+  ])('needs no note with last = %s in %s', async (last, code) => {
+    expect(await notesOf('short-clock', starting(last, code))).toEqual([]);
+    expect(await notesOf('short-clock', { ...starting(last, code), options: { restarts: 1 } })).toEqual([]);
+  });
+});
+
 describe('the end of a clock', () => {
   const testing = (test: string): Case => ({
     algorithm: `archetype A(ref clock) variables start = 0, isLate = FALSE; { a: start := clock; b: isLate := ${test} }
