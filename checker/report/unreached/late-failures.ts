@@ -1,7 +1,8 @@
 /**
  * Two bounds of a model do not exist in the program: the end of a clock, and the capacity of a mailbox. Either can hide a
  * failure although all code has run. The expiry in `await isFree \/ clock >= until` may never come, and a producer may never
- * get more than two messages ahead. So this lookout looks past these bounds for a failure.
+ * get more than two messages ahead. So this lookout looks past these bounds for a failure. Past a capacity,
+ * a deadlock counts too.
  */
 import type { Value } from '../../../runtime/tla/index.ts';
 import {
@@ -18,6 +19,7 @@ import { entriesOf } from '../../../runtime/tla/leaves.ts';
 import { EnumeratedSet } from '../../../runtime/tla/sets/enumerated-set.ts';
 import type { ExecutableModel } from '../../model/executable-model.ts';
 import type { State, StepFailure } from '../../model/index.ts';
+import { needsStep } from '../../model/model.ts';
 import { asClock } from '../../model/machine/clocks.ts';
 import { withParts, withResults } from '../../model/machine/parts-of-values.ts';
 import { claimsAboutCounts } from '../../model/plan/mailbox-claims.ts';
@@ -86,16 +88,28 @@ export class LateFailures implements Lookout {
     for (const value of labels.flatMap((label) => constantsOfSteps(model.spec, label))) measure(value);
   }
 
-  see({ state, passed }: Position, _: readonly Move[], failure: StepFailure | undefined): void {
+  see({ state, passed }: Position, moves: readonly Move[], failure: StepFailure | undefined): void {
     if (passed.length === 0) return;
     const isLate = passed.some(({ kind }) => kind === 'clock');
     const claim =
       (failure && this.failedIn(failure)) ??
       (isLate ? this.brokenLate(state) : this.brokenInFull(state, passed));
-    if (claim === undefined) return;
+    const isRoomier = passed.some(({ kind }) => kind === 'capacity');
+    const isDeadlock = isRoomier && failure === undefined && this.isDeadlock(state, moves);
+    if (claim === undefined && !isDeadlock) return;
+    const found = claim === undefined ? 'a deadlock' : `a state in which ${claim} fails`;
     const remedy = isLate ? 'Raise that end' : 'A real mailbox holds far more. Raise that capacity';
-    const text = `Never reached, cut off by ${boundsText(passed)}: a state in which ${claim} fails. ${remedy} to see the trace`;
+    const text = `Never reached, cut off by ${boundsText(passed)}: ${found}. ${remedy} to see the trace`;
     this.doubt ??= note(isLate ? 'short-clock' : 'small-mailbox', text);
+  }
+
+  private isDeadlock(state: State, moves: readonly Move[]): boolean {
+    const { model } = this;
+    const isFault = ({ step }: Move): boolean => model.steps[step]?.fault !== undefined;
+    if (!model.checksDeadlock || !moves.every(isFault) || !needsStep(model, state)) return false;
+    // The moves also end early at a step that is too costly. That step throws again here.
+    model.successors(state, () => undefined);
+    return true;
   }
 
   /**

@@ -578,6 +578,27 @@ describe('the capacity of a mailbox', () => {
     ]);
   });
 
+  it.each([
+    ['await ~flag;', true, 1],
+    ['await ~flag;', false, 0],
+    ['skip;', true, 0],
+  ])(
+    'may hide a deadlock at `%s`. With deadlocks checked: %s, it gets %i notes',
+    async (guard, checksDeadlock, count) => {
+      const { algorithm } = systemOf({
+        sender: 'a: net["printer"] := 1; b: net["printer"] := 2; c: flag := TRUE',
+        printer: `on: ${guard} ${takeAll}`,
+      });
+      const bounded = algorithm.replace(
+        /data = NewMailboxes\((.*?)\),/,
+        'data = NewBoundedMailboxes($1, 1),',
+      );
+      expect(await notesOf('small-mailbox', { algorithm: bounded, checksDeadlock })).toEqual(
+        Array.from({ length: count }, () => expect.stringContaining('`data`: a deadlock')),
+      );
+    },
+  );
+
   it('is not named for a count that holds beyond it', async () => {
     expect(await notesOf('scope', claiming('sent = got + UnreadCount(network[2])'))).toEqual([]);
   });

@@ -10,6 +10,8 @@ export interface Case {
   /** Definitions after it. */
   readonly units?: string;
   readonly config?: string;
+  /** Default: false. */
+  readonly checksDeadlock?: boolean;
   readonly options?: Parameters<typeof checked>[2];
 }
 
@@ -18,11 +20,12 @@ export function reportOf({
   constants,
   units = '',
   config = '',
+  checksDeadlock = false,
   options,
 }: Case): Promise<CheckReport> {
   const declaration = constants === undefined ? '' : ` CONSTANTS ${constants}`;
   const spec = `---- MODULE Spec ----\nEXTENDS FiniteSets, TLC, Resources${declaration}\n(* --mpcal Spec {\n${algorithm}\n} *)\n${units}\n====`;
-  return checked(spec, `CHECK_DEADLOCK FALSE ${config}`, options);
+  return checked(spec, `CHECK_DEADLOCK ${checksDeadlock ? 'TRUE' : 'FALSE'} ${config}`, options);
 }
 
 /** The notes of one kind. Throws unless the check passes. */
