@@ -5,6 +5,7 @@
  * These notes doubt nothing, because the user has asked for each. checker/liveness/doubts.ts tests the merging for liveness.
  */
 import type { Model } from '../model/index.ts';
+import { safetyChecksOf } from '../search/index.ts';
 import { notesOfKind } from './notes.ts';
 import type { Note } from './notes.ts';
 
@@ -12,9 +13,10 @@ export function unexploredNotes(model: Model): readonly Note[] {
   return notesOfKind('scope', [...constraintTexts(model), ...symmetryTexts(model), ...viewTexts(model)]);
 }
 
-function constraintTexts({ constraints, actionConstraints }: Model): readonly string[] {
-  const names = [...constraints, ...actionConstraints].map(({ name }) => name);
-  if (names.length === 0) return [];
+/** A check of liveness has a note of its own on the constraints. */
+function constraintTexts(model: Model): readonly string[] {
+  const names = [...model.constraints, ...model.actionConstraints].map(({ name }) => name);
+  if (names.length === 0 || safetyChecksOf(model).temporal.length > 0) return [];
   const subject = names.length === 1 ? 'constraint' : 'constraints';
   return [`Nothing beyond the ${subject} ${names.join(', ')} was checked`];
 }
