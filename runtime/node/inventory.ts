@@ -36,6 +36,8 @@ export interface Contents {
   /** Such as `the variable disk of 2`. Stored data and users' settings have these texts, so they must never change. */
   readonly entries: readonly string[];
   readonly formOfIds: FormOfIds;
+  /** The name of the node that has written the list. The file CONTENTS does not have it. */
+  readonly node?: string;
   /**
    * The lines that the file CONTENTS had when this list was written. Release 0.3.0 keeps its entries in that file,
    * beside the store.

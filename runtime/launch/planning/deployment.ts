@@ -46,7 +46,7 @@ export interface PlannedNode {
   readonly name: string;
   /**
    * The id of its replicas, and the owner of its directory. It begins as the id of one of its processes. Once the node
-   * has stored data, it never changes, even if that process leaves.
+   * has stored data, it never changes, even if that process leaves. stored-owners.ts refuses another node's id.
    */
   readonly self: Value;
   /** Never empty. */
@@ -325,7 +325,7 @@ function planNode(
     ({ durable, references }) =>
       durable !== false || references.some(({ plan, given }) => plan?.isStored === true || isMaker(given)),
   );
-  const storedId = storedDirectoryOf(folder, name)?.owner;
+  const storedId = hasDisk ? storedDirectoryOf(folder, name)?.owner : undefined;
   return {
     name,
     self: storedId === undefined ? firstIdOf({ name, processes }) : parseTlaValue(storedId),

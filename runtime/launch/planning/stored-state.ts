@@ -54,6 +54,7 @@ export async function recordContents(
   const constants = constantsOfFile(settings, earlier);
   await writeContents(store, {
     entries: entriesOf(node, isStored),
+    node: node.name,
     fileLines: earlier?.fileLines ?? [],
     ...(constants.length > 0 && { constantsOfFile: constants }),
     ...idsToStore(deployment, earlier),

@@ -24,6 +24,7 @@ import type { Deployment } from '../planning/deployment.ts';
 import { select } from '../planning/selection.ts';
 import type { Selection } from '../planning/selection.ts';
 import { compareStoredIds } from '../planning/stored-ids.ts';
+import { requireOwnDirectories } from '../planning/stored-owners.ts';
 import { forgottenSettingsWarnings, requireAllResumed } from '../planning/stored-state.ts';
 import { formatList, orRefuse, say } from '../refusal.ts';
 import { forkNode, stopSignals } from './child.ts';
@@ -75,6 +76,7 @@ export async function supervise(
   fork = forkNode,
 ): Promise<RunResult> {
   const selection = select(deployment, flags);
+  requireOwnDirectories(deployment);
   requireAllResumed(deployment);
   compareStoredIds(deployment).forEach(say);
   forgottenSettingsWarnings(deployment.settings, deployment.folder).forEach(say);
