@@ -111,6 +111,11 @@ export async function writeContents(store: DurableStore, contents: Contents): Pr
     store.markDirty({ collect: (batch) => batch.put(contentsKey, sealRecord(contentsKey, value)) });
 }
 
+/** The entry of `Contents.entries` for the durable archetype that is stored under this name. */
+export function archetypeEntry(name: string): string {
+  return `the durable archetype ${name}`;
+}
+
 /** The entries that a run with only the entries `resumed` would leave behind. */
 export function entriesLeftBy(resumed: Iterable<string>, contents: Contents | undefined): readonly string[] {
   const known = new Set(resumed);

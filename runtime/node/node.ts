@@ -59,6 +59,7 @@ import { Instances } from './instances/instances.ts';
 import type { BoundParams, IdOf, InputOf, InstancesOptions, RefParamsOf } from './instances/instances.ts';
 import { textOf } from './instances/rows.ts';
 import { afterClose, KeptResources } from './kept-resources.ts';
+import { requireNoLaunchedState } from './launched-state.ts';
 import { openMetricsPort } from './metrics-port.ts';
 import type { MetricsPort } from './metrics-port.ts';
 import { nodeMetrics } from './metrics.ts';
@@ -526,6 +527,8 @@ export class SystemNode<Self = Plain> {
       // The node may begin to close during each of these waits.
       if (durableOptions !== undefined && this.closing === undefined)
         home = await this.stateHome(durableOptions);
+      if (home?.variable.wasOnDisk === false && this.closing === undefined)
+        await this.trackOpening(requireNoLaunchedState(this, factory, given.self, durableOptions?.name));
       if (this.closing === undefined && this.gracefulClosing === undefined) {
         if (home !== undefined) allConfigs.unshift(withStateHome(home));
         const complete = isBound ? { ...given, params: { ...given.params, ...binding.params } } : given;

@@ -11,10 +11,14 @@
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { reasonOf } from '../../kernel/errors.ts';
-import { readInventory } from '../../node/inventory.ts';
+import { archetypeEntry, readInventory } from '../../node/inventory.ts';
 import type { Inventory } from '../../node/inventory.ts';
+import { titleOf } from '../../node/launched-state.ts';
 import { openLevelReader } from '../../resources/durable/level-reader.ts';
+import type { StorageReader } from '../../resources/durable/level-reader.ts';
+import { storedArchetypes } from '../../resources/durable/stored-variables.ts';
 import { hasCode } from '../../resources/errors.ts';
+import { asString, fieldOf } from '../../tla/index.ts';
 import { orRefuse, Refusal } from '../refusal.ts';
 import type { Settings } from './settings.ts';
 
@@ -27,6 +31,15 @@ export interface StoredDirectory extends Inventory {
   readonly name: string;
   /** The reason why it cannot be read. Its inventory is then unknown. */
   readonly damage?: string;
+  /** The durable archetypes that it holds beyond its list of contents. */
+  readonly unlistedStates?: readonly UnlistedState[];
+}
+
+export interface UnlistedState {
+  /** The name under which it is stored, such as `main`. */
+  readonly name: string;
+  /** The title of the process that has stored it, such as `ATill("front")`. */
+  readonly title: string;
 }
 
 /** It is plain data, so the supervisor can send it to each node. */
@@ -72,7 +85,15 @@ export async function findDataFolder(settings: Settings, module: string, home: s
       return { path: earlier, directories, notes: [warningOf(earlier, usual)] };
   }
   const path = given ?? usual;
-  return { path, directories: await directoriesIn(path), notes: [] };
+  return { path, directories: await directoriesIn(path), notes: storeWarnings(path) };
+}
+
+/** The option `directory` of a host program names one store, so a user may well pass that as the data folder. */
+function storeWarnings(path: string): readonly string[] {
+  if (!existsSync(join(path, 'CURRENT'))) return [];
+  return [
+    `warning: ${relative('', path) || '.'} is the directory of one node, and this run does not resume its data. Pass --data with a folder that has a directory for each node, named after that node.`,
+  ];
 }
 
 function warningOf(earlier: string, usual: string): string {
@@ -130,18 +151,35 @@ async function inspect(directory: string): Promise<Omit<StoredDirectory, 'name'>
   );
 }
 
-async function inventoryIn(directory: string): Promise<Inventory> {
+async function inventoryIn(directory: string): Promise<Omit<StoredDirectory, 'name'>> {
   const file = join(directory, contentsFile);
   const text = existsSync(file)
     ? orRefuse('--data', () => readFileSync(file, 'utf8'), 'Name another folder.')
     : undefined;
   const reader = await openLevelReader(directory);
   try {
-    return await readInventory(
+    const inventory = await readInventory(
       reader,
       text?.split(/\r?\n/).filter((line) => line !== ''),
     );
+    return { ...inventory, unlistedStates: await unlistedStatesIn(reader, inventory) };
   } finally {
     await reader.close();
   }
+}
+
+async function unlistedStatesIn(reader: StorageReader, { contents }: Inventory): Promise<UnlistedState[]> {
+  const listed = new Set(contents?.entries);
+  const states: UnlistedState[] = [];
+  for await (const { name, read } of storedArchetypes(reader)) {
+    if (listed.has(archetypeEntry(name))) continue;
+    try {
+      const state = await read();
+      states.push({ name, title: titleOf(asString(fieldOf(state, 'archetype')), fieldOf(state, 'self')) });
+    } catch (error) {
+      // A state may have been left behind because it is damaged. That must not hide the inventory.
+      if (!hasCode(error, 'STORAGE_CORRUPT')) throw error;
+    }
+  }
+  return states;
 }

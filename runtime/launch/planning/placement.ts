@@ -12,7 +12,8 @@ import type {
   MPCalSystem,
   ProcessDeclaration,
 } from '../../kernel/archetype.ts';
-import { asSet, toTlaString } from '../../tla/index.ts';
+import { titleOf } from '../../node/launched-state.ts';
+import { asSet } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { nameOf } from '../json.ts';
 import { orRefuse, Refusal, requireAmong } from '../refusal.ts';
@@ -20,10 +21,7 @@ import { listedNodesIn } from './description.ts';
 import type { Settings } from './settings.ts';
 
 export interface SpecProcess {
-  /**
-   * Such as `AShop("shop")`. It is unique in a run. A durable archetype is stored under it, so its form must not
-   * change.
-   */
+  /** Such as `AShop("shop")`. It is unique in a run, and a durable archetype is stored under it. */
   readonly title: string;
   readonly self: Value;
   readonly archetype: MPCalArchetype;
@@ -71,7 +69,7 @@ export function listProcesses(
         `${place}: ${name} has more than ${mostIds} ids. Use fewer, or node.instances in a host program.`,
       );
     return [...set].map((self) => ({
-      title: `${archetype.name}(${toTlaString(self)})`,
+      title: titleOf(archetype.name, self),
       self,
       archetype,
       declaration,

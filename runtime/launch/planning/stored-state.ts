@@ -11,13 +11,14 @@
 import { join, relative } from 'node:path';
 import { defaultName } from '../../node/binding/stored-names.ts';
 import type { SystemNode } from '../../node/index.ts';
-import { entriesLeftBy, writeContents } from '../../node/inventory.ts';
+import { archetypeEntry, entriesLeftBy, writeContents } from '../../node/inventory.ts';
 import type { Contents } from '../../node/inventory.ts';
 import { toTlaString } from '../../tla/index.ts';
 import { formatList, Refusal } from '../refusal.ts';
 import { storedDirectoryOf, folderNameOf } from './data-folder.ts';
-import type { DataFolder } from './data-folder.ts';
+import type { DataFolder, StoredDirectory } from './data-folder.ts';
 import type { Deployment, PlannedNode } from './deployment.ts';
+import { statesOfHost, unlistedDataWarnings } from './host-data.ts';
 import type { BoundProcess } from './parameters.ts';
 import { isMaker } from './resource-options.ts';
 import type { Settings } from './settings.ts';
@@ -31,7 +32,7 @@ type StoredTest = (process: BoundProcess, parameter: string) => boolean;
 /** All that a node stores. Inventories on disk and users' settings have these texts, so they must never change. */
 function entriesOf({ self, processes }: PlannedNode, isStored: StoredTest): readonly string[] {
   const entries = processes.flatMap((process) => [
-    ...(process.durable === false ? [] : [`the durable archetype ${process.title}`]),
+    ...(process.durable === false ? [] : [archetypeEntry(process.title)]),
     ...process.references.flatMap(({ name, plan, given }) => {
       if (isMaker(given) && isStored(process, name)) return `the resource ${name} of ${process.title}`;
       if (plan?.isStored !== true) return [];
@@ -88,27 +89,36 @@ export function forgottenSettingsWarnings(
 
 /**
  * Throws a Refusal if the data folder holds something that this run would not read, and `leaveBehind` does not name it.
+ * Returns a warning for each case in which it cannot tell.
  */
-export function requireAllResumed({ folder, nodes, settings }: Deployment): void {
-  // Only a running node can tell which of the user's resources are stored, so here we assume that all are.
-  const resumed = new Map(
-    nodes
-      .filter(({ directory }) => directory !== undefined)
-      .map((node) => [folderNameOf(node.name), entriesOf(node, () => true)]),
+export function requireAllResumed(deployment: Deployment): readonly string[] {
+  const { folder, nodes, settings } = deployment;
+  const users = new Map(
+    nodes.filter(({ directory }) => directory !== undefined).map((node) => [folderNameOf(node.name), node]),
   );
+  // Only a running node can tell which of the user's resources are stored, so here we assume that all are.
+  const resumed = new Map([...users].map(([name, node]) => [name, entriesOf(node, () => true)]));
   const leaveBehind = leaveBehindIn(settings, resumed);
   const problems: string[] = [];
-  for (const { name, contents, damage } of folder.directories) {
+  for (const directory of folder.directories) {
+    const { name, contents, damage } = directory;
     const path = relative('', join(folder.path, name));
+    const node = users.get(name);
     // A node reports the damage to its own directory when it opens that.
-    if (damage !== undefined && !resumed.has(name))
+    if (damage !== undefined && node === undefined)
       throw new Refusal(
         `${path}: no node of this run uses the directory, and it cannot be read. To go on without it, move it out of the data folder.\n  The cause: ${damage}`,
       );
     const named = leaveBehind.get(name) ?? [];
-    const left = entriesLeftBy([...(resumed.get(name) ?? []), ...named], contents);
+    const missed = node === undefined ? [] : missedEntries(node, directory);
+    const explained = missed.filter(({ entry }) => !named.includes(entry));
+    const left = [
+      ...entriesLeftBy([...(resumed.get(name) ?? []), ...named], contents),
+      ...explained.map(({ entry }) => entry),
+    ];
     if (left.length === 0) continue;
     problems.push(`${path}: this run would not resume ${formatList(left)}.`);
+    problems.push(...new Set(explained.map(({ reason }) => `  ${reason}`)));
     leaveBehind.set(name, [...named, ...left]);
   }
   if (problems.length > 0)
@@ -120,6 +130,22 @@ export function requireAllResumed({ folder, nodes, settings }: Deployment): void
         `    leaveBehind: ${yamlOf(leaveBehind)}`,
       ].join('\n'),
     );
+  return unlistedDataWarnings(deployment, resumed);
+}
+
+/** Something that a directory holds beyond the entries of its list, and that this run would start anew. */
+interface MissedEntry {
+  /** Its text in `leaveBehind`. */
+  readonly entry: string;
+  /** A sentence for the refusal. */
+  readonly reason: string;
+}
+
+function missedEntries(node: PlannedNode, directory: StoredDirectory): readonly MissedEntry[] {
+  return statesOfHost(node, directory).map(({ name, title }) => ({
+    entry: archetypeEntry(name),
+    reason: `A host program has stored ${title} under the name ${name}, and only a host program can resume it there.`,
+  }));
 }
 
 /**

@@ -77,7 +77,7 @@ export async function supervise(
 ): Promise<RunResult> {
   const selection = select(deployment, flags);
   requireOwnDirectories(deployment);
-  requireAllResumed(deployment);
+  requireAllResumed(deployment).forEach(say);
   compareStoredIds(deployment).forEach(say);
   forgottenSettingsWarnings(deployment.settings, deployment.folder).forEach(say);
 

@@ -7,6 +7,7 @@ import { guarded, rule } from '../../option-faults.ts';
 import type { Rules } from '../../option-faults.ts';
 import { requireNumber } from '../errors.ts';
 import { checkResourceOptions } from '../options.ts';
+import { escapedName, keyPrefixes } from './durable-record.ts';
 import { openStructure, PersistentStructure } from './persistent-structure.ts';
 import { SpreadVariables } from './spread-variables.ts';
 
@@ -29,6 +30,12 @@ export async function openStateHome(
       (...parts) => new PersistentStructure(...parts, new SpreadVariables()),
     ),
   };
+}
+
+/** True if a state is stored under this name. */
+export async function hasStateHome({ storage }: DurableStore, name: string): Promise<boolean> {
+  const prefix = `${keyPrefixes.structure}${escapedName(archetypePrefix + name)}:`;
+  return ((await storage.keys?.(prefix)) ?? (await storage.entries(prefix))).length > 0;
 }
 
 /** The configuration of the one context that lives in `home`. */
