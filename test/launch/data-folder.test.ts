@@ -29,6 +29,7 @@ itInBulk(
     expect((await next(folder, '')).values).toEqual([2]);
     renameSync(join(folder, 's.data'), join(other, 's.data'));
     // Without the file that 0.3.0 writes, they are the data of a namesake.
+    writeFileSync(join(other, 's.tla'), counters['s.tla']);
     expect((await next(other, '../')).values).toEqual([1]);
     rmSync(join(folder, 's.data'), { recursive: true });
     writeFileSync(join(other, 's.data/main/CONTENTS'), '');

@@ -211,6 +211,29 @@ describe('a folder of 0.3.0', () => {
   });
 });
 
+it('a spec that has moved away from its data does not start with new ones in silence', async () => {
+  const site = new Site();
+  await site.run(durable);
+  const home = temporaryFolder();
+  const before = process.cwd();
+  process.chdir(temporaryFolder());
+  onTestFinished(() => process.chdir(before));
+  mkdirSync('s.data');
+  renameSync(join(site.data, '1'), 's.data/1');
+  const find = (): Promise<unknown> => findDataFolder(new Settings([]), 's', home);
+  await expect(find()).rejects.toThrow('To resume the data in s.data, move that folder there');
+  writeFileSync('s.tla', text);
+  const path = join(home, 's.data');
+  expect(await find()).toEqual({
+    path,
+    directories: [],
+    notes: [expect.stringMatching(/^warning: .* is new/)],
+  });
+  rmSync('s.tla');
+  mkdirSync(path);
+  expect(await find()).toEqual({ path, directories: [], notes: [] });
+});
+
 describe('a directory', () => {
   it('is read while its node holds the lock and replaces the files', async () => {
     const site = new Site();

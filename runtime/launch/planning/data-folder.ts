@@ -77,12 +77,14 @@ export async function findDataFolder(settings: Settings, module: string, home: s
   const earlier = resolve(`${module}.data`);
   if (given === undefined && existsSync(earlier) && !isSameFolder(earlier, usual)) {
     // Release 0.3.0 kept the data in the current folder, so we use those if that release wrote them. Data of a later
-    // release in that place belong to another spec of the same name.
+    // release in that place may belong to another spec of the same name, so we never use them.
     const directories = await directoriesIn(earlier);
     const isEarlier = ({ name, contents }: StoredDirectory): boolean =>
       contents === undefined || existsSync(join(earlier, name, contentsFile));
     if (directories.some(isEarlier))
       return { path: earlier, directories, notes: [warningOf(earlier, usual)] };
+    if (directories.length > 0 && !existsSync(usual))
+      return { ...noStoredData(usual), notes: [namesakeWarning(module, usual)] };
   }
   const path = given ?? usual;
   return { path, directories: await directoriesIn(path), notes: storeWarnings(path) };
@@ -94,6 +96,17 @@ function storeWarnings(path: string): readonly string[] {
   return [
     `warning: ${relative('', path) || '.'} is the directory of one node, and this run does not resume its data. Pass --data with a folder that has a directory for each node, named after that node.`,
   ];
+}
+
+/**
+ * The current folder has data under the spec's name, and the spec has none beside it. If their own spec is still here,
+ * this returns a warning. Otherwise the spec has probably moved without its data, and this throws a Refusal.
+ */
+function namesakeWarning(module: string, usual: string): string {
+  const path = relative('', usual);
+  const problem = `this spec keeps its data in ${path}, which is new, and not in ${module}.data. To resume the data in ${module}.data, move that folder there, or name it with --data.`;
+  if (existsSync(`${module}.tla`)) return `warning: ${problem}`;
+  throw new Refusal(`${module}: ${problem} To start afresh, create the empty folder ${path}.`);
 }
 
 function warningOf(earlier: string, usual: string): string {
