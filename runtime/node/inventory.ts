@@ -21,7 +21,7 @@ import { escapedName, openRecord, sealRecord } from '../resources/durable/durabl
 import type { IdentifiedStorage } from '../resources/durable/identified-storage.ts';
 import { ResourceError } from '../resources/errors.ts';
 import { fromValue, sameValue, toTlaString, toValue } from '../tla/index.ts';
-import type { Value } from '../tla/index.ts';
+import type { Plain, Value } from '../tla/index.ts';
 import { isAddress } from './peers.ts';
 
 export const ownerKey = 'node:owner';
@@ -47,6 +47,15 @@ export interface Contents {
   readonly constantsOfFile?: readonly string[];
   /** The kind of each name that the constants have had, by a digest of the name, since a string may be secret. */
   readonly kindsOfNames?: Readonly<Record<string, KindOfName>>;
+  /** The elements that the node has used of each stored global variable, if it has any such variable. */
+  readonly usedElements?: readonly UsedElements[];
+}
+
+export interface UsedElements {
+  /** The name under which the variable is stored. */
+  readonly name: string;
+  /** The first indices, in the notation of TLA+. Absent if the node may use any. */
+  readonly indices?: readonly string[];
 }
 
 /** A stand-in is a string for which the check had a model value. */
@@ -105,7 +114,7 @@ function withChangesOfFile(stored: Contents | undefined, fileLines: readonly str
 
 /** Puts the contents into the store's next batch. Rejects with STORAGE_CORRUPT if the earlier ones are damaged. */
 export async function writeContents(store: DurableStore, contents: Contents): Promise<void> {
-  const value = toValue({ ...contents });
+  const value = toValue(contents as unknown as Plain);
   const earlier = await valueAt(store.storage, contentsKey);
   if (earlier === undefined || !sameValue(earlier, value))
     store.markDirty({ collect: (batch) => batch.put(contentsKey, sealRecord(contentsKey, value)) });

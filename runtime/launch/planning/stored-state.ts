@@ -22,6 +22,7 @@ import { statesOfHost, unlistedDataWarnings } from './host-data.ts';
 import type { BoundProcess } from './parameters.ts';
 import { isMaker } from './resource-options.ts';
 import type { Settings } from './settings.ts';
+import { elementEntriesOf, elementsToStore, movedElements, splitWarnings } from './split-variables.ts';
 import { idsToStore } from './stored-ids.ts';
 
 type EntriesByDirectory = ReadonlyMap<string, readonly string[]>;
@@ -59,6 +60,7 @@ export async function recordContents(
     fileLines: earlier?.fileLines ?? [],
     ...(constants.length > 0 && { constantsOfFile: constants }),
     ...idsToStore(deployment, earlier),
+    ...elementsToStore(node, deployment, earlier),
   });
 }
 
@@ -98,7 +100,10 @@ export function requireAllResumed(deployment: Deployment): readonly string[] {
   );
   // Only a running node can tell which of the user's resources are stored, so here we assume that all are.
   const resumed = new Map([...users].map(([name, node]) => [name, entriesOf(node, () => true)]));
-  const leaveBehind = leaveBehindIn(settings, resumed);
+  const leaveBehind = leaveBehindIn(settings, (name) => {
+    const node = users.get(name);
+    return node === undefined ? [] : [...(resumed.get(name) ?? []), ...elementEntriesOf(node, deployment)];
+  });
   const problems: string[] = [];
   for (const directory of folder.directories) {
     const { name, contents, damage } = directory;
@@ -110,7 +115,7 @@ export function requireAllResumed(deployment: Deployment): readonly string[] {
         `${path}: no node of this run uses the directory, and it cannot be read. To go on without it, move it out of the data folder.\n  The cause: ${damage}`,
       );
     const named = leaveBehind.get(name) ?? [];
-    const missed = node === undefined ? [] : missedEntries(node, directory);
+    const missed = node === undefined ? [] : missedEntries(node, directory, deployment);
     const explained = missed.filter(({ entry }) => !named.includes(entry));
     const left = [
       ...entriesLeftBy([...(resumed.get(name) ?? []), ...named], contents),
@@ -130,7 +135,10 @@ export function requireAllResumed(deployment: Deployment): readonly string[] {
         `    leaveBehind: ${yamlOf(leaveBehind)}`,
       ].join('\n'),
     );
-  return unlistedDataWarnings(deployment, resumed);
+  return [
+    ...unlistedDataWarnings(deployment, resumed),
+    ...[...users.values()].flatMap((node) => splitWarnings(node, deployment)),
+  ];
 }
 
 /** Something that a directory holds beyond the entries of its list, and that this run would start anew. */
@@ -141,22 +149,35 @@ interface MissedEntry {
   readonly reason: string;
 }
 
-function missedEntries(node: PlannedNode, directory: StoredDirectory): readonly MissedEntry[] {
-  return statesOfHost(node, directory).map(({ name, title }) => ({
+function missedEntries(
+  node: PlannedNode,
+  directory: StoredDirectory,
+  deployment: Deployment,
+): readonly MissedEntry[] {
+  const states = statesOfHost(node, directory).map(({ name, title }) => ({
     entry: archetypeEntry(name),
     reason: `A host program has stored ${title} under the name ${name}, and only a host program can resume it there.`,
   }));
+  const elements = movedElements(node, deployment).map(({ entry, node: user }) => ({
+    entry,
+    reason: `The node ${user} now uses elements that ${node.name} has stored, and would not find their values.`,
+  }));
+  return [...states, ...elements];
 }
 
 /**
  * Reads `leaveBehind`. Throws a Refusal if it names something that the run resumes, since later runs would not guard
  * that.
  */
-function leaveBehindIn(settings: Settings, resumed: EntriesByDirectory): Map<string, readonly string[]> {
+function leaveBehindIn(
+  settings: Settings,
+  resumedIn: (directory: string) => readonly string[],
+): Map<string, readonly string[]> {
   const all = new Map<string, readonly string[]>();
   for (const [directory, { value, place }] of settings.entries('leaveBehind')) {
     const named = value as readonly string[];
-    const used = named.filter((entry) => resumed.get(directory)?.includes(entry));
+    const resumed = new Set(resumedIn(directory));
+    const used = named.filter((entry) => resumed.has(entry));
     if (used.length > 0)
       throw new Refusal(
         `${place}: this run keeps ${formatList(used)} in the directory ${directory}. Remove that from leaveBehind. To start afresh, also pass --data with a new folder.`,
