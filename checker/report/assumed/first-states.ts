@@ -20,17 +20,16 @@ export interface Vertex {
 
 /**
  * Gives no states for a spec whose steps have effects.
- * @param slot The variable of interest. States that differ in it stay apart, even if a VIEW hides it.
+ * @param slot The variable of interest, if there is one. States that differ in it stay apart, even if a VIEW hides it.
  */
-export function firstStates(model: ExecutableModel, slot: number): readonly Vertex[] {
+export function firstStates(model: ExecutableModel, slot?: number): readonly Vertex[] {
   const vertices = new Map<string, Vertex>();
   const pending: (readonly [State, Vertex])[] = [];
 
   const vertexOf = (state: State): Vertex => {
     const values = model.valuesOf(state).slice();
-    const key = model.hasView
-      ? `${classKeyOf(model, state)} ${toTlaString(values[slot] ?? false)}`
-      : state.join();
+    const ofInterest = slot === undefined ? false : (values[slot] ?? false);
+    const key = model.hasView ? `${classKeyOf(model, state)} ${toTlaString(ofInterest)}` : state.join();
     const known = vertices.get(key);
     if (known !== undefined) return known;
     const vertex = { values, predecessors: [], successors: undefined };

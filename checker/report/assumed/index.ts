@@ -25,6 +25,7 @@ import { forcedTimerNotes } from './forced-timers.ts';
 import { heldCallNotes } from './held-calls.ts';
 import { lateStartNotes, sharedTaskNotes } from './late-starts.ts';
 import { majorityNotes } from './majorities.ts';
+import { mixedIdNotes } from './mixed-ids.ts';
 import { outputOrderNotes } from './output-order.ts';
 import { raceNotes } from './races.ts';
 import { readerNotes } from './readers.ts';
@@ -57,6 +58,7 @@ const rules: readonly Rule[] = [
   catchUpNotes,
   callIdNotes,
   answerIdNotes,
+  mixedIdNotes,
   filePathNotes,
   fileContentNotes,
   backlogNotes,
