@@ -45,6 +45,8 @@ const descriptionSchema = z.object({
   access: z.enum(roles).optional(),
   /** The log index of the membership. */
   index: z.int(),
+  /** The last entry in the server's log that accepted a directory for its id, or 0. Absent while its directory is a learner's. */
+  acceptanceIndex: z.int().optional(),
   members: z.array(z.object({ id, mailboxAddr: address, monitorAddr: address })).max(1_000),
   /** The URL of the server's etcd API, if it has one. */
   etcdUrl: z.string().max(400).optional(),

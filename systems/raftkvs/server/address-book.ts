@@ -1,6 +1,7 @@
 import type { Hub, Value } from 'mpcal-ts/runtime';
 import type { RaftkvsConfig, ServerAddresses } from '../config/config.ts';
 import { NodeIds } from '../config/node-ids.ts';
+import type { Description } from '../protocol/descriptions.ts';
 import { Inquirer } from '../protocol/inquirer.ts';
 
 /**
@@ -17,6 +18,9 @@ export class AddressBook {
   private readonly inquirer: Inquirer;
   private readonly learned = new Map<number, ServerAddresses>();
   private readonly chosen: Map<number, ServerAddresses>;
+  /** The addresses of the servers on which the file and the membership disagree. */
+  private disputed: ReadonlySet<string> = new Set();
+  private askedServers: readonly number[] = [];
 
   /** `cluster` returns the name of this server's cluster, which is empty at first. */
   constructor(
@@ -53,8 +57,22 @@ export class AddressBook {
       const { mailboxAddr } = this.config.servers.get(id) ?? addresses;
       if (mailboxAddr !== addresses.mailboxAddr) disputed.add(mailboxAddr).add(addresses.mailboxAddr);
     }
-    this.inquirer.watch(disputed);
+    this.disputed = disputed;
     this.choose();
+    this.watch();
+  }
+
+  /** Keeps asking these servers for their descriptions, instead of those of the last call. */
+  askServers(ids: Iterable<number>): void {
+    this.askedServers = [...ids];
+    this.watch();
+  }
+
+  /** The last description from the address at which we reach a server. That server may be gone. */
+  descriptionOf(id: number): Description | undefined {
+    const addresses = this.server(id);
+    const description = addresses && this.inquirer.at(addresses.mailboxAddr).description;
+    return description?.id === id ? description : undefined;
   }
 
   close(): void {
@@ -72,6 +90,11 @@ export class AddressBook {
       this.chosen.set(id, best);
       this.onChange(id);
     }
+  }
+
+  private watch(): void {
+    const asked = this.askedServers.flatMap((id) => this.server(id)?.mailboxAddr ?? []);
+    this.inquirer.watch(new Set([...this.disputed, ...asked]));
   }
 
   /** Undefined unless server `id` answers there, and not as a member of another cluster. */

@@ -1,5 +1,5 @@
 import { newMonitor, nodeEnvironment, openNode } from 'mpcal-ts/runtime';
-import type { Environment, Storage, SystemNode } from 'mpcal-ts/runtime';
+import type { Environment, IdentifiedStorage, SystemNode } from 'mpcal-ts/runtime';
 import { rule } from '../../../runtime/option-faults.ts';
 import type { Logger } from '../../shared/log.ts';
 import { checkOptions } from '../client/options.ts';
@@ -20,6 +20,7 @@ import {
 import { frameLimitBytes } from '../protocol/requests.ts';
 import { scheduling } from '../protocol/scheduling.ts';
 import { startFailure } from '../start-failure.ts';
+import { directoryFeature } from './incarnation-guard.ts';
 import { checkHistory } from './history-room.ts';
 import { memoryBudget } from './memory.ts';
 import type { NoteFiles } from './note-files.ts';
@@ -126,7 +127,8 @@ export async function startServer(
       );
     });
   };
-  const nodeOptions = {
+  const nodeOptions = (storage: IdentifiedStorage) => ({
+    storage,
     self: id,
     strict: true,
     advertise: options.listen?.mailboxAddr && addresses.mailboxAddr,
@@ -147,11 +149,12 @@ export async function startServer(
         recoveryFeature,
         ...renumberingFeatures(spec),
         ...rulesFeatures(rules),
+        directoryFeature(storage.incarnation),
       ],
     },
-  };
-  const open = (storage: Storage) =>
-    listening('mailboxAddr', (listen) => openNode({ ...nodeOptions, storage, listen }));
+  });
+  const open = (storage: IdentifiedStorage) =>
+    listening('mailboxAddr', (listen) => openNode({ ...nodeOptions(storage), listen }));
   const { node, storage } = await openServerNode(config, id, environment, open, options.noteFiles);
   opened = node;
   try {

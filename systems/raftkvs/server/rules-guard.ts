@@ -9,6 +9,7 @@ import type { Logger } from '../../shared/log.ts';
 import { RaftkvsError } from '../errors.ts';
 import type { CompiledSpec } from '../module/compiled-spec.ts';
 import { isRulesName, rulesOf, shippedName } from '../protocol/rules-names.ts';
+import { isIgnoredRequest } from './ignored-messages.ts';
 import type { ServerStorage } from './storage.ts';
 
 /** The rules of a server. */
@@ -114,9 +115,9 @@ export class RulesGuard {
     const theirs = announcedRules(features);
     const type = message.get('mtype');
     const isFromLeader = leaderRequests.includes(type);
-    if (theirs === undefined || !(isFromLeader || voteRequests.includes(type)) || this.isIgnored(message))
-      return;
-    const { rules, hasEntries, refuse } = this.parts;
+    if (theirs === undefined || !(isFromLeader || voteRequests.includes(type))) return;
+    const { rules, storage, hasEntries, refuse } = this.parts;
+    if (isIgnoredRequest(message, storage)) return;
     const server = message.get('msource');
     const finding = `server ${String(server)} applies the log by ${inWords(theirs.name)}`;
     if (this.isMeant(theirs)) {
@@ -135,14 +136,6 @@ export class RulesGuard {
         `${finding}, and gets no vote from this one, which has ${inWords(rules.name)}. Give all servers the same --module`,
       );
     throw new NetworkError('MESSAGE_REFUSED', finding);
-  }
-
-  /** The spec takes no entries from another cluster or from a deposed leader, and gives them no vote. */
-  private isIgnored(message: TlaFunctionLike): boolean {
-    const { cluster, currentTerm } = this.parts.storage;
-    const theirs = message.get('mcluster') ?? '';
-    if (theirs !== '' && cluster.value !== '' && theirs !== cluster.value) return true;
-    return (message.get('mterm') as number) < (currentTerm.value as number);
   }
 
   /** A peer's flag covers the servers that wait for their turn, but no new one, which may just lack its module. */

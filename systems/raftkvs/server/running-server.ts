@@ -25,10 +25,12 @@ import {
   revisionOf,
 } from '../protocol/server-variables.ts';
 import type { HistoryExtent, ServerVariables } from '../protocol/server-variables.ts';
+import { acceptanceOf } from './acceptances.ts';
 import { BackupSource } from './backup-source.ts';
 import { BulkTimer } from './bulk-timer.ts';
 import { CompactionPolicy, staggered } from './compaction-policy.ts';
 import { Contacts } from './contacts.ts';
+import { IncarnationGuard } from './incarnation-guard.ts';
 import { FormerCluster, foundingMilliseconds } from './founding.ts';
 import type { Circumstances } from './founding.ts';
 import { HandOver } from './hand-over.ts';
@@ -61,7 +63,8 @@ export interface RunningServer extends Observable {
   readonly security: ServerSecurity;
   /**
    * Rejects with RAFTKVS_FAILED on a fatal error, or with RAFTKVS_CANNOT_START if the cluster applies the log by other
-   * rules than this server's module. The caller must then still call `stop`. Never resolves.
+   * rules than this server's module, or has replaced its data directory. The caller must then still call `stop`. Never
+   * resolves.
    */
   readonly failed: Promise<never>;
   /** For the HTTP API. The server is not ready while `condition` returns a cause. It may change in any release. */
@@ -134,6 +137,7 @@ export class Server implements RunningServer {
   private readonly tombstones: Tombstones;
   private readonly tombstoneNote: TombstoneNote | undefined;
   private readonly rulesGuard: RulesGuard;
+  private readonly incarnationGuard: IncarnationGuard;
   private rejectFailed: (error: RaftkvsError) => void = () => undefined;
   private etcdUrl: string | undefined = undefined;
   private reads: LocalReads | undefined = undefined;
@@ -157,11 +161,14 @@ export class Server implements RunningServer {
     this.rulesGuard = new RulesGuard({
       ...parts,
       hasEntries: () => lastIndexOf(this.variables.log.value) > 0,
-      refuse: (message) => this.refuseRules(message),
+      refuse: (message) => this.refuse('otherRules', message),
     });
     this.network = new ServerNetwork(config, {
       ...parts,
-      checkSender: (message, features) => this.rulesGuard.check(message, features),
+      checkSender: (message, features) => {
+        this.rulesGuard.check(message, features);
+        this.incarnationGuard.check(message, features);
+      },
       onMessage: (message) => {
         this.log.message(message);
         this.waitReport.message(message);
@@ -180,6 +187,14 @@ export class Server implements RunningServer {
     this.compaction = compaction;
     const bulkTimeout = new BulkTimer((index) => compaction.bytesAfter(index), environment);
     this.variables = this.newVariables(compaction, bulkTimeout);
+    this.incarnationGuard = new IncarnationGuard({
+      id,
+      storage,
+      logger,
+      variables: this.variables,
+      addresses: this.network.addresses,
+      refuse: (message) => this.refuse('outdatedDirectory', message),
+    });
     if (storage.directory !== undefined && environment.simulation === undefined)
       this.tombstoneNote = new TombstoneNote(storage.directory, storage.incarnation, logger);
     this.tombstones = new Tombstones(this.tombstoneNote?.read());
@@ -351,9 +366,9 @@ export class Server implements RunningServer {
   private readonly noteTombstones = (): void => this.tombstoneNote?.write(this.tombstones.deletes);
 
   /** The server stops by itself, because a program need not await `failed`. */
-  private refuseRules(message: string): void {
+  private refuse(event: string, message: string): void {
     if (this.stopping !== undefined) return;
-    this.parts.logger.fatal({ event: 'otherRules' }, message);
+    this.parts.logger.fatal({ event }, message);
     this.rejectFailed(new RaftkvsError('RAFTKVS_CANNOT_START', message));
     // The caller's own `stop` reports a failure.
     this.stop().catch(() => undefined);
@@ -383,6 +398,7 @@ export class Server implements RunningServer {
       },
       members: (members) => {
         this.learn(members);
+        this.incarnationGuard.observe();
         this.log.members(members, this.id);
         if (fieldOf(members, 'index') === 1)
           queueMicrotask(() => reportRecovery(this.variables, this.parts.logger));
@@ -409,7 +425,10 @@ export class Server implements RunningServer {
           this.network.describer.announce();
         });
       },
-      commitIndex: () => this.reads?.onChange(),
+      commitIndex: () => {
+        this.incarnationGuard.observe();
+        this.reads?.onChange();
+      },
       matchIndex: (matches, before) => compaction.observeMatches(matches, before),
       transfers: (transfers, before) => compaction.observeTransfers(transfers, before),
       spare: (spare) => bulkTimer.observeCommit(spare, this.variables.matchIndex.value),
@@ -425,6 +444,7 @@ export class Server implements RunningServer {
       cluster: storage.cluster.value as string,
       hasLeader: this.variables.leader.value !== nil,
       index: fieldOf(members, 'index') as number,
+      acceptanceIndex: storage.isLearner.value === true ? undefined : acceptanceOf(members, this.id).index,
       members: this.located([...serversOf(members).keys()]),
       etcdUrl: this.etcdUrl,
       progress: this.progress(),

@@ -15,7 +15,6 @@ import type {
   PersistentLog,
   PersistentStructure,
   PersistentValue,
-  Storage,
   SystemNode,
   Value,
 } from 'mpcal-ts/runtime';
@@ -28,6 +27,7 @@ import { emptySnapshot } from '../protocol/members.ts';
 import { loggedLevel } from '../protocol/peer-versions.ts';
 import { nil } from '../protocol/server-variables.ts';
 import { startFailure } from '../start-failure.ts';
+import { CommittedAcceptances } from './acceptances.ts';
 import { countExchanges } from './directory-note.ts';
 import { MemberNote } from './member-note.ts';
 import { realNoteFiles } from './note-files.ts';
@@ -63,6 +63,7 @@ export interface ServerStorage {
   readonly remembered: Remembered;
   readonly revisionsMark: RevisionsMark;
   readonly rules: StoredRules;
+  readonly acceptances: CommittedAcceptances;
   /** The time that it took to open all this. */
   readonly loadingMilliseconds: number;
 }
@@ -79,7 +80,7 @@ export async function openServerNode(
   config: RaftkvsConfig,
   server: number,
   environment: Environment,
-  open: (storage: Storage) => Promise<SystemNode<number>>,
+  open: (storage: IdentifiedStorage) => Promise<SystemNode<number>>,
   notes: NoteFiles = realNoteFiles,
 ): Promise<{ readonly node: SystemNode<number>; readonly storage: ServerStorage }> {
   const directory = config.persist ? dataDirectory(config, server) : undefined;
@@ -157,7 +158,7 @@ async function recover(
   const { origin, interrupted } = storage;
   const isExchanged = (exchanges ?? 0) > 0;
   const incarnation = isExchanged ? `${storage.incarnation}-${exchanges}` : storage.incarnation;
-  const [currentTerm, votedFor, log, snapshot, cluster, isLearner, rules] = await Promise.all([
+  const [currentTerm, votedFor, log, snapshot, cluster, isLearner, rules, acceptances] = await Promise.all([
     newPersistentValue('currentTerm', store, 0),
     newPersistentValue('votedFor', store, nil),
     newPersistentLog('plog', store, { concat: logConcat, pop: logPop, drop: logDrop, reset: logReset }),
@@ -166,6 +167,7 @@ async function recover(
     // Each incarnation has a value of its own, so that a copy does not inherit the trust in its original.
     newPersistentValue(`isLearner-${incarnation}`, store, isExchanged || origin !== 'upgrade'),
     StoredRules.read(store),
+    CommittedAcceptances.read(store),
   ]);
   const start = fieldOf(snapshot.value, 'start');
   const recovered = makeRecordFromObject({
@@ -183,6 +185,7 @@ async function recover(
     cluster,
     isLearner,
     rules,
+    acceptances,
     incarnation,
     exchanges,
     interrupted,

@@ -57,6 +57,25 @@ export const raftkvsServerMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'replaced-directory-counts',
+    promise: 'The other servers do not count a data directory that the cluster has replaced.',
+    file: 'systems/raftkvs/server/incarnation-guard.ts',
+    edit: ['this.checkSender(message, features);', ';'],
+    caughtBy: [
+      [
+        'systems/raftkvs/incarnation-guard.test.ts',
+        'elects nobody who lacks a write, stops, and rejoins without its anchor',
+      ],
+    ],
+  },
+  {
+    name: 'replaced-directory-catches-up',
+    promise: 'A server stops before it stores the entry that has replaced its data directory.',
+    file: 'systems/raftkvs/server/incarnation-guard.ts',
+    edit: ['this.checkOwnDirectory(message);', ''],
+    caughtBy: [['systems/raftkvs/incarnation-guard.test.ts', 'stops if it is offered a snapshot']],
+  },
+  {
     name: 'loading-shortens-every-timeout',
     promise: 'The time for loading counts only towards the first election timeout.',
     file: 'systems/raftkvs/server/election-timer.ts',

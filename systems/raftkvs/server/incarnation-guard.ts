@@ -1,0 +1,163 @@
+/**
+ * Keeps a replaced data directory from counting towards a majority. The spec assumes that a server never returns to an
+ * earlier directory, unless as a learner. But a whole `dataDir` may come back, or a machine whose id was used again. Its
+ * files say that it votes, although it lacks the votes and the writes of its successor.
+ *
+ * A directory is *replaced* if the cluster has committed the acceptance of another, and its own log lacks that entry.
+ * A different name alone proves nothing: a learner that wins an election or is trusted votes without being accepted.
+ * Such a server has the entry, though. Two checks work together:
+ *
+ * - A voter stops when it is offered such an entry, before it stores it. So a replaced directory never gets the entry.
+ * - Each connection announces its server's directory. If that is not the accepted one, the receiver drops the votes and
+ *   acknowledgements until the sender's description shows that it has the entry.
+ *
+ * Both only drop messages, which Raft tolerates. An acceptance that may be uncommitted is no evidence, because its
+ * directory may never have voted. Servers up to release 0.3.0 announce nothing, and pass.
+ */
+import { asFunction, asTuple, fieldOf, NetworkError } from 'mpcal-ts/runtime';
+import type { TlaFunctionLike, Value } from 'mpcal-ts/runtime';
+import type { Logger } from '../../shared/log.ts';
+import { serversOf } from '../protocol/members.ts';
+import type { ServerVariables } from '../protocol/server-variables.ts';
+import { acceptanceOf } from './acceptances.ts';
+import type { Acceptance } from './acceptances.ts';
+import type { AddressBook } from './address-book.ts';
+import { isForeign, isIgnoredRequest } from './ignored-messages.ts';
+import type { ServerStorage } from './storage.ts';
+
+const featurePrefix = 'directory/';
+
+/** @param directory The incarnation of the storage, which lacks the number of exchanges. */
+export function directoryFeature(directory: string): string {
+  return featurePrefix + directory;
+}
+
+/** A directory that was moved away and back has another incarnation, such as `5f3a-2`, but has forgotten nothing. */
+function directoryOf(incarnation: string): string {
+  return incarnation.replace(/-\d+$/u, '');
+}
+
+/** With two members, every majority includes the other one, which remembers all that a replaced directory lacks. */
+function needsOwnMemory(members: Value): boolean {
+  return serversOf(members).size > 2;
+}
+
+function remedy(id: number, { name }: Acceptance): string {
+  return (
+    `If server ${id} runs elsewhere, keep this copy stopped. Otherwise start it with the dataDir of ${name}, ` +
+    `or delete the file server-${id}/ANCHOR so that it rejoins as a learner`
+  );
+}
+
+export interface IncarnationGuardParts {
+  readonly id: number;
+  readonly storage: ServerStorage;
+  readonly variables: Pick<ServerVariables, 'members' | 'commitIndex'>;
+  readonly addresses: Pick<AddressBook, 'askServers' | 'descriptionOf'>;
+  readonly logger: Logger;
+  /** Stops the server. */
+  readonly refuse: (message: string) => void;
+}
+
+/** Checks the directory of a running server, and those of its peers. */
+export class IncarnationGuard {
+  private readonly parts: IncarnationGuardParts;
+  /** The members that have announced another directory than the accepted one. We keep asking for their descriptions. */
+  private readonly doubted = new Set<number>();
+  /** The last directory of each peer that was reported as replaced. */
+  private readonly reported = new Map<number, string>();
+
+  constructor(parts: IncarnationGuardParts) {
+    this.parts = parts;
+    this.observe();
+  }
+
+  /** Call whenever the membership or the commit index has changed. */
+  observe(): void {
+    const { storage, variables, addresses } = this.parts;
+    storage.acceptances.observe(variables.members.value, variables.commitIndex.value as number);
+    for (const id of this.doubted) {
+      if (serversOf(variables.members.value).has(id)) continue;
+      this.doubted.delete(id);
+      addresses.askServers(this.doubted);
+    }
+  }
+
+  /** Throws if a message must not reach the archetypes. */
+  check(message: TlaFunctionLike, features: readonly string[] | undefined): void {
+    // Only the messages between servers have a term.
+    if (message.get('mterm') === undefined) return;
+    this.checkOwnDirectory(message);
+    if (features !== undefined) this.checkSender(message, features);
+  }
+
+  private checkOwnDirectory(message: TlaFunctionLike): void {
+    const { id, storage, variables, refuse } = this.parts;
+    if (storage.isLearner.value === true) return;
+    // A snapshot has only committed entries.
+    const commitIndex = (message.get('mcommitIndex') ?? Infinity) as number;
+    for (const members of membershipsIn(message)) {
+      const accepted = acceptanceOf(members, id);
+      const isNews = accepted.index > acceptanceOf(variables.members.value, id).index;
+      if (!isNews || accepted.name === storage.incarnation || accepted.index > commitIndex) continue;
+      if (!needsOwnMemory(members) || isIgnoredRequest(message, storage)) continue;
+      const finding = `the data directory ${storage.directory ?? 'in memory'} is outdated: the cluster has since accepted ${accepted.name} as that of server ${id}`;
+      refuse(`${finding}. ${remedy(id, accepted)}`);
+      throw new NetworkError('MESSAGE_REFUSED', finding);
+    }
+  }
+
+  private checkSender(message: TlaFunctionLike, features: readonly string[]): void {
+    const { storage, variables } = this.parts;
+    const members = variables.members.value;
+    const sender = message.get('msource') as number;
+    const accepted = acceptanceOf(members, sender);
+    if (accepted.index === 0 || accepted.index > storage.acceptances.index) return;
+    const directory = features.find((one) => one.startsWith(featurePrefix))?.slice(featurePrefix.length);
+    if (directory === undefined || directory === directoryOf(accepted.name)) return;
+    const isLearner = (message.get('mlearner') ?? '') !== '';
+    if (isLearner || isForeign(message, storage) || !needsOwnMemory(members)) return;
+    if (this.hasEntry(sender, directory, accepted) || !this.mustDrop(message, accepted)) return;
+    throw new NetworkError(
+      'MESSAGE_REFUSED',
+      `server ${sender} has not shown that its data directory ${directory} is later than the accepted ${accepted.name}`,
+    );
+  }
+
+  /** True if the sender has shown that it has the entry of this acceptance, or is a learner that an operator trusts. */
+  private hasEntry(sender: number, directory: string, accepted: Acceptance): boolean {
+    const { addresses, logger } = this.parts;
+    if (!this.doubted.has(sender)) addresses.askServers(this.doubted.add(sender));
+    const description = addresses.descriptionOf(sender);
+    if (description === undefined || directoryOf(description.incarnation) !== directory) return false;
+    if ((description.acceptanceIndex ?? Infinity) >= accepted.index) return true;
+    if (this.reported.get(sender) !== directory) {
+      logger.error(
+        { event: 'outdatedDirectory', server: sender },
+        `does not count server ${sender}: its data directory ${directory} is outdated, because the cluster has since ` +
+          `accepted ${accepted.name}. ${remedy(sender, accepted)}`,
+      );
+    }
+    this.reported.set(sender, directory);
+    return false;
+  }
+
+  /** Requests pass. A replaced directory wins no election against the entry, and any other leader must be followed. */
+  private mustDrop(message: TlaFunctionLike, accepted: Acceptance): boolean {
+    if (message.get('mvoteGranted') === true || message.get('mtype') === 'rip') return true;
+    if (message.get('mtype') !== 'app') return false;
+    // A rejection makes the leader offer the entry. That stops the sender, once the leader calls the entry committed.
+    const commitIndex = this.parts.variables.commitIndex.value as number;
+    return message.get('msuccess') === true || commitIndex < accepted.index;
+  }
+}
+
+/** The memberships in the entries or the snapshot that a leader sends. */
+function membershipsIn(message: TlaFunctionLike): readonly Value[] {
+  const entries = message.get('mentries');
+  const found =
+    entries === undefined
+      ? [message.get('mmembers')]
+      : [...asTuple(entries)].map((entry) => asFunction(fieldOf(entry, 'cmd')).get('members'));
+  return found.filter((members) => members !== undefined);
+}

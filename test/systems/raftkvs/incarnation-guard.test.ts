@@ -1,0 +1,184 @@
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it, vi } from 'vitest';
+import { asFunction, toValue } from '../../../runtime/index.ts';
+import type { Plain } from '../../../runtime/index.ts';
+import type { RaftkvsConfig } from '../../../systems/raftkvs/config/config.ts';
+import { directoryFeature, IncarnationGuard } from '../../../systems/raftkvs/server/incarnation-guard.ts';
+import type { IncarnationGuardParts } from '../../../systems/raftkvs/server/incarnation-guard.ts';
+import { useVirtualTime } from '../../virtual-time.ts';
+import { freeAddresses, silentLogger, TestCluster, until } from './cluster.ts';
+
+useVirtualTime();
+
+const outdated = {
+  code: 'RAFTKVS_CANNOT_START',
+  message: expect.stringMatching(/is outdated.*ANCHOR/u) as string,
+};
+
+const pause = (milliseconds: number): Promise<void> => new Promise((done) => setTimeout(done, milliseconds));
+
+function inOtherFolder({ config }: TestCluster): RaftkvsConfig {
+  return { ...config, dataDir: `${config.dataDir}-other` };
+}
+
+/** Runs server 2 on another `dataDir` until the cluster has accepted that. */
+async function replaceDataDir(cluster: TestCluster): Promise<void> {
+  await cluster.stopServer(2);
+  await cluster.startServer(2, {}, inOtherFolder(cluster));
+  await cluster.settled();
+}
+
+describe('a server that returns to its former dataDir', () => {
+  it('elects nobody who lacks a write, stops, and rejoins without its anchor', async (context) => {
+    const cluster = await TestCluster.during(context);
+    await replaceDataDir(cluster);
+    await cluster.stopServer(3);
+    const store = await cluster.connect();
+    await store.put('color', 'blue');
+    await cluster.stopServers();
+
+    const error = vi.fn();
+    const former = await cluster.startServer(2);
+    await cluster.startServer(3, { logger: Object.assign(silentLogger(), { error }) });
+    await pause(2_000);
+    expect(cluster.statusOf(3).leader).toBeNull();
+    expect(error.mock.calls).toEqual([[{ event: 'outdatedDirectory', server: 2 }, outdated.message]]);
+
+    await cluster.startServer(1);
+    await expect(former.failed).rejects.toMatchObject(outdated);
+    await cluster.stopServer(2);
+    rmSync(join(cluster.directoryOf(2), 'ANCHOR'));
+    await cluster.startServer(2);
+    await cluster.settled();
+    expect(await store.get('color')).toBe('blue');
+  });
+
+  it('stops if it is offered a snapshot', async (context) => {
+    const cluster = await TestCluster.during(context);
+    await replaceDataDir(cluster);
+    const store = await cluster.connect();
+    for (let count = 0; count < 50; count += 1) await store.put('count', String(count));
+    await cluster.stopServer(2);
+    const former = await cluster.startServer(2);
+    await expect(Promise.race([former.failed, pause(5_000)])).rejects.toMatchObject(outdated);
+  });
+
+  it('continues in a cluster of two, where the other server has every write', async (context) => {
+    const cluster = await TestCluster.during(context, { servers: 2 });
+    await replaceDataDir(cluster);
+    await cluster.stopServers();
+    for (const id of [1, 2]) await cluster.startServer(id);
+    await (await cluster.connect()).put('color', 'blue');
+  });
+
+  it('continues if the other directory never came to vote', async (context) => {
+    const cluster = await TestCluster.during(context);
+    const { id: leader } = await cluster.leader();
+    const [stray, absent] = [1, 2, 3].filter((id) => id !== leader) as [number, number];
+    const { logLength } = cluster.statusOf(leader);
+    await Promise.all([cluster.stopServer(stray), cluster.stopServer(absent)]);
+    await cluster.startServer(stray, {}, inOtherFolder(cluster));
+    await until('an uncommitted acceptance', () => cluster.statusOf(leader).logLength > logLength);
+    await cluster.stopServers();
+    // It helps to commit that acceptance. From the second start on, it has the entry, but not the accepted name.
+    for (const color of ['blue', 'red']) {
+      for (const id of [leader, stray]) await cluster.startServer(id);
+      await (await cluster.connect({ clientIds: [] })).put('color', color);
+      await cluster.stopServers();
+    }
+  });
+});
+
+it('a removed server makes no majority in place of the one that has taken its id', async (context) => {
+  const cluster = await TestCluster.during(context);
+  const addresses = await freeAddresses();
+  const config = { ...inOtherFolder(cluster), servers: new Map(cluster.config.servers).set(2, addresses) };
+  const store = await cluster.connect({ clientIds: [], requestTimeoutMilliseconds: 6_000 }, config);
+  await cluster.stopServer(2);
+  await store.removeServer(2);
+  await cluster.startServer(2, {}, config);
+  await store.addServer(2, addresses);
+  await cluster.settled();
+  await Promise.all([cluster.stopServer(2), cluster.stopServer(3)]);
+  await cluster.startServer(2);
+  await expect(store.put('color', 'blue')).rejects.toMatchObject({ code: 'RAFTKVS_NO_ANSWER' });
+});
+
+it('a server that has won a recovery counts, although another directory was accepted for it', async (context) => {
+  const cluster = await TestCluster.during(context);
+  await replaceDataDir(cluster);
+  await cluster.stopServers();
+  const config = inOtherFolder(cluster);
+  rmSync(join(config.dataDir, 'server-2', 'ANCHOR'));
+  for (const id of [1, 3]) cluster.replaceDisk(id);
+  await cluster.startServer(2, {}, config);
+  for (const id of [1, 3]) await cluster.startServer(id);
+  await cluster.settled();
+  await cluster.stopServer(3);
+  while ((await cluster.leader()).id === 2) await cluster.servers.get(2)?.handOver();
+  await (await cluster.connect()).put('color', 'blue');
+});
+
+describe('if the directory "new" was accepted for server 2 at index 5, server 1', () => {
+  const vote = { mtype: 'rvp', mvoteGranted: true };
+  const rejection = { mtype: 'app', msuccess: false };
+
+  function takes(
+    message: Record<string, Plain>,
+    { features = [directoryFeature('old')], committed = 5, commitIndex = 5, described = {} as object } = {},
+  ): boolean {
+    const none = { name: '', index: 0 };
+    const members = toValue({
+      servers: ['', '', ''],
+      incarnations: [none, { name: 'new-1', index: 5 }, none],
+    });
+    const parts = {
+      id: 1,
+      storage: {
+        isLearner: { value: false },
+        cluster: { value: 'ours' },
+        acceptances: { index: committed, observe: vi.fn() },
+      },
+      variables: { members: { value: members }, commitIndex: { value: commitIndex } },
+      addresses: {
+        askServers: vi.fn(),
+        descriptionOf: () => ({ incarnation: 'old', acceptanceIndex: 0, ...described }),
+      },
+      logger: silentLogger(),
+    };
+    const guard = new IncarnationGuard(parts as unknown as IncarnationGuardParts);
+    try {
+      guard.check(asFunction(toValue({ mterm: 1, msource: 2, ...message })), features);
+      return true;
+    } catch (error) {
+      expect(error).toMatchObject({ code: 'MESSAGE_REFUSED' });
+      return false;
+    }
+  }
+
+  it('drops all that would count an earlier directory', () => {
+    for (const message of [vote, { mtype: 'rip' }, { mtype: 'app', msuccess: true }])
+      expect(takes(message)).toBe(false);
+    expect(takes(vote, { described: { incarnation: 'new-1', acceptanceIndex: 5 } })).toBe(false);
+  });
+
+  it('takes a rejection only when its answer would call the entry committed', () => {
+    expect([takes(rejection, { commitIndex: 4 }), takes(rejection)]).toEqual([false, true]);
+  });
+
+  it('follows any leader, and leaves learners to the spec', () => {
+    expect([takes({ mtype: 'riq' }), takes({ ...vote, mlearner: 'old-1' })]).toEqual([true, true]);
+  });
+
+  it('counts the accepted directory, a later or trusted one, and a server of an earlier release', () => {
+    expect(takes(vote, { features: [directoryFeature('new')] })).toBe(true);
+    for (const acceptanceIndex of [5, 9, undefined])
+      expect(takes(vote, { described: { acceptanceIndex } })).toBe(true);
+    expect(takes(vote, { features: [] })).toBe(true);
+  });
+
+  it('draws no conclusion while the entry may be uncommitted', () => {
+    expect(takes(vote, { committed: 0 })).toBe(true);
+  });
+});
