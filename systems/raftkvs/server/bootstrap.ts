@@ -20,8 +20,9 @@ import {
 import { frameLimitBytes } from '../protocol/requests.ts';
 import { scheduling } from '../protocol/scheduling.ts';
 import { startFailure } from '../start-failure.ts';
-import { directoryFeature } from './incarnation-guard.ts';
+import { dataFeature } from './founding-timer.ts';
 import { checkHistory } from './history-room.ts';
+import { directoryFeature } from './incarnation-guard.ts';
 import { memoryBudget } from './memory.ts';
 import type { NoteFiles } from './note-files.ts';
 import { renumberingFeatures } from './remembered.ts';
@@ -127,7 +128,7 @@ export async function startServer(
       );
     });
   };
-  const nodeOptions = (storage: IdentifiedStorage) => ({
+  const nodeOptions = (storage: IdentifiedStorage, hasData: boolean) => ({
     storage,
     self: id,
     strict: true,
@@ -150,11 +151,12 @@ export async function startServer(
         ...renumberingFeatures(spec),
         ...rulesFeatures(rules),
         directoryFeature(storage.incarnation),
+        ...(hasData ? [dataFeature(id)] : []),
       ],
     },
   });
-  const open = (storage: IdentifiedStorage) =>
-    listening('mailboxAddr', (listen) => openNode({ ...nodeOptions(storage), listen }));
+  const open = (storage: IdentifiedStorage, hasData: boolean) =>
+    listening('mailboxAddr', (listen) => openNode({ ...nodeOptions(storage, hasData), listen }));
   const { node, storage } = await openServerNode(config, id, environment, open, options.noteFiles);
   opened = node;
   try {

@@ -185,7 +185,9 @@ export class ServerLog {
     this.logger.error(
       { event: 'foreignCluster', server },
       `ignores server ${String(server)}: its data belong to cluster ${String(theirs)}, ours to ${String(own)}. ` +
-        `Correct the addresses, or move the wrong data directory away and restart its server. ${restoredTwice}`,
+        'Correct the addresses, or move the wrong data directory away and restart its server. ' +
+        'Compare keys and logLength in /status first: the servers that are ready may have founded an empty cluster. ' +
+        restoredTwice,
     );
   }
 

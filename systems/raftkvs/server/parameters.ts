@@ -26,13 +26,12 @@ import type { Interpose } from '../protocol/interpose.ts';
 import type { ServerVariables } from '../protocol/server-variables.ts';
 import { spareMilliseconds } from './bulk-timer.ts';
 import { newLeaderTimeout } from './election-timer.ts';
-import { foundingMilliseconds } from './founding.ts';
 import type { Circumstances } from './founding.ts';
 import type { ServerNetwork } from './network.ts';
 import type { ServerStorage } from './storage.ts';
 
 interface Parts extends Record<
-  'bulkTimeout' | 'compaction' | 'hadCluster' | 'isFull' | 'isHandingOver',
+  'bulkTimeout' | 'compaction' | 'foundingTimeout' | 'hadCluster' | 'isFull' | 'isHandingOver',
   Resource
 > {
   readonly spec: CompiledSpec;
@@ -95,7 +94,7 @@ export async function runArchetypes(
     quorumTimeout: node.timer(Math.max(shortestQuorumMilliseconds, 2 * timeout)),
     askTimeout: node.timer(spareMilliseconds),
     joinTimeout: node.timer(heartbeat),
-    foundingTimeout: node.timer(foundingMilliseconds(config.leaderElection, circumstances)),
+    foundingTimeout: parts.foundingTimeout,
     clock: newClock({ environment: withoutTimeOfDay(environment) }),
     timeOfDay: newClock({ environment }),
     quota: newImmutableResource(Math.floor(parts.quotaBytes)),

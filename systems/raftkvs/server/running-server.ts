@@ -30,12 +30,13 @@ import { BackupSource } from './backup-source.ts';
 import { BulkTimer } from './bulk-timer.ts';
 import { CompactionPolicy, staggered } from './compaction-policy.ts';
 import { Contacts } from './contacts.ts';
-import { IncarnationGuard } from './incarnation-guard.ts';
+import { FoundingTimer } from './founding-timer.ts';
 import { FormerCluster, foundingMilliseconds } from './founding.ts';
 import type { Circumstances } from './founding.ts';
 import { HandOver } from './hand-over.ts';
 import { Health } from './health.ts';
 import { quotaParameter } from './history-room.ts';
+import { IncarnationGuard } from './incarnation-guard.ts';
 import { LocalReads } from './local-reads.ts';
 import { ServerLog } from './log.ts';
 import type { MemoryBudget } from './memory.ts';
@@ -228,6 +229,14 @@ export class Server implements RunningServer {
       isHandingOver: this.succession,
       storage,
       bulkTimeout,
+      foundingTimeout: new FoundingTimer(foundingMilliseconds(config.leaderElection, circumstances), {
+        id,
+        contacts: this.contacts.ids,
+        variables: this.variables,
+        net: this.network.net,
+        environment,
+        logger,
+      }),
       compaction,
       circumstances,
       hadCluster,

@@ -80,7 +80,7 @@ export async function openServerNode(
   config: RaftkvsConfig,
   server: number,
   environment: Environment,
-  open: (storage: IdentifiedStorage) => Promise<SystemNode<number>>,
+  open: (storage: IdentifiedStorage, hasData: boolean) => Promise<SystemNode<number>>,
   notes: NoteFiles = realNoteFiles,
 ): Promise<{ readonly node: SystemNode<number>; readonly storage: ServerStorage }> {
   const directory = config.persist ? dataDirectory(config, server) : undefined;
@@ -93,7 +93,7 @@ export async function openServerNode(
         ? newMemoryStorage()
         : await (environment.simulation?.openStorage(directory) ??
             openLevelStorage(directory, { identity, aliases: marks.map((mark) => identity + mark) }));
-    node = await open(disk);
+    node = await open(disk, await hasRecords(disk));
     const exchanges = directory === undefined ? 0 : countExchanges(notes, directory, disk.incarnation);
     const memberNote = directory === undefined ? undefined : new MemberNote(notes, directory);
     const revisionsMark = new RevisionsMark(disk, identity);
@@ -130,6 +130,16 @@ export async function openServerNode(
       throw new RaftkvsError('RAFTKVS_CANNOT_START', `${problem}. ${remedy}`, { cause: error });
     }
     throw startFailure(error, `the data directory ${directory ?? ''}`);
+  }
+}
+
+/** Closes the disk if it cannot be read, because no node owns it yet. */
+async function hasRecords(disk: OpenStorage): Promise<boolean> {
+  try {
+    return (await disk.page?.('', '', 1))?.length === 1;
+  } catch (error) {
+    await disk.close();
+    throw error;
   }
 }
 

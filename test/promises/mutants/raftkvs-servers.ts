@@ -76,6 +76,18 @@ export const raftkvsServerMutants: readonly CodeMutant[] = [
     caughtBy: [['systems/raftkvs/incarnation-guard.test.ts', 'stops if it is offered a snapshot']],
   },
   {
+    name: 'loading-server-counts-as-absent',
+    promise: 'New servers wait for one that is loading its data.',
+    file: 'systems/raftkvs/server/founding-timer.ts',
+    edit: ['if (server === undefined) return true;', 'if (server !== 0) return true;'],
+    caughtBy: [
+      [
+        'systems/raftkvs/founding-timer.test.ts',
+        'servers on new machines wait for a survivor that is still loading',
+      ],
+    ],
+  },
+  {
     name: 'loading-shortens-every-timeout',
     promise: 'The time for loading counts only towards the first election timeout.',
     file: 'systems/raftkvs/server/election-timer.ts',
