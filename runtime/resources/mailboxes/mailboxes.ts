@@ -104,13 +104,14 @@ export interface MailboxesOptions<T = Plain> {
    * Validates incoming messages, after `senderOf`. If it returns false or throws, the message is skipped, counted in
    * `messagesRefused` and reported as a warning. A connection that delivers only invalid messages is dropped. `peer` is
    * the authenticated sender; it is undefined without TLS and within one process. In relaxed mailboxes, `features`
-   * are those that the sender announced on the message's connection, if any. Default: accept all.
+   * are those that the sender announced on the message's connection, if any. The answer `'ignore'` drops a valid
+   * message quietly, as if it were lost. Default: accept all.
    */
   readonly isAcceptable?: (
     message: Value,
     peer: PeerIdentity | undefined,
     features?: readonly string[],
-  ) => boolean;
+  ) => boolean | 'ignore';
   /**
    * Sees each incoming message that has passed all tests, before any step can read it. If it throws, the message is
    * refused.
@@ -241,7 +242,9 @@ export class Mailboxes<T = Plain> extends Resource {
       const problem = rules.schema?.problemWith(message, 'the message');
       if (problem !== undefined) throw problem;
       if (peer !== undefined && rules.senderOf !== undefined) requireSender(peer, rules.senderOf(message));
-      if (rules.isAcceptable !== undefined && !rules.isAcceptable(message, peer, features)) return 'invalid';
+      const verdict = rules.isAcceptable === undefined || rules.isAcceptable(message, peer, features);
+      if (!verdict) return 'invalid';
+      if (verdict === 'ignore') return 'consumed';
       rules.onReceived?.(message, peer);
       return rules.keepsReceived === false ? 'consumed' : 'kept';
     };

@@ -14,7 +14,7 @@
  * Both only drop messages, which Raft tolerates. An acceptance that may be uncommitted is no evidence, because its
  * directory may never have voted. Servers up to release 0.3.0 announce nothing, and pass.
  */
-import { asFunction, asTuple, fieldOf, NetworkError } from 'mpcal-ts/runtime';
+import { asFunction, asTuple, fieldOf } from 'mpcal-ts/runtime';
 import type { TlaFunctionLike, Value } from 'mpcal-ts/runtime';
 import type { Logger } from '../../shared/log.ts';
 import { serversOf } from '../protocol/members.ts';
@@ -83,45 +83,45 @@ export class IncarnationGuard {
     }
   }
 
-  /** Throws if a message must not reach the archetypes. */
-  check(message: TlaFunctionLike, features: readonly string[] | undefined): void {
+  /** False if a message must not reach the archetypes. Stops the server if the message shows that it is replaced. */
+  admits(message: TlaFunctionLike, features: readonly string[] | undefined): boolean {
     // Only the messages between servers have a term.
-    if (message.get('mterm') === undefined) return;
-    this.checkOwnDirectory(message);
-    if (features !== undefined) this.checkSender(message, features);
+    if (message.get('mterm') === undefined) return true;
+    const successor = this.successorIn(message);
+    if (successor === undefined) return this.admitsSender(message, features ?? []);
+    const { id, storage, refuse } = this.parts;
+    refuse(
+      `the data directory ${storage.directory ?? 'in memory'} is outdated: the cluster has since accepted ` +
+        `${successor.name} as that of server ${id}. ${remedy(id, successor)}`,
+    );
+    return false;
   }
 
-  private checkOwnDirectory(message: TlaFunctionLike): void {
-    const { id, storage, variables, refuse } = this.parts;
-    if (storage.isLearner.value === true) return;
+  /** The committed acceptance of another directory for this voter, if a leader offers one that its log lacks. */
+  private successorIn(message: TlaFunctionLike): Acceptance | undefined {
+    const { id, storage, variables } = this.parts;
+    if (storage.isLearner.value === true || isIgnoredRequest(message, storage)) return undefined;
     // A snapshot has only committed entries.
     const commitIndex = (message.get('mcommitIndex') ?? Infinity) as number;
-    for (const members of membershipsIn(message)) {
+    for (const members of membershipsIn(message).filter(needsOwnMemory)) {
       const accepted = acceptanceOf(members, id);
       const isNews = accepted.index > acceptanceOf(variables.members.value, id).index;
-      if (!isNews || accepted.name === storage.incarnation || accepted.index > commitIndex) continue;
-      if (!needsOwnMemory(members) || isIgnoredRequest(message, storage)) continue;
-      const finding = `the data directory ${storage.directory ?? 'in memory'} is outdated: the cluster has since accepted ${accepted.name} as that of server ${id}`;
-      refuse(`${finding}. ${remedy(id, accepted)}`);
-      throw new NetworkError('MESSAGE_REFUSED', finding);
+      if (isNews && accepted.name !== storage.incarnation && accepted.index <= commitIndex) return accepted;
     }
+    return undefined;
   }
 
-  private checkSender(message: TlaFunctionLike, features: readonly string[]): void {
+  private admitsSender(message: TlaFunctionLike, features: readonly string[]): boolean {
     const { storage, variables } = this.parts;
     const members = variables.members.value;
     const sender = message.get('msource') as number;
     const accepted = acceptanceOf(members, sender);
-    if (accepted.index === 0 || accepted.index > storage.acceptances.index) return;
+    if (accepted.index === 0 || accepted.index > storage.acceptances.index) return true;
     const directory = features.find((one) => one.startsWith(featurePrefix))?.slice(featurePrefix.length);
-    if (directory === undefined || directory === directoryOf(accepted.name)) return;
+    if (directory === undefined || directory === directoryOf(accepted.name)) return true;
     const isLearner = (message.get('mlearner') ?? '') !== '';
-    if (isLearner || isForeign(message, storage) || !needsOwnMemory(members)) return;
-    if (this.hasEntry(sender, directory, accepted) || !this.mustDrop(message, accepted)) return;
-    throw new NetworkError(
-      'MESSAGE_REFUSED',
-      `server ${sender} has not shown that its data directory ${directory} is later than the accepted ${accepted.name}`,
-    );
+    if (isLearner || isForeign(message, storage) || !needsOwnMemory(members)) return true;
+    return this.hasEntry(sender, directory, accepted) || !this.mustDrop(message, accepted);
   }
 
   /** True if the sender has shown that it has the entry of this acceptance, or is a learner that an operator trusts. */

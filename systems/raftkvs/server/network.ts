@@ -25,6 +25,8 @@ interface NetworkParts {
   readonly onMessage: (message: TlaFunctionLike) => void;
   /** Throws for a message that the sender's features rule out. */
   readonly checkSender: (message: TlaFunctionLike, features: readonly string[] | undefined) => void;
+  /** False for a valid message that is to be lost. A refusal could end the connection on which better ones follow. */
+  readonly admits: (message: TlaFunctionLike, features: readonly string[] | undefined) => boolean;
   readonly onSent: (message: Value) => void;
   readonly describe: () => Description;
 }
@@ -39,7 +41,7 @@ export class ServerNetwork {
 
   constructor(
     config: RaftkvsConfig,
-    { spec, node, security, storage, budget, onMessage, checkSender, onSent, describe }: NetworkParts,
+    { spec, node, security, storage, budget, onMessage, checkSender, admits, onSent, describe }: NetworkParts,
   ) {
     const { self: id, hub, environment } = node;
     const cluster = (): string => storage.cluster.value as string;
@@ -67,7 +69,7 @@ export class ServerNetwork {
         const denial = command && security.denial(peer, fieldOf(command, 'type') as string);
         if (denial) throw denial;
         checkSender(asFunction(message), features);
-        return true;
+        return admits(asFunction(message), features) || 'ignore';
       },
       onReceived: (message) => onMessage(asFunction(message)),
       onSent,

@@ -166,10 +166,8 @@ export class Server implements RunningServer {
     });
     this.network = new ServerNetwork(config, {
       ...parts,
-      checkSender: (message, features) => {
-        this.rulesGuard.check(message, features);
-        this.incarnationGuard.check(message, features);
-      },
+      checkSender: (message, features) => this.rulesGuard.check(message, features),
+      admits: (message, features) => this.incarnationGuard.admits(message, features),
       onMessage: (message) => {
         this.log.message(message);
         this.waitReport.message(message);

@@ -60,7 +60,7 @@ export const raftkvsServerMutants: readonly CodeMutant[] = [
     name: 'replaced-directory-counts',
     promise: 'The other servers do not count a data directory that the cluster has replaced.',
     file: 'systems/raftkvs/server/incarnation-guard.ts',
-    edit: ['this.checkSender(message, features);', ';'],
+    edit: ['this.admitsSender(message, features ?? [])', 'true'],
     caughtBy: [
       [
         'systems/raftkvs/incarnation-guard.test.ts',
@@ -72,7 +72,7 @@ export const raftkvsServerMutants: readonly CodeMutant[] = [
     name: 'replaced-directory-catches-up',
     promise: 'A server stops before it stores the entry that has replaced its data directory.',
     file: 'systems/raftkvs/server/incarnation-guard.ts',
-    edit: ['this.checkOwnDirectory(message);', ''],
+    edit: ['storage.isLearner.value === true ||', 'id > 0 ||'],
     caughtBy: [['systems/raftkvs/incarnation-guard.test.ts', 'stops if it is offered a snapshot']],
   },
   {

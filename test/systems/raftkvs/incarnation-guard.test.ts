@@ -138,6 +138,7 @@ describe('if the directory "new" was accepted for server 2 at index 5, server 1'
       storage: {
         isLearner: { value: false },
         cluster: { value: 'ours' },
+        currentTerm: { value: 1 },
         acceptances: { index: committed, observe: vi.fn() },
       },
       variables: { members: { value: members }, commitIndex: { value: commitIndex } },
@@ -148,13 +149,7 @@ describe('if the directory "new" was accepted for server 2 at index 5, server 1'
       logger: silentLogger(),
     };
     const guard = new IncarnationGuard(parts as unknown as IncarnationGuardParts);
-    try {
-      guard.check(asFunction(toValue({ mterm: 1, msource: 2, ...message })), features);
-      return true;
-    } catch (error) {
-      expect(error).toMatchObject({ code: 'MESSAGE_REFUSED' });
-      return false;
-    }
+    return guard.admits(asFunction(toValue({ mterm: 1, msource: 2, ...message })), features);
   }
 
   it('drops all that would count an earlier directory', () => {

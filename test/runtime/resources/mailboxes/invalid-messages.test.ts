@@ -22,6 +22,21 @@ describe('a peer that sends an unacceptable message', () => {
   });
 });
 
+describe('a peer whose first message is ignored', () => {
+  it('keeps its connection, and its later messages are delivered', async () => {
+    const isAcceptable = (message: Value): true | 'ignore' => typeof message === 'string' || 'ignore';
+    const world = await pair(newRelaxedMailboxes, { isAcceptable });
+    send(world, world.near, 2, 7);
+    await until(() => world.hubs[1].counters.messagesIn === 1);
+    send(world, world.near, 2, 'good');
+    expect(await receive(world, world.far, 2)).toBe('good');
+    expect(world.hubs[1].counters).toMatchObject({
+      messagesRefused: 0,
+      droppedConnections: { badMessage: 0 },
+    });
+  });
+});
+
 describe('a peer that sends undecodable bytes', () => {
   it('loses its connection and is counted, and others are served', async () => {
     const world = await pair(newTcpMailboxes);
