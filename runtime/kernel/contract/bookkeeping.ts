@@ -43,8 +43,8 @@ export interface CommitScopeBookkeeping {
   /** The name of the archetype, if its label and variables survive a restart. */
   readonly durableArchetype?: string | undefined;
   /**
-   * Like `release`, for an effect that stores something, such as a file. It runs before the messages and outputs of its
-   * section, since these may announce it.
+   * Kernel only: like `release`, for the effect that replaces a file. It runs before the messages and outputs of its
+   * section, since these may announce the file.
    */
   releaseFirst?(effect: () => void, lost?: (cause: Error) => void): void;
 }
