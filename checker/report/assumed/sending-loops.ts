@@ -26,9 +26,6 @@ import type { CheckedProgram } from './checked-program.ts';
 import { ControlFlow, stepsAfter, stepsBeside } from './control-flow.ts';
 import { isComparison, operandsOf, operatorOf } from './data-flow.ts';
 
-/** A real mailbox holds this many messages. */
-const LARGEST_WINDOW = 1000;
-
 /** A statement in a loop that sends through the argument `sender`. */
 export interface SendingLoop {
   readonly sender: ProgramParameter;
@@ -59,7 +56,7 @@ export function burstsOf(program: CheckedProgram, sender: ProgramParameter): rea
       const isBurst = (send: WriteStep): boolean =>
         program.writtenBy([send], declaration).includes(sender) &&
         pace.comesBack(section, send) &&
-        !isBroadcast(program, loop, send) &&
+        !isBroadcast(program, loop, send, pace.assignmentsBetweenSends(loop, section)) &&
         (!readsElsewhere || pace.branchRepeatsFreely(section, send)) &&
         !pace.isWindow(loop, section, send);
       const send = writesIn(section.body).find(isBurst);
@@ -100,6 +97,18 @@ class Pace {
     return this.flow.reachedFrom(stepsAfter(section.body, send), (one) => this.isOwn(one)).includes(section);
   }
 
+  /** The assignments of a loop after which it can come to the sending section again, without waiting for another process. */
+  assignmentsBetweenSends(loop: readonly Section[], sending: Section): readonly SetStep[] {
+    const isOwn = (section: Section): boolean => this.isOwn(section);
+    return loop
+      .filter(isOwn)
+      .flatMap(({ body }) =>
+        assignmentsAmong(stepsWithin(body)).filter((step) =>
+          this.flow.reachedFrom(stepsAfter(body, step), isOwn).includes(sending),
+        ),
+      );
+  }
+
   /** True if an `either` around the send has a branch that reads, or if the step looks at the length of a mailbox. */
   mayReadInstead(section: Section, send: WriteStep): boolean {
     const { program, declaration } = this;
@@ -133,10 +142,7 @@ class Pace {
     const countsAnswers = (other: Section): boolean =>
       assignmentsAmong(stepsWithin(other.body))
         .filter((step) => !steps.includes(step))
-        .some((answer) => {
-          const isCount = this.countsOneByOne(answer.target);
-          return comparisons.some((test) => limitsSends(test, ofSends, answer, isCount));
-        });
+        .some((answer) => comparisons.some((test) => limitsSends(test, ofSends, answer)));
     // A section that can repeat by itself may collect all answers first.
     const leadsBackAtOnce = (other: Section): boolean =>
       this.flow.reachedFrom(other.body).includes(section) &&
@@ -145,42 +151,19 @@ class Pace {
       .reachedFrom(section.body)
       .some((other) => !this.isOwn(other) && countsAnswers(other) && leadsBackAtOnce(other));
   }
-
-  /** True for a local that starts at a small number, as in `credit = 8`, and to which only an answer adds one. */
-  private countsOneByOne(local: SetStep['target']): boolean {
-    const bodies = this.program.bodiesOf(this.declaration);
-    const declared = bodies.flatMap(({ variables }) => variables).find(({ symbol }) => symbol === local);
-    const initial = declared?.initial?.value;
-    if (initial?.kind !== 'integer' || initial.value > LARGEST_WINDOW) return false;
-    const onlyCountsAnswers = (section: Section): boolean =>
-      assignmentsAmong(stepsWithin(section.body))
-        .filter(({ target }) => target === local)
-        .every((step) => addsOne(step) && this.followsAnswer(section, step));
-    return bodies.flatMap(({ sections }) => sections).every(onlyCountsAnswers);
-  }
-
-  private followsAnswer(section: Section, statement: Step): boolean {
-    return resourcesReadBeside(this.program, this.declaration, section, statement).some(pacesSender);
-  }
 }
 
 /**
  * True for a test such as `sent - got < 8` or `got = sent`, and for `open < 8` if a send raises `open` and an answer lowers it.
- * In `todo > 0` and `sent < total`, the variable is the work that there is, even if an answer may add to it. The test
- * `sent < credit` looks the same, and is a window only if `isCount`: the answer's variable counts one by one from a number.
+ * In `todo > 0` and `sent < total`, the variable is the work that there is, even if an answer may add to it. A window
+ * `sent < credit` looks the same, and so gets a doubt too.
  */
-function limitsSends(
-  test: CoreArgument,
-  ofSends: ReadonlySet<object>,
-  answer: SetStep,
-  isCount: boolean,
-): boolean {
+function limitsSends(test: CoreArgument, ofSends: ReadonlySet<object>, answer: SetStep): boolean {
   const operands = operandsOf(test);
   const tested = symbolsIn(operands);
   if (!tested.has(answer.target)) return false;
   if (ofSends.has(answer.target)) return isUpdate(answer) && !testsForWork(test);
-  const comparesWithTotal =
-    !isCount && operatorOf(test) !== '=' && operands.every(({ kind }) => kind === 'name');
+  const comparesWithTotal = operatorOf(test) !== '=' && operands.every(({ kind }) => kind === 'name');
   return !comparesWithTotal && !isNothing(answer.value) && [...tested].some((one) => ofSends.has(one));
 }
 
@@ -195,12 +178,6 @@ function testsForWork(test: CoreArgument): boolean {
 
 function isOne(core: Core | undefined): boolean {
   return core?.kind === 'integer' && Number(core.value) === 1;
-}
-
-/** True for `got := got + 1`. */
-function addsOne({ target, value }: SetStep): boolean {
-  const [left, right] = operandsOf(value);
-  return operatorOf(value) === '+' && left?.kind === 'name' && left.symbol === target && isOne(right);
 }
 
 /** 0, `{}` or `<<>>`. */
@@ -229,7 +206,12 @@ export function resourcesReadBeside(
  * True if the loop sends to each mailbox in turn. The index of a pool of workers comes again, as in `net[n % 2]` or
  * `with (w \in Workers) { net[w] := job }`.
  */
-function isBroadcast(program: CheckedProgram, loop: readonly Section[], send: WriteStep): boolean {
+function isBroadcast(
+  program: CheckedProgram,
+  loop: readonly Section[],
+  send: WriteStep,
+  betweenSends: readonly SetStep[],
+): boolean {
   const steps = loop.flatMap(({ body }) => stepsWithin(body));
   const comesAgain = (core: Core): boolean =>
     nodesBehind(program.model.spec, [core]).some(
@@ -241,6 +223,9 @@ function isBroadcast(program: CheckedProgram, loop: readonly Section[], send: Wr
     ({ target, value }) => symbolsIn(conditions).has(target) || !comesAgain(value),
   );
   const changed = new Set<object>(assignments.map(({ target }) => target));
+  // An outer loop that sets the index back, as in `to := 1` or `todo := Peers`, begins another round.
+  const resets = betweenSends.filter(({ value }) => isFixedInLoop(value, changed));
+  for (const { target } of resets) changed.delete(target);
   const varies = (core: Core): boolean =>
     anyCore(core, (node) => node.kind === 'name' && changed.has(node.symbol));
   // A `with` comes before the statements inside it.
@@ -252,6 +237,16 @@ function isBroadcast(program: CheckedProgram, loop: readonly Section[], send: Wr
     if (step.kind === 'bind' && varies(step.value) && !comesAgain(step.value)) changed.add(step.symbol);
   }
   return !send.indices.some(comesAgain) && send.indices.some(varies);
+}
+
+/** True if the expression has only literals, constants, `self`, and variables that the loop leaves alone. */
+function isFixedInLoop(value: Core, changed: ReadonlySet<object>): boolean {
+  return !anyCore(value, (node) =>
+    node.kind === 'name'
+      ? changed.has(node.symbol) ||
+        !['constant', 'self', 'variable', 'archetypeParameter'].includes(node.symbol.kind)
+      : node.kind === 'temporary' || node.kind === 'nestedRead',
+  );
 }
 
 export function writesIn(steps: readonly Step[]): readonly WriteStep[] {

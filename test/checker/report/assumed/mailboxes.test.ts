@@ -89,20 +89,23 @@ describe('a loop that sends', () => {
     },
   );
 
-  it.each([
-    ['credit = 1', 'skip', 0],
-    ['credit = Len(<<"job">>)', 'skip', 1],
-    ['credit = 10000', 'skip', 1],
-    ['credit = 0', 'credit := Len(<<"job">>)', 1],
-    ['credit = 0', 'while (credit < 1) { credit := credit + 1 }', 1],
-  ])('is a window if its credit counts from a number: `%s`, and then `%s`', async (initial, first, count) => {
+  it('is doubted if each answer adds one to its work, since a job may get several', async () => {
     const given = collecting(
-      tla`open: ${first};
-        send: while (sent < 2 /\ sent < credit) { sent := sent + 1; net["worker"] := sent };
-        collect: m := net[self]; credit := credit + 1; goto send`,
+      tla`send: while (sent < 2 /\ sent < found) { sent := sent + 1; net["worker"] := sent };
+        collect: m := net[self]; found := found + 1; goto send`,
     );
-    const algorithm = given.algorithm.replace('sent = 0,', `sent = 0, ${initial},`);
-    expect(await notesOf('backlog', { ...given, algorithm })).toHaveLength(count);
+    const algorithm = given.algorithm.replace('sent = 0,', 'sent = 0, found = 1,');
+    expect(await notesOf('backlog', { ...given, algorithm })).toHaveLength(1);
+  });
+
+  it.each([
+    ['while (got < 2) { got := got + 1; sent := 0; each: ROUND }', 1],
+    ['sent := 0; each: ROUND', 0],
+    ['ROUND; sent := 0', 0],
+  ])('to each peer in turn is a broadcast only if it has one round: %s', async (rounds, count) => {
+    const round = 'while (sent < 2) { sent := sent + 1; net[sent] := 0 }';
+    const code = `go: ${rounds.replace('ROUND', round)}; take: m := net[self]; more: m := net[self]; rest: while (got > 0) { got := got - 1; m := net[self] }`;
+    expect(await notesOf('backlog', systemOf({ peer: code }, { peer: '1..2' }))).toHaveLength(count);
   });
 
   it.each([
