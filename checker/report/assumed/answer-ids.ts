@@ -2,8 +2,8 @@
  * In the model, each endpoint numbers its calls 1, 2, 3 and so on. So an answer reaches its caller even if its id comes from
  * a counter, or from a call of another endpoint. A real endpoint knows no such id, and drops the answer.
  *
- * An id may travel in any container, also as a key. So the rule takes all that is computed from a call for a possible id, and
- * doubts only an answer whose id has nothing to do with the calls of its endpoint.
+ * An id may travel in any container, also as a key. So the rule takes all that is computed from a call for a possible id,
+ * apart from its request. It doubts only an answer whose id has nothing to do with the calls of its endpoint.
  */
 import { coreChildren, definitionUsedBy, isExpression, substituted } from '../../../compiler/internals.ts';
 import type { Core, CoreArgument } from '../../../compiler/internals.ts';
@@ -45,11 +45,13 @@ function flowOfCalls(
   const hasOtherCode = program.model.spec.layout.declarations.some((_, declaration) =>
     program.parameters.every((one) => one.declaration !== declaration),
   );
+  const calls = new DataFlow(program, { resources: endpoints });
   return new DataFlow(program, {
     resources: hasOtherCode ? program.parameters : own,
     decide(core, flow) {
       if (readsOneOf(endpoints, core)) return readsOneOf(own, core);
       if (['name', 'temporary', 'nestedRead'].includes(core.kind)) return undefined;
+      if (core.kind === 'field' && core.name === 'request' && calls.carries(core.record)) return false;
       if (['Len', 'Cardinality'].includes(operatorOf(core) ?? '')) return false;
       const depends = (part: CoreArgument): boolean =>
         isExpression(part) ? flow.carries(part) : coreChildren(part).some(depends);

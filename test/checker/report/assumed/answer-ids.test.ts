@@ -23,6 +23,9 @@ describe('the id of an answer', () => {
   it.each([
     'n := n + 1; api := [id |-> n, reply |-> c.request]',
     'n := n + 1; api := Answer(n, c.request)',
+    'n := n + 1; api := IF n = 1 THEN Answer(n, c.request) ELSE Answer(n, 0)',
+    'n := n + 1; with (answer = [id |-> n, reply |-> c.request]) { api := answer }',
+    'kept := [count |-> 1, last |-> c.request]; e: api := Answer(kept.count, 0)',
     'kept := Append(kept, c); api := [id |-> Len(kept), reply |-> 0]',
     'api := [id |-> d.id, reply |-> c.request]',
     'second := [id |-> d.id, reply |-> c]; api := [id |-> d.id, reply |-> 0]',
