@@ -21,7 +21,7 @@ export function catchUpNotes(program: CheckedProgram): readonly Note[] {
   const times = timesFrom(program, clocks, { inAnyUnit: true });
   for (const test of program.expressions.filter(isOrdering))
     for (const { local, increments } of counters) {
-      const terms = operandsOf(test).flatMap(termsOf);
+      const terms = operandsOf(test).flatMap((operand) => termsOf(program, operand));
       const counter = terms.find((term) => term.kind === 'name' && term.symbol === local);
       // A procedure may have put a time into it.
       if (counter === undefined || times.carries(counter)) continue;
@@ -39,7 +39,7 @@ export function catchUpNotes(program: CheckedProgram): readonly Note[] {
   return [];
 }
 
-/** A local that starts at a literal, and only changes by constants. */
+/** A local that starts at a literal or at its first increment, and only changes by constants. */
 interface Counter {
   readonly local: object;
   readonly increments: readonly unknown[];
@@ -54,11 +54,17 @@ function countersOf(program: CheckedProgram): readonly Counter[] {
       return [isUpdate ? constantOf(program.model.spec, right as Core) : undefined];
     });
     const counts = increments.length > 0 && !increments.includes(undefined);
-    return initial.kind === 'integer' && counts ? [{ local, increments }] : [];
+    const startsLow =
+      initial.kind === 'integer' || increments.includes(constantOf(program.model.spec, initial));
+    return startsLow && counts ? [{ local, increments }] : [];
   });
 }
 
-/** The terms of a sum or a difference. */
-function termsOf(core: Core): readonly Core[] {
-  return ['+', '-'].includes(operatorOf(core) ?? '') ? operandsOf(core).flatMap(termsOf) : [core];
+/** The terms of a sum or a difference, without their constant factors. */
+function termsOf(program: CheckedProgram, core: Core): readonly Core[] {
+  const operator = operatorOf(core) ?? '';
+  const operands = operandsOf(core);
+  if (['+', '-'].includes(operator)) return operands.flatMap((operand) => termsOf(program, operand));
+  const varying = operands.filter((operand) => constantOf(program.model.spec, operand) === undefined);
+  return operator === '*' && varying.length === 1 ? termsOf(program, varying[0] as Core) : [core];
 }

@@ -118,14 +118,16 @@ describe('the start of a clock', () => {
     },
   );
 
-  it.each([catchUp, 'while (last < 2) { await clock >= last; last := last + 1 }'])(
-    'is doubted if a counter must catch up with it in %s',
-    async (code) => {
-      expect(await notesOf('short-clock', starting('0', code))).toEqual([
-        expect.stringContaining('can catch up'),
-      ]);
-    },
-  );
+  it.each([
+    ['0', catchUp],
+    ['0', 'while (last < 2) { await clock >= last; last := last + 1 }'],
+    ['0', 'while (last < 2) { await clock >= (last + 1) * 1; last := last + 1 }'],
+    ['2 - 1', 'while (last < 2) { await clock >= last; last := last + 1 }'],
+  ])('is doubted if a counter from %s must catch up with it in %s', async (last, code) => {
+    expect(await notesOf('short-clock', starting(last, code))).toEqual([
+      expect.stringContaining('can catch up'),
+    ]);
+  });
 
   it.each([
     ['clock', refill],
