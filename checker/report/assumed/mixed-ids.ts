@@ -6,14 +6,18 @@
  * nothing, because the check does not know whether a host will run the spec.
  */
 import { hasBehaviour } from '../../../compiler/internals.ts';
-import { TlaRecord, TlaTuple, isModelValue } from '../../../runtime/tla/index.ts';
+import { TlaRecord, TlaTuple, isFunctionLike, isModelValue, sameValue } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { entriesOf } from '../../../runtime/tla/leaves.ts';
+import { isListable } from '../../../runtime/tla/value.ts';
 import { standInsIn } from '../../model/program-constants.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { firstStates } from './first-states.ts';
+
+/** A larger table would take longer to read in each state than the whole check. */
+const MOST_ENTRIES = 50;
 
 export function mixedIdNotes(program: CheckedProgram): readonly Note[] {
   const { model } = program;
@@ -24,15 +28,17 @@ export function mixedIdNotes(program: CheckedProgram): readonly Note[] {
     model.processes.map(({ self }) => self ?? false),
   );
   if (ids.size === 0) return [];
-  const slots = slotsOfProgram(program);
   const numbers = new Map<string, number>();
   const placesWithId = new Set<string>();
-  for (const { values } of firstStates(model))
-    for (const [slot, variable] of slots)
-      for (const [place, value] of placesIn(values[slot] as Value, variable)) {
-        if (typeof value === 'number') numbers.set(place, value);
-        else if (isModelValue(value) && ids.has(value.name)) placesWithId.add(place);
-      }
+  const states = firstStates(model);
+  for (const [slot, variable] of slotsOfProgram(program)) {
+    const values = states.map(({ values }) => values[slot] as Value);
+    const changed = values.filter((value, at) => at === 0 || !sameValue(value, values[at - 1] as Value));
+    for (const [place, value] of changed.flatMap((one) => placesIn(one, variable))) {
+      if (typeof value === 'number') numbers.set(place, value);
+      else if (isModelValue(value) && ids.has(value.name)) placesWithId.add(place);
+    }
+  }
   const place = [...placesWithId].find((one) => numbers.has(one));
   if (place === undefined) return [];
   const text = `Assumed: ids are model values, because ${place} holds both an id and the number ${numbers.get(place)}. A host program whose ids are strings fails if it compares the two, although mpcal-ts run does not. For "nobody", use a model value such as Nil`;
@@ -54,6 +60,7 @@ function slotsOfProgram(program: CheckedProgram): readonly (readonly [slot: numb
 
 /** The simple parts of a value, each with its place. The elements of a map share one, such as `votes[_].leader`. */
 function placesIn(value: Value, place: string): readonly (readonly [place: string, value: Value])[] {
+  if (isFunctionLike(value) && isListable(value) && value.size > MOST_ENTRIES) return [];
   const entries = entriesOf(value);
   if (entries.length === 0) return [[place, value]];
   const placeOf = (key: Value): string => {
