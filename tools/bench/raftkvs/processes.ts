@@ -73,12 +73,17 @@ function cpuSecondsOf(pid: number): number {
 
 /** The resident memory of a process. */
 export function memoryMegabytes(pid: number): number {
-  return Number(/VmRSS:\s+(\d+)/u.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
+  return megabytesOf(pid, 'VmRSS');
 }
 
 /** The most resident memory that a process has had since its start. */
 export function peakMemoryMegabytes(pid: number): number {
-  return Number(/VmHWM:\s+(\d+)/u.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
+  return megabytesOf(pid, 'VmHWM');
+}
+
+function megabytesOf(pid: number, field: string): number {
+  const status = readFileSync(`/proc/${pid}/status`, 'utf8');
+  return Number(new RegExp(`${field}:\\s+(\\d+)`, 'u').exec(status)?.[1]) / 1024;
 }
 
 /** Resolves when `condition` holds; throws after the time limit. */
