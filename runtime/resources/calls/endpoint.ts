@@ -13,6 +13,7 @@ import type { Schema } from '../../schema/index.ts';
 import { abbreviate } from '../../tla/errors.ts';
 import { isRecord, recordMaker } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
+import { comparesWithAll } from '../../tla/stand-ins.ts';
 import { requireNumber, ResourceError } from '../errors.ts';
 import { checkResourceOptions } from '../options.ts';
 
@@ -255,7 +256,9 @@ export class Endpoint<Request = Plain, Reply = Plain> extends Resource {
     if (this.closure !== undefined) throw this.closure();
     const id = isRecord(answer) ? answer.get('id') : undefined;
     const value = isRecord(answer) ? answer.get('reply') : undefined;
-    if (typeof id !== 'number' || value === undefined) {
+    // The model drops an answer to a marker such as Nil, as it does one to an unknown number.
+    const isId = id !== undefined && (typeof id === 'number' || comparesWithAll(id));
+    if (!isId || value === undefined) {
       const message = `an endpoint takes [id |-> n, reply |-> x], but the spec wrote ${abbreviate(answer)}`;
       throw new ResourceError('RESOURCE_BAD_VALUE', message);
     }
@@ -265,6 +268,7 @@ export class Endpoint<Request = Plain, Reply = Plain> extends Resource {
     } catch (cause) {
       throw new ResourceError('RESOURCE_BAD_VALUE', reasonOf(cause), { cause });
     }
+    if (typeof id !== 'number') return true;
     const number = id - this.idOffset;
     const position = number - (this.unread.at(0)?.number ?? Infinity);
     const call =

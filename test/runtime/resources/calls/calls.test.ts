@@ -2,7 +2,7 @@ import { getEventListeners } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { schema } from '../../../../runtime/generated.ts';
-import { fieldOf, fromValue, newEndpoint, newTask, toValue } from '../../../../runtime/index.ts';
+import { fieldOf, fromValue, modelValue, newEndpoint, newTask, toValue } from '../../../../runtime/index.ts';
 import type { Plain, Resource, Value } from '../../../../runtime/index.ts';
 import { Harness, contractSuite } from '../../../../runtime/testing/index.ts';
 import { until } from '../../../waiting.ts';
@@ -133,6 +133,11 @@ describe('an endpoint', () => {
     expect(await reply).toBe('a');
   });
 
+  it('drops an answer to a model value, as its model does', () => {
+    const { harness, api } = setUp();
+    expect(section(harness, api, { write: { id: modelValue('Nil'), reply: 'a' } })).toEqual([true]);
+  });
+
   it('refuses a wrong request with its path and the expected type', async () => {
     const { harness, api } = setUp();
     await expect(api.call({ items: [1, -2] })).rejects.toMatchObject({
@@ -142,12 +147,15 @@ describe('an endpoint', () => {
     expect(section(harness, api, 'read')).toEqual([undefined]);
   });
 
-  it.each([['done'], [{ id: 1 }], [{ id: 1, reply: 5 }]])('fails a section that answers with %j', (write) => {
-    const { harness, api } = setUp();
-    expect(() => section(harness, api, { write })).toThrow(
-      expect.objectContaining({ code: 'RESOURCE_BAD_VALUE' }),
-    );
-  });
+  it.each([['done'], [{ id: 1 }], [{ id: 1, reply: 5 }], [{ id: [1], reply: 'a' }]])(
+    'fails a section that answers with %j',
+    (write) => {
+      const { harness, api } = setUp();
+      expect(() => section(harness, api, { write })).toThrow(
+        expect.objectContaining({ code: 'RESOURCE_BAD_VALUE' }),
+      );
+    },
+  );
 
   it('rejects calls beyond its capacity, until one is answered', async () => {
     const { harness, api } = setUp(1);
