@@ -65,6 +65,8 @@ export class FileResource extends Resource implements Outlet {
     this.written = undefined;
     this.staged = undefined;
     this.unpublished = written;
+    // A waiting reader needs no load, which the next write would make stale again.
+    if (this.readers.size > 0) this.content = written;
     this.publishing += 1;
     this.dependsOnStores = scope.dependsOnStores;
     scope.follow?.(this);
@@ -73,6 +75,7 @@ export class FileResource extends Resource implements Outlet {
     const publish = (): void => this.publish(staged, onPublished);
     const lost = (): void => {
       this.discard(staged);
+      this.forget();
       this.endPublishing();
       this.wake();
     };
