@@ -97,13 +97,13 @@ export class IncarnationGuard {
     return false;
   }
 
-  /** The committed acceptance of another directory for this voter, if a leader offers one that its log lacks. */
+  /** The last committed acceptance of another directory for this voter, if a leader offers one that its log lacks. */
   private successorIn(message: TlaFunctionLike): Acceptance | undefined {
     const { id, storage, variables } = this.parts;
     if (storage.isLearner.value === true || isIgnoredRequest(message, storage)) return undefined;
     // A snapshot has only committed entries.
     const commitIndex = (message.get('mcommitIndex') ?? Infinity) as number;
-    for (const members of membershipsIn(message).filter(needsOwnMemory)) {
+    for (const members of membershipsIn(message).filter(needsOwnMemory).toReversed()) {
       const accepted = acceptanceOf(members, id);
       const isNews = accepted.index > acceptanceOf(variables.members.value, id).index;
       if (isNews && accepted.name !== storage.incarnation && accepted.index <= commitIndex) return accepted;
@@ -146,9 +146,12 @@ export class IncarnationGuard {
   private mustDrop(message: TlaFunctionLike, accepted: Acceptance): boolean {
     if (message.get('mvoteGranted') === true || message.get('mtype') === 'rip') return true;
     if (message.get('mtype') !== 'app') return false;
-    // A rejection makes the leader offer the entry. That stops the sender, once the leader calls the entry committed.
+    // Other answers lead the leader to the entry, which stops the sender once the leader calls it committed. They can
+    // commit nothing then, because all that they acknowledge is committed already.
+    const reachesEntry =
+      message.get('msuccess') === true && (message.get('mmatchIndex') as number) >= accepted.index;
     const commitIndex = this.parts.variables.commitIndex.value as number;
-    return message.get('msuccess') === true || commitIndex < accepted.index;
+    return reachesEntry || commitIndex < accepted.index;
   }
 }
 

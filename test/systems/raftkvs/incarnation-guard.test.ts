@@ -64,6 +64,18 @@ describe('a server that returns to its former dataDir', () => {
     await expect(Promise.race([former.failed, pause(5_000)])).rejects.toMatchObject(outdated);
   });
 
+  it('stops if the entry lies several batches ahead of its log', async (context) => {
+    const cluster = await TestCluster.during(context);
+    await cluster.stopServer(2);
+    const store = await cluster.connect();
+    for (let count = 0; count < 12; count += 1) await store.put('large', 'x'.repeat(300_000));
+    await cluster.startServer(2, {}, inOtherFolder(cluster));
+    await cluster.settled();
+    await cluster.stopServer(2);
+    const former = await cluster.startServer(2);
+    await expect(Promise.race([former.failed, pause(5_000)])).rejects.toMatchObject(outdated);
+  });
+
   it('continues in a cluster of two, where the other server has every write', async (context) => {
     const cluster = await TestCluster.during(context, { servers: 2 });
     await replaceDataDir(cluster);
@@ -153,14 +165,17 @@ describe('if the directory "new" was accepted for server 2 at index 5, server 1'
   }
 
   it('drops all that would count an earlier directory', () => {
-    for (const message of [vote, { mtype: 'rip' }, { mtype: 'app', msuccess: true }])
+    for (const message of [vote, { mtype: 'rip' }, { mtype: 'app', msuccess: true, mmatchIndex: 5 }])
       expect(takes(message)).toBe(false);
     expect(takes(vote, { described: { incarnation: 'new-1', acceptanceIndex: 5 } })).toBe(false);
   });
 
-  it('takes a rejection only when its answer would call the entry committed', () => {
-    expect([takes(rejection, { commitIndex: 4 }), takes(rejection)]).toEqual([false, true]);
-  });
+  it.each([rejection, { mtype: 'app', msuccess: true, mmatchIndex: 4 }])(
+    'takes %j only when its answer would call the entry committed',
+    (message) => {
+      expect([takes(message, { commitIndex: 4 }), takes(message)]).toEqual([false, true]);
+    },
+  );
 
   it('follows any leader, and leaves learners to the spec', () => {
     expect([takes({ mtype: 'riq' }), takes({ ...vote, mlearner: 'old-1' })]).toEqual([true, true]);
