@@ -40,6 +40,23 @@ it('an element that moves to another node is refused, and resumes on its own', a
   expect(stockOf(await serve(data, 'tea', 'milk'))).toEqual({ tea: 2, milk: 2 });
 });
 
+it('a placeholder for the variable uses none of its elements', async () => {
+  const module = moduleOf(
+    specOf(
+      `archetype A(ref stock[_], ref out, shelf) { a: stock[shelf] := stock[shelf] + 1; out := <<shelf, stock[shelf]>> }
+      archetype B(ref unused) { b: skip }
+      variables store = [s \\in {"tea", "milk"} |-> 0];
+      process (P \\in {"a", "b"}) == instance A(ref store[_], <<>>, Shelf[self])
+        mapping store[_] via Persistent mapping @2 via OutputChannel;
+      process (Q = "c") == instance B(ref store) mapping store via Placeholder;`,
+      'CONSTANT Shelf',
+    ),
+  );
+  const data = temporaryFolder();
+  await serve(data, 'tea', 'milk', '', module);
+  expect(stockOf(await serve(data, 'tea', 'milk', '', module))).toEqual({ tea: 2, milk: 2 });
+});
+
 it('an element may stay unused for a while, and is still guarded', async () => {
   const data = temporaryFolder();
   await serve(data, 'tea', 'milk');

@@ -40,7 +40,7 @@ function storedNameOf({ process, plan }: VariableUse, { self }: PlannedNode): st
 function variablesOf(node: PlannedNode, { uses }: Deployment): readonly StoredVariable[] {
   return [...uses.values()].flatMap((all) => {
     const own = all.filter(({ process }) => process.node === node.name);
-    const others = all.filter(({ process, plan }) => process.node !== node.name && plan !== undefined);
+    const others = all.filter(({ process, plan }) => process.node !== node.name && plan?.isStored === true);
     const names = new Set(own.flatMap((use) => storedNameOf(use, node) ?? []));
     const isKnown = own.every(({ elements }) => elements !== undefined);
     return [...names].map((name) => ({ name, others, ...(isKnown && { indices: indicesOf(own) }) }));
