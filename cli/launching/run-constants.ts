@@ -5,6 +5,7 @@ import type { DataFolder } from '../../runtime/launch/planning/data-folder.ts';
 import {
   formOfIdsRemedy,
   mayPredateStrings,
+  isFormAssumed,
   preferredFormOfIds,
   requireCheckableForm,
   requireStoredForm,
@@ -71,7 +72,9 @@ export function runConstants(
     // The settings have replaced all stand-ins, so both forms store the same.
     if (names.length === 0) return constantsIn('strings', configured, archetype, settings);
     notes.push(
-      `The stored data have ${formatList(names)} as model values, so this run keeps them. With --node, every machine needs keepModelValues: true in the file of --settings.`,
+      isFormAssumed(folder)
+        ? `warning: the stored data do not say whether they have ${formatList(names)} as strings, so this run takes them for model values, as release 0.3.0 stored them. If a host program has written strings, this run does not find them. Such data need keepModelValues: false in the file of --settings, from their first run on.`
+        : `The stored data have ${formatList(names)} as model values, so this run keeps them. With --node, every machine needs keepModelValues: true in the file of --settings.`,
     );
   }
   return { ...constants, notes: [...constants.notes, ...notes] };

@@ -175,6 +175,10 @@ describe('a folder of 0.3.0', () => {
     await node.store?.storage.write([{ kind: 'put', key: 'any', value: new Uint8Array(1) }]);
     await node.close();
     expect(await site.form()).toBe('model values');
+    // A host program leaves no list either, so the user's word counts.
+    const { settings, folder } = await site.plan('keepModelValues: false');
+    const ids = { form: 'strings', names: ['m'], isFixed: false } as const;
+    expect(() => requireStoredForm(ids, settings, folder)).not.toThrow();
   });
 
   it('has model values, and is guarded before and after the first run', async () => {

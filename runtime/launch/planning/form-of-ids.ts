@@ -32,11 +32,19 @@ export function wantedFormOfIds(settings: Settings): FormOfIds | undefined {
 
 /** Undefined if the folder is new. */
 export function storedFormOfIds({ directories }: DataFolder): FormOfIds | undefined {
-  // A store without a list is one of release 0.3.0 whose file CONTENTS is gone.
+  // A store without a list may be one of release 0.3.0 whose file CONTENTS is gone.
   const forms = directories.flatMap(
     ({ owner, contents }) => contents?.formOfIds ?? (owner === undefined ? [] : ('model values' as const)),
   );
   return forms.includes('strings') ? 'strings' : forms[0];
+}
+
+/** True if there are data, but no list says which form they have. A host program may have written them with strings. */
+export function isFormAssumed(folder: DataFolder): boolean {
+  return (
+    storedFormOfIds(folder) !== undefined &&
+    folder.directories.every(({ contents }) => contents === undefined)
+  );
 }
 
 /** Throws a Refusal if the stored data have the ids in the other form. */
@@ -47,6 +55,7 @@ export function requireStoredForm(
 ): void {
   const stored = storedFormOfIds(folder) ?? form;
   if (stored === form || names.length === 0) return;
+  if (isFormAssumed(folder) && wantedFormOfIds(settings) === form) return;
   const problem = `the data in ${folder.path} have ${formatList(names)} as ${stored}`;
   if (!isFixed)
     throw new Refusal(
