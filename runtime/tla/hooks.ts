@@ -143,6 +143,21 @@ export function withoutOutput<T>(evaluate: () => T): T {
   return ofProcess.with({ output: undefined }, evaluate);
 }
 
+/** Evaluates something in advance, without writing a file. Undefined if it tries to, since its result may depend on that. */
+export function unlessItWritesFiles<T>(evaluate: () => T): T | undefined {
+  const given = ofProcess.hooks.surroundings;
+  if (given === undefined) return evaluate();
+  const written: string[] = [];
+  const surroundings: Surroundings = {
+    readText: (path) => given.readText(path),
+    writeText: (path) => void written.push(path),
+    environment: (name) => given.environment(name),
+    milliseconds: () => given.milliseconds(),
+  };
+  const result = ofProcess.with({ surroundings }, evaluate);
+  return written.length === 0 ? result : undefined;
+}
+
 export function withoutWarnings<T>(evaluate: () => T): T {
   const outer = warningHook;
   warningHook = undefined;

@@ -14,7 +14,7 @@
  * It stops where it would have to guess: at a read of a message, and at a write that may wait, such as one to a full
  * channel. It also takes only one choice of several. It can therefore miss a failure.
  */
-import { withoutOutput, withoutWarnings } from '../../tla/hooks.ts';
+import { unlessItWritesFiles, withoutOutput, withoutWarnings } from '../../tla/hooks.ts';
 import { toTlaString } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { afterReturnFrom, calledBy, copyOf, inPlaceOf, valuesIn } from '../evaluation/activations.ts';
@@ -74,7 +74,8 @@ export function failureAfter(
   if (attempt.nextLabel === DONE) return undefined;
   const lookAhead = new LookAhead(context, attempt, screen);
   try {
-    return withoutOutput(() => withoutWarnings(() => lookAhead.run(context.archetype.jumpTable)));
+    const run = (): ArchetypeError | undefined => lookAhead.run(context.archetype.jumpTable);
+    return unlessItWritesFiles(() => withoutOutput(() => withoutWarnings(run)));
   } finally {
     lookAhead.release();
   }

@@ -1,10 +1,11 @@
 /** A context with a screen refuses the inputs that its next steps would fail on, and no others. */
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import {
   newChannel,
   newInputChannel,
   newLocalSharedVariable,
   newOutputChannel,
+  setSurroundings,
 } from '../../../../runtime/index.ts';
 import type { MPCalContext, Plain } from '../../../../runtime/index.ts';
 import { loadCompiled } from '../../../specs/compiled-spec.ts';
@@ -22,7 +23,7 @@ let specs = 0;
 async function serve(steps: string, inputs: readonly Plain[]): Promise<Outcome> {
   const name = `ahead${(specs += 1)}`;
   const text = `---- MODULE ${name} ----
-    EXTENDS Integers, TLC
+    EXTENDS CSV, Integers, TLC
     (* --mpcal ${name} {
       procedure Lower(ref count, by) { lower: count := count - by; test: assert count >= 0; return }
       archetype A(ref in, ref stock[_], ref queue, ref out) variables n, left = 3; {
@@ -93,4 +94,18 @@ it('the steps ahead end at a write that may wait', async () => {
   const steps = `put: either { queue := n; left := left - 1; assert left >= 2 }
     or { await left = 2; out := queue; left := left + 1; goto put }`;
   expect(await serve(steps, [1, 2, 3])).toEqual({ outputs: [1, 2], refused: [] });
+});
+
+it('writes no file, and concludes nothing from a step that would', async () => {
+  let text = '';
+  setSurroundings({
+    readText: () => text,
+    writeText: (_, added) => void (text += added),
+    environment: () => ({}),
+    milliseconds: () => 0,
+  });
+  onTestFinished(() => setSurroundings(undefined));
+  const steps = 'log: out := CSVWrite("%1$s", <<n>>, "audit.csv"); count: assert CSVRecords("audit.csv") = n';
+  expect(await serve(steps, [1, 2])).toEqual({ outputs: [true, true], refused: [] });
+  expect(text).toBe('1\n2\n');
 });
