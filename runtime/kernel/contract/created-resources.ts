@@ -22,6 +22,20 @@ export function createdBy<Result>(create: () => Result): { result: Result; creat
   }
 }
 
+/** The resources that `createdLater` has seen constructed. */
+const later = new WeakSet<Resource>();
+
+/** Calls a function that a resource of `createdBy` has kept for later, such as the one that makes the elements of a map. */
+export function createdLater<Result>(create: () => Result): Result {
+  const { result, created: resources } = createdBy(create);
+  for (const resource of resources) later.add(resource);
+  return result;
+}
+
+export function isCreatedLater(resource: Resource): boolean {
+  return later.has(resource);
+}
+
 /** True during `createdBy`, whose caller will close the resources that are constructed. */
 export function isCreating(): boolean {
   return created !== undefined;

@@ -30,7 +30,7 @@ import type {
 } from '../../kernel/index.ts';
 import { archetypeOf } from '../../kernel/setup/new-context.ts';
 import { partsOf } from '../../kernel/ending/owned-resources.ts';
-import { createdBy } from '../../kernel/contract/created-resources.ts';
+import { createdBy, isCreatedLater } from '../../kernel/contract/created-resources.ts';
 import { constantConfigs, withConstants } from '../../kernel/setup/typed-bindings.ts';
 import { nearestWord } from '../../option-faults.ts';
 import { ResourceError } from '../../resources/errors.ts';
@@ -207,8 +207,11 @@ export class Program {
     return Object.fromEntries(names.map((parameter) => [parameter, valueOf(parameter)]));
   }
 
-  /** Calls the host's `params`. Throws a ContextConfigError if instances could not work with its resources. */
-  bind(self: InstanceId): StayResources {
+  /**
+   * Calls the host's `params`. Throws a ContextConfigError if instances could not work with its resources.
+   * @param keep Gets each resource that the instance shares with others, also if one of its maps gives that later.
+   */
+  bind(self: InstanceId, keep?: (resource: Resource) => void): StayResources {
     const { result, created } = createdBy(() =>
       this.completed(self, this.options.params?.(self as never) ?? {}),
     );
@@ -231,6 +234,18 @@ export class Program {
         if (!isOwn) shared.add(part);
       }
     }
+    for (const part of shared) keep?.(part);
+    const followMap = (map: Resource): void =>
+      map.followElements?.('instance', (element) => {
+        for (const part of partsOf(element)) {
+          if (isCreatedLater(part)) followMap(part);
+          else if (!own.has(part) && !shared.has(part)) {
+            shared.add(part);
+            keep?.(part);
+          }
+        }
+      });
+    for (const resource of created) followMap(resource);
     this.endpointTypes ??= new Map(
       [...endpoints].map(([name, { requests, replies }]) => [name, { requests, replies }]),
     );

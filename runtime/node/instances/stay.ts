@@ -90,8 +90,7 @@ export class Stay implements Supervisor {
     this.self = self;
     this.record = record;
     this.services = services;
-    this.bound = program.bind(self);
-    for (const resource of this.bound.shared) services.keep(resource);
+    this.bound = program.bind(self, (resource) => services.keep(resource));
     const instance = {
       name: services.name,
       owner: services.owner,

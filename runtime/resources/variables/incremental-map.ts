@@ -1,5 +1,5 @@
 import { currentAsyncContext } from '../../async-context.ts';
-import { createdBy, isCreating } from '../../kernel/contract/created-resources.ts';
+import { createdLater, isCreating } from '../../kernel/contract/created-resources.ts';
 import type { Attempt, Resource } from '../../kernel/resource.ts';
 import { rule } from '../../option-faults.ts';
 import { ValueMap } from '../../tla/index.ts';
@@ -25,8 +25,8 @@ export class IncrementalMap<Element extends Resource = Resource> extends Resourc
   constructor(make: (index: Value) => Element, options: IncrementalMapOptions = {}) {
     super();
     checkResourceOptions('an incremental map', options, { mayVeto: rule.vital });
-    // The later elements of an instance's map are its own too, so the node must not keep them.
-    this.make = isCreating() ? (index) => createdBy(() => make(index)).result : make;
+    // The elements that an instance's map constructs are its own too, so the node must not keep them.
+    this.make = isCreating() ? (index) => createdLater(() => make(index)) : make;
     this.vetoes = options.mayVeto ?? false;
   }
 

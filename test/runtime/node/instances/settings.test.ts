@@ -46,3 +46,18 @@ it.each<[string, (isOpen: boolean) => rt.Resource]>([
   expect(await live('b')).toEqual([new Set(['a', 'b']), ['b']]);
   expect(await live('a')).toEqual([new Set(['a']), ['a', 'b']]);
 });
+
+it('a shared resource stays open if an instance reaches it through a map of its own', async () => {
+  const { newATell } = load(spec('archetype ATell(ref topics[_]) { tell: topics["eu"] := self }'));
+  const node = await testNode({ storage: rt.newMemoryStorage() });
+  const told: unknown[] = [];
+  const topic = rt.newOutputChannel({ consumer: (value) => void told.push(value) });
+  const params = () => ({ topics: rt.newIncrementalMap(() => topic) });
+  const tellers = await node.instances('teller', newATell as Factory, { params } as never);
+  for (const id of ['a', 'b']) {
+    await tellers.start(id as never);
+    expect(await tellers.wait(id as never)).toMatchObject({ status: 'finished' });
+    await settle();
+  }
+  expect(told).toEqual(['a', 'b']);
+});
