@@ -1,6 +1,9 @@
 /** The separate file systems of a model need separate directories. */
+import { mkdirSync, renameSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { moduleOf, plan } from './in-process.ts';
+import { temporaryFolder } from '../cli/harness.ts';
+import { moduleOf, plan, run } from './in-process.ts';
 import { specOf } from './specs.ts';
 
 const files = 'NewFiles({"note"})';
@@ -57,4 +60,24 @@ it('subfolders takes only true or false', async () => {
   await expect(planned(storesWith(own), '{ directory: /store, subfolders: yes }')).rejects.toThrow(
     's.yaml:1: subfolders needs true or false.',
   );
+});
+
+it.each([
+  ['parameter', own, 'A.old', 'A.files'],
+  ['variable', global('one'), 'old', 'one'],
+])('a renamed %s does not abandon its subfolder', async (_, declarations, before, after) => {
+  const store = temporaryFolder();
+  const errorWith = async (setting: object): Promise<string> => {
+    const yaml = `archetypes: { A: { params: { files: ${JSON.stringify(setting)} } } }`;
+    return (await run(storesWith(declarations), { yaml })).error;
+  };
+  const setting = { directory: store, subfolders: true };
+  mkdirSync(join(store, before, '1'), { recursive: true });
+  await expect(errorWith(setting)).rejects.toThrow(`${after}, and would not use ${before} beside it`);
+  renameSync(join(store, before), join(store, after));
+  mkdirSync(join(store, 'other'));
+  expect(await errorWith(setting)).toContain('All archetypes have finished');
+  // A directory that the user has named is never refused, even if it looks like a subfolder.
+  renameSync(join(store, after), join(store, before));
+  expect(await errorWith({ directory: join(store, after) })).toContain('All archetypes have finished');
 });

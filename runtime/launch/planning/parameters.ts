@@ -27,7 +27,7 @@ import { durabilityOf } from './migration.ts';
 import { constantRemedy } from './placement.ts';
 import type { PlacedProcess } from './placement.ts';
 import type { Problems } from './problems.ts';
-import { claimedOptions, filledInByNode, optionsOf } from './resource-options.ts';
+import { claimedOptions, filledInByNode, optionsOf, subfoldersOption } from './resource-options.ts';
 import type { Setting, Settings } from './settings.ts';
 
 /** A `ref` parameter of one process. */
@@ -42,6 +42,8 @@ export interface Reference {
   readonly elements: readonly Value[] | undefined;
   /** Its kind of line, if it is connected to the standard streams. */
   readonly stream: 'call' | 'input' | 'output' | undefined;
+  /** True for a file system whose `directory` ends with the folder that the option `subfolders` has added. */
+  readonly isInSubfolder: boolean;
 }
 
 export interface BoundProcess extends PlacedProcess {
@@ -125,7 +127,12 @@ export function bindProcess(
     const elements = isMailbox(plan?.model)
       ? plan?.ids
       : orRefuse(mapping.place, () => elementsOf(start, mapping), constantRemedy);
-    return [{ name, mapping, plan, given: settingOf(name)?.value, elements, stream: plan && streamOf(plan) }];
+    const setting = settingOf(name);
+    const isInSubfolder =
+      plan?.model === 'FileSystem' &&
+      subfoldersOption(mapping, setting, claimedOptions(placed, name, planning)) === true;
+    const stream = plan && streamOf(plan);
+    return [{ name, mapping, plan, given: setting?.value, elements, stream, isInSubfolder }];
   });
   const durable = durabilityOf(archetype.name, settings);
   return { ...placed, iface, values, references, durable };

@@ -110,7 +110,8 @@ export function optionsOf(
     ...withUnits(own, setting),
   };
   if (model === 'FileSystem') {
-    const { directory, subfolders = mapping.claim !== undefined && mapping.variable === undefined } = options;
+    const { directory } = options;
+    const subfolders = subfoldersOption(mapping, setting, ofClaim);
     if (typeof subfolders !== 'boolean')
       throw new Refusal(`${(setting ?? ofClaim)?.place}: subfolders needs true or false.`);
     // Only the launcher has this option.
@@ -126,6 +127,17 @@ export function optionsOf(
   // The binder wants our word that all users of a shared variable are on one node. sharing.ts checks that afterwards.
   if (mapping.isShared === true) options['onOneNode'] = true;
   return options;
+}
+
+/** The option `subfolders` of a file system, or its default. It may be malformed. */
+export function subfoldersOption(
+  { claim, variable }: CompiledMapping,
+  setting: Setting | undefined,
+  ofClaim: Setting | undefined,
+): unknown {
+  for (const options of [setting?.value, ofClaim?.value])
+    if (isPlainObject(options) && options['subfolders'] !== undefined) return options['subfolders'];
+  return claim !== undefined && variable === undefined;
 }
 
 type Options = Record<string, unknown>;

@@ -21,6 +21,7 @@ import { reasonOf } from '../../kernel/errors.ts';
 import { nodeEnvironment } from '../../kernel/index.ts';
 import type { Flags } from '../flags.ts';
 import type { Deployment } from '../planning/deployment.ts';
+import { requireSubfoldersResumed } from '../planning/renamed-subfolders.ts';
 import { select } from '../planning/selection.ts';
 import type { Selection } from '../planning/selection.ts';
 import { compareStoredIds } from '../planning/stored-ids.ts';
@@ -78,6 +79,7 @@ export async function supervise(
   const selection = select(deployment, flags);
   requireOwnDirectories(deployment);
   requireAllResumed(deployment).forEach(say);
+  requireSubfoldersResumed(deployment, selection.nodes);
   compareStoredIds(deployment).forEach(say);
   forgottenSettingsWarnings(deployment.settings, deployment.folder).forEach(say);
 
