@@ -11,6 +11,7 @@
  */
 import { anyCore } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
+import { domain, elements, except, isFunctionLike, sameValue } from '../../../runtime/tla/index.ts';
 import type { SlotValues } from '../../model/internals.ts';
 import { afterModelledCrashes, modelledCrashes } from '../../model/internals.ts';
 import type { LoggedSpec } from '../logged-spec.ts';
@@ -22,6 +23,7 @@ import type { BoundLogs } from '../binding/bind-logs.ts';
 import type { BoundEvent } from '../binding/bound-event.ts';
 import type { MessageUses } from './message-uses.ts';
 import type { SharedVariable } from '../binding/process-variables.ts';
+import { elementOf } from '../replay/locals.ts';
 import type { RestartState } from '../replay/restart-model.ts';
 import type { EventReplayer } from '../replay/event-replayer.ts';
 import type { ProcessToRestore } from './stored-state.ts';
@@ -40,6 +42,8 @@ interface RestartFacts {
 export interface FoundValue {
   readonly variable: SharedVariable;
   readonly access: LoggedAccess;
+  /** The history whose log has the value. */
+  readonly history: History;
 }
 
 /** Most public sets record what had to be assumed, for the notes of the report. */
@@ -74,10 +78,10 @@ export class EntryStates {
     facts.users.forEach((users, part) => users.forEach((process) => this.used[process]?.push(part)));
     for (const [process, [first]] of bound.lives)
       if ((first?.start?.entry ?? first?.initial) !== undefined) this.deferred.add(process);
-    this.found = bound.histories.flatMap(({ context, start }) =>
-      (start?.found ?? []).flatMap((access) => {
-        const variable = replayer.variables[spec.processOf(context)]?.get(access.variable);
-        return variable?.kind === 'shared' ? [{ variable, access }] : [];
+    this.found = bound.histories.flatMap((history) =>
+      (history.start?.found ?? []).flatMap((access) => {
+        const variable = replayer.variables[spec.processOf(history.context)]?.get(access.variable);
+        return variable?.kind === 'shared' ? [{ variable, access, history }] : [];
       }),
     );
     for (const event of bound.timeline) {
@@ -96,11 +100,17 @@ export class EntryStates {
   /** An initial state with the data that were stored before the logs begin. Throws LogProblem. */
   withStoredData(initial: SlotValues): SlotValues {
     const state = initial.slice();
+    const givenSlots = new Set<number>();
     for (const found of this.found) {
       const { slot } = found.variable;
       const value = withFound(state[slot] as Value, found.variable, found.access);
       (value === undefined ? this.ignored : this.adopted).add(found);
-      if (value !== undefined) state[slot] = value;
+      if (value === undefined) continue;
+      const isFurtherCopy = givenSlots.has(slot) && found.access.indices.length === 0;
+      state[slot] = isFurtherCopy
+        ? this.withCurrentElements(found, value, state[slot] as Value, initial[slot] as Value)
+        : value;
+      givenSlots.add(slot);
     }
     for (const process of this.deferred) {
       const first = this.bound.lives.get(process)?.[0] as History;
@@ -130,6 +140,34 @@ export class EntryStates {
       );
       return { state, lost: 0, starting: this.start(state, event, next) ? [] : [process], given, next };
     });
+  }
+
+  /**
+   * Nodes that use different elements of a variable each store all of it, but only their own elements are current:
+   *
+   *     east: [tea |-> 7, milk |-> 10]    west: [tea |-> 10, milk |-> 9]    the spec: [tea |-> 7, milk |-> 9]
+   *
+   * Returns `earlier` with those elements of a node's `copy` that only this node uses. An element that no event uses
+   * comes from the node that has changed it.
+   */
+  private withCurrentElements(found: FoundValue, copy: Value, earlier: Value, initial: Value): Value {
+    if (!isFunctionLike(copy) || !isFunctionLike(earlier)) return earlier;
+    const { parts, lives } = this.bound;
+    const isOnNode = (process: number): boolean =>
+      lives.get(process)?.every(({ node }) => node === found.history.node) === true;
+    let whole: Value = earlier;
+    for (const index of elements(domain(earlier))) {
+      const own = copy.get(index);
+      const other = earlier.get(index) as Value;
+      if (own === undefined || sameValue(own, other)) continue;
+      const users = this.facts.users[parts.find(found.variable.slot, [index]) ?? -1];
+      const isCurrent =
+        users === undefined
+          ? sameValue(other, elementOf(initial, [index]) ?? own)
+          : [...users].every(isOnNode);
+      if (isCurrent) whole = except(whole, index, own);
+    }
+    return whole;
   }
 
   /** Gives the spec the stored state of an entry, if it has one. */

@@ -272,7 +272,7 @@ export const verdictMutants: readonly CodeMutant[] = [
     name: 'found-value-always-assumed',
     promise: 'Stored data must follow from the earlier life in the logs.',
     file: 'checker/conformance/instances/earlier-data.ts',
-    edit: ['isFirst && isEarlier(access.variable)', 'isFirst'],
+    edit: ['(isFirst || isCopy) && isEarlier(access.variable)', 'isFirst || isCopy'],
     caughtBy: [
       [
         'checker/conformance/instances/stored-data.test.ts',

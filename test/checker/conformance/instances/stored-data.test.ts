@@ -98,3 +98,50 @@ describe('a run from stored data', () => {
     expect(() => judged(life('a', [resumes(3, 'gone'), add(3, 0)]))).toThrow('begins with the label gone');
   });
 });
+
+describe('a variable whose elements are split among nodes', () => {
+  const shops = specOf(
+    'shops',
+    `---- MODULE shops ----
+EXTENDS Naturals, Resources
+(* --mpcal shops {
+  archetype AShop(ref left[_]) { sell: while (TRUE) { left[self + 2] := left[self + 2] - 1 } }
+  variables bins = [bin \\in 3..4 |-> 10];
+  process (Shop \\in 1..2) == instance AShop(ref bins[_]) mapping bins[_] via Persistent;
+} *)
+NoneFull == \\A bin \\in 3..4 : bins[bin] < 10
+====`,
+    'INVARIANT NoneFull',
+  );
+  const shop = (id: number, copy: string, read?: number): Recorded => ({
+    of: `AShop(${id})@life${id}`,
+    header: { node: `${id}`, resumed: true, stored: ['AShop.left'], recovered: ['AShop.left'] },
+    lines: [
+      { found: ['AShop.left', [], copy] },
+      ...(read === undefined
+        ? []
+        : [`sell -> sell: read left[${id + 2}] = ${read}; write left[${id + 2}] = ${read - 1}`]),
+      end,
+    ],
+  });
+
+  it.each([
+    ['takes each element from its user', '(3 :> 8 @@ 4 :> 9)', 7, 'conforms'],
+    [
+      'takes an unused element from the node that has changed it',
+      '(3 :> 10 @@ 4 :> 9)',
+      undefined,
+      'conforms',
+    ],
+    ["rejects a read of the other node's stale element", '(3 :> 8 @@ 4 :> 9)', 8, 'differs'],
+  ])('%s', (_, secondCopy, firstRead, result) => {
+    const lives = [shop(1, '(3 :> 7 @@ 4 :> 10)', firstRead), shop(2, secondCopy, 9)];
+    const report = validateRun(shops, recordings(lives), { strict: true });
+    expect(report.result, report.message).toBe(result);
+  });
+
+  it('takes an unused element from the later log too', () => {
+    const lives = [shop(1, '(3 :> 7 @@ 4 :> 10)', 7), shop(2, '(3 :> 10 @@ 4 :> 9)')];
+    expect(validateRun(shops, recordings(lives), { strict: true }).result).toBe('conforms');
+  });
+});
