@@ -21,6 +21,7 @@ import { parseTlaValue } from '../../runtime/tla/index.ts';
 import { temporaryFolder } from '../cli/harness.ts';
 import { testNode } from '../runtime/node/fixtures.ts';
 import { loadCompiled } from '../specs/compiled-spec.ts';
+import { moduleOf } from './in-process.ts';
 import { specOf } from './specs.ts';
 
 const { 's.tla': text } = specOf(
@@ -86,6 +87,19 @@ class Site {
     mkdirSync(join(this.data, '1'), { recursive: true });
     writeFileSync(this.file, lines.map((line) => `${line}\n`).join(''));
   }
+}
+
+const storingNothing = archetypesIn(
+  moduleOf(specOf('archetype A() { a: skip } process (P \\in Ids) == instance A();', 'CONSTANT Ids')),
+  's.tla',
+);
+
+/** The warnings of a run whose spec is in the folder `home`. */
+async function warningsIn(home: string, spec = archetypes): Promise<readonly string[]> {
+  const settings = new Settings([]);
+  const folder = await findDataFolder(settings, 's', home);
+  const { notes } = planDeployment(spec, settings, { Ids: parseTlaValue('{1}') }, { folder });
+  return notes.filter((note) => note.startsWith('warning'));
 }
 
 describe('the list in a store', () => {
@@ -224,18 +238,27 @@ it('a spec that has moved away from its data does not start with new ones in sil
   onTestFinished(() => process.chdir(before));
   mkdirSync('s.data');
   renameSync(join(site.data, '1'), 's.data/1');
-  const find = (): Promise<unknown> => findDataFolder(new Settings([]), 's', home);
-  await expect(find()).rejects.toThrow('To resume the data in s.data, move that folder there');
+  await expect(warningsIn(home)).rejects.toThrow('To resume the data in s.data, move that folder there');
+  expect(await warningsIn(home, storingNothing)).toEqual([]);
   writeFileSync('s.tla', text);
-  const path = join(home, 's.data');
-  expect(await find()).toEqual({
-    path,
-    directories: [],
-    notes: [expect.stringMatching(/^warning: .* is new/)],
-  });
+  expect(await warningsIn(home)).toEqual([expect.stringMatching(/^warning: .* is new/)]);
   rmSync('s.tla');
-  mkdirSync(path);
-  expect(await find()).toEqual({ path, directories: [], notes: [] });
+  mkdirSync(join(home, 's.data'));
+  expect(await warningsIn(home)).toEqual([]);
+});
+
+it('a renamed spec is warned of the data under its old name', async () => {
+  const site = new Site();
+  await site.run();
+  const home = temporaryFolder();
+  mkdirSync(join(home, 'old.data'));
+  writeFileSync(join(home, 'file.data'), '');
+  expect(await warningsIn(home)).toEqual([]);
+  renameSync(join(site.data, '1'), join(home, 'old.data/1'));
+  expect(await warningsIn(home)).toEqual([expect.stringMatching(/s\.data is new, .* in \S*old\.data\. If/)]);
+  expect(await warningsIn(home, storingNothing)).toEqual([]);
+  writeFileSync(join(home, 'old.tla'), '');
+  expect(await warningsIn(home)).toEqual([]);
 });
 
 describe('a directory', () => {

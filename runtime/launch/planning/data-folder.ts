@@ -19,7 +19,7 @@ import type { StorageReader } from '../../resources/durable/level-reader.ts';
 import { storedArchetypes } from '../../resources/durable/stored-variables.ts';
 import { hasCode } from '../../resources/errors.ts';
 import { asString, fieldOf } from '../../tla/index.ts';
-import { orRefuse, Refusal } from '../refusal.ts';
+import { formatList, orRefuse, Refusal } from '../refusal.ts';
 import type { Settings } from './settings.ts';
 
 /** Release 0.3.0 lists the contents of a directory in this file. */
@@ -48,6 +48,15 @@ export interface DataFolder {
   /** Those with stored data, sorted by name. */
   readonly directories: readonly StoredDirectory[];
   readonly notes: readonly string[];
+  /** Set if the folder is new, and its data may be elsewhere. That matters only to a run that stores something. */
+  readonly strayData?: StrayData;
+}
+
+export interface StrayData {
+  /** The whole message. */
+  readonly text: string;
+  /** False for a warning. */
+  readonly isRefusal: boolean;
 }
 
 /** A data folder that is empty, or does not exist yet. */
@@ -84,7 +93,11 @@ export async function findDataFolder(settings: Settings, module: string, home: s
     if (directories.some(isEarlier))
       return { path: earlier, directories, notes: [warningOf(earlier, usual)] };
     if (directories.length > 0 && !existsSync(usual))
-      return { ...noStoredData(usual), notes: [namesakeWarning(module, usual)] };
+      return { ...noStoredData(usual), strayData: dataOfNamesake(module, usual) };
+  }
+  if (given === undefined && !existsSync(usual)) {
+    const strayData = dataWithoutSpec(usual);
+    return { ...noStoredData(usual), ...(strayData && { strayData }) };
   }
   const path = given ?? usual;
   return { path, directories: await directoriesIn(path), notes: storeWarnings(path) };
@@ -100,13 +113,40 @@ function storeWarnings(path: string): readonly string[] {
 
 /**
  * The current folder has data under the spec's name, and the spec has none beside it. If their own spec is still here,
- * this returns a warning. Otherwise the spec has probably moved without its data, and this throws a Refusal.
+ * this gives a warning. Otherwise the spec has probably moved without its data, and this gives a refusal.
  */
-function namesakeWarning(module: string, usual: string): string {
+function dataOfNamesake(module: string, usual: string): StrayData {
   const path = relative('', usual);
   const problem = `this spec keeps its data in ${path}, which is new, and not in ${module}.data. To resume the data in ${module}.data, move that folder there, or name it with --data.`;
-  if (existsSync(`${module}.tla`)) return `warning: ${problem}`;
-  throw new Refusal(`${module}: ${problem} To start afresh, create the empty folder ${path}.`);
+  if (existsSync(`${module}.tla`)) return { text: `warning: ${problem}`, isRefusal: false };
+  return { text: `${module}: ${problem} To start afresh, create the empty folder ${path}.`, isRefusal: true };
+}
+
+/**
+ * Warns if a new data folder has a neighbour `X.data` without an `X.tla`, as it does after the spec was renamed. That is
+ * no refusal, because the neighbour may belong to another program.
+ */
+function dataWithoutSpec(usual: string): StrayData | undefined {
+  const home = dirname(usual);
+  const others = namesIn(home)
+    .filter((name) => name.endsWith('.data') && !existsSync(join(home, name.replace(/data$/, 'tla'))))
+    .map((name) => join(home, name))
+    .filter((path) => namesIn(path).some((name) => existsSync(join(path, name, 'CURRENT'))))
+    .map((path) => relative('', path));
+  if (others.length === 0) return undefined;
+  return {
+    text: `warning: ${relative('', usual)} is new, and this run does not resume the data in ${formatList(others)}. If you have renamed the spec, stop the run, and give the spec its old name. Or name the old folder as data in the file of --settings, and give each stored variable the option name.`,
+    isRefusal: false,
+  };
+}
+
+/** Empty unless the path is a readable folder. Somebody else's files must not stop a run. */
+function namesIn(path: string): readonly string[] {
+  try {
+    return readdirSync(path);
+  } catch {
+    return [];
+  }
 }
 
 function warningOf(earlier: string, usual: string): string {

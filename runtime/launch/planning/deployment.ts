@@ -158,6 +158,8 @@ export function planDeployment(
   for (const one of processes) requireAssumptions(one, planning);
   for (const [variable, its] of uses) planning.problems.add(sharingProblem(variable, its));
   planning.problems.refuseAny();
+  const strayData = nodes.some(({ directory }) => directory !== undefined) ? folder.strayData : undefined;
+  if (strayData?.isRefusal === true) throw new Refusal(strayData.text);
 
   const strings = new Set(Object.values(values).flatMap(stringsIn));
   const absent = [
@@ -176,7 +178,11 @@ export function planDeployment(
       Object.values(declaration.mappings).some((one) => one.macro === 'FailureDetector' && !one.isOwnMacro),
     ),
     isComplete: absent.length === 0,
-    notes: [...folder.notes, ...notesOn(processes, planning, { absent, sharedVariables, standIns })],
+    notes: [
+      ...folder.notes,
+      ...(strayData === undefined ? [] : [strayData.text]),
+      ...notesOn(processes, planning, { absent, sharedVariables, standIns }),
+    ],
   };
 }
 
