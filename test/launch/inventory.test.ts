@@ -21,7 +21,7 @@ import { parseTlaValue } from '../../runtime/tla/index.ts';
 import { temporaryFolder } from '../cli/harness.ts';
 import { testNode } from '../runtime/node/fixtures.ts';
 import { loadCompiled } from '../specs/compiled-spec.ts';
-import { moduleOf } from './in-process.ts';
+import { moduleOf, run } from './in-process.ts';
 import { specOf } from './specs.ts';
 
 const { 's.tla': text } = specOf(
@@ -297,4 +297,22 @@ describe('a directory', () => {
     for (const path of ['notes.txt', 'logs/run.log']) writeFileSync(join(site.data, path), 'text');
     expect([await site.refusal(), await site.form()]).toEqual(['', undefined]);
   });
+});
+
+it('a node whose first process has a new id resumes its data with the printed setting', async () => {
+  const withId = (id: string): object =>
+    moduleOf(
+      specOf(`archetype Gate(ref ready) { a: ready := TRUE }
+        archetype Biller(ref ready, ref n, ref out) { b: await ready; n := n + 1; out := n }
+        variables isReady = FALSE;
+        process (G = "${id}") == instance Gate(ref isReady);
+        process (B = "biller") == instance Biller(ref isReady, 0, <<>>)
+          mapping @2 via Persistent mapping @3 via OutputChannel;`),
+    );
+  const settings = { data: temporaryFolder() };
+  await run(withId('gate'), { settings });
+  const refusal = await run(withId('door'), { settings }).then(() => '', String);
+  expect(refusal).toContain('That option cannot distinguish the processes of one archetype on a node.');
+  const yaml = /nodes: .*/.exec(refusal)?.[0] ?? '';
+  expect((await run(withId('door'), { settings, yaml })).values).toEqual([2]);
 });

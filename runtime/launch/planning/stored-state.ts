@@ -13,7 +13,8 @@ import { defaultName } from '../../node/binding/stored-names.ts';
 import type { SystemNode } from '../../node/index.ts';
 import { archetypeEntry, entriesLeftBy, writeContents } from '../../node/inventory.ts';
 import type { Contents } from '../../node/inventory.ts';
-import { toTlaString } from '../../tla/index.ts';
+import { parseTlaValue, toTlaString } from '../../tla/index.ts';
+import { nameOf } from '../json.ts';
 import { formatList, Refusal } from '../refusal.ts';
 import { storedDirectoryOf, folderNameOf } from './data-folder.ts';
 import type { DataFolder, StoredDirectory } from './data-folder.ts';
@@ -124,13 +125,15 @@ export function requireAllResumed(deployment: Deployment): readonly string[] {
     if (left.length === 0) continue;
     problems.push(`${path}: this run would not resume ${formatList(left)}.`);
     problems.push(...new Set(explained.map(({ reason }) => `  ${reason}`)));
+    if (node === undefined) problems.push(...renamedNodeAdvice(directory, deployment));
     leaveBehind.set(name, [...named, ...left]);
   }
   if (problems.length > 0)
     throw new Refusal(
       [
         ...problems,
-        '  Pass the settings of the earlier run, with the same nodes. Give a renamed variable its old name with the option name.',
+        '  Pass the settings of the earlier run, with the same nodes.',
+        '  Give a renamed variable its old name, in the spec or with the option name. That option cannot distinguish the processes of one archetype on a node.',
         '  To start afresh, pass --data with a new folder. To go on without that state, set this key in the file of --settings:',
         `    leaveBehind: ${yamlOf(leaveBehind)}`,
       ].join('\n'),
@@ -138,6 +141,32 @@ export function requireAllResumed(deployment: Deployment): readonly string[] {
   return [
     ...unlistedDataWarnings(deployment, resumed),
     ...[...users.values()].flatMap((node) => splitWarnings(node, deployment)),
+  ];
+}
+
+/**
+ * A node is named after a process, so a new id can give it a new directory. If exactly one node without data would
+ * resume all of this unused directory, returns the setting that gives it the old name.
+ */
+function renamedNodeAdvice(
+  { owner, contents }: StoredDirectory,
+  { nodes, folder }: Deployment,
+): readonly string[] {
+  if (owner === undefined || contents?.node === undefined) return [];
+  const self = parseTlaValue(owner);
+  const [heir, ...others] = nodes.filter(
+    (node) =>
+      storedDirectoryOf(folder, node.name) === undefined &&
+      entriesLeftBy(
+        entriesOf({ ...node, self }, () => true),
+        contents,
+      ).length === 0,
+  );
+  if (heir === undefined || others.length > 0) return [];
+  const ids = [...new Set(heir.processes.map((process) => quoted(nameOf(process.self))))];
+  return [
+    `  If ${contents.node} has become the node ${heir.name}, keep its old name in the file of --settings:`,
+    `    nodes: { ${quoted(contents.node)}: { processes: [${ids.join(', ')}] } }`,
   ];
 }
 
@@ -189,9 +218,12 @@ function leaveBehindIn(
 
 /** The value of `leaveBehind` on one line, for the user to copy. */
 function yamlOf(all: EntriesByDirectory): string {
-  const quoted = (text: string): string => `'${text.replaceAll("'", "''")}'`;
   const fields = [...all].map(
     ([directory, entries]) => `${quoted(directory)}: [${entries.map(quoted).join(', ')}]`,
   );
   return `{ ${fields.join(', ')} }`;
+}
+
+function quoted(text: string): string {
+  return `'${text.replaceAll("'", "''")}'`;
 }
