@@ -135,7 +135,9 @@ describe.each([
 
   it('get a warning', async () => {
     const worker = 'b: await net[2] = 0';
-    expect(await errorWith(worker, 'idle')).toMatch(/warning: jobs(\[2\])? has lost 2 unread messages/);
+    expect(await errorWith(worker, 'idle')).toMatch(
+      /warning: jobs(\[2\])? has lost 2 unread messages.* If the reader was blocked/,
+    );
     // These may not have arrived yet.
     expect(await errorWith(worker, 'answered')).toMatch(/warning: .*\d (unread )?messages?/);
   });
@@ -157,6 +159,16 @@ describe('a failure detector whose model has an id without a process', () => {
     const { error, values } = await run(watching('self'));
     expect(error).toMatch(/s.tla:6: warning: A fails if it reads fd .* is called "db"\. Correct the id/);
     expect(values).toEqual([false]);
+  });
+
+  it('is told of leaveOut if that has the watched process', async () => {
+    const module = moduleOf(
+      specOf(`archetype A(ref fd[_]) { a: await ~fd[self] \\/ TRUE } archetype B() { b: skip }
+        process (P = 1) == instance A(NewFailureDetector({1, 2})) mapping @1[_] via FailureDetector;
+        process (Q = 2) == instance B();`),
+    );
+    const { error } = await run(module, { yaml: 'leaveOut: [Q]' });
+    expect(error).toContain('is called 2. The run leaves out Q. Remove a watched process from leaveOut');
   });
 
   it('names the option monitors when a read fails', async () => {

@@ -92,7 +92,9 @@ describe('a constant in the file of settings', () => {
   });
 
   it('gets a warning if release 0.3.0 read its lists in another way', async () => {
-    expect((await read('{{1}}', '[[4]]'))[1]).toContain('Release 0.3.0 read these lists in another way');
+    expect((await read('{{1}}', '[[4]]'))[1]).toMatch(
+      /Release 0.3.0 read these lists .* keepModelValues: false/,
+    );
     expect((await read('{{1}}', '[[4]]', { keepModelValues: false }))[1]).not.toContain('Release 0.3.0');
   });
 

@@ -95,7 +95,7 @@ export function constantsOf(
         Array.isArray(value) && !isTuple((given[name] ?? false) as Value) ? new Set(value) : value;
       if (mayBeForRelease030(settings) && !isDeepStrictEqual(json, earlier))
         warn?.(
-          `${place}: warning: ${name} is ${abbreviate(read)}, with sets and sequences as in the model. Release 0.3.0 read these lists in another way. Write the value with !tla to state its form.`,
+          `${place}: warning: ${name} is ${abbreviate(read)}, with sets and sequences as in the model. Release 0.3.0 read these lists in another way. Write the value with !tla to state its form. In a new project, keepModelValues: false turns this warning off.`,
         );
       return read;
     });

@@ -21,7 +21,7 @@ export function unreadWarnings({ references, resources }: RunningProcess): reado
     .filter(([, count]) => count > 0)
     .map(
       ([queue, count]) =>
-        `warning: ${queue} has lost ${count} unread ${count === 1 ? 'message' : 'messages'}, because the end of a run acts like a crash. Let the run go on until all are read, or let the sender repeat them after a restart.`,
+        `warning: ${queue} has lost ${count} unread ${count === 1 ? 'message' : 'messages'}, because the end of a run acts like a crash. If the reader was blocked or had finished, correct the spec. Otherwise let the run go on until all are read, or let the sender repeat them after a restart.`,
     );
 }
 

@@ -80,14 +80,17 @@ export class Wiring {
     const ids = entriesOf(modelStateOf(process, reference) ?? false).map(([id]) => id);
     const unknown = ids.filter((id) => this.nodeOfId.get(id) === undefined);
     if (unknown.length === 0) return undefined;
-    return `${mapping.place}: warning: ${process.archetype.name} fails if it reads ${name} for an id without a monitor: ${unmonitoredText(unknown, name)}`;
+    return `${mapping.place}: warning: ${process.archetype.name} fails if it reads ${name} for an id without a monitor: ${this.unmonitoredText(unknown, name)}`;
   }
 
   /** Throws if the id is on no node. That fails the step that has read the failure detector. */
   private monitorOf(id: Plain, parameter: string): string | undefined {
     const value = toValue(id);
     if (this.nodeOfId.get(value) !== undefined) return this.addressesOf(id)?.monitor;
-    throw new NetworkError('UNKNOWN_MAILBOX', `no monitor is known: ${unmonitoredText([value], parameter)}`);
+    throw new NetworkError(
+      'UNKNOWN_MAILBOX',
+      `no monitor is known: ${this.unmonitoredText([value], parameter)}`,
+    );
   }
 
   private addMailboxes(variable: string, uses: readonly VariableUse[]): void {
@@ -116,9 +119,14 @@ export class Wiring {
   private addressesOfNode(node: string | undefined): Addresses | undefined {
     return node === undefined ? undefined : this.addresses.get(node);
   }
-}
 
-function unmonitoredText(ids: readonly Value[], parameter: string): string {
-  const list = formatList(ids.map((id) => toTlaString(id)));
-  return `no process or mailbox of the run is called ${list}. Correct the id. To watch another program, give params.${parameter} the address of each watched id in the file of --settings: { monitors: { ID: 'host:port' } }`;
+  private unmonitoredText(ids: readonly Value[], parameter: string): string {
+    const list = formatList(ids.map((id) => toTlaString(id)));
+    const leftOut = this.deployment.settings.get<readonly string[]>('leaveOut')?.value ?? [];
+    const remedy =
+      leftOut.length === 0
+        ? 'Correct the id.'
+        : `The run leaves out ${formatList(leftOut)}. Remove a watched process from leaveOut, or else correct the id.`;
+    return `no process or mailbox of the run is called ${list}. ${remedy} To watch another program, give params.${parameter} the address of each watched id in the file of --settings: { monitors: { ID: 'host:port' } }`;
+  }
 }
