@@ -19,6 +19,7 @@ import { closedFault, isFields, rule } from '../option-faults.ts';
 import type { Rules } from '../option-faults.ts';
 import { incarnationOf } from '../resources/durable/identified-storage.ts';
 import { openLevelStorage } from '../resources/durable/level-storage.ts';
+import { nestedStoreWarning } from '../resources/durable/nested-stores.ts';
 import { requireNumber } from '../resources/errors.ts';
 import { RedoLog } from '../resources/files/redo-log.ts';
 import { toTlaString, toValue } from '../tla/index.ts';
@@ -114,6 +115,8 @@ export async function openNode<Self extends Plain = string>(
   if (self !== undefined) nameNode(scheduler, toTlaString(toValue(self)));
   let { storage } = options;
   if (directory !== undefined) {
+    const warning = environment.simulation === undefined ? nestedStoreWarning(directory) : undefined;
+    if (warning !== undefined) environment.warn?.(warning);
     const disk = await (environment.simulation?.openStorage(directory) ?? openLevelStorage(directory));
     storage = await ownedStorage(disk, directory, ids);
   }

@@ -46,6 +46,14 @@ describe('a host on a directory of the launcher', () => {
     expect((await launched(data)).values).toEqual([3]);
   });
 
+  it('is warned if it opens the whole data folder, and the launcher still resumes its own data', async () => {
+    const data = temporaryFolder();
+    await launched(data);
+    expect((await hosted(data, true)).warnings).toEqual([expect.stringContaining('pass its own directory')]);
+    const { values, error } = await launched(data);
+    expect([values, error]).toEqual([[2], expect.stringContaining('resumes only the directories in it')]);
+  });
+
   it('is warned once if it chooses another name, and both states then continue', async () => {
     const data = temporaryFolder();
     await launched(data);

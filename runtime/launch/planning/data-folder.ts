@@ -100,12 +100,17 @@ export async function findDataFolder(settings: Settings, module: string, home: s
     return { ...noStoredData(usual), ...(strayData && { strayData }) };
   }
   const path = given ?? usual;
-  return { path, directories: await directoriesIn(path), notes: storeWarnings(path) };
+  const directories = await directoriesIn(path);
+  return { path, directories, notes: storeWarnings(path, directories) };
 }
 
 /** The option `directory` of a host program names one store, so a user may well pass that as the data folder. */
-function storeWarnings(path: string): readonly string[] {
+function storeWarnings(path: string, directories: readonly StoredDirectory[]): readonly string[] {
   if (!existsSync(join(path, 'CURRENT'))) return [];
+  if (directories.length > 0)
+    return [
+      `warning: a host program has used ${relative('', path) || '.'} itself as its directory. This run resumes only the directories in it, and not the host's data. To share data, give the host the directory of a node.`,
+    ];
   return [
     `warning: ${relative('', path) || '.'} is the directory of one node, and this run does not resume its data. Pass --data with a folder that has a directory for each node, named after that node.`,
   ];
