@@ -34,6 +34,7 @@ import { constantNamesIn } from '../program/needed-constants.ts';
 import type { SpecTypes } from '../types/derive.ts';
 import { alternativesOf, expressionsOf, unionOf } from '../types/spec-type.ts';
 import type { SpecType } from '../types/spec-type.ts';
+import { any } from '../types/value-types.ts';
 import { labelsThatAwait } from './awaited-tasks.ts';
 import { isSelf } from './computable.ts';
 import type { Computable } from './computable.ts';
@@ -56,6 +57,8 @@ export interface BoundParameter extends MappedParameter {
   readonly reads?: SpecType | undefined;
   /** The same for the data that the resource accepts. */
   readonly writes?: SpecType | undefined;
+  /** The further data that one schema must accept, since an annotation describes only its own archetype's accesses. */
+  readonly widening?: { readonly reads?: SpecType; readonly writes?: SpecType } | undefined;
 }
 
 /** The accesses that a model's resource does not support, so that they would fail in the program. */
@@ -242,7 +245,42 @@ export class Bindings {
       examples: reads === undefined ? this.examplesOf(one, model, isOwnElement) : undefined,
       reads,
       writes,
+      widening: this.wideningOf({ ...one, mapping: facts }, model, users, constants),
     };
+  }
+
+  /**
+   * A replica or a shared task gets its schema from one user's annotation, but takes the writes of all. The checker
+   * tests each write only against the writer's own `@writes`, so the schema must accept all of those.
+   * @param constants Those that the host gives this argument. A type that needs others cannot be tested.
+   */
+  private wideningOf(
+    one: MappedParameter,
+    model: BindableModel,
+    users: readonly MappedParameter[],
+    constants: readonly string[],
+  ): BoundParameter['widening'] {
+    const isSharedTask = model === 'Task' && one.mapping.isShared === true;
+    if (model !== 'Replicated' && model !== 'Crdt' && !isSharedTask) return undefined;
+    const widened = model === 'Replicated' ? 'reads' : 'writes';
+    const annotationOf = ({ instance, parameter }: MappedParameter, role: 'reads' | 'writes') =>
+      this.types.of(`${instance.archetype}.${parameter.name}`, role);
+    const own = annotationOf(one, widened);
+    // If one archetype has the variable to itself, its annotation also stands for writes that have none.
+    const isAlone = users.every(({ parameter }) => parameter === one.parameter);
+    const written = users
+      .filter(({ mapping }) => mapping.uses.includes('w'))
+      .map((user) =>
+        // The annotation of `ref r[_]` describes an element, not the variable.
+        model === 'Replicated' && user.parameter.arity > 0
+          ? undefined
+          : (annotationOf(user, 'writes') ?? (isAlone ? own : undefined)),
+      )
+      .filter((type) => type !== own)
+      .map((type) => partOf(type, modelTraits[model].writes ?? '') ?? any);
+    if (own === undefined || written.length === 0) return undefined;
+    const needed = constantNamesIn(expressionsOf(written), this.spec);
+    return { [widened]: needed.every((name) => constants.includes(name)) ? unionOf(written) : any };
   }
 
   private examplesOf(one: MappedParameter, model: BindableModel, isOwnElement: boolean): Core | undefined {

@@ -21,6 +21,8 @@ import { quote } from '../text/names.ts';
 import { keyText, membersDoc, propertyText } from '../types/declarations.ts';
 import type { SpecTypes } from '../types/derive.ts';
 import type { ExportedTypes } from '../types/exported-types.ts';
+import { unionOf } from '../types/spec-type.ts';
+import type { SpecType } from '../types/spec-type.ts';
 import { assumptionsOf } from './assumptions.ts';
 import type { AssumptionCode } from './assumptions.ts';
 import { Bindings, keyOf } from './bindings.ts';
@@ -121,10 +123,16 @@ export class SystemEmitter {
     };
     const computed = (core: Core | undefined): Doc | undefined =>
       core && closure((block) => emitter.value(core, block));
+    // The annotation comes first, so a value that fits it reaches the host in the form of its declared type.
+    const schemaOf = (type: SpecType | undefined, further: SpecType | undefined): Doc | undefined =>
+      type &&
+      closure((block) =>
+        exported.standaloneSchema(further === undefined ? type : unionOf([type, further]), block),
+      );
     // The complete description of a mapping: its plain data, and the code for its values and schemas.
     const whole = (
       data: object,
-      { initial, examples, elements, reads, writes }: BoundParameter,
+      { initial, examples, elements, reads, writes, widening }: BoundParameter,
       body: LoweredArchetype,
     ): Doc =>
       record(data, {
@@ -141,8 +149,8 @@ export class SystemEmitter {
               ),
             body,
           ),
-        reads: reads && closure((block) => exported.standaloneSchema(reads, block)),
-        writes: writes && closure((block) => exported.standaloneSchema(writes, block)),
+        reads: schemaOf(reads, widening?.reads),
+        writes: schemaOf(writes, widening?.writes),
       });
     // Archetypes that share a variable mostly use it alike, so its description is written once.
     const common = new Map<string, { readonly name: string; readonly value: Doc }>();

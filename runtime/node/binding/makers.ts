@@ -15,8 +15,9 @@ import type { Transport } from '../../net/index.ts';
 import { hasCode } from '../../resources/errors.ts';
 import * as resources from '../../resources/index.ts';
 import { mailboxesOptionNames } from '../../resources/mailboxes/mailboxes.ts';
+import { any, union, where } from '../../schema/builders.ts';
 import type { Schema } from '../../schema/index.ts';
-import { asInteger, fieldOf, fromValue } from '../../tla/index.ts';
+import { asInteger, fieldOf, fromValue, sameValue } from '../../tla/index.ts';
 import type { Plain, TlaRecord, Value } from '../../tla/index.ts';
 import { addressBookOf } from '../peers.ts';
 import { OneOutput } from './one-output.ts';
@@ -174,6 +175,13 @@ function crdtTypeOf({ initial, writes }: ResourceRequest): resources.CrdtType<Pl
   return (type === 'add wins' ? resources.addWinsSet(writes) : resources.lastWriterWinsSet(writes)) as never;
 }
 
+/** An annotation may omit an initial value that no step reads, such as a `Nil` before an election. */
+function replicaSchemaOf({ initial, reads }: ResourceRequest): Schema<Plain> {
+  if (reads.accepts(initial)) return reads;
+  const onlyInitial = where(any, (value) => sameValue(value, initial), 'the initial value');
+  return union<[Plain, Plain]>(reads, onlyInitial);
+}
+
 export const makers: { readonly [Model in BindableModel]: MakerOf<Model> } = {
   TcpMailbox: mailboxes,
   RelaxedMailbox: mailboxes,
@@ -277,10 +285,10 @@ export const makers: { readonly [Model in BindableModel]: MakerOf<Model> } = {
   Replicated: {
     options: ['name', 'replicas', 'timeoutMilliseconds', 'lingerMilliseconds', 'trustCopy'],
     make(request, { replicas: _, ...options }) {
-      const { node, initial, ids, reads } = request;
+      const { node, initial, ids } = request;
       const { name = request.name, ...rest } = options;
       return request.shared(options, () =>
-        node.replicated(name, initial, { ...rest, replicas: ids, schema: reads }),
+        node.replicated(name, initial, { ...rest, replicas: ids, schema: replicaSchemaOf(request) }),
       );
     },
   },

@@ -213,6 +213,90 @@ it('a run that begins with a stored replica gets no verdict instead of a wrong o
   expect((await validate()).result).toBe('undecided');
 });
 
+describe('the schema of a replica', () => {
+  /** Runs B, A and B again on one node. B opens the replica that they share, so it has the schema of B. */
+  async function outputsOf(annotations: string, macro: string, initial: string, a: string, b: string) {
+    const { newA, newB } = project(
+      `${annotations}
+      archetype A(ref r) { l: ${a} }
+      archetype B(ref r, ref out) { l: ${b} }
+      variables v = ${initial};
+      process (P = 1) == instance A(ref v) mapping v via ${macro};
+      process (Q = 2) == instance B(ref v, <<>>) mapping v via ${macro} mapping @2 via OutputChannel;`,
+      'CONSTANT Drafts',
+    );
+    const node = await strictNode();
+    const outputs: unknown[] = [];
+    const r = macro === 'Crdt' ? { peers: [1] } : { replicas: [1] };
+    const out = (value: unknown): number => outputs.push(value);
+    await node.run(newB, { self: 2, params: { r, out } });
+    await node.run(newA, { self: 1, constants: { Drafts: new Set(['draft']) }, params: { r } });
+    await node.run(newB, { self: 2, params: { r, out } });
+    return outputs;
+  }
+
+  it.each([
+    ['another type', '\\* @writes A.r: SetCommands(STRING)'],
+    ['no type', ''],
+    ['a type with a constant that the reader lacks', '\\* @writes A.r: SetCommands(Drafts)'],
+  ])('admits the elements of a CRDT from a writer with %s', async (_, ofA) => {
+    const annotations = `\\* @writes B.r: SetCommands({"own"})\n${ofA}`;
+    const b = 'r := AddElement("own"); m: out := r';
+    expect(await outputsOf(annotations, 'Crdt', 'NewAddWinsSet', 'r := AddElement("draft")', b)).toEqual([
+      new Set(['own']),
+      new Set(['draft', 'own']),
+    ]);
+  });
+
+  const reader = '\\* @reads B.r: {"none", "live"}';
+
+  it.each([
+    ['another type', '\\* @writes A.r: STRING'],
+    ['no type', ''],
+  ])('admits the values of a replicated variable from a writer with %s', async (_, ofA) => {
+    const a = 'r := "draft"; m: r := "live"';
+    expect(await outputsOf(`${reader}\n${ofA}`, 'Replicated', '"none"', a, 'out := r')).toEqual([
+      'none',
+      'live',
+    ]);
+  });
+
+  it('refuses a value that fits no annotation', async () => {
+    const annotations = `${reader}\n\\* @writes A.r: {"draft"}`;
+    await expect(outputsOf(annotations, 'Replicated', '"none"', 'r := "x"', 'out := r')).rejects.toThrow(
+      'a write to',
+    );
+  });
+
+  it('admits an initial value outside the annotation, and nothing else', async () => {
+    const { newA } = single(
+      'Replicated',
+      '"none"',
+      'r := 1; m: out := r; r := "x"',
+      '= 1',
+      '\\* @reads A.r: Nat',
+    );
+    const run = (await strictNode()).run(newA, { params: { out: () => {} } });
+    await expect(run).rejects.toThrow(/A\.m .* a write to/);
+  });
+});
+
+it('a shared task accepts the inputs of each archetype that starts it', async () => {
+  const { newA, newB } = project(`\\* @writes A.r: Nat
+    \\* @writes B.r: STRING
+    archetype A(ref r) { l: r := 1; m: await r.ok }
+    archetype B(ref r) { l: r := "x"; m: await r.ok }
+    variables v = ${task};
+    process (P = 1) == instance A(ref v) mapping v via Task;
+    process (Q = 2) == instance B(ref v) mapping v via Task;`);
+  const node = await strictNode();
+  const inputs: unknown[] = [];
+  const r = { work: (input: unknown) => inputs.push(input), onOneNode: true };
+  await node.run(newA, { params: { r } });
+  await node.run(newB, { self: 2, params: { r } });
+  expect(inputs).toEqual([1, 'x']);
+});
+
 describe('mailboxes', () => {
   const pair = () =>
     project(`\\* @reads B.x: Nat
