@@ -16,11 +16,14 @@ import { mostCharacters } from './variable-text.ts';
 /** The header of every file. Increase the version when the line format or `digestOf` changes. */
 export const traceFormat = { format: 'mpcal-trace', version: 1 } as const;
 
-/** The reason why a context failed. An assertion and an expression are parts of the spec, and all else is like a crash. */
+/**
+ * The reason why a context failed. The spec is to blame for an assertion, an expression, and a resource's refusal of
+ * what a step does. All else is like a crash.
+ */
 export type LoggedFailure =
   | { readonly kind: 'storage' | 'other' }
   | {
-      readonly kind: 'assertion' | 'expression';
+      readonly kind: 'assertion' | 'expression' | 'refusal';
       /** Such as `AServer.serve`. */
       readonly label: string;
       readonly cause: string;

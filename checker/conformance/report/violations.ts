@@ -11,15 +11,21 @@ import type { Violation } from './report.ts';
 
 const plain = { place: undefined, condition: undefined, choices: [] };
 
-/** The first context that an assertion or an expression of the spec ended. Failures of resources are like crashes. */
+const failureTexts = {
+  assertion: 'a failed assertion of the spec',
+  expression: 'an error in an expression of the spec',
+  refusal: 'a step that broke a type or a rule of a resource',
+};
+
+/** The first context that failed through the spec's fault. Other failures, such as a full disk, are like crashes. */
 export function failureInSpec(histories: readonly History[], explained: number): Violation | undefined {
   for (const { context, stop } of histories) {
     const failure = stop?.failure;
-    if (stop === undefined || (failure?.kind !== 'assertion' && failure?.kind !== 'expression')) continue;
+    if (stop === undefined || failure === undefined || !('cause' in failure)) continue;
     const { kind, label, cause, place } = failure;
     return {
       ...stop.place,
-      summary: `the program stopped at ${kind === 'assertion' ? 'a failed assertion' : 'an error in an expression'} of the spec`,
+      summary: `the program stopped at ${failureTexts[kind]}`,
       process: context.name,
       label: splitName(label)[1],
       explained,

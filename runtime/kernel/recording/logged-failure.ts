@@ -1,13 +1,29 @@
 /**
  * Describes the failure of a context for its log.
  *
- * Validation must tell a failure of the spec, such as a false assertion, from one of a resource or a disk. It should
- * not have to parse the error's message for that, so the log gets the kind and the place as data.
+ * Validation must tell a failure of the spec, such as a false assertion or a write of the wrong type, from one of the
+ * world outside, such as a full disk. It should not have to parse the error's message for that, so the log gets the
+ * kind and the place as data.
  */
 import { TlaAssertionError, TlaEvaluationError } from '../../tla/index.ts';
 import type { LoggedFailure } from '../../tracing/index.ts';
 import { DurabilityError } from '../durability/durable-store.ts';
-import { ArchetypeError } from '../errors.ts';
+import { ArchetypeError, reasonOf } from '../errors.ts';
+
+/** The codes with which a resource or the kernel refuses what a step does. Repeating the step would not help. */
+const refusals: readonly unknown[] = [
+  'RESOURCE_BAD_VALUE',
+  'RESOURCE_CAPACITY_EXCEEDED',
+  'RESOURCE_INDEX_OUTSIDE_DOMAIN',
+  'RESOURCE_UNSUPPORTED_OPERATION',
+  'RESOURCE_PLACEHOLDER',
+  'MESSAGE_TOO_LARGE',
+  'UNKNOWN_MAILBOX',
+  'CONTEXT_CONFIG',
+];
+
+/** The system's codes for a path that names no file. */
+const missingFile: readonly unknown[] = ['ENOENT', 'ENOTDIR', 'EISDIR'];
 
 export function loggedFailureOf(error: unknown): LoggedFailure {
   if (error instanceof DurabilityError) return { kind: 'storage' };
@@ -15,7 +31,10 @@ export function loggedFailureOf(error: unknown): LoggedFailure {
   const cause = evaluationErrorBehind(error);
   const isAssertion = cause instanceof TlaAssertionError;
   // An evaluation error without a place comes from a resource.
-  if (cause === undefined || (!isAssertion && cause.site === undefined)) return { kind: 'other' };
+  if (cause === undefined || (!isAssertion && cause.site === undefined)) {
+    if (!isRefusal(error.cause)) return { kind: 'other' };
+    return { kind: 'refusal', label: error.label, cause: reasonOf(error.cause).split('\n')[0] as string };
+  }
   const { site, message } = cause;
   return {
     kind: isAssertion ? 'assertion' : 'expression',
@@ -23,6 +42,15 @@ export function loggedFailureOf(error: unknown): LoggedFailure {
     cause: message.split('\n')[0] as string,
     ...(site && { place: { file: site.file, line: site.line, column: site.column } }),
   };
+}
+
+/** True if a step broke a rule of its resource. A failed consumer is the host's, whatever error it has thrown. */
+function isRefusal(error: unknown): boolean {
+  const { code, cause } = Object(error) as { code?: unknown; cause?: unknown };
+  if (code === 'RESOURCE_NESTED_FAILED' || code === 'ARCHETYPE_FAILED') return isRefusal(cause);
+  if (code !== 'RESOURCE_FILE') return refusals.includes(code);
+  // Without a cause, the resource itself has refused the path or the content.
+  return cause === undefined || missingFile.includes((Object(cause) as { code?: unknown }).code);
 }
 
 /** Searches the chain of causes, because the failure of a nested archetype lies several deep. The set ends a cycle. */

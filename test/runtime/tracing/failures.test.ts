@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { validateRun } from '../../../checker/index.ts';
 import * as rt from '../../../runtime/index.ts';
+import { fileError } from '../../../runtime/resources/files/file-access.ts';
+import { string } from '../../../runtime/schema/builders.ts';
 import { asInteger } from '../../../runtime/tla/index.ts';
 import { parsed, specOf } from '../../checker/conformance/mail.ts';
 import { archetypeOf, load, spec } from '../../compiler/emit/harness.ts';
@@ -34,12 +36,14 @@ function onFullDisk(): Promise<rt.Resource> {
 }
 
 const inMemory = (): rt.Resource => rt.newLocalSharedVariable(0);
+const ofStrings = (): rt.Resource => rt.newOutputChannel({ schema: string });
 const ofStorage = 'DurabilityError: the disk is full';
 const ofAssertion = 'ArchetypeError: A.a (self 1) failed: assertion failed (Spec.tla:1:1)';
 
 it.each([
   ['assertion', 'assert r = 1;', inMemory, ofStorage, 'stopped at a failed assertion'],
   ['expression', 'x := <<1>>[r];', inMemory, ofStorage, 'stopped at an error in an expression'],
+  ['refusal', 'r := 1;', ofStrings, ofStorage, 'stopped at a step that broke a type or a rule'],
   ['storage', 'r := 1;', onFullDisk, ofAssertion, 'explains'],
 ])(
   'a failure of the kind %s is logged and judged as one, whatever its message says',
@@ -68,4 +72,20 @@ it("an evaluation error inside a resource is not logged as the spec's", async ()
   const broken = Object.assign(inMemory(), { read: () => asInteger('seven') });
   const lines = await linesOfFailure(textWith('0', 'x := r;'), broken);
   expect(JSON.parse(lines.at(-1) ?? '')).toHaveProperty('failure', { kind: 'other' });
+});
+
+const ofFile = (code: string): Error => fileError('a', 'read', Object.assign(new Error(code), { code }));
+const badValue = new rt.ResourceError('RESOURCE_BAD_VALUE', 'wrong');
+
+it.each([
+  ['a missing file', 'refusal', ofFile('ENOENT')],
+  ['a file on a broken disk', 'other', ofFile('EIO')],
+  ['a nested refusal', 'refusal', new rt.ResourceError('RESOURCE_NESTED_FAILED', '', { cause: badValue })],
+  ['a failed consumer', 'other', new rt.ResourceError('RESOURCE_CONSUMER_FAILED', '', { cause: badValue })],
+])('%s is logged with the kind %s', async (_, kind, error) => {
+  const read = (): never => {
+    throw error;
+  };
+  const lines = await linesOfFailure(textWith('0', 'x := r;'), Object.assign(inMemory(), { read }));
+  expect(JSON.parse(lines.at(-1) ?? '')).toHaveProperty('failure.kind', kind);
 });

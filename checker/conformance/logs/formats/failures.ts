@@ -9,7 +9,7 @@ export function failureIn(field: unknown, message: string, place: LogPlace): Log
   const { kind, label, cause } = field;
   if (kind === 'storage') return { kind };
   // A later release may know further kinds.
-  if (kind !== 'assertion' && kind !== 'expression') return { kind: 'other' };
+  if (kind !== 'assertion' && kind !== 'expression' && kind !== 'refusal') return { kind: 'other' };
   const { file, line, column } = isFields(field['place']) ? field['place'] : ({} as Record<string, unknown>);
   const hasPlace = typeof file === 'string' && isCount(line) && isCount(column);
   return {
