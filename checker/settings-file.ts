@@ -40,6 +40,7 @@ function programSettingsOf(file: string, settings: Settings): ProgramSettings {
       model,
       place,
       capacities: capacitiesIn(options, place),
+      ...storedNameIn(options),
     })),
     parameters: [...parametersIn(settings, 'archetypes'), ...parametersIn(settings, 'nodes')],
     leaveOut: leftOut?.value.map((name) => ({ name, place: leftOut.place })) ?? [],
@@ -68,8 +69,13 @@ function parametersIn(settings: Settings, section: ParameterSetting['section']):
       section,
       owner,
       capacities: isPlainObject(value) ? capacitiesIn(value, place) : [],
+      ...storedNameIn(value),
     })),
   );
+}
+
+function storedNameIn(options: unknown): Pick<ParameterSetting, 'storedName'> {
+  return isPlainObject(options) && typeof options['name'] === 'string' ? { storedName: options['name'] } : {};
 }
 
 /** A value parameter may be a record with a field of such a name, so only the spec can tell that a wrong one is a mistake. */

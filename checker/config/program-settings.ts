@@ -9,10 +9,16 @@ export interface SettingsName {
 }
 
 /** An entry of `params`, under an archetype or a node. */
-export interface ParameterSetting extends SettingsName {
+export interface ParameterSetting extends SettingsName, ResourceSettings {
   readonly section: 'archetypes' | 'nodes';
   readonly owner: string;
+}
+
+/** The options of a resource that matter to a check. */
+interface ResourceSettings {
   readonly capacities: readonly Capacity[];
+  /** The option `name`. */
+  readonly storedName?: string;
 }
 
 /** An option that limits a buffer, such as `receiveChanSize: 2`. */
@@ -32,7 +38,7 @@ export interface ProgramSettings {
   readonly durable: readonly string[];
   /** The versions that they name, as in `durable: { version: 2 }`. */
   readonly versions: readonly { readonly version: number; readonly place: string }[];
-  readonly claims: readonly (Claim & { readonly capacities: readonly Capacity[] })[];
+  readonly claims: readonly (Claim & ResourceSettings)[];
   readonly parameters: readonly ParameterSetting[];
   readonly leaveOut: readonly SettingsName[];
   /** A check keeps its own values for these. */

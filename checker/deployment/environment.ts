@@ -17,6 +17,8 @@ import { isOfResources } from '../model/plan/built-in.ts';
 import { DeploymentProblem, fieldsOf } from './processes.ts';
 import type { Binding, Process } from './processes.ts';
 import type { Release } from './release.ts';
+import { mayContinue, withElements } from './stored-copies.ts';
+import type { StoredCopy, Written } from './stored-copies.ts';
 
 /** The fields in which built-in macros keep the arguments of `NewTask` and the like. These come from the new spec. */
 const settings: ReadonlyMap<string | undefined, readonly string[]> = new Map(
@@ -35,9 +37,21 @@ const settings: ReadonlyMap<string | undefined, readonly string[]> = new Map(
   }),
 );
 
+type Fate =
+  | 'kept'
+  | 'reset'
+  | 'added'
+  | 'removed'
+  | 'renamed'
+  | 'redefined'
+  | 'redefinedOnDisk'
+  | 'redefinedInReplicas';
+
 export class Environment {
   /** Pairs of an earlier variable and a new one. */
   private readonly links: (readonly [from: Binding, to: Binding])[] = [];
+  /** Pairs that are not linked, because they have different names on the disk. */
+  private readonly renamed: (readonly [from: Binding, to: Binding])[] = [];
   private readonly earlier: Release;
   private readonly later: Release;
   private readonly starts = new Map<SlotValues, readonly SlotValues[]>();
@@ -49,7 +63,7 @@ export class Environment {
     const named = (among: readonly Binding[], { name }: Binding): Binding | undefined =>
       among.find((each) => each.name === name);
     const globals = globalsOf(earlier);
-    for (const to of globalsOf(later)) this.link(named(globals, to), to);
+    for (const to of globalsOf(later)) this.link(this.storedAs(to) ?? named(globals, to), to);
     for (const [{ bindings: old }, { bindings }] of pairs)
       bindings.forEach((to, position) => {
         const only = (own: readonly Binding[], others: readonly Binding[]): readonly Binding[] =>
@@ -60,7 +74,7 @@ export class Environment {
           gone.length === added.length
             ? gone[added.indexOf(to)]
             : gone.find((each) => each === old[position]);
-        this.link(named(old, to) ?? renamed, to);
+        this.link(this.storedAs(to) ?? named(old, to) ?? renamed, to);
       });
   }
 
@@ -89,8 +103,22 @@ export class Environment {
     return this.links.find(([from]) => from.slot === slot)?.[1].slot;
   }
 
+  /** The earlier variable that is stored under the name of this one. */
+  private storedAs(to: Binding): Binding | undefined {
+    const copies = copiesOf(this.later, to).filter(({ name }) => name !== undefined);
+    return this.earlier.copies.find(
+      (from) => from.name !== undefined && copies.some((each) => mayContinue(from, each)),
+    )?.binding;
+  }
+
   private link(from: Binding | undefined, to: Binding): void {
     if (from === undefined || this.links.some(([a, b]) => a.slot === from.slot || b.slot === to.slot)) return;
+    const old = copiesOf(this.earlier, from);
+    const copies = copiesOf(this.later, to);
+    if (old.length > 0 && copies.length > 0 && !old.some((a) => copies.some((b) => mayContinue(a, b)))) {
+      if (old[0]?.name !== copies[0]?.name) this.renamed.push([from, to]);
+      return;
+    }
     const isAlike =
       from.macro === to.macro ||
       this.settingsOf(from, this.earlier)?.join() === this.settingsOf(to, this.later)?.join();
@@ -103,7 +131,7 @@ export class Environment {
   }
 
   /** The names of the variables, by their fate. */
-  get names(): Readonly<Record<'kept' | 'reset' | 'added' | 'removed' | 'redefined', readonly string[]>> {
+  get names(): Readonly<Record<Fate, readonly string[]>> {
     const { earlier, later, links } = this;
     const isVolatile = (side: Release, { slot }: Binding): boolean =>
       side.processes.some(({ node }) => node?.volatile.some((part) => part.slot === slot));
@@ -116,6 +144,9 @@ export class Environment {
       this.settingsOf(to, later) === undefined &&
       to.macro !== 'Immutable' &&
       !later.initial.every((fresh) => occurs(fresh[to.slot], earlier, from));
+    const redefined = kept.filter(isRedefined);
+    const loadedAs = (wanted: string): typeof links =>
+      redefined.filter(([from, to]) => this.isLoaded(from, to) && copiesOf(later, to)[0]?.model === wanted);
     const unlinked = (side: Release, end: 0 | 1): readonly string[] =>
       [...globalsOf(side), ...side.processes.flatMap(({ bindings }) => bindings)]
         .filter(({ slot }) => links.every((link) => link[end].slot !== slot))
@@ -123,10 +154,25 @@ export class Environment {
     return {
       kept: namesOf(kept),
       reset: namesOf(links.filter((link) => !kept.includes(link))),
-      redefined: namesOf(kept.filter(isRedefined)),
+      redefined: namesOf(redefined.filter((link) => !this.isLoaded(...link))),
+      redefinedOnDisk: namesOf(loadedAs('Persistent')),
+      redefinedInReplicas: namesOf(loadedAs('Replicated')),
+      renamed: namesOf(this.renamed.filter(([, to]) => links.every((link) => link[1].slot !== to.slot))),
       added: unlinked(later, 1),
       removed: unlinked(earlier, 0),
     };
+  }
+
+  /** The stored variables that keep their data only if both programs give them one name, which the specs do not show. */
+  get assumedNames(): readonly string[] {
+    return this.links.flatMap(([from, to]) =>
+      copiesOf(this.later, to).flatMap(({ name, defaultName }) => {
+        const isKnown = copiesOf(this.earlier, from).every(
+          (old) => old.defaultName === (name ?? defaultName),
+        );
+        return isKnown ? [] : to.variable.name;
+      }),
+    );
   }
 
   /** The new initial states that can follow a behaviour from `first`. A choice that both specs offer is not made twice. */
@@ -157,6 +203,40 @@ export class Environment {
         fresh[to.slot] as Value,
       );
     return next;
+  }
+
+  /** Gives each persistent variable in `next` the value that its nodes find. Tells which copies they find on a disk. */
+  load(
+    next: Value[],
+    { values, written }: { readonly values: SlotValues; readonly written: Written },
+    fresh: SlotValues,
+  ): Written {
+    const { earlier, later } = this;
+    const isFound = (to: StoredCopy): boolean =>
+      earlier.copies.some(
+        (from, number) =>
+          written[number] === true &&
+          this.slotAfter(from.binding.slot) === to.binding.slot &&
+          mayContinue(from, to),
+      );
+    for (const [from, to] of this.links.filter((link) => this.isLoaded(...link))) {
+      const copies = copiesOf(later, to);
+      const whole = (copies.some(isFound) ? values[from.slot] : fresh[to.slot]) as Value;
+      const elementsOf = (copy: StoredCopy): readonly (readonly [Value, Value | undefined])[] => {
+        const [state, slot] = isFound(copy) ? [values, from.slot] : [fresh, to.slot];
+        return (copy.keys ?? []).map((index) => [index, partIn(state, { slot, index })]);
+      };
+      // The domain of a variable that is used as `x[self]` is on no disk.
+      const rest = copies.some(({ isOwnElement }) => isOwnElement) ? (next[to.slot] as Value) : whole;
+      const changes = copies.flatMap(elementsOf);
+      next[to.slot] = changes.length === 0 ? rest : withElements(rest, changes);
+    }
+    return later.copies.map(isFound);
+  }
+
+  private isLoaded(from: Binding, to: Binding): boolean {
+    const isPersistent = ({ model }: StoredCopy): boolean => model === 'Persistent' || model === 'Replicated';
+    return copiesOf(this.earlier, from).some(isPersistent) && copiesOf(this.later, to).some(isPersistent);
   }
 
   /** The parts that the earlier program had only in memory are lost, even if the new one stores them. */
@@ -207,6 +287,10 @@ export class Environment {
 }
 
 type Fields = Record<string, Value>;
+
+function copiesOf({ copies }: Release, { slot }: Binding): readonly StoredCopy[] {
+  return copies.filter(({ binding }) => binding.slot === slot);
+}
 
 function hasEffects(task: Value, arity: number): boolean {
   if (!isFunctionLike(task)) return false;

@@ -14,6 +14,7 @@ import { Refusal, failureOf } from './failures.ts';
 import type { Release } from './release.ts';
 import { DeploymentStep } from './step.ts';
 import type { Departure } from './step.ts';
+import { writtenIn } from './stored-copies.ts';
 
 /** Numbered states of an earlier model. */
 export interface Behaviours extends Pick<StateGraph, 'initialStates' | 'stateAt'> {
@@ -70,8 +71,8 @@ export interface Entry extends Departure {
   readonly step: DeploymentStep;
 }
 
-export function departureAt({ stage, id, first, sites }: Position): Departure {
-  return { values: stage.release.model.valuesOf(stage.behaviours.stateAt(id)), first, sites };
+export function departureAt({ stage, id, first, sites, written }: Position): Departure {
+  return { values: stage.release.model.valuesOf(stage.behaviours.stateAt(id)), first, sites, written };
 }
 
 /** Lets the step learn how `migrate` converts the inputs of tasks in this stage. */
@@ -119,17 +120,17 @@ export class History {
 
   /** Appends a stage. `behaviours` are those of `modelWithEntries`. */
   *add(release: Release, behaviours: Behaviours, entries: readonly Entry[]): Work<Stage> {
-    const { model, initial, firstSites } = release;
+    const { model, initial, firstSites, copies } = release;
     const positions: Position[] = [];
     const starts: Position[] = [];
     const stage: Stage = { release, behaviours, positions, starts };
     const known = new Map<string, Position>();
     const numbers = new Map(initial.map((first, number) => [first, number]));
-    const positionAt = (id: number, { first, sites }: Omit<Departure, 'values'>): Position => {
-      const key = `${id} ${numbers.get(first)} ${JSON.stringify(sites)}`;
+    const positionAt = (id: number, { first, sites, written }: Omit<Departure, 'values'>): Position => {
+      const key = `${id} ${numbers.get(first)} ${JSON.stringify(sites)} ${written.join()}`;
       let position = known.get(key);
       if (position === undefined) {
-        position = { stage, id, first, sites, moves: [] };
+        position = { stage, id, first, sites, written, moves: [] };
         known.set(key, position);
         positions.push(position);
       }
@@ -141,7 +142,10 @@ export class History {
     const idOf = (values: SlotValues): number | undefined => ids.get(release.keyOf(model.stateOf(values)));
     for (const first of behaviours.hasOwnStarts ? initial : []) {
       const id = idOf(first);
-      if (id !== undefined) starts.push(positionAt(id, { first, sites: firstSites }));
+      if (id !== undefined)
+        starts.push(
+          positionAt(id, { first, sites: firstSites, written: writtenIn(copies, [], first, () => first) }),
+        );
     }
     for (const entry of entries) {
       const id = idOf(entry.values);
@@ -153,7 +157,8 @@ export class History {
       for (const [by, id] of behaviours.movesFrom(position.id)) {
         const values = (): SlotValues => model.valuesOf(behaviours.stateAt(id));
         const sites = release.sitesAfter(position.sites, model.steps[by] as ModelStep, values);
-        position.moves.push({ by, target: positionAt(id, { first: position.first, sites }) });
+        const written = writtenIn(copies, position.written, position.first, values);
+        position.moves.push({ by, target: positionAt(id, { first: position.first, sites, written }) });
       }
       yield;
     }

@@ -3,6 +3,7 @@
  *
  * step.ts takes one deployment from one state: processes.ts stores and resumes each process, environment.ts carries the
  * other variables over, task-inputs.ts follows the inputs of tasks, and program-ids.ts gives `migrate` the ids of a run.
+ * stored-copies.ts tells which variables the nodes have on their disks, and under which names.
  * history.ts links the states of the earlier releases. arrivals.ts deploys in all of them, and gives the model of the last search.
  */
 export { Arrivals } from './arrivals.ts';

@@ -9,6 +9,8 @@ import { asRow } from '../model/rows/index.ts';
 import type { Deployment } from './options.ts';
 import { Process } from './processes.ts';
 import type { Sites } from './processes.ts';
+import { storedCopiesOf } from './stored-copies.ts';
+import type { StoredCopy } from './stored-copies.ts';
 
 /** By process. Undefined if it has stored nothing. */
 export type StoredSites = readonly (Sites | undefined)[];
@@ -21,6 +23,7 @@ export class Release {
   readonly isNew: boolean;
   readonly processes: readonly Process[];
   readonly initial: readonly SlotValues[];
+  readonly copies: readonly StoredCopy[];
   /** The ids of the durable processes that are no instances. All releases of a chain share this set. */
   private readonly singleIds: ReadonlySet<string>;
 
@@ -39,6 +42,7 @@ export class Release {
     this.processes = processesOf(model);
     this.initial = initial;
     this.singleIds = singleIds;
+    this.copies = storedCopiesOf(this);
   }
 
   get name(): string {

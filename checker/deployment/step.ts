@@ -17,6 +17,8 @@ import type { Process } from './processes.ts';
 import { migrationAsInRun, typesAsInRun, typesDigestOf } from './program-ids.ts';
 import { launchedIn } from './release.ts';
 import type { Release, StoredSites } from './release.ts';
+import { writtenIn } from './stored-copies.ts';
+import type { Written } from './stored-copies.ts';
 import { TaskInputs } from './task-inputs.ts';
 
 /** A state of a model, with the parts of its past that decide what is stored. */
@@ -25,6 +27,7 @@ export interface Departure {
   /** The initial state of its spec from which it derives. */
   readonly first: SlotValues;
   readonly sites: StoredSites;
+  readonly written: Written;
 }
 
 /** The state from which each process of the new model resumes. */
@@ -120,10 +123,17 @@ export class DeploymentStep {
     });
     return environment.startsAfter(departure.first).flatMap((first) =>
       states.flatMap((stopped) => {
-        const next = this.converted({ ...departure, values: stopped }, resumed, first);
+        const crashed = { ...departure, values: stopped };
+        const next = this.converted(crashed, resumed, first);
+        const found = environment.load(next, crashed, first);
         environment.forget(next, first);
         const started = (later.model.crashes as CrashSteps).deployed(next, left, resuming);
-        return started.map((values) => ({ values, first, sites }));
+        return started.map((values) => ({
+          values,
+          first,
+          sites,
+          written: writtenIn(later.copies, found, first, () => values),
+        }));
       }),
     );
   }

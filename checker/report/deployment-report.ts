@@ -30,7 +30,7 @@ export function deploymentReport(
   const step = steps.at(-1) as DeploymentStep;
   const { earlier, later, pairs } = step;
   const { sharedConfig, sharedModules } = deployment;
-  const { kept, reset, added, removed, redefined } = step.environment.names;
+  const { kept, reset, added, removed, renamed, redefined, redefinedOnDisk } = step.environment.names;
   const archetypes = (test: (process: (typeof later.processes)[number]) => boolean): readonly string[] =>
     pairs.flatMap(([, to]) => (to.node !== undefined && test(to) ? to.declaration.body.name : []));
   const unpaired = ({ processes }: typeof later): readonly string[] =>
@@ -63,6 +63,16 @@ export function deploymentReport(
     ...sentence(
       redefined,
       (names) => `The new initial value has no effect on the existing parts of ${names}.`,
+    ),
+    ...sentence(
+      redefinedOnDisk,
+      (names) =>
+        `Loaded as stored, without new keys: ${names}. The new initial value applies only to one that no step has changed.`,
+    ),
+    ...sentence(
+      renamed,
+      (names) =>
+        `Renamed, so the stored data are not found: ${names}. To keep them, give the option name in the program and in --settings.`,
     ),
     ...sentence(reset, (names) => `Reset, as by a crash: ${names}.`),
     ...sentence([...added, ...unpaired(later)], (names) => `New, and in their initial state: ${names}.`),
@@ -101,6 +111,16 @@ export function caveatsOf(chain: Chain, deployment: Deployment, arrivals: Arriva
   return [
     ...(isVersioned ? [...otherSpecCaveats(chain), ...versionCaveats(chain)] : []),
     ...idCaveats(chain),
+    ...sentence(
+      [...arrivals.steps.values()].flatMap(({ environment }) => environment.names.redefinedInReplicas),
+      (names) =>
+        `It assumes that the replicas have stored ${names}, so that the new initial value has no effect`,
+    ),
+    ...sentence(
+      [...arrivals.steps.values()].flatMap(({ environment }) => environment.assumedNames),
+      (names) =>
+        `It assumes that the earlier program has stored ${names} under the name that the new one opens`,
+    ),
     ...new Set([...arrivals.steps.values()].flatMap(({ inputs }) => inputs.caveats)),
     ...sentence(
       sharedConfig === undefined ? [] : [sharedConfig],

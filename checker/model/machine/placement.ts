@@ -35,6 +35,8 @@ export interface Resource {
 export interface Placement extends ProgramPlan {
   /** The processes of each node, in ascending order. Those that do not run are on none. */
   readonly nodes: readonly (readonly number[])[];
+  /** The name of each of those in the settings. */
+  readonly nodeNames: readonly (string | undefined)[];
   readonly ties: readonly Tie<number>[];
   readonly resources: readonly Resource[];
   /** The names under `nodes` in the settings that stand for no process of the model. */
@@ -92,6 +94,7 @@ export function placeProgram(
   return {
     ...plan,
     nodes: [...nodes.values()],
+    nodeNames: [...nodes.keys()],
     ties: ties.map(({ first, second, variable }) => ({
       first: first.process,
       second: second.process,
