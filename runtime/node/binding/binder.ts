@@ -30,6 +30,7 @@ import type { Plain, Value } from '../../tla/index.ts';
 import { claimOptionsOf } from './claimed-state.ts';
 import { makers } from './makers.ts';
 import type { Maker, ResourceRequest, NodeServices } from './makers.ts';
+import { missingKeysWarning } from './missing-keys.ts';
 import { isResource, mapDepthOf, planOf, refusalText } from './plan.ts';
 import type { Plan, Start } from './plan.ts';
 import { Pool } from './pool.ts';
@@ -94,6 +95,8 @@ export class Binder {
   private readonly isBoundByNode = new Map<string, boolean>();
   /** By the default name of each set of mailboxes, the specs that have used it. */
   private readonly specsOfMailboxes = new Map<string | undefined, Set<string>>();
+  /** The mappings whose stored variable has been reported to lack keys. */
+  private readonly lackingKeys = new Set<string>();
 
   /** @param keep Leaves a resource for the node to close. The context closes all others. */
   constructor(node: NodeServices, keep: (resource: Resource) => void) {
@@ -113,6 +116,7 @@ export class Binder {
     const isLength = ({ model }: Plan): number => Number(model === 'MailboxLength');
     for (const plan of plans.sort((a, b) => isLength(a) - isLength(b))) {
       const finish = (resource: Resource): void => {
+        if (plan.model === 'Persistent') this.warnOfMissingKeys(start, plan, resource);
         binding.resources[plan.parameter] = resource;
         binding.params[plan.parameter] =
           plan.index === undefined ? resource : newHashMap([[plan.index, resource]]);
@@ -217,6 +221,16 @@ export class Binder {
       request,
       isOfProcess ? this.withName(keyOf(), given) : given,
     );
+  }
+
+  /** Warns once for each mapping, since any number of processes may have it. */
+  private warnOfMissingKeys(start: Start, plan: Plan, resource: Resource): void {
+    const key = `${plan.mapping.place} ${plan.parameter}`;
+    if (this.lackingKeys.has(key)) return;
+    const warning = missingKeysWarning(start, plan, initialAt(plan, []), resource);
+    if (warning === undefined) return;
+    this.lackingKeys.add(key);
+    this.node.environment.warn?.(warning);
   }
 
   /** The options of a stored variable that has closed since its last run. Without its name, it would open other data. */
