@@ -4,59 +4,117 @@
  *
  *     while (last < clock) { last := last + 1; tokens := tokens + 1 }
  *     while (TRUE) { await clock >= next; next := next + Period }
+ *
+ * The rule doubts a test that compares a time with a count into which no time can flow. It does not matter where the count is
+ * kept, or how it gets to the test.
  */
 import type { Core } from '../../../compiler/internals.ts';
-import { constantOf } from '../../model/plan/time-uses.ts';
+import { isExpression } from '../../../compiler/internals.ts';
+import type { ProgramParameter } from '../../model/plan/program-plan.ts';
+import { constantOf, nodesBehind } from '../../model/plan/time-uses.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
-import { placeTextOf } from './checked-program.ts';
+import { allStepsOf, placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { isOrdering, operandsOf, operatorOf } from './data-flow.ts';
+import { DataFlow, isOrdering, operandsOf, operatorOf } from './data-flow.ts';
 import { timesFrom } from './times.ts';
 
 export function catchUpNotes(program: CheckedProgram): readonly Note[] {
   const clocks = program.parametersWith('Clock');
-  const counters = clocks.length === 0 ? [] : countersOf(program);
-  if (counters.length === 0) return [];
+  if (clocks.length === 0) return [];
   const times = timesFrom(program, clocks, { inAnyUnit: true });
-  for (const test of program.expressions.filter(isOrdering))
-    for (const { local, increments } of counters) {
-      const terms = operandsOf(test).flatMap((operand) => termsOf(program, operand));
-      const counter = terms.find((term) => term.kind === 'name' && term.symbol === local);
-      // A procedure may have put a time into it.
-      if (counter === undefined || times.carries(counter)) continue;
-      // Any other term may be a real time in the program, such as the constant in `clock >= Start + passed`.
-      const others = terms.filter(
-        (term) =>
-          term !== counter &&
-          term.kind !== 'integer' &&
-          !increments.includes(constantOf(program.model.spec, term)),
-      );
-      if (others.length !== 1 || !times.carries(others[0] as Core)) continue;
-      const text = `Assumed: the clock starts at 0, so that the counter in the test at ${placeTextOf(test.span)} can catch up with it. A real clock counts the milliseconds since 1970. Start that counter at the clock, as in \`last = clock\``;
-      return [note('short-clock', text)];
-    }
-  return [];
+  const { counts, strides } = countingIn(program);
+  const possibleTimes = possibleTimesIn(program, strides);
+  const durations = resultsOf(
+    program,
+    (core) => operatorOf(core) === '-' && operandsOf(core).every((one) => possibleTimes.carries(one)),
+  );
+  // A tuple such as `<<clock, 3>>` carries a time as a whole, so we know nothing about one of its elements.
+  const isTime = (term: Core): boolean =>
+    times.carries(term) &&
+    !durations.carries(term) &&
+    !(term.kind === 'functionApplication' && operandsOf(term).some(({ kind }) => kind === 'integer'));
+  const test = program.expressions.filter(isOrdering).find((one) => {
+    const terms = operandsOf(one).flatMap((operand) => termsOf(program, operand));
+    const [time, ...others] = terms.filter((term) => possibleTimes.carries(term));
+    if (time === undefined || others.length > 0 || !isTime(time)) return false;
+    return terms.some((term) => term !== time && counts.carries(term));
+  });
+  if (test === undefined) return [];
+  const text = `Assumed: the clock starts at 0, so that the counter in the test at ${placeTextOf(test.span)} can catch up with it. A real clock counts the milliseconds since 1970. Start that counter at the clock, as in \`last = clock\`, or \`if (last = 0) { last := clock }\` if it is stored`;
+  return [note('short-clock', text)];
 }
 
-/** A local that starts at a literal or at its first increment, and only changes by constants. */
-interface Counter {
-  readonly local: object;
-  readonly increments: readonly unknown[];
+/** Follows the values of some expressions, also through arithmetic. */
+function resultsOf(program: CheckedProgram, isSource: (core: Core) => boolean): DataFlow {
+  return new DataFlow(program, {
+    decide(core, flow) {
+      if (isSource(core)) return true;
+      const isArithmetic = ['+', '-', '*', '\\div'].includes(operatorOf(core) ?? '');
+      return isArithmetic ? operandsOf(core).some((one) => flow.carries(one)) : undefined;
+    },
+  });
 }
 
-function countersOf(program: CheckedProgram): readonly Counter[] {
-  return program.initialLocals.flatMap(([local, initial]) => {
-    const increments = program.steps.flatMap((step) => {
-      if (step.kind !== 'set' || step.target !== local) return [];
-      const [left, right] = operatorOf(step.value) === '+' ? operandsOf(step.value) : [];
-      const isUpdate = left?.kind === 'name' && left.symbol === local;
-      return [isUpdate ? constantOf(program.model.spec, right as Core) : undefined];
-    });
-    const counts = increments.length > 0 && !increments.includes(undefined);
-    const startsLow =
-      initial.kind === 'integer' || increments.includes(constantOf(program.model.spec, initial));
-    return startsLow && counts ? [{ local, increments }] : [];
+/**
+ * A *count* comes from a sum whose result returns as its own operand, as in `due := due + Period`. Its *strides* are the names
+ * in what is added to it there, or multiplied with it. These are durations.
+ */
+function countingIn(program: CheckedProgram): { counts: DataFlow; strides: ReadonlySet<object> } {
+  const uses = (operator: string): readonly Core[] =>
+    program.expressions.filter(isExpression).filter((node) => operatorOf(node) === operator);
+  const sums = new Map<Core, DataFlow>();
+  for (const sum of uses('+')) {
+    const oldValue = operandsOf(sum).find(({ kind }) => kind === 'atSign');
+    const results = resultsOf(program, (core) => core === sum || core === oldValue);
+    if (operandsOf(sum).some((one) => results.carries(one))) sums.set(sum, results);
+  }
+  const counts = resultsOf(program, (core) => sums.has(core));
+  const beside = (core: Core, flow: DataFlow): readonly Core[] => {
+    const others = operandsOf(core).filter((one) => !flow.carries(one));
+    return others.length === 1 ? others : [];
+  };
+  const amounts = [
+    ...[...sums].flatMap(([sum, results]) => beside(sum, results)),
+    ...uses('*').flatMap((product) => beside(product, counts)),
+  ];
+  const nodes = nodesBehind(program.model.spec, amounts);
+  return { counts, strides: new Set(nodes.flatMap((node) => (node.kind === 'name' ? [node.symbol] : []))) };
+}
+
+/**
+ * All that may be a real time in the program: whatever is computed from a clock, an input, or a constant or parameter that is
+ * no stride, such as `Start` in `clock >= Start + passed`.
+ */
+function possibleTimesIn(program: CheckedProgram, strides: ReadonlySet<object>): DataFlow {
+  const { spec } = program.model;
+  const references = new Set<object>(program.parameters.map(({ parameter }) => parameter));
+  const isGiven = (core: Core): boolean =>
+    core.kind === 'name'
+      ? ['constant', 'archetypeParameter'].includes(core.symbol.kind) &&
+        !references.has(core.symbol) &&
+        !strides.has(core.symbol)
+      : core.kind === 'apply' && core.operator.kind === 'constant';
+  // An ordinary process stands for the host.
+  const setByHost = new Set<object>(
+    spec.layout.declarations
+      .flatMap(({ instance, body }) => (instance === undefined ? allStepsOf(body) : []))
+      .flatMap((step) => (step.kind === 'set' ? [step.target] : [])),
+  );
+  const mayBringTime = ({ mapping, model, argument, variable }: ProgramParameter): boolean => {
+    const isVariable = mapping.macro === undefined || model === 'Persistent' || model === 'Replicated';
+    const global = spec.layout.globals.find(({ symbol }) => spec.layout.bySymbol.get(symbol) === variable);
+    if (!isVariable || (global !== undefined && setByHost.has(global.symbol))) return true;
+    const initial = global?.initial?.value ?? argument;
+    const nodes = nodesBehind(spec, [initial.kind === 'function' ? initial.body : initial]);
+    return nodes.filter(isExpression).some(isGiven);
+  };
+  return new DataFlow(program, {
+    resources: program.parameters.filter(mayBringTime),
+    decide(core, flow) {
+      const isComputed = core.kind === 'field' || operatorOf(core) !== undefined;
+      return isGiven(core) || (isComputed && operandsOf(core).some((one) => flow.carries(one))) || undefined;
+    },
   });
 }
 

@@ -145,6 +145,55 @@ describe('the start of a clock', () => {
   });
 });
 
+describe('a deadline that counts periods', () => {
+  const billing = (code: string, stored = '0', host = ''): Case => ({
+    algorithm: tla`archetype A(ref clock, ref due, ref input, period, first) variables next = 0, n = 0, job = [at |-> 0]; {
+        a: while (n < 2) { n := n + 1; ${code} } }
+      variables nextRun = ${stored};
+      process (P = 1) == instance A(NewClock(2), ref nextRun, NewInputChannel({[at |-> 1]}, 2), 1, 0)
+        mapping @1 via Clock mapping @2 via Persistent mapping @3 via InputChannel; ${host}`,
+    constants: 'Start, Period',
+    config: 'CONSTANTS Start = 0 Period = 1',
+  });
+  const doubtsOf = async (given: Case): Promise<readonly string[]> =>
+    (await notesOf('short-clock', given)).filter((text) => text.includes('can catch up'));
+  const tick = 'await clock >= due; due := due + Period';
+
+  it.each([
+    [tick, '0'],
+    [tick, 'Period'],
+    ['await clock >= due[1]; due := [due EXCEPT ![1] = @ + Period]', tla`[id \in {1, Start} |-> 0]`],
+    ['await clock >= next; next := next + period', '0'],
+    ['await clock >= n * period', '0'],
+    ['await clock >= job.at; job.at := job.at + Period', '0'],
+    ['with (now = clock, later = due + Period) { await now - due >= Period; due := later }', '0'],
+    ['next := n * Period; await clock >= next', '0'],
+  ])('is doubted if it never gets a time: %s, from %s', async (code, stored) => {
+    expect(await doubtsOf(billing(code, stored))).toHaveLength(1);
+  });
+
+  it.each([
+    [tick, 'Start'],
+    [`if (due = 0) { due := clock }; b: ${tick}`, '0'],
+    [`if (due = 0) { due := first }; b: ${tick}`, '0'],
+    [`if (due = 0) { due := input.at }; b: ${tick}`, '0'],
+    ['await clock >= due; due := clock + Period', '0'],
+    [tla`await clock >= due; due := due + ((clock - due) \div Period + 1) * Period`, '0'],
+    ['await clock >= first + due; due := due + Period', '0'],
+    ['await clock >= (Start + n) * Period', '0'],
+    ['next := clock - Start; await next >= due; due := due + Period', '0'],
+    ['next := clock - input.at; await next >= n', '0'],
+    ['await clock % 2 <= n', '0'],
+    ['with (pair = <<clock, 2>>) { await n <= pair[2] }', '0'],
+  ])('needs no note in %s, from %s', async (code, stored) => {
+    expect(await doubtsOf(billing(code, stored))).toEqual([]);
+  });
+
+  it('needs no note if the host sets it', async () => {
+    expect(await doubtsOf(billing(tick, '0', 'process (Host = 2) { set: nextRun := 1 }'))).toEqual([]);
+  });
+});
+
 describe('the end of a clock', () => {
   const testing = (test: string): Case => ({
     algorithm: `archetype A(ref clock) variables start = 0, isLate = FALSE; { a: start := clock; b: isLate := ${test} }
