@@ -13,6 +13,9 @@
  * Reading in another branch of the loop helps only if that branch does not send. Two peers that acknowledge each other's
  * messages can both block at an acknowledgement. And a process that sends itself two messages for each that it reads
  * blocks at its own mailbox.
+ *
+ * A loop that reads before each send is no safer, if its messages or their answers are read only after its end. Many such
+ * loops send only now and then, so they are doubted only if the model shows the messages piling up.
  */
 import { coreNodes, stepsWithin } from '../../../compiler/internals.ts';
 import type { Section, Step } from '../../../compiler/internals.ts';
@@ -27,7 +30,7 @@ import { isInput, placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { ControlFlow, stepsBeside } from './control-flow.ts';
 import { isComparison, operandsOf } from './data-flow.ts';
-import { MessageRoutes, constantIndexOf, mayMeet, readsIn, takesMessages } from './message-routes.ts';
+import { MessageRoutes, constantIndexOf, hasId, mayMeet, readsIn, takesMessages } from './message-routes.ts';
 import type { Downstream } from './message-routes.ts';
 import { hasReader } from './readers.ts';
 import { conditionsAmong, pacesSender, resourcesReadBeside } from './sending-loops.ts';
@@ -63,12 +66,16 @@ function backlogsOf(
   routes: MessageRoutes,
   sender: ProgramParameter,
 ): readonly Backlog[] {
-  const multiplying = routes
-    .relaysOf(sender.declaration)
-    .filter((relay) => relay.sender === sender && sendsItselfTwice(relay));
+  const relays = routes.relaysOf(sender.declaration).filter((relay) => relay.sender === sender);
+  const multiplying = relays.filter(sendsItselfTwice);
+  const paced = relays.filter(({ send }) => routes.burstsOf(sender).every((burst) => burst.send !== send));
   return [
     ...routes.burstsOf(sender).flatMap((loop) => {
       const obstacle = obstacleOf(program, routes, loop);
+      return obstacle === undefined ? [] : [{ loop, obstacle }];
+    }),
+    ...paced.flatMap((loop) => {
+      const obstacle = obstacleOfRelay(program, routes, loop);
       return obstacle === undefined ? [] : [{ loop, obstacle }];
     }),
     ...multiplying.map((loop) => ({ loop, obstacle: 'it may send itself more messages than it reads' })),
@@ -115,6 +122,53 @@ function obstacleOf(program: CheckedProgram, routes: MessageRoutes, burst: Burst
     lastingBacklogAmong(program, [burst, ...relays]) ??
     readerWithoutLoop(program, readers, burst)
   );
+}
+
+/** Describes a mailbox that fills up while the relay runs, because its reader waits for the end of the relay's loop. */
+function obstacleOfRelay(
+  program: CheckedProgram,
+  routes: MessageRoutes,
+  relay: SendingLoop,
+): string | undefined {
+  const { declaration } = relay.sender;
+  const flow = new ControlFlow(program.bodiesOf(declaration));
+  const loop = flow.loopThrough(relay.section);
+  const after = flow.reachedFrom(relay.section.body).filter((one) => !loop.includes(one));
+  if (after.length === 0) return undefined;
+  const burst = { ...relay, loop, readsMeanwhile: false };
+  const barriers = new Barriers(program, burst);
+  const others = downstreamOf(program, routes, relay).relays.filter(
+    ({ sender }) => sender.declaration !== declaration && isMailbox(sender),
+  );
+  for (const source of [relay, ...others])
+    for (const reader of routes.readersOf(source)) {
+      const isTaking = (section: Section): boolean => takesMessages(program, reader, section, source.send);
+      if (reader.declaration === declaration) {
+        if (!loop.some(isTaking) && after.some(isTaking) && pilesUp(program, burst, source, reader))
+          return `the messages from ${labelOf(source)} stay unread`;
+      } else {
+        const wait = barriers.labelBefore(reader, isTaking);
+        if (wait !== undefined && pilesUp(program, burst, source, reader))
+          return `its reader waits at ${wait}`;
+      }
+    }
+  return undefined;
+}
+
+/** True if the model has a state within the burst in which the reader has several messages from one process of `source`. */
+function pilesUp(
+  program: CheckedProgram,
+  burst: Burst,
+  source: SendingLoop,
+  reader: ProgramParameter,
+): boolean {
+  const labels = burst.loop.map(({ label }) => label);
+  const runners = program.processesOf(burst.sender.declaration);
+  return program
+    .queuesOf(source.sender)
+    .filter(({ sender }) => hasId(program, source.sender.declaration, sender))
+    .filter(({ mailbox }) => hasId(program, reader.declaration, mailbox))
+    .some((queue) => runners.some((process) => queue.mostWhile(process, labels) > 1));
 }
 
 /** For all the processes that run the loop. */

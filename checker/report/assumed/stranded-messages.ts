@@ -16,6 +16,8 @@ export interface Queue {
   readonly sender: Value;
   /** The most messages that it has in a state from which no later step can read them. */
   readonly strandedCount: number;
+  /** The most messages that it has while a process is at one of these labels. */
+  readonly mostWhile: (process: number, labels: readonly Value[]) => number;
 }
 
 /** The queues that have a message in some state. None for a macro of the user's, whose state may have any form. */
@@ -38,7 +40,11 @@ export function queuesOf(model: ExecutableModel, argument: ProgramParameter): re
     const readers = readersOf(model, argument, mailbox);
     const hasFinished = ({ values }: Vertex): boolean =>
       readers?.every((reader) => labelOf(model, values, reader) === 'Done') ?? false;
-    return { mailbox, sender, strandedCount: mostStranded(vertices, lengths, hasFinished) };
+    const mostWhile: Queue['mostWhile'] = (process, labels) =>
+      [...lengths]
+        .filter(([{ values }]) => labels.includes(labelOf(model, values, process) ?? false))
+        .reduce((most, [, length]) => Math.max(most, length), 0);
+    return { mailbox, sender, strandedCount: mostStranded(vertices, lengths, hasFinished), mostWhile };
   });
 }
 

@@ -384,6 +384,41 @@ describe('a reader that waits for a third process', () => {
   });
 });
 
+describe('a loop that reads before each send', () => {
+  const source = sendAll('net["boss"]');
+  const forwarding = (rest = ''): string =>
+    `deal: while (sent < 2) { sent := sent + 1; net["w"] := net[self]; ${rest} };`;
+  const collect = 'collect: while (got < 2) { got := got + 1; m := ctl[self] };';
+  const answering = (send: string): string =>
+    `work: while (got < 2) { got := got + 1; m := net[self]; ${send} };`;
+  const answer = 'ctl["boss"] := m';
+  const waitsFirst = `wait: m := ctl[self]; ${takeAll}`;
+
+  it.each([
+    ['the messages from Aw.work stay unread', `${forwarding()} ${collect}`, answering(answer)],
+    ['its reader waits at Aw.wait', `${forwarding()} go: ctl["w"] := 0`, waitsFirst],
+  ])('is doubted if %s until it ends', async (obstacle, boss, w) => {
+    expect(await notesOf('backlog', systemOf({ source, boss, w }))).toContainEqual(
+      expect.stringMatching(`Aboss.deal .* ${obstacle}`),
+    );
+  });
+
+  it.each([
+    ['reads each answer', `${forwarding('hear: m := ctl[self]')} last: skip`, answering(answer)],
+    ['gets one summary', `${forwarding()} sum: m := ctl[self]`, answering(`if (got = 2) { ${answer} }`)],
+    ['starts its reader first', `go: ctl["w"] := 0; ${forwarding()} last: skip`, waitsFirst],
+    ['stops its reader afterwards', `${forwarding()} stop: ctl["w"] := 0`, `${takeAll} stop: m := ctl[self]`],
+    [
+      'gets answers only in a later phase',
+      `${forwarding()} ask: net["w"] := 0; net["w"] := 0; ${collect}`,
+      `${takeAll} again: got := 0; ${answering(answer)}`,
+    ],
+  ])('needs no note if it %s', async (_, boss, w) => {
+    const notes = await notesOf('backlog', systemOf({ source, boss, w }));
+    expect(notes.filter((text) => text.includes('the loop at Aboss.deal'))).toEqual([]);
+  });
+});
+
 describe('a reader that stops', () => {
   const reading = (code: string, mailboxes = 'NewMailboxes({2})', ending = ''): Case => ({
     algorithm: tla`archetype Scan(ref net[_]) variables sent = 0; { send: while (sent < 3) { sent := sent + 1; net[2] := sent }; ${ending} }
