@@ -1,6 +1,6 @@
 /**
  * A check proves that the capacity in the settings has room for the messages of each sender. But the processes of one node
- * share their buffer for a mailbox on another node, so one of them may block because of another's messages.
+ * share their buffer for a mailbox, so one of them may block because of another's messages.
  */
 import { capacitiesOf, isInBytes } from '../../model/index.ts';
 import { note } from '../notes.ts';
@@ -8,7 +8,7 @@ import type { Note } from '../notes.ts';
 import type { CheckedProgram } from './checked-program.ts';
 
 export function sharedBufferNotes(program: CheckedProgram): readonly Note[] {
-  const { lowered, parts, placement, processes } = program.model;
+  const { lowered, parts, placement } = program.model;
   const { settings } = lowered;
   if (settings === undefined || !parts.waiting.checksProgress) return [];
   for (const argument of program.parametersWith('TcpMailbox')) {
@@ -16,7 +16,6 @@ export function sharedBufferNotes(program: CheckedProgram): readonly Note[] {
     if (capacity === undefined) continue;
     const writers = program.writersOf(argument);
     const senders = placement?.nodes
-      .filter((node) => node.length < processes.length)
       .map((node) => node.filter((process) => writers.includes(process)))
       .find(({ length }) => length > 1);
     if (senders === undefined) continue;

@@ -7,15 +7,11 @@ import { unsealed } from '../../tracing/index.ts';
 import type { Clock, Listener, Witness } from '../../tracing/index.ts';
 import { closedError } from '../errors.ts';
 import { Deque } from '../../deque.ts';
-import { SenderRooms } from './sender-rooms.ts';
-import type { Room } from './sender-rooms.ts';
 
 interface Received {
   readonly value: Value;
   readonly bytes: number;
   readonly origin: MessageOrigin | undefined;
-  /** The room that it takes, if a local section has sent it to a TCP mailbox. */
-  readonly room?: Room | undefined;
   /** The sending section's clock, if it was recorded. */
   readonly clock?: Clock | undefined;
 }
@@ -43,17 +39,19 @@ export class LocalMailbox extends Resource implements Inbox {
   private readonly hub: Hub;
   private queue = new Deque<Received>();
   private queueBytes = 0;
-  /** Counts the local messages from their commit on. The network does that for a connected sender. */
-  private readonly rooms = new SenderRooms();
+  /** The part of the queue without an `origin`. A connected sender has room of its own, so its messages block no local one. */
+  private localMessages = 0;
+  private localBytes = 0;
   private readonly registration: Registration;
   /** The number of messages the current section has taken from the queue, and then from its own writes. */
   private taken = 0;
   private takenOwn = 0;
+  /** The number of `localMessages` among those taken from the queue. */
+  private takenLocal = 0;
   private written: Received[] = [];
-  /** The `self` of the section that has written them. */
-  private writer: Value = false;
   /** Local writes that are committed but not yet released. */
   private unreleased = 0;
+  private unreleasedBytes = 0;
   private closed = false;
 
   constructor(
@@ -112,8 +110,10 @@ export class LocalMailbox extends Resource implements Inbox {
       const message = this.queue.shift();
       if (message === undefined) break;
       this.queueBytes -= message.bytes;
-      this.rooms.free(message.room, message.bytes);
-      message.origin?.consumed(message.bytes);
+      if (message.origin === undefined) {
+        this.localMessages -= 1;
+        this.localBytes -= message.bytes;
+      } else message.origin.consumed(message.bytes);
     }
     if (written.length > takenOwn) this.sendOwn(written.slice(takenOwn), scope);
     // There is room again for writers, and the length has changed.
@@ -139,6 +139,7 @@ export class LocalMailbox extends Resource implements Inbox {
     const message = this.queue.at(this.taken);
     if (message !== undefined) {
       this.taken += 1;
+      if (message.origin === undefined) this.takenLocal += 1;
       attempt.learn?.(message.clock);
       return message.value;
     }
@@ -149,21 +150,14 @@ export class LocalMailbox extends Resource implements Inbox {
   }
 
   /** Only a section's first write checks for room. Its later writes may exceed the capacity. */
-  protected override writeValue(value: Value, { self }: Attempt): boolean {
+  protected override writeValue(value: Value): boolean {
     if (this.closed) throw closedError('mailbox');
-    if (!this.dropsOverflow && this.written.length === 0 && !this.hasRoomFor(self)) return false;
-    this.writer = self;
+    const waiting = this.localMessages + this.unreleased - this.takenLocal;
+    const waitingBytes = this.localBytes + this.unreleasedBytes;
+    const isFull = waiting >= this.capacityMessages || (waiting > 0 && waitingBytes >= this.capacityBytes);
+    if (!this.dropsOverflow && this.written.length === 0 && isFull) return false;
     this.written.push({ value, bytes: encoded(value)?.length ?? 0, origin: undefined });
     return true;
-  }
-
-  /** The messages that the section has taken make room for its own. */
-  private hasRoomFor(sender: Value): boolean {
-    const room = this.rooms.of(sender);
-    let waiting = room.messages;
-    for (let position = 0; position < this.taken; position += 1)
-      if (this.queue.at(position)?.room === room) waiting -= 1;
-    return waiting === 0 || (waiting < this.capacityMessages && room.bytes < this.capacityBytes);
   }
 
   private get isFull(): boolean {
@@ -173,25 +167,25 @@ export class LocalMailbox extends Resource implements Inbox {
   private push(message: Received): void {
     this.queue.push(message);
     this.queueBytes += message.bytes;
+    if (message.origin !== undefined) return;
+    this.localMessages += 1;
+    this.localBytes += message.bytes;
   }
 
   private sendOwn(own: readonly Received[], scope: CommitScope & Witness): void {
     const { clock } = scope;
-    const sent = own.map(({ value, bytes, origin }) => {
-      const room = this.dropsOverflow ? undefined : this.rooms.take(this.writer, bytes);
-      return { value, bytes, origin, room, clock };
-    });
+    const sent = clock === undefined ? own : own.map((message) => ({ ...message, clock }));
+    const sentBytes = sent.reduce((sum, { bytes }) => sum + bytes, 0);
     this.unreleased += sent.length;
+    this.unreleasedBytes += sentBytes;
     const arrive = (messages: readonly Received[]): void => {
       this.unreleased -= sent.length;
+      this.unreleasedBytes -= sentBytes;
       this.deliver(messages);
     };
     scope.release(
       () => arrive(sent),
-      () => {
-        for (const { room, bytes } of sent) this.rooms.free(room, bytes);
-        arrive([]);
-      },
+      () => arrive([]),
     );
   }
 
@@ -209,6 +203,8 @@ export class LocalMailbox extends Resource implements Inbox {
     const all = this.queue;
     this.queue = new Deque();
     this.queueBytes = 0;
+    this.localMessages = 0;
+    this.localBytes = 0;
     while (this.queue.length < this.taken) this.push(all.shift() as Received);
     const unread: Letter[] = [];
     for (let message = all.shift(); message !== undefined; message = all.shift()) {
@@ -224,6 +220,7 @@ export class LocalMailbox extends Resource implements Inbox {
   private forget(): void {
     this.taken = 0;
     this.takenOwn = 0;
+    this.takenLocal = 0;
     if (this.written.length > 0) this.written = [];
   }
 }

@@ -29,7 +29,7 @@ export const networkMutants: readonly CodeMutant[] = [
     name: 'unreleased-uncounted',
     promise: 'Writers to a TCP mailbox block while it is full.',
     file: 'runtime/resources/mailboxes/local-mailbox.ts',
-    edit: ['waiting = room.messages', 'waiting = room.messages - this.unreleased'],
+    edit: ['this.localMessages + this.unreleased', 'this.localMessages'],
     caughtBy: [
       [
         'runtime/resources/mailboxes/guarantees.test.ts',

@@ -506,8 +506,6 @@ describe('a capacity in the settings', () => {
       expect.stringContaining('P(1), P(2) run on one node'),
     ]);
     expect(await notesOf('backlog', await sendingWith(small))).toEqual([]);
-    const withReader = together.replace('[P]', '[P, Q]');
-    expect(await notesOf('backlog', await sendingWith(`${small}\n${withReader}`))).toEqual([]);
     expect(await notesOf('backlog', await sendingWith(together))).toEqual([]);
   });
 });

@@ -70,7 +70,7 @@ describe('back-pressure of TCP mailboxes', () => {
   it('blocks a writer to a full local mailbox until it is read', async () => {
     const world = await pair(newTcpMailboxes, { receiveChanSize: 2 });
     send(world, world.near, 1, 1, 2);
-    const attempt = world.harness.attempt('sender');
+    const attempt = world.harness.attempt();
     expect(world.near.writeAt(attempt, 1, 3)).toBe(false);
     const parked = attempt.park();
     expect(await receive(world, world.near, 1)).toBe(1);
@@ -83,7 +83,7 @@ describe('back-pressure of TCP mailboxes', () => {
     send(world, world.near, 2, 'a', 'b');
     await until(() => lengthOf(world.far, 2, world.harness.attempt()) === 2);
     const write = (): boolean => {
-      const attempt = world.harness.attempt('sender');
+      const attempt = world.harness.attempt();
       const isTaken = world.far.writeAt(attempt, 2, 'own');
       attempt[isTaken ? 'commitNow' : 'abort']();
       return isTaken;
@@ -95,25 +95,10 @@ describe('back-pressure of TCP mailboxes', () => {
     expect(write()).toBe(true);
   });
 
-  it('gives each of 64 local senders its own room, and lets further ones share one', async () => {
-    const world = await pair(newTcpMailboxes, { receiveChanSize: 1 });
-    const write = (sender: number): boolean => {
-      const attempt = world.harness.attempt(sender);
-      const isTaken = world.near.writeAt(attempt, 1, sender);
-      attempt[isTaken ? 'commitNow' : 'abort']();
-      return isTaken;
-    };
-    for (let sender = 0; sender < 64; sender += 1)
-      expect([write(sender), write(sender)]).toEqual([true, false]);
-    expect([write(64), write(65)]).toEqual([true, false]);
-    expect(await receive(world, world.near, 1)).toBe(0);
-    expect([write(1), write(65), write(66)]).toEqual([false, true, false]);
-  });
-
   it('lets a section that reads from a full local mailbox write to it', async () => {
     const world = await pair(newTcpMailboxes, { receiveChanSize: 1 });
     send(world, world.near, 1, 1);
-    const attempt = world.harness.attempt('sender');
+    const attempt = world.harness.attempt();
     expect(world.near.readAt(attempt, 1)).toBe(1);
     expect(world.near.writeAt(attempt, 1, 2)).toBe(true);
     attempt.commitNow();

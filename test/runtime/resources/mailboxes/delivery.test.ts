@@ -164,7 +164,7 @@ describe.each([
     const text = 'x'.repeat(3_000);
     for (const id of [1, 2]) {
       for (let count = 0; count < 8; count += 1) {
-        const attempt = world.harness.attempt('sender');
+        const attempt = world.harness.attempt();
         attempt[world.near.writeAt(attempt, id, text) ? 'commitNow' : 'abort']();
       }
     }

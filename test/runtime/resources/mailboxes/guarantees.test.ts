@@ -35,7 +35,7 @@ class World extends HubWorld {
   /** Writes each value in a section of its own, until one blocks. Returns the number of those that commit. */
   send(net: Net, id: number, ...values: readonly rt.Value[]): number {
     const blocked = values.findIndex((value) => {
-      const attempt = this.harness.attempt('sender');
+      const attempt = this.harness.attempt();
       if (net.writeAt(attempt, id, value)) return !attempt.commitNow();
       attempt.abort();
       return true;

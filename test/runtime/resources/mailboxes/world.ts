@@ -50,7 +50,7 @@ export function send(
   id: Value,
   ...values: Value[]
 ): void {
-  const attempt = harness.attempt('sender');
+  const attempt = harness.attempt();
   for (const value of values) expect(mailboxes.writeAt(attempt, id, value)).toBe(true);
   expect(attempt.commitNow()).toBe(true);
 }
