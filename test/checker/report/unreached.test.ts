@@ -212,7 +212,7 @@ describe('the bound that cut code off', () => {
 });
 
 describe('a case inside an expression that lies past the end of a clock', () => {
-  const lease = tla`a: await l.by = 0 \/ c >= l.until; l := [by |-> self, until |-> c + 30000]; inside: l := [l EXCEPT !.by = 0];`;
+  const lease = tla`a: await l.by = "nobody" \/ c >= l.until; l := [by |-> self, until |-> c + 30000]; inside: l := [l EXCEPT !.by = "nobody"];`;
 
   it.each([
     [lease, tla`\E id \in Ids : pc[id] # "inside"`, 'the invariant Claim'],
@@ -225,7 +225,7 @@ describe('a case inside an expression that lies past the end of a clock', () => 
     [lease, tla`held.until \in 0..30002 /\ time.now <= 2`, undefined],
   ])('gets a note if it breaks more than a bound on times (%#)', async (code, claim, broken) => {
     const body = tla`archetype A(ref c, ref l) variables n = 0; { ${code} }
-      variables time = NewClock(2), held = [by |-> 0, until |-> 0];
+      variables time = NewClock(2), held = [by |-> "nobody", until |-> 0];
       process (P \in Ids) == instance A(ref time, ref held) mapping time via Clock;`;
     const given = { body, units: `Claim == ${claim}`, invariants: ['Claim'] };
     expect(await reportOf(given, { requireCoverage: true })).toMatchObject(
