@@ -51,7 +51,9 @@ function flowOfCalls(
     decide(core, flow) {
       if (readsOneOf(endpoints, core)) return readsOneOf(own, core);
       if (['name', 'temporary', 'nestedRead'].includes(core.kind)) return undefined;
-      if (core.kind === 'field' && core.name === 'request' && calls.carries(core.record)) return false;
+      // A message may have a field `request` too, with a whole call in it.
+      const isRequest = core.kind === 'field' && core.name === 'request' && calls.carries(core.record);
+      if (isRequest && !calls.carries(core)) return false;
       if (['Len', 'Cardinality'].includes(operatorOf(core) ?? '')) return false;
       const depends = (part: CoreArgument): boolean =>
         isExpression(part) ? flow.carries(part) : coreChildren(part).some(depends);

@@ -44,6 +44,7 @@ describe('the id of an answer', () => {
     tla`kept := {c}; e: api := Answer((CHOOSE one \in kept : TRUE).id, 0)`,
     'kept := SelectSeq(<<c>>, LAMBDA one : one.request = 7); e: api := Answer(Head(kept).id, 0)',
     'net[2] := <<c.id>>; e: api := [id |-> net[self].ticket, reply |-> 0]',
+    'kept := c; e: kept := [request |-> kept]; f: api := Answer(kept.request.id, 0)',
     'call Pass(ref n, c.id); e: api := Answer(n, 0)',
     'call Reply(ref api, c); e: call Reply(ref second, d)',
   ])('may travel: %s', async (code) => {
