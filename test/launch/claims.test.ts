@@ -148,8 +148,12 @@ itInBulk("the manual's raftkvs survives kill -9 of its leader, and its run confo
   let leader: string | undefined;
   await eventually(
     () =>
-      (leader = [...clientLog(folder).matchAll(/leader \|-> (\d), ok \|-> TRUE/g)].at(-1)?.[1]) !== undefined,
+      (leader = [...logsOf(folder, 'AClient').matchAll(/leader \|-> (\d), ok \|-> TRUE/g)].at(-1)?.[1]) !==
+      undefined,
   );
+  // The spec's link loses nothing in a crash, so the leader must have reached a server that was slow to start.
+  for (const follower of ['1', '2', '3'].filter((name) => name !== leader))
+    await eventually(() => logsOf(folder, `AServer-${follower}-`).includes(`from |-> ${leader}`));
   const killed = runs[names.indexOf(leader as string)] as Run;
   process.kill(-(killed.child.pid as number), 'SIGKILL');
   expect(await ask({ type: 'get', key: 'k' })).toEqual({ key: 'k', value: 'before' });
@@ -165,8 +169,8 @@ itInBulk("the manual's raftkvs survives kill -9 of its leader, and its run confo
   expect(out).toMatch(/the settings\s+claim\s+TcpMailbox/);
 });
 
-function clientLog(folder: string): string {
+function logsOf(folder: string, process: string): string {
   const logs = join(folder, 'logs');
-  const names = readdirSync(logs).filter((name) => name.includes('AClient'));
+  const names = readdirSync(logs).filter((name) => name.includes(process));
   return names.map((name) => readFileSync(join(logs, name), 'utf8')).join('');
 }
