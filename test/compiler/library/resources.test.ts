@@ -123,7 +123,7 @@ describe('the models of the resources', () => {
     ])('does not excuse %s', async (_, wait, excuse, fairness) => {
       const report = await outcomeOf(wait, excuse, fairness);
       expect(report.result).toBe('property');
-      expect(JSON.stringify(report)).not.toContain('1000000003');
+      expect(JSON.stringify({ ...report, seconds: 0 })).not.toContain('1000000003');
     });
   });
 
