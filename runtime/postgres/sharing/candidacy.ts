@@ -166,7 +166,7 @@ export class Candidacy {
   private warnOfObstacle(cause: Error): void {
     this.warnOnce(
       'obstacle',
-      `this process leaves the instances of ${this.services.name} to the other processes, for as long as those run. Mend its program or its migrate, or stop or delete the instance if no process can run it: ${cause.message}`,
+      `this process leaves the instances of ${this.services.name} to the other processes, for as long as those run. Mend its program or its migrate, or stop the instance if no process can run it. If it has finished or is deleted, restart this process: ${cause.message}`,
       { cause },
     );
   }

@@ -56,10 +56,11 @@ export async function holdTrial(
 
 /**
  * Even if the instance has moved on, the owners may bring another into the same state at any moment. So only an operator
- * clears the way, by stopping or deleting it, or the owners do, by failing to run it themselves.
+ * clears the way, by stopping it, or the owners do, by failing to run it themselves. A missing row proves nothing, since
+ * a finished instance may be deleted by itself.
  */
 function isStillObstacle(row: InstanceRow | undefined, excusesUnfit: boolean): boolean {
-  return row !== undefined && row.status !== 'stopped' && !(excusesUnfit && row.program === unfit);
+  return row?.status !== 'stopped' && !(excusesUnfit && row?.program === unfit);
 }
 
 /** Set if `params` fails for each of the first instances. A failure for one alone may be that instance's, in every process. */

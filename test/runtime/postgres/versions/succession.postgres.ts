@@ -153,19 +153,16 @@ describe('a higher version', () => {
     expect(await forAll((await open(present, place, 2, options)).add)).toEqual([7]);
   });
 
-  it.each(['stop', 'delete'] as const)(
-    'that has failed tells its callers why, and takes over after a %s of the obstacle',
-    async (remedy) => {
-      const { impatient, shares } = site();
-      const old = await open(present, impatient, 1);
-      await Promise.all([forAll(old.start), old.start('odd')]);
-      const newer = await open(present, impatient, 2, { migrate: failingFor('odd') });
-      await expect(newer.start('late')).rejects.toThrow(/Keep that process running.*not this one/s);
-      await old.bills[remedy]('odd');
-      await eventually(() => forAll(newer.add)).toEqual([6]);
-      await shares(0, 64);
-    },
-  );
+  it('that has failed tells its callers why, and takes over once the obstacle is stopped', async () => {
+    const { impatient, shares } = site();
+    const old = await open(present, impatient, 1);
+    await Promise.all([forAll(old.start), old.start('odd')]);
+    const newer = await open(present, impatient, 2, { migrate: failingFor('odd') });
+    await expect(newer.start('late')).rejects.toThrow(/Keep that process running.*not this one/s);
+    await old.bills.stop('odd');
+    await eventually(() => forAll(newer.add)).toEqual([6]);
+    await shares(0, 64);
+  });
 
   it('takes over although a resource fails to close, and its clock stands still', async () => {
     const { place } = site();
