@@ -52,6 +52,14 @@ export class LocalMailbox extends Resource implements Inbox {
   /** Local writes that are committed but not yet released. */
   private unreleased = 0;
   private unreleasedBytes = 0;
+  /**
+   * For each reader, the `localMessages` that it has taken and may still put back, up to the capacity. Another sender of its
+   * node soon fills their places, and a reader that then waited for room would wait for itself. A context is the same
+   * object in all its attempts, and serves only as a key here.
+   */
+  private readonly returnable = new WeakMap<Attempt, number>();
+  /** The attempt that `takenLocal` and `written` belong to. */
+  private user: Attempt | undefined = undefined;
   private closed = false;
 
   constructor(
@@ -105,6 +113,8 @@ export class LocalMailbox extends Resource implements Inbox {
   override commit(scope: CommitScope & Witness): void {
     const { taken, written, takenOwn } = this;
     if (taken === 0 && written.length === 0) return;
+    if (!this.dropsOverflow && this.user !== undefined)
+      this.returnable.set(this.user, Math.min(this.returnableBy(this.user), this.capacityMessages));
     this.forget();
     for (let count = taken; count > 0; count -= 1) {
       const message = this.queue.shift();
@@ -139,7 +149,10 @@ export class LocalMailbox extends Resource implements Inbox {
     const message = this.queue.at(this.taken);
     if (message !== undefined) {
       this.taken += 1;
-      if (message.origin === undefined) this.takenLocal += 1;
+      if (message.origin === undefined) {
+        this.takenLocal += 1;
+        this.user = attempt;
+      }
       attempt.learn?.(message.clock);
       return message.value;
     }
@@ -149,15 +162,22 @@ export class LocalMailbox extends Resource implements Inbox {
     return own?.value;
   }
 
-  /** Only a section's first write checks for room. Its later writes may exceed the capacity. */
-  protected override writeValue(value: Value): boolean {
+  /** A section that finds room may write any number of messages. At a full mailbox, it may only put messages back. */
+  protected override writeValue(value: Value, attempt: Attempt): boolean {
     if (this.closed) throw closedError('mailbox');
     const waiting = this.localMessages + this.unreleased - this.takenLocal;
     const waitingBytes = this.localBytes + this.unreleasedBytes;
     const isFull = waiting >= this.capacityMessages || (waiting > 0 && waitingBytes >= this.capacityBytes);
-    if (!this.dropsOverflow && this.written.length === 0 && isFull) return false;
+    if (!this.dropsOverflow && isFull && this.returnableBy(attempt) === 0) return false;
+    this.user = attempt;
     this.written.push({ value, bytes: encoded(value)?.length ?? 0, origin: undefined });
     return true;
+  }
+
+  /** Includes the reads and writes of the current section. */
+  private returnableBy(attempt: Attempt): number {
+    const earlier = this.returnable.get(attempt) ?? 0;
+    return Math.max(0, earlier + this.takenLocal + this.takenOwn - this.written.length);
   }
 
   private get isFull(): boolean {
@@ -218,6 +238,7 @@ export class LocalMailbox extends Resource implements Inbox {
   }
 
   private forget(): void {
+    this.user = undefined;
     this.taken = 0;
     this.takenOwn = 0;
     this.takenLocal = 0;

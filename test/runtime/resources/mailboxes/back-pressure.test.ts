@@ -95,6 +95,25 @@ describe('back-pressure of TCP mailboxes', () => {
     expect(write()).toBe(true);
   });
 
+  it('lets a reader put back the messages whose places another local sender has filled', async () => {
+    const world = await pair(newTcpMailboxes, { receiveChanSize: 2 });
+    const reader = world.harness.attempt();
+    const putBack = (): boolean => {
+      const isTaken = world.near.writeAt(reader, 1, 'again');
+      reader[isTaken ? 'commitNow' : 'abort']();
+      return isTaken;
+    };
+    send(world, world.near, 1, 1, 2);
+    for (const job of [1, 2, 3]) {
+      expect(world.near.readAt(reader, 1)).toBe(job);
+      reader.commitNow();
+      send(world, world.near, 1, job + 2);
+    }
+    expect(world.near.writeAt(world.harness.attempt(), 1, 'new')).toBe(false);
+    // The capacity limits this too, so that the mailbox stays bounded.
+    expect([putBack(), putBack(), putBack()]).toEqual([true, true, false]);
+  });
+
   it('lets a section that reads from a full local mailbox write to it', async () => {
     const world = await pair(newTcpMailboxes, { receiveChanSize: 1 });
     send(world, world.near, 1, 1);
