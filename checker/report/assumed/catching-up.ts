@@ -6,7 +6,8 @@
  *     while (TRUE) { await clock >= next; next := next + Period }
  *
  * The rule doubts a test that compares a time with a count into which no time can flow. It does not matter where the count is
- * kept, or how it gets to the test.
+ * kept, or how it gets to the test. If a time may flow into the count, it may still come too late, or not at all. A note
+ * then names that assumption, unless the count starts at the clock.
  */
 import type { Core } from '../../../compiler/internals.ts';
 import { isExpression } from '../../../compiler/internals.ts';
@@ -34,15 +35,32 @@ export function catchUpNotes(program: CheckedProgram): readonly Note[] {
     times.carries(term) &&
     !durations.carries(term) &&
     !(term.kind === 'functionApplication' && operandsOf(term).some(({ kind }) => kind === 'integer'));
-  const test = program.expressions.filter(isOrdering).find((one) => {
-    const terms = operandsOf(one).flatMap((operand) => termsOf(program, operand));
+  const tests = program.expressions.filter(isOrdering).map((test) => ({
+    place: placeTextOf(test.span),
+    terms: operandsOf(test).flatMap((operand) => termsOf(program, operand)),
+  }));
+
+  const doubted = tests.find(({ terms }) => {
     const [time, ...others] = terms.filter((term) => possibleTimes.carries(term));
     if (time === undefined || others.length > 0 || !isTime(time)) return false;
     return terms.some((term) => term !== time && counts.carries(term));
   });
-  if (test === undefined) return [];
-  const text = `Assumed: the clock starts at 0, so that the counter in the test at ${placeTextOf(test.span)} can catch up with it. A real clock counts the milliseconds since 1970. Start that counter at the clock, as in \`last = clock\`, or \`if (last = 0) { last := clock }\` if it is stored`;
-  return [note('short-clock', text)];
+  if (doubted !== undefined) {
+    const text = `Assumed: the clock starts at 0, so that the counter in the test at ${doubted.place} can catch up with it. A real clock counts the milliseconds since 1970. Start that counter at the clock, as in \`last = clock\`, or \`if (last = 0) { last := clock }\` if it is stored`;
+    return [note('short-clock', text)];
+  }
+
+  const startsAtClock = (term: Core): boolean =>
+    term.kind === 'name' &&
+    program.initialLocals.some(([local, value]) => local === term.symbol && isTime(value));
+  const mayLag = (term: Core): boolean => counts.carries(term) && !startsAtClock(term);
+  // Two other times make a duration, as in `clock - start >= attempts`.
+  const unproven = tests.find(
+    ({ terms }) => terms.some(mayLag) && terms.filter((term) => isTime(term) && !mayLag(term)).length === 1,
+  );
+  if (unproven === undefined) return [];
+  const text = `Assumed: the counter in the test at ${unproven.place} counts from a real time. The model's clock starts at 0, but a real one counts the milliseconds since 1970`;
+  return [note('scope', text)];
 }
 
 /** Follows the values of some expressions, also through arithmetic. */

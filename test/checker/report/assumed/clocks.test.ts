@@ -185,11 +185,30 @@ describe('a deadline that counts periods', () => {
     ['next := clock - input.at; await next >= n', '0'],
     ['await clock % 2 <= n', '0'],
     ['with (pair = <<clock, 2>>) { await n <= pair[2] }', '0'],
-  ])('needs no note in %s, from %s', async (code, stored) => {
+  ])('needs no doubt in %s, from %s', async (code, stored) => {
     expect(await doubtsOf(billing(code, stored))).toEqual([]);
   });
 
-  it('needs no note if the host sets it', async () => {
+  const assumptionsOf = async (given: Case): Promise<readonly string[]> =>
+    (await notesOf('scope', given)).filter((text) => text.includes('counts from a real time'));
+
+  it.each([
+    [tick, 'Start'],
+    [`${tick}; b: if (n = 2) { due := clock }`, '0'],
+    ['await clock >= first + due; due := due + Period', '0'],
+  ])('is named in the verdict if it only may get a time: %s, from %s', async (code, stored) => {
+    expect(await assumptionsOf(billing(code, stored))).toHaveLength(1);
+  });
+
+  it('is not named if it starts at the clock, or is compared with a duration', async () => {
+    const periodic = billing('await clock >= next; next := next + Period');
+    const algorithm = periodic.algorithm.replace('next = 0', 'next = clock');
+    expect(await assumptionsOf({ ...periodic, algorithm })).toEqual([]);
+    expect(await assumptionsOf(billing('next := clock; b: await clock - next >= n'))).toEqual([]);
+    expect(await assumptionsOf(billing('await clock >= due; due := clock + Period'))).toEqual([]);
+  });
+
+  it('needs no doubt if the host sets it', async () => {
     expect(await doubtsOf(billing(tick, '0', 'process (Host = 2) { set: nextRun := 1 }'))).toEqual([]);
   });
 });
