@@ -7,6 +7,7 @@ import { endlessTimeNotes } from './endless-time.ts';
 import { explore, statisticsAfter } from './explore.ts';
 import type { Exploration, ExploreOptions } from './explore.ts';
 import { endsWithin, startSampler } from './host.ts';
+import { largerMailboxNotes } from './larger-mailboxes.ts';
 import { ExpressionProblem, Phase, ProfiledModel, newProfileMemory } from './model/index.ts';
 import type { Model } from './model/index.ts';
 import { checkRunOptions } from './options.ts';
@@ -176,10 +177,14 @@ async function notesOnProgram(
   options: ExploreOptions,
 ): Promise<readonly Note[]> {
   const notes = await withoutNeedlessStrongFairness(assumedNotes(model), model, outcome, options);
-  const needsSearch = outcome.verdict.kind === 'ok' && !notes.some(({ kind }) => kind === 'race');
-  if (!needsSearch) return notes;
+  if (outcome.verdict.kind !== 'ok') return notes;
   const judged = unreduced ?? { model, outcome };
-  return [...notes, ...(await endlessTimeNotes(judged.model, judged.outcome, options))];
+  const hasRace = notes.some(({ kind }) => kind === 'race');
+  return [
+    ...notes,
+    ...(hasRace ? [] : await endlessTimeNotes(judged.model, judged.outcome, options)),
+    ...(await largerMailboxNotes(judged.model, judged.outcome, options)),
+  ];
 }
 
 function exploreOptions(prepared: PreparedModel, options: CheckOptions, threads: number): ExploreOptions {

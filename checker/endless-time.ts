@@ -13,7 +13,6 @@ import { grouped } from '../compiler/internals.ts';
 import { mergeFunctions } from '../runtime/tla/functions/function-merge.ts';
 import { TlaRecord, makeRecordFromObject } from '../runtime/tla/index.ts';
 import type { Value } from '../runtime/tla/index.ts';
-import { checkOnGraph, supervisionOf } from './explore.ts';
 import type { ExploreOptions } from './explore.ts';
 import { withoutTimeIsUp } from './liveness/index.ts';
 import { EndlessClock } from './model/endless-clock.ts';
@@ -29,18 +28,14 @@ import { note } from './report/notes.ts';
 import type { Note } from './report/notes.ts';
 import { effectOf, inSilence } from './report/outside-search.ts';
 import type { Finding } from './report/report.ts';
-import { Search, conjunctsOf, safetyChecksOf } from './search/index.ts';
+import { conjunctsOf, safetyChecksOf } from './search/index.ts';
 import type { SearchOutcome } from './search/index.ts';
+import { checkVariant } from './second-search.ts';
 import type { Path } from './trace/index.ts';
 
 /** The second search may generate this many states for each of the first, but at least `FEWEST_STATES`. */
 const STATES_PER_STATE = 10;
 const FEWEST_STATES = 10_000;
-/** The same for its depth. A sequence that grows makes deep states costly. */
-const DEPTH_PER_DEPTH = 4;
-const LEAST_DEPTH = 50;
-/** The search lets a signal stop it after so many states. */
-const STATES_PER_SLICE = 200;
 /** The messages of one sender that a small mailbox holds. */
 const SMALL_CAPACITY = 2;
 
@@ -61,17 +56,17 @@ export async function endlessTimeNotes(
   if (temporal.length === 0 || !(model instanceof ExecutableModel) || effectOf(model) !== undefined)
     return [];
   const facts = programFactsOf(model);
-  const clockSlots = facts?.slotsWith('Clock') ?? [];
+  const clockSlots = facts?.clockSlots() ?? [];
   if (facts === undefined || clockSlots.length === 0) return [];
 
   const { properties, areExcused } = claimsWithoutExcuses(temporal);
   const forgetful = resetOfUnread(model, facts, properties);
-  const limits = limitsAfter(first);
+  const mostStates = Math.max(FEWEST_STATES, STATES_PER_STATE * first.statistics.generated);
+  const search = { model, first, mostStates, options };
 
   const clock = new EndlessClock(model, clockSlots, forgetful);
   const endless = clock.modelWith(properties);
-  const outcome = await searchWithinLimits(model, endless, limits, options);
-  const finding = await checkOnGraph(endless, properties, outcome, options);
+  const { finding, outcome } = await checkVariant(endless, search);
   if (finding.result === 'ok') return [];
   if (finding.isLiveness && finding.path !== undefined) {
     const loop = timedLoopOf(endless, clock, finding.path);
@@ -85,9 +80,8 @@ export async function endlessTimeNotes(
     const finite = new EndlessClock(model, clockSlots, (values) => smaller(forgetful(values))).modelWith(
       properties,
     );
-    const searched = await searchWithinLimits(model, finite, limits, options);
     // A violation may come from the small capacity alone, so it is no better than the doubt below.
-    if ((await checkOnGraph(finite, properties, searched, options)).result === 'ok')
+    if ((await checkVariant(finite, search)).finding.result === 'ok')
       return [note('scope', smallMailboxesText)];
   }
 
@@ -141,7 +135,7 @@ function resetOfUnread(
 
 /** Returns a function that gives a capacity to each mailbox of a state that has none. Undefined if there are no mailboxes. */
 function smallMailboxesOf(facts: ProgramFacts): ((values: SlotValues) => SlotValues) | undefined {
-  const slots = [...facts.slotsWith('TcpMailbox'), ...facts.slotsWith('RelaxedMailbox')];
+  const slots = facts.mailboxSlots();
   if (slots.length === 0) return undefined;
   const capacity = makeRecordFromObject({ capacity: SMALL_CAPACITY });
   const small = (value: Value): Value =>
@@ -149,34 +143,6 @@ function smallMailboxesOf(facts: ProgramFacts): ((values: SlotValues) => SlotVal
       ? mergeFunctions(value, capacity)
       : withResults(value, small);
   return (values) => values.map((value, slot) => (slots.includes(slot) ? small(value) : value));
-}
-
-interface Limits {
-  readonly mostStates: number;
-  readonly maximumDepth: number;
-}
-
-function limitsAfter({ statistics }: SearchOutcome): Limits {
-  return {
-    mostStates: Math.max(FEWEST_STATES, STATES_PER_STATE * statistics.generated),
-    maximumDepth: Math.max(LEAST_DEPTH, DEPTH_PER_DEPTH * statistics.depth),
-  };
-}
-
-async function searchWithinLimits(
-  model: ExecutableModel,
-  endless: Model,
-  { mostStates, maximumDepth }: Limits,
-  options: ExploreOptions,
-): Promise<SearchOutcome> {
-  const { spill } = options;
-  const search = new Search(endless, { recordGraph: true, maximumDepth, ...(spill && { spill }) });
-  const supervision = supervisionOf(endless, options);
-  while (!inSilence(model, () => search.advance(STATES_PER_SLICE))) {
-    await supervision.pause();
-    if (search.progress.generated >= mostStates || supervision.stopIsRequested?.() === true) search.stop();
-  }
-  return search.outcome();
 }
 
 /** @param labels Those of the counterexample's loop, if time keeps passing in it. */

@@ -16,6 +16,8 @@
  *
  * A loop that reads before each send is no safer, if its messages or their answers are read only after its end. Many such
  * loops send only now and then, so they are doubted only if the model shows the messages piling up.
+ *
+ * A spec with none of these forms gets the note of surplus.ts, unless that can show that its mailboxes stay short.
  */
 import { coreNodes, stepsWithin } from '../../../compiler/internals.ts';
 import type { Section, Step } from '../../../compiler/internals.ts';
@@ -35,6 +37,7 @@ import type { Downstream } from './message-routes.ts';
 import { hasReader } from './readers.ts';
 import { conditionsAmong, pacesSender, resourcesReadBeside } from './sending-loops.ts';
 import type { Burst, SendingLoop } from './sending-loops.ts';
+import { surplusNotes } from './surplus.ts';
 
 /** A loop that sends to a mailbox, and the reason why it may block for ever. */
 interface Backlog {
@@ -54,6 +57,7 @@ export function backlogNotes(program: CheckedProgram): readonly Note[] {
       ({ loop: { sender, body, section }, obstacle }) =>
         `Assumed: ${sender.variable.name} holds all that the loop at ${body.name}.${section.label} (${placeTextOf(section.span)}) sends, while ${obstacle}. A real sender blocks at a full mailbox. Limit the messages that are under way, or read in a branch that sends nothing`,
     );
+  if (texts.length === 0) return surplusNotes(program);
   return [...new Set(texts)].map((text) => note('backlog', text));
 }
 

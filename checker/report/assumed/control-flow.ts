@@ -45,7 +45,8 @@ export class ControlFlow {
     });
   }
 
-  private after(steps: readonly Step[]): readonly Section[] {
+  /** The sections that may come directly after the statements. */
+  after(steps: readonly Step[]): readonly Section[] {
     return stepsWithin(steps).flatMap((step) => {
       if (step.kind === 'jump') return this.sectionAt(step.target, step);
       if (step.kind === 'call') return this.bodyNamed(step.procedure)?.sections.slice(0, 1) ?? [];
@@ -98,8 +99,12 @@ export function stepsAfter(steps: readonly Step[], target: Step): readonly Step[
 function alwaysLeaves(steps: readonly Step[]): boolean {
   return steps.some((step) => {
     const blocks = blocksOf(step);
-    return blocks.length > 0 ? blocks.every(alwaysLeaves) : ['jump', 'call', 'return'].includes(step.kind);
+    return blocks.length > 0 ? blocks.every(alwaysLeaves) : endsSection(step);
   });
+}
+
+export function endsSection({ kind }: Step): boolean {
+  return kind === 'jump' || kind === 'call' || kind === 'return';
 }
 
 export function blocksOf(step: Step): readonly (readonly Step[])[] {

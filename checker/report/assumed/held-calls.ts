@@ -6,7 +6,7 @@
  * verdict.
  */
 import { grouped } from '../../../compiler/internals.ts';
-import { defaultEndpointCapacity, mostPendingLines } from '../../../runtime/call-limits.ts';
+import { defaultEndpointCapacity, mostPendingLines } from '../../../runtime/load-limits.ts';
 import { fieldOf, TlaRecord } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { elementsOf } from '../../model/machine/callers.ts';

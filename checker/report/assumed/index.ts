@@ -79,10 +79,11 @@ export function unchangedTestNotes(model: BuiltModel): readonly Note[] {
   return program === undefined ? [] : clockEndNotes(program);
 }
 
-/** What the searches with another clock need to know about a program. */
+/** The facts about a program that the searches past its model's bounds need. */
 export interface ProgramFacts {
-  /** The slots of the variables that the program replaces with this resource. */
-  slotsWith(resource: NonNullable<ProgramParameter['model']>): readonly number[];
+  /** The slots of the variables that the program replaces with clocks, and with mailboxes of either kind. */
+  clockSlots(): readonly number[];
+  mailboxSlots(): readonly number[];
   /** See unread-variables.ts. */
   unreadVariables(): readonly string[];
   /** See times.ts. */
@@ -95,11 +96,13 @@ export interface ProgramFacts {
 export function programFactsOf(model: BuiltModel): ProgramFacts | undefined {
   const program = programOf(model);
   if (program === undefined) return undefined;
+  const slotsWith = (resource: NonNullable<ProgramParameter['model']>): readonly number[] => {
+    const names = program.parametersWith(resource).map(({ variable }) => variable.name);
+    return model.slots.flatMap(({ variable }, slot) => (names.includes(variable) ? slot : []));
+  };
   return {
-    slotsWith: (resource) => {
-      const names = program.parametersWith(resource).map(({ variable }) => variable.name);
-      return model.slots.flatMap(({ variable }, slot) => (names.includes(variable) ? slot : []));
-    },
+    clockSlots: () => slotsWith('Clock'),
+    mailboxSlots: () => [...slotsWith('TcpMailbox'), ...slotsWith('RelaxedMailbox')],
     unreadVariables: () => unreadVariablesOf(program),
     dividesTime: () => dividesTime(program),
     mayHideOverflow: () => mayHideOverflow(program),

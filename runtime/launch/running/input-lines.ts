@@ -7,7 +7,7 @@
  * A bad line is reported and skipped, and no input can exhaust the memory. This file checks only the envelope. The node
  * checks the data against the spec (line-receiver.ts).
  */
-import { mostPendingLines } from '../../call-limits.ts';
+import { mostPendingLines } from '../../load-limits.ts';
 import { reasonOf } from '../../kernel/errors.ts';
 import { isPlainObject } from '../../tla/host/plain.ts';
 import type { Value } from '../../tla/index.ts';

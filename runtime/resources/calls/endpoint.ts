@@ -1,5 +1,5 @@
 import { onAbort } from '../../abort.ts';
-import { defaultEndpointCapacity } from '../../call-limits.ts';
+import { defaultEndpointCapacity } from '../../load-limits.ts';
 import { Deque } from '../../deque.ts';
 import type { Environment } from '../../kernel/environment.ts';
 import { reasonOf } from '../../kernel/errors.ts';

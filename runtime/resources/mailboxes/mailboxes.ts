@@ -2,6 +2,7 @@ import type { NeedsIndex, Supplies } from '../../kernel/contract/directions.ts';
 import { Resource } from '../../kernel/resource.ts';
 import type { Carrier } from '../../kernel/contract/carrier.ts';
 import type { Attempt } from '../../kernel/resource.ts';
+import { defaultMailboxCapacity } from '../../load-limits.ts';
 import { NetworkError } from '../../net/index.ts';
 import type { ChannelOptions, Hub, PeerIdentity } from '../../net/index.ts';
 import { rule } from '../../option-faults.ts';
@@ -191,7 +192,7 @@ export class Mailboxes<T = Plain> extends Resource {
   constructor(options: MailboxesOptions<T>, isRelaxed: boolean) {
     super();
     checkResourceOptions('mailboxes', options, mailboxesRules);
-    const receiveChanSize = options.receiveChanSize ?? 1024;
+    const receiveChanSize = options.receiveChanSize ?? defaultMailboxCapacity;
     const bufferMessages = options.sendChanSize ?? receiveChanSize;
     const receiveChanBytes = options.receiveChanBytes ?? 16 * 1024 * 1024;
     const bufferBytes = options.sendChanBytes ?? receiveChanBytes;

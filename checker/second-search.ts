@@ -1,0 +1,45 @@
+/**
+ * A property may hold only because of a bound that the program lacks, such as the end of a clock. So after a check has
+ * passed, its temporal properties are checked again on a variant of the model without that bound. The variant may be
+ * infinite. Its search therefore has limits, which are counts, so that each machine gives the same notes.
+ */
+import { checkOnGraph, supervisionOf } from './explore.ts';
+import type { ExploreOptions } from './explore.ts';
+import type { ExecutableModel } from './model/executable-model.ts';
+import type { Model } from './model/index.ts';
+import { inSilence } from './report/outside-search.ts';
+import type { Finding } from './report/report.ts';
+import { Search } from './search/index.ts';
+import type { SearchOutcome } from './search/index.ts';
+
+/** The second search may go this much deeper than the first, but at least to `LEAST_DEPTH`. A sequence that grows makes deep states costly. */
+const DEPTH_PER_DEPTH = 4;
+const LEAST_DEPTH = 50;
+/** The search lets a signal stop it after so many states. */
+const STATES_PER_SLICE = 200;
+
+export interface SecondSearch {
+  readonly model: ExecutableModel;
+  /** The outcome of the search of `model`, which has found no violation. */
+  readonly first: SearchOutcome;
+  /** The states that the second search may generate. */
+  readonly mostStates: number;
+  readonly options: ExploreOptions;
+}
+
+/** Checks the properties of the variant. The finding is `ok` only if the search got to its end. */
+export async function checkVariant(
+  variant: Model,
+  { model, first, mostStates, options }: SecondSearch,
+): Promise<{ readonly finding: Finding; readonly outcome: SearchOutcome }> {
+  const { spill } = options;
+  const maximumDepth = Math.max(LEAST_DEPTH, DEPTH_PER_DEPTH * first.statistics.depth);
+  const search = new Search(variant, { recordGraph: true, maximumDepth, ...(spill && { spill }) });
+  const supervision = supervisionOf(variant, options);
+  while (!inSilence(model, () => search.advance(STATES_PER_SLICE))) {
+    await supervision.pause();
+    if (search.progress.generated >= mostStates || supervision.stopIsRequested?.() === true) search.stop();
+  }
+  const outcome = search.outcome();
+  return { finding: await checkOnGraph(variant, variant.properties, outcome, options), outcome };
+}
