@@ -92,6 +92,11 @@ export class DataFlow {
     }
   }
 
+  /** True if some statement may give it such a value. */
+  reaches(holder: Holder): boolean {
+    return this.holders.has(holder);
+  }
+
   /** True if the value is a record, or has one inside, with a field that carries such a value. */
   carriesInField(core: Core): boolean {
     return core.kind === 'record'

@@ -33,7 +33,7 @@ import { sharedBufferNotes } from './shared-buffers.ts';
 import { steadyLoadNotes } from './steady-load.ts';
 import { strongFairnessNotes } from './strong-fairness.ts';
 import { addedFailureNotes, errorTextNotes } from './task-errors.ts';
-import { dividesTime } from './times.ts';
+import { dividesTime, variablesWithoutTimes } from './times.ts';
 import { unreadVariablesOf } from './unread-variables.ts';
 import { untypedInputNotes } from './untyped-inputs.ts';
 
@@ -88,6 +88,7 @@ export interface ProgramFacts {
   unreadVariables(): readonly string[];
   /** See times.ts. */
   dividesTime(): boolean;
+  variablesWithoutTimes(): readonly string[];
   /** See clocks.ts. */
   mayHideOverflow(): boolean;
 }
@@ -105,6 +106,7 @@ export function programFactsOf(model: BuiltModel): ProgramFacts | undefined {
     mailboxSlots: () => [...slotsWith('TcpMailbox'), ...slotsWith('RelaxedMailbox')],
     unreadVariables: () => unreadVariablesOf(program),
     dividesTime: () => dividesTime(program),
+    variablesWithoutTimes: () => variablesWithoutTimes(program),
     mayHideOverflow: () => mayHideOverflow(program),
   };
 }

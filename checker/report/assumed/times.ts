@@ -29,3 +29,14 @@ export function dividesTime(program: CheckedProgram): boolean {
     (node) => ['\\div', '%'].includes(operatorOf(node) ?? '') && times.carries(operandsOf(node)[0] as Core),
   );
 }
+
+/** The names of the archetypes' locals and arguments into which no time flows. Their fields may still hold one. */
+export function variablesWithoutTimes(program: CheckedProgram): readonly string[] {
+  const times = timesFrom(program, program.parametersWith('Clock'), { inAnyUnit: true });
+  const { bySymbol } = program.model.spec.layout;
+  const locals = program.initialLocals.flatMap(([local]) =>
+    times.reaches(local) ? [] : (bySymbol.get(local) ?? []),
+  );
+  const shared = program.parameters.map(({ variable }) => variable).filter((one) => !times.reaches(one));
+  return [...locals, ...shared].map(({ name }) => name);
+}

@@ -25,6 +25,7 @@ import { withParts, withResults } from '../../model/machine/parts-of-values.ts';
 import { claimsAboutCounts } from '../../model/plan/mailbox-claims.ts';
 import { claimsAboutEnd, constantsOfSteps } from '../../model/plan/time-uses.ts';
 import { safetyChecksOf } from '../../search/index.ts';
+import { programFactsOf } from '../assumed/index.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import type { Bound } from './bounds.ts';
@@ -35,8 +36,9 @@ import { stepText } from './scout.ts';
 export class LateFailures implements Lookout {
   readonly bounds: readonly Bound[];
   private doubt: Note | undefined;
-  /** The first claim that has failed while a mailbox held more than its capacity in the model. */
-  private overfull: Note | undefined;
+  /** By name, a note for each claim that has failed, but may only describe the bound. */
+  private readonly caveats = new Map<string, Note>();
+  private knownTimeless: readonly string[] | undefined;
   private readonly model: ExecutableModel;
   private readonly checks: ReturnType<typeof safetyChecksOf>['always'];
   /** The names of the invariants and properties that mention the end of a clock. */
@@ -64,8 +66,7 @@ export class LateFailures implements Lookout {
   }
 
   get notes(): readonly Note[] {
-    const found = this.doubt ?? this.overfull;
-    return found === undefined ? [] : [found];
+    return this.doubt === undefined ? [...this.caveats.values()] : [this.doubt];
   }
 
   trips(round: number): readonly (readonly Bound[])[] {
@@ -93,7 +94,7 @@ export class LateFailures implements Lookout {
     const isLate = passed.some(({ kind }) => kind === 'clock');
     const claim =
       (failure && this.failedIn(failure)) ??
-      (isLate ? this.brokenLate(state) : this.brokenInFull(state, passed));
+      (isLate ? this.brokenLate(state, passed) : this.brokenInFull(state, passed));
     const isRoomier = passed.some(({ kind }) => kind === 'capacity');
     const isDeadlock = isRoomier && failure === undefined && this.isDeadlock(state, moves);
     if (claim === undefined && !isDeadlock) return;
@@ -127,7 +128,7 @@ export class LateFailures implements Lookout {
       if (!seen.isOverfull || !this.claimsAboutCounts.has(check.name))
         return `the ${check.kind} ${check.name}`;
       const text = `The ${check.kind} ${check.name} holds only because of ${boundsText(passed)}. A real mailbox holds far more, so the program can break it`;
-      this.overfull ??= note('scope', text);
+      this.caveats.set(check.name, note('scope', text));
     }
     return undefined;
   }
@@ -144,21 +145,41 @@ export class LateFailures implements Lookout {
     return { state: this.model.stateOf(values).slice(), isOverfull };
   }
 
-  /** A claim such as `deadline \in 0..End` only describes the bound. It holds again without the late times. */
-  private brokenLate(state: State): string | undefined {
+  /**
+   * A claim such as `deadline \in 0..End` only describes the bound, and holds again without the late times. The verdict then
+   * names it, but does not doubt it. In `tokens <= Burst`, the large number is no time, so that claim is doubted.
+   */
+  private brokenLate(state: State, passed: Position['passed']): string | undefined {
+    for (const check of this.checks) {
+      if (check.holds(state)) continue;
+      const isAboutEnd = this.claimsAboutEnd.has(check.name);
+      // With short delays, a claim such as `Len(log) <= End` only counts the ticks.
+      const countsTicks = isAboutEnd && this.largest <= this.end;
+      if (!countsTicks && !check.holds(this.withoutLateTimes(state, isAboutEnd ? [] : this.timeless)))
+        return `the ${check.kind} ${check.name}`;
+      const text = `The ${check.kind} ${check.name} holds only because of ${boundsText(passed)}. A real clock goes on, so the program can break it`;
+      this.caveats.set(check.name, note('scope', text));
+    }
+    return undefined;
+  }
+
+  private get timeless(): readonly string[] {
+    this.knownTimeless ??= programFactsOf(this.model)?.variablesWithoutTimes() ?? [];
+    return this.knownTimeless;
+  }
+
+  /** Replaces each large number by the end of the clock, unless it is the value of one of the `kept` variables. */
+  private withoutLateTimes(state: State, kept: readonly string[]): State {
     const { model, end, largest } = this;
-    // With short delays, a claim such as `Len(log) <= End` only counts the ticks.
-    const checks = this.checks.filter(({ name }) => largest > end || !this.claimsAboutEnd.has(name));
-    const early = (value: Value): Value =>
-      typeof value !== 'number'
-        ? withListedParts(value, early)
-        : Math.abs(value) > largest + end
-          ? end
-          : value;
-    const check = checks.find(
-      (each) => !each.holds(state) && !each.holds(model.stateOf(model.valuesOf(state).map(early))),
+    const early = (value: Value): Value => {
+      if (typeof value !== 'number') return withListedParts(value, early);
+      return Math.abs(value) > largest + end ? end : value;
+    };
+    const isKept = (value: Value, slot: number): boolean =>
+      typeof value === 'number' && kept.includes(model.slots[slot]?.variable ?? '');
+    return model.stateOf(
+      model.valuesOf(state).map((value, slot) => (isKept(value, slot) ? value : early(value))),
     );
-    return check && `the ${check.kind} ${check.name}`;
   }
 
   private failedIn({ cause, step }: StepFailure): string | undefined {

@@ -223,14 +223,17 @@ describe('a case inside an expression that lies past the end of a clock', () => 
       'the invariant Claim',
     ],
     [lease, tla`held.until \in 0..30002 /\ time.now <= 2`, undefined],
-  ])('gets a note if it breaks more than a bound on times (%#)', async (code, claim, broken) => {
+  ])('gets a doubt if it breaks more than a bound on times (%#)', async (code, claim, broken) => {
     const body = tla`archetype A(ref c, ref l) variables n = 0; { ${code} }
       variables time = NewClock(2), held = [by |-> "nobody", until |-> 0];
       process (P \in Ids) == instance A(ref time, ref held) mapping time via Clock;`;
     const given = { body, units: `Claim == ${claim}`, invariants: ['Claim'] };
     expect(await reportOf(given, { requireCoverage: true })).toMatchObject(
       broken === undefined
-        ? { result: 'ok', notes: [] }
+        ? {
+            result: 'ok',
+            notes: [expect.stringContaining('Claim holds only because of the end of the clock')],
+          }
         : {
             result: 'incomplete',
             notes: [expect.stringContaining(`clock \`time\`: a state in which ${broken}`)],
@@ -249,6 +252,20 @@ describe('a failure after the end of a clock', () => {
     const { notes, result } = await reportOf(using('Clock', 'NewClock(2)', code), { requireCoverage: true });
     expect(notes.join().includes('the end of the clock `v`: a state in which')).toBe(fails);
     expect(result).toBe(fails ? 'incomplete' : 'ok');
+  });
+
+  it.each([
+    ['a sum of durations', 'n + (now - last)', 'short-clock'],
+    ['a count of ticks', 'n + 1', 'short-clock'],
+    ['a time', 'now', 'scope'],
+  ])('is in the verdict if an invariant limits %s', async (_, next, kind) => {
+    const { noteDetails } = await reportOf({
+      body: `archetype A(ref clock) variables n = 0, last = clock; {
+          a: while (TRUE) with (now = clock) { await now > last; n := ${next}; last := now } }
+        process (P = 1) == instance A(NewClock(3)) mapping @1 via Clock;`,
+      invariants: ['n <= 5'],
+    });
+    expect(noteDetails).toMatchObject([{ kind, text: expect.stringContaining('invariant n <= 5') }]);
   });
 
   it('is not advised to use assert FALSE', async () => {
