@@ -6,7 +6,7 @@
  */
 import { canStart } from './deployment-search.ts';
 import type { DeploymentSearch } from './deployment-search.ts';
-import { Refusal } from './deployment/index.ts';
+import { Refusal, returningVariables } from './deployment/index.ts';
 import type { Arrivals, Chain, Deployment, Stage } from './deployment/index.ts';
 import { failureFinding } from './report/deployment-report.ts';
 import type { TracedFinding } from './report/deployment-report.ts';
@@ -30,7 +30,8 @@ export async function checkRollback(
   const departing = deployment.departingModel();
   if (departing === undefined) return { caveats: [unchecked] };
   const stage = await search.addStage(later.withModel(departing), earlier.slice(-1), later.version);
-  const caveats = new Set([...search.history.gaps].map((gap) => `${unchecked}. ${gap}`));
+  const gaps = [...search.history.gaps, ...returningVariables([replaced, later, replaced])];
+  const caveats = new Set(gaps.map((gap) => `${unchecked}. ${gap}`));
   for (const hasClaims of [true, false]) {
     const model = deployment.returningModel(hasClaims);
     if (model === undefined || !canStart(model)) continue;

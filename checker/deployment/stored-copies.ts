@@ -36,6 +36,8 @@ export interface StoredCopy {
   readonly name: string | undefined;
   /** Its name unless the settings give one. See runtime/node/binding/stored-names.ts. */
   readonly defaultName: string;
+  /** True if neither the settings nor the host name it. The node then remembers what the name stands for. */
+  readonly isNamedByNode: boolean;
 }
 
 /** By copy, true if it is on a disk. */
@@ -84,6 +86,7 @@ function useOf(
     isOwnElement: mapping.isOwnElement === true,
     name: name?.replace(/\[.*\]$/su, '') ?? (isOfHost ? undefined : defaultName),
     defaultName,
+    isNamedByNode: name === undefined && !isOfHost,
   };
 }
 
@@ -91,14 +94,23 @@ function groupsOf<Item>(items: readonly Item[], keyOf: (item: Item) => unknown):
   return [...new Set(items.map(keyOf))].map((key) => items.filter((item) => keyOf(item) === key));
 }
 
-/** True if a node that opens `to` can find the data of `from`. An unknown name may be any. */
+/** True if a node that opens `to` can find the data of `from`. Each kind of resource finds only its own records. */
 export function mayContinue(from: StoredCopy, to: StoredCopy): boolean {
+  return from.model === to.model && mayShareName(from, to);
+}
+
+/** True if both can have one name on one disk. An unknown name may be any. */
+export function mayShareName(from: StoredCopy, to: StoredCopy): boolean {
   const isGlobal = (copy: StoredCopy): boolean =>
     copy.keys === undefined && copy.binding.variable.place.kind !== 'own';
   return (
     (from.name === undefined || to.name === undefined || from.name === to.name) &&
-    ((isGlobal(from) && isGlobal(to)) || from.users.some((id) => includes(to.users, id)))
+    ((isGlobal(from) && isGlobal(to)) || haveCommonUser(from, to))
   );
+}
+
+export function haveCommonUser(from: StoredCopy, to: StoredCopy): boolean {
+  return from.users.some((id) => includes(to.users, id));
 }
 
 /** Adds the copies that differ from the initial state `first`. They stay on the disk, even if a step changes them back. */

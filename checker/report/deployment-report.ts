@@ -5,6 +5,7 @@ import {
   WrongMigration,
   failureTrace,
   mayShareVersion,
+  openingCaveats,
   replacedIds,
   wholeTrace,
 } from '../deployment/index.ts';
@@ -67,7 +68,7 @@ export function deploymentReport(
     ...sentence(
       redefinedOnDisk,
       (names) =>
-        `Loaded as stored, without new keys: ${names}. The new initial value applies only to one that no step has changed.`,
+        `Loaded as stored, without new keys: ${names}. The new initial value applies only to one that no step has changed. If the variable's own migrate adds keys, add them to your copy of the earlier spec too.`,
     ),
     ...sentence(
       renamed,
@@ -111,6 +112,7 @@ export function caveatsOf(chain: Chain, deployment: Deployment, arrivals: Arriva
   return [
     ...(isVersioned ? [...otherSpecCaveats(chain), ...versionCaveats(chain)] : []),
     ...idCaveats(chain),
+    ...new Set(chain.earlier.flatMap((earlier) => openingCaveats(earlier, chain.later))),
     ...sentence(
       [...arrivals.steps.values()].flatMap(({ environment }) => environment.names.redefinedInReplicas),
       (names) =>

@@ -1,8 +1,13 @@
 /** After a deployment, the model has the persistent variables that a node finds on its disk. */
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { check } from '../../checker/index.ts';
 import type { CheckReport } from '../../checker/index.ts';
+import { newMemoryStorage } from '../../runtime/index.ts';
+import type { StoredState } from '../../runtime/index.ts';
+import { project } from '../runtime/assumptions/specs.ts';
+import { testNode } from '../runtime/node/fixtures.ts';
 import { checkIn, folderWith } from './deployment-fixture.ts';
 
 type Edit = readonly [string, string];
@@ -74,4 +79,84 @@ it('the verdict assumes that replicas have stored a variable whose initial value
   );
   expect(report.result).toBe('ok');
   expect(JSON.stringify(report)).toContain('assumes that the replicas have stored v');
+});
+
+it('a failure names the way to check a host whose migrate adds the keys', async () => {
+  const { deployment } = await checked(map('m[1] := 1', '{7}'), [grown], '2 \\in DOMAIN v');
+  expect(deployment?.assumptions.join()).toContain('add them to your copy of the earlier spec');
+  expect((await checked(map('m[1] := 1', '{7}', '{1, 2}'), [], '2 \\in DOMAIN v')).result).toBe('ok');
+});
+
+/** Ways to store the variable `v` of process 1. */
+const whole = `archetype A(ref m) { a: m := <<1>> } variables v = <<0>>;
+  process (P = 1) == instance A(ref v) mapping v via Persistent;`;
+const layouts = Object.entries({
+  whole,
+  'by index': map('m[1] := 1', '{1}').replace('P \\in {1}', 'P = 1'),
+  'by self': map('m[self] := 1', '{1}'),
+  replicated: whole.replace('Persistent', 'Replicated'),
+  'as a log': whole
+    .replace('Persistent', 'PersistentLog')
+    .replace('<<0>>', 'NewLog([concat |-> "add"])')
+    .replace('<<1>>', '[cmd |-> "add", entries |-> <<1>>]'),
+});
+
+it.each(layouts)(
+  'the verdict warns just where a node refuses a variable that was stored %s',
+  async (_, old) => {
+    const storage = newMemoryStorage();
+    const earlier = project(old);
+    const node = await testNode({ storage });
+    await node.run(earlier.newA, { self: 1 });
+    await node.close();
+    for (const [name, text] of layouts) {
+      const later = project(text);
+      const restarted = await testNode({ storage: storage.crash() });
+      const outcome = await restarted.run(later.newA, { self: 1 }).then(() => 'resumed', String);
+      const deployment = {
+        from: earlier.path,
+        fromVersion: 1,
+        version: 2,
+        single: ['A'],
+        migrate: (state: StoredState) => state,
+      };
+      const { message } = await check({ spec: later.path, durable: ['A'], deployment });
+      expect(outcome).toMatch(/^resumed$|cannot read those data/);
+      expect([name, message.includes('refuses to start')]).toEqual([name, outcome !== 'resumed']);
+    }
+  },
+);
+
+it('a replica does not find the data of a persistent variable, even under its name', async () => {
+  const edit: Edit = ['first via Persistent', 'first via Replicated'];
+  const yaml = 'archetypes: { A: { params: { x: { name: first } } } }';
+  expect((await checked(pair('a: x := 3; y := 3;'), [edit], 'first = second', yaml)).result).toBe(
+    'invariant',
+  );
+});
+
+it('the verdict warns of a renamed module, and of a new id', async () => {
+  const folder = folderWith(whole);
+  const spec = join(folder, 't.tla');
+  writeFileSync(spec, readFileSync(join(folder, 's.tla'), 'utf8').replace('MODULE s', 'MODULE t'));
+  expect((await checkIn(folder, { spec, durable: [] })).message).toContain('because the module s is now t');
+  expect((await checked(whole, [['P = 1', 'P = 2']], 'TRUE')).message).toContain('have other ids');
+});
+
+it('a chain is incomplete if a variable returns, whose old data a node would find', async () => {
+  const folder = folderWith(pair('a: x := 3; y := 3;'));
+  const throughRelease = (...edits: Edit[]): Promise<CheckReport> => {
+    const from = join(folderWith(pair('a: x := 4; y := 4;'), ...edits), 's.tla');
+    const before = [{ from: join(folder, 'old/s.tla'), fromVersion: 1 }];
+    return checkIn(folder, { durable: [] }, { before, from, fromVersion: 2, version: 3 });
+  };
+  expect((await throughRelease(['x := 4', 'await x > 0'])).result).toBe('ok');
+  const { result, message } = await throughRelease(['first', 'other']);
+  expect([result, message]).toEqual(['incomplete', expect.stringContaining('outdated value of first')]);
+});
+
+it('a rollback under one version names a variable that the new spec has dropped', async () => {
+  const folder = folderWith(pair('a: x := 3; y := 3;'), ['first', 'other']);
+  const { message } = await checkIn(folder, {}, { fromVersion: 1, single: ['A'] });
+  expect(message).toContain('outdated value of first');
 });

@@ -53,9 +53,12 @@ export async function registerName(
   const owner = isPrivate(plan) && !isAddress(node) ? ` on node ${toTlaString(node)}` : '';
   const meaning = `${part} of ${start.archetype.module.name}${owner} via ${plan.model}`;
   const earlier = await settleMeaning(store, stem, meaning);
-  if (earlier !== meaning)
-    throw new ContextConfigError(
-      `${plan.mapping.place}: the storage holds ${earlier}, but ${plan.parameter} is now ${meaning}. ` +
-        'Give it the option name: a stored name to read those data, or a new one to start from the initial value.',
-    );
+  if (earlier === meaning) return;
+  const hasSameForm = earlier.startsWith(`${part} of `) && earlier.endsWith(` via ${plan.model}`);
+  const remedy = hasSameForm
+    ? 'Give it the option name: a stored name to read those data, or a new one to start from the initial value.'
+    : 'It cannot read those data as they are, even with the option name. Keep the variable as it was, and let a step copy it to a new one. Or rename it, to start from the initial value.';
+  throw new ContextConfigError(
+    `${plan.mapping.place}: the storage holds ${earlier}, but ${plan.parameter} is now ${meaning}. ${remedy}`,
+  );
 }
