@@ -1,6 +1,6 @@
 /**
  * `mpcal-ts run` stores a durable archetype under the title of its process, such as `ATill("front")`, and a host
- * program by default under `main`. So a host that takes over a directory of `run` would find no state, and begin at the
+ * program by default under `main`. So a host that takes over the data of `run` would find no state, and begin at the
  * first label as if it had resumed. This file has that title, and the test that stops such a host.
  */
 import { StoredStateError } from '../kernel/index.ts';
@@ -29,12 +29,11 @@ export async function requireNoLaunchedState(
   name: string | undefined,
 ): Promise<void> {
   const archetype = linkedArchetypes.get(factory);
-  const directory = store && directoryOf(store.storage);
-  if (archetype === undefined || store === undefined || directory === undefined) return;
+  if (archetype === undefined || store === undefined) return;
   const title = titleOf(archetype.name, boundValue(archetype, 'self', self as Plain));
   if (name === title || !(await hasStateHome(store, title))) return;
   const problem = new StoredStateError(
-    `${archetype.name} does not resume the state that mpcal-ts run has stored in ${directory}:`,
+    `${archetype.name} does not resume the state that mpcal-ts run has stored in ${directoryOf(store.storage) ?? 'these data'}:`,
     [`it is stored under the name ${title}, but this program uses the name ${name ?? 'main'}`],
     `To resume it, pass durable: { name: ${JSON.stringify(title)} }.` +
       (name === undefined ? ' To start from the initial values, pass durable: { name: "main" }.' : ''),
