@@ -8,11 +8,11 @@ import { specOf } from './specs.ts';
 
 useVirtualTime();
 
-/** Each clerk adds 1 to the stock on its shelf, and prints the sum. */
-function clerks(ids: string): object {
+/** Each clerk adds to the stock on its shelf, and prints the sum. */
+function clerks(ids: string, added = 1): object {
   return moduleOf(
     specOf(
-      `archetype A(ref stock[_], ref out, shelf) { a: stock[shelf] := stock[shelf] + 1; out := <<shelf, stock[shelf]>> }
+      `archetype A(ref stock[_], ref out, shelf) { a: stock[shelf] := stock[shelf] + ${added}; out := <<shelf, stock[shelf]>> }
       variables store = [s \\in {"tea", "milk", "rice"} |-> 0];
       process (P ${ids}) == instance A(ref store[_], <<>>, Shelf[self])
         mapping store[_] via Persistent mapping @2 via OutputChannel;`,
@@ -38,6 +38,12 @@ it('an element that moves to another node is refused, and resumes on its own', a
     'a: this run would not resume the element store["tea"] of "a".\n  The node b now uses elements that a has',
   );
   expect(stockOf(await serve(data, 'tea', 'milk'))).toEqual({ tea: 2, milk: 2 });
+});
+
+it('the elements of a variable that was never changed may move', async () => {
+  const data = temporaryFolder();
+  await serve(data, 'tea', 'milk', '', clerks('\\in {"a", "b"}', 0));
+  expect(stockOf(await serve(data, 'milk', 'tea'))).toEqual({ tea: 1, milk: 1 });
 });
 
 it('a placeholder for the variable uses none of its elements', async () => {
