@@ -5,6 +5,7 @@ import type { StorageOperation } from '../kernel/index.ts';
 import type { IdentifiedStorage } from '../resources/durable/identified-storage.ts';
 import { CommitQueue } from './committing/commit-queue.ts';
 import type { Change } from './committing/commit-queue.ts';
+import { assertion } from './committing/failure.ts';
 import { Entries } from './tables/entries.ts';
 import { Evictor } from './sharing/evictor.ts';
 import { Locks } from './sharing/locks.ts';
@@ -52,10 +53,16 @@ export async function openNamedStorage(
   let closing: Promise<void> | undefined;
   // Each batch builds on the last. So there is one at a time, and it needs no other session.
   let lastWrite: Promise<unknown> = Promise.resolve();
+  // The host's statements run on the session that holds the name, so they could release it to a standby.
+  const fence = {
+    text: `select ${assertion('count(*) > 0', 'the name was released')} from pg_locks
+      where pid = pg_backend_pid() and locktype = 'advisory' and classid = $1::integer::oid and objid = $2`,
+    values: database.parametersOf([lockClass, number]),
+  };
   const queue = new CommitQueue<Batch>({
     holder,
     lanes: { take: () => Promise.resolve(session), giveBack: ignore, stalledMilliseconds: 0 },
-    endingOf: ([batch]) => Promise.resolve(batch as Batch),
+    endingOf: ([batch]) => Promise.resolve({ changes: (batch as Batch).changes, fence }),
   });
 
   const commit = (changes: Changes, works: readonly HostWork[]): Promise<void> =>

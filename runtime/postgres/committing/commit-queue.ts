@@ -260,7 +260,10 @@ export class CommitQueue<C extends Change> {
         return this.triggers.noteSeen();
       case 'fenced':
         if (group.every(({ change }) => change.tenure?.end === undefined))
-          holder.lose(new Error('its rows in the table holders have changed'), 'has refused a write');
+          holder.lose(
+            new Error('a statement has released its locks, or changed its rows in the table holders'),
+            'has refused a write',
+          );
         return;
       case 'server':
         if (group.length > 1 && sqlStateOf(failure.cause) === outOfMemoryState) return this.halve(group);

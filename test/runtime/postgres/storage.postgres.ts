@@ -90,6 +90,15 @@ it('a cut-off holder loses the name to a standby, and its write is neither store
   expect(await standby.get?.('a')).toEqual(Uint8Array.of(1));
 });
 
+it('a storage fails if its statements release the lock of its name', async () => {
+  const database = testDatabase();
+  const old = await database.open({ name: 'shop' });
+  const unlock = (sql: Transaction): Promise<unknown> => sql.query('select pg_advisory_unlock_all()');
+  await expect(old.write([put('a', 1)], [unlock])).rejects.toThrow('its locks');
+  await expect(old.write([put('a', 2)])).rejects.toThrow();
+  expect(await (await database.open({ name: 'shop' })).entries('')).toEqual([]);
+});
+
 it('processes that start together create the tables once', async () => {
   const database = testDatabase();
   await Promise.all(['a', 'b', 'c', 'd'].map((name) => database.open({ name })));
