@@ -95,8 +95,8 @@ export class Binder {
   private readonly isBoundByNode = new Map<string, boolean>();
   /** By the default name of each set of mailboxes, the specs that have used it. */
   private readonly specsOfMailboxes = new Map<string | undefined, Set<string>>();
-  /** The mappings whose stored variable has been reported to lack keys. */
-  private readonly lackingKeys = new Set<string>();
+  /** The mappings of which the node has warned. */
+  private readonly warnedOf = new Set<string>();
 
   /** @param keep Leaves a resource for the node to close. The context closes all others. */
   constructor(node: NodeServices, keep: (resource: Resource) => void) {
@@ -116,7 +116,9 @@ export class Binder {
     const isLength = ({ model }: Plan): number => Number(model === 'MailboxLength');
     for (const plan of plans.sort((a, b) => isLength(a) - isLength(b))) {
       const finish = (resource: Resource): void => {
-        if (plan.model === 'Persistent') this.warnOfMissingKeys(start, plan, resource);
+        if (plan.model === 'Persistent')
+          this.warnOnce(plan, () => missingKeysWarning(start, plan, initialAt(plan, []), resource));
+        if (plan.model === 'Immutable') this.warnOnce(plan, () => immutableWarning(start, plan));
         binding.resources[plan.parameter] = resource;
         binding.params[plan.parameter] =
           plan.index === undefined ? resource : newHashMap([[plan.index, resource]]);
@@ -224,12 +226,12 @@ export class Binder {
   }
 
   /** Warns once for each mapping, since any number of processes may have it. */
-  private warnOfMissingKeys(start: Start, plan: Plan, resource: Resource): void {
+  private warnOnce(plan: Plan, find: () => Error | undefined): void {
     const key = `${plan.mapping.place} ${plan.parameter}`;
-    if (this.lackingKeys.has(key)) return;
-    const warning = missingKeysWarning(start, plan, initialAt(plan, []), resource);
+    if (this.warnedOf.has(key)) return;
+    const warning = find();
     if (warning === undefined) return;
-    this.lackingKeys.add(key);
+    this.warnedOf.add(key);
     this.node.environment.warn?.(warning);
   }
 
@@ -297,6 +299,14 @@ export class Binder {
       );
     this.specsOfMailboxes.set(name, specs.add(spec));
   }
+}
+
+/** The node gives such a parameter an ordinary variable, and released programs may rely on that. */
+function immutableWarning({ archetype }: Start, { parameter, mapping }: Plan): Error | undefined {
+  if (!mapping.uses.includes('w')) return undefined;
+  return new ContextConfigError(
+    `${mapping.place}: ${archetype.name} can write ${parameter}, which is mapped via Immutable. A write fails in a check, but takes effect here. Remove the write or the mapping.`,
+  );
 }
 
 /** The initial state of the element at `indices`. With `isOwnElement`, the module has applied `self` already. */

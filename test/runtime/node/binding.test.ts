@@ -412,3 +412,13 @@ ${[
   .join('\n')}`;
   expect(typeErrorsOf(program)).toEqual([]);
 });
+
+it('a node warns once of a spec that writes an Immutable parameter', async () => {
+  const node = await testNode();
+  const run = (code: string) => node.run(single('Immutable', '1', code).newA, { params: { out: () => {} } });
+  await run('out := r');
+  expect(node.warnings).toEqual([]);
+  await run('r := 2');
+  await run('r := 2');
+  expect(node.warnings.map(String)).toEqual([expect.stringContaining('A can write r')]);
+});
