@@ -98,6 +98,8 @@ export class Program {
   private readonly factory: Factory;
   private readonly isShared: boolean;
   private readonly binder: Binder;
+  private readonly scheduler: Scheduler;
+  private hasWarnedOfElement = false;
   private readonly scope: ArchetypeInterface;
   private readonly waivers: MPCalContextConfig;
   /** Undefined until `bind` has run once. */
@@ -123,6 +125,7 @@ export class Program {
     this.options = options;
     this.isShared = isShared;
     this.binder = node.binder;
+    this.scheduler = node.scheduler;
     this.waivers = withAssumptions({ waive: options.waive });
     const scope = withConstants(module, constants, archetype.schemas);
     this.scope = scope;
@@ -242,6 +245,7 @@ export class Program {
           else if (!own.has(part) && !shared.has(part)) {
             shared.add(part);
             keep?.(part);
+            this.warnOfSharedElement(part);
           }
         }
       });
@@ -316,6 +320,16 @@ export class Program {
     return this.archetype.requiredRefParams.map(shortName).includes(parameter)
       ? 'A ref parameter needs one, such as a task or an endpoint.'
       : 'Give a value parameter to start, or make it a constant.';
+  }
+
+  /** A map gives its elements in the middle of a step, which is too late to refuse the bindings. */
+  private warnOfSharedElement(element: Resource): void {
+    const fault = this.faultOf(element, false);
+    if (fault === undefined || this.hasWarnedOfElement) return;
+    this.hasWarnedOfElement = true;
+    this.scheduler.environment.warn?.(
+      new ContextConfigError(`${this.archetype.name}: an element of a map in params ${fault}`),
+    );
   }
 
   /** The reason why instances cannot share this resource, if any. It completes "the parameter NAME ...". */

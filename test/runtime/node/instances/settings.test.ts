@@ -61,3 +61,20 @@ it('a shared resource stays open if an instance reaches it through a map of its 
   }
   expect(told).toEqual(['a', 'b']);
 });
+
+it('a node warns once if instances share a task through maps of their own', async () => {
+  const { newAAsk } = load(
+    spec('archetype AAsk(ref work[_]) { ask: work[1] := self; take: await work[1].ok }'),
+  );
+  const node = await testNode({ storage: rt.newMemoryStorage() });
+  const task = node.task(() => true);
+  const params = () => ({ work: rt.newIncrementalMap(() => task) });
+  const questions = await node.instances('question', newAAsk as Factory, { params } as never);
+  for (const id of ['a', 'b']) {
+    await questions.start(id as never);
+    await questions.wait(id as never);
+  }
+  expect(node.warnings.map(String)).toEqual([
+    expect.stringContaining('a task that all instances would share'),
+  ]);
+});
