@@ -48,6 +48,7 @@ import type {
 } from './core.ts';
 import { boundSymbols, patternSymbols } from './core.ts';
 import { mentionsAny, neededDefinitions, symbolsIn, withNeededDefinitions } from './free-symbols.ts';
+import { usesOldValue } from './old-value.ts';
 
 /** Moves a read of a reference before the statement. Returns the temporary that holds its value. */
 export type HoistRead = (
@@ -378,7 +379,7 @@ export class ExpressionLowering {
     const nested: Core = { kind: 'nestedRead', parameter, indices, span };
     if (this.hoistRead === undefined) return nested;
     const movable = indices.map((index) => withNeededDefinitions(index, this.lets));
-    if (movable.some((index) => mentionsAny(index, this.bound))) return nested;
+    if (movable.some((index) => mentionsAny(index, this.bound) || usesOldValue(index))) return nested;
     return { kind: 'temporary', temporary: this.hoistRead(parameter, movable, span), span };
   }
 

@@ -10,9 +10,12 @@ import type { Core, CoreArgument, CoreBound, CoreDefinition, CorePattern } from 
 import { argumentFor, isPatternTuple, passesOn } from './core.ts';
 import type { Replace } from './map-core.ts';
 import { anyCore, mapArgument, mapChildren, mapCore } from './map-core.ts';
+import { usesOldValue, withOldValueNamed } from './old-value.ts';
 
 /** Substitutes arguments for the parameters in an operator's body. */
 export function substituted(body: Core, params: readonly object[], given: readonly CoreArgument[]): Core {
+  if (given.some(usesOldValue))
+    return withOldValueNamed(given, body.span, (named) => substituted(body, params, named));
   const args = new Map(params.map((parameter, position) => [parameter, given[position]]));
   const replace: Replace = (node) => {
     if (node.kind === 'name') return args.get(node.symbol);
