@@ -12,7 +12,14 @@
 import { levelOf, levelOfConstruct, levelOfTranslated, translatedName } from '../resolve/index.ts';
 import type { FormulaLevel } from '../resolve/index.ts';
 import { spanText } from '../source/index.ts';
-import type { CoreArgument, CoreDefinition, DefinitionSymbol, NameSymbol, OperatorSymbol } from './core.ts';
+import type {
+  CoreArgument,
+  CoreDefinition,
+  CoreLet,
+  DefinitionSymbol,
+  NameSymbol,
+  OperatorSymbol,
+} from './core.ts';
 import { definitionChildren, definitionUsedBy } from './core.ts';
 import type { LoweredOperator } from './lowered-spec.ts';
 import { coreChildren, findInCore, referencesIn } from './map-core.ts';
@@ -73,6 +80,12 @@ export class Levels {
     const own = used === undefined ? ownLevel(core) : this.ofDefinition(used);
     if (own === levelOf.temporal) return own;
     const level = this.highest(coreChildren(core), own);
+    if (level === levelOf.action && core.kind === 'let') {
+      // `LET A == x' = 1 IN ENABLED A` is a state predicate.
+      const counted = this.definitionsOutsideEnabled(core, new Set());
+      if (counted.length < core.definitions.length)
+        return this.highest([core.body, ...counted.flatMap(definitionChildren)], levelOf.state);
+    }
     if (level !== levelOf.action || own === level || core.kind !== 'apply') return level;
     // With `Can(A) == ENABLED A`, `Can(Next)` is a state predicate.
     const isAction = (argument: CoreArgument, position: number): boolean =>
@@ -121,6 +134,10 @@ export class Levels {
   /** Adds to `found` every symbol that the expression uses outside of ENABLED. */
   private addOutsideEnabled(core: CoreArgument, found: Set<object>): void {
     if (core.kind === 'primitive' && core.operator === 'ENABLED') return;
+    if (core.kind === 'let') {
+      this.definitionsOutsideEnabled(core, found);
+      return;
+    }
     if (core.kind === 'name') found.add(core.symbol);
     if ((core.kind === 'apply' || core.kind === 'operatorReference') && typeof core.operator !== 'string')
       found.add(core.operator);
@@ -128,6 +145,22 @@ export class Levels {
     coreChildren(core).forEach((child, position) => {
       if (this.inheritsLevel(used, position)) this.addOutsideEnabled(child, found);
     });
+  }
+
+  /** Like `addOutsideEnabled`, for a LET. Returns those of its definitions that it uses outside of ENABLED. */
+  private definitionsOutsideEnabled(
+    { definitions, body }: CoreLet,
+    found: Set<object>,
+  ): readonly CoreDefinition[] {
+    const used = new Set<CoreDefinition>();
+    const isNew = (definition: CoreDefinition): boolean =>
+      found.has(definition.symbol) && !used.has(definition);
+    this.addOutsideEnabled(body, found);
+    for (let next = definitions.find(isNew); next !== undefined; next = definitions.find(isNew)) {
+      used.add(next);
+      for (const child of definitionChildren(next)) this.addOutsideEnabled(child, found);
+    }
+    return [...used];
   }
 
   private highest(cores: readonly CoreArgument[], least: FormulaLevel): FormulaLevel {
