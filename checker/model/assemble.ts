@@ -47,6 +47,8 @@ export function planned(
     definition: bound.added[index] as LoweredOperator,
   }));
   const plan = problems.taken(new Planner(bound, filled, expressions, levels, unfolding, layout).plan());
+  const cores = [...expressions.all, ...expressions.transitions].map(({ core }) => core);
+  problems.add(...unfolding.warningsAbout(cores));
   return { expressions, filled, plan };
 }
 

@@ -370,7 +370,7 @@ function pointwise(
   const ownArgs = own.map((parameter) => argumentFor(parameter, literal));
   const keyParams = args.map((_, position): OperatorParameterSymbol => {
     const [first] = patternSymbols(patterns[position] ?? []);
-    return { kind: 'parameter', name: first?.name ?? 'key', span, arity: 0 };
+    return { kind: 'parameter', name: first?.name ?? 'key', span, arity: 0, isKey: true };
   });
   const keys = keyParams.map((parameter) => argumentFor(parameter, literal) as Core);
   const component = (of: Core, position: number): Core => ({

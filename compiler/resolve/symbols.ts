@@ -52,6 +52,8 @@ export interface StandardOperatorSymbol extends SymbolBase<'standard'> {
 /** A formal parameter of an operator or LAMBDA. */
 export interface OperatorParameterSymbol extends SymbolBase<'parameter'> {
   readonly arity: number;
+  /** True if it stands for the `i` of `f[i \in S] == e`. That is a value, so a prime in e does not reach its argument. */
+  readonly isKey?: boolean;
 }
 /**
  * A name that is bound by a quantifier, CHOOSE, a set or function constructor, a function definition, or a `with`

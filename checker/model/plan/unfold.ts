@@ -1,9 +1,12 @@
 import type {
+  BoundNameSymbol,
+  Diagnostic,
   FormulaLevel,
   Levels,
   Core,
   CoreApply,
   CoreArgument,
+  CoreBound,
   CoreDefinition,
   CoreLet,
   DefinitionSymbol,
@@ -22,15 +25,20 @@ import {
   levelOf,
   mapArgument,
   mapChildren,
+  isExpression,
   isOfLibrary,
   mapCore,
   mapDefinition,
   specialised,
   substituted,
+  usesOldValue,
+  withNeededDefinitions,
+  withOldValueNamed,
 } from '../../../compiler/internals.ts';
 import { EnabledVariables } from './enabled-variables.ts';
 import type { NotedActions } from './noted-calls.ts';
 import { withCallsNoted } from './noted-calls.ts';
+import { lostPrimes, primedSymbols } from './primed-parameters.ts';
 import { UnfoldingBudget } from './unfolding-budget.ts';
 
 /** Operators that may take part in determining a next value. */
@@ -45,6 +53,8 @@ const formulas: ReadonlySet<string> = new Set([
   "'",
   '\\cdot',
 ]);
+
+type OperatorDefinition = Extract<CoreDefinition, { kind: 'operator' }>;
 
 function isExcuse({ name, span }: CoreApply['operator']): boolean {
   return name.endsWith('TimeIsUp') && span !== undefined && isOfLibrary(span.source);
@@ -115,13 +125,18 @@ export class Unfolding {
     return excusing.size > 0 && anyCore(core, (node) => node.kind === 'apply' && excusing.has(node.operator));
   }
 
+  /** Warns of the calls in unfolded expressions that do not mean what TLA+ says. */
+  warningsAbout(cores: readonly Core[]): readonly Diagnostic[] {
+    return lostPrimes(cores, this.definitions, this.levels);
+  }
+
   isBodyOfDefinition(span: Span): boolean {
     return [...this.definitions.values()].some(({ body }) => body.span === span);
   }
 
   /**
    * An application of a definition, unfolded once. Undefined for other expressions and for recursive operators. Arguments that `shares` selects are
-   * bound by a LET, so that they are evaluated once. So are those with effects, and those with an `@`, which an EXCEPT in the body would capture.
+   * bound by a LET, so that they are evaluated once. So are those with effects.
    */
   once(core: Core, shares?: (argument: Core) => boolean): Core | undefined {
     if (core.kind !== 'apply') return undefined;
@@ -145,24 +160,90 @@ export class Unfolding {
   }
 
   private applied(
-    { symbol: operator, params, body }: Extract<CoreDefinition, { kind: 'operator' }>,
+    definition: OperatorDefinition,
     args: readonly CoreArgument[],
     shares: ((argument: Core) => boolean) | undefined,
   ): Core {
+    const { symbol: operator, params } = definition;
     const definitions: CoreDefinition[] = [];
     const given = params.map(({ name }, position): CoreArgument => {
       const argument = args[position] as CoreArgument;
       if (shares === undefined || !this.isWorthSharing(argument)) return argument;
-      const mustShare = this.hasEffects(argument) || anyCore(argument, ({ kind }) => kind === 'atSign');
-      if (!mustShare && !shares(argument)) return argument;
+      if (!this.hasEffects(argument) && !shares(argument)) return argument;
       const symbol = { ...operator, name, params: [], level: 'let', isVariableOfInstance: false } as const;
       definitions.push({ kind: 'operator', symbol, params: [], body: argument });
       return { kind: 'apply', operator: symbol, args: [], span: argument.span };
     });
-    const unfolded = substituted(body, params, given);
+    const unfolded = this.instantiated(definition, given, []);
     return definitions.length === 0
       ? unfolded
       : { kind: 'let', definitions, body: unfolded, span: unfolded.span };
+  }
+
+  /** The body of a definition with these arguments. `siblings` are the definitions of its LET. */
+  private instantiated(
+    { params, body }: OperatorDefinition,
+    args: readonly CoreArgument[],
+    siblings: readonly CoreDefinition[],
+  ): Core {
+    const firstKey = params.findIndex(({ isKey }) => isKey === true);
+    if (firstKey < 0) return substituted(body, params, args);
+    const keys = params.slice(firstKey);
+    const ofKeys = substituted(body, params.slice(0, firstKey), args.slice(0, firstKey));
+    return substituted(this.withKeysBound(ofKeys, keys, siblings), keys, args.slice(firstKey));
+  }
+
+  /**
+   * With `g[i \in S] == f[i]'`, `g[x]` is `f'[x]` and not `f'[x']`. So a primed
+   * key is bound to its value first: by `\E k \in {i} : e` if e may determine a variable, or else by `[k \in {i} |-> e][i]`.
+   */
+  private withKeysBound(
+    body: Core,
+    keys: OperatorDefinition['params'],
+    siblings: readonly CoreDefinition[],
+  ): Core {
+    const primed = primedSymbols([withNeededDefinitions(body, [siblings])], this.definitions);
+    const { span } = body;
+    let result = body;
+    for (const key of keys.filter((each) => primed.has(each))) {
+      const symbol: BoundNameSymbol = { kind: 'bound', binder: 'expression', name: key.name, span };
+      const args: readonly Core[] = [{ kind: 'name', symbol: key, span }];
+      const bounds: readonly CoreBound[] = [
+        { patterns: [symbol], set: { kind: 'set', elements: args, span } },
+      ];
+      const binding = { bounds, body: substituted(result, [key], [{ kind: 'name', symbol, span }]), span };
+      result = this.isFormula(body, siblings)
+        ? { kind: 'quantifier', quantifier: '\\E', ...binding }
+        : { kind: 'functionApplication', function: { kind: 'function', ...binding }, args, span };
+    }
+    return result;
+  }
+
+  /** True if the expression has a form that can determine a variable. `local` are the LET definitions around it. */
+  private isFormula(core: Core, local: readonly CoreDefinition[], seen = new Set<CoreDefinition>()): boolean {
+    const isFormula = (part: Core | undefined): boolean =>
+      part !== undefined && this.isFormula(part, local, seen);
+    switch (core.kind) {
+      case 'quantifier':
+      case 'action':
+        return true;
+      case 'primitive':
+        return core.operator !== "'" && formulas.has(core.operator);
+      case 'if':
+        return isFormula(core.then) || isFormula(core.else);
+      case 'case':
+        return core.arms.some(({ value }) => isFormula(value)) || isFormula(core.other);
+      case 'let':
+        return this.isFormula(core.body, [...local, ...core.definitions], seen);
+      default: {
+        const used = definitionUsedBy(core);
+        const definition =
+          used && (local.find(({ symbol }) => symbol === used) ?? this.definitions.get(used));
+        if (core.kind !== 'apply' || definition?.kind !== 'operator' || seen.has(definition)) return false;
+        seen.add(definition);
+        return isFormula(substituted(definition.body, definition.params, core.args));
+      }
+    }
   }
 
   private isWorthSharing(argument: CoreArgument): argument is Core {
@@ -181,12 +262,13 @@ export class Unfolding {
 
   /** True if an argument may be an action, an operator that makes one, or a primed variable: `Send(m, x, x')` may determine x'. */
   private isStep(argument: CoreArgument): boolean {
-    if (this.levels.of(argument) < levelOf.action) return false;
+    const hasPrimes = this.levels.of(argument) >= levelOf.action;
+    // An operator may prime its parameter, whatever it returns: `LAMBDA v : v' - v`.
+    if (!isExpression(argument)) return hasPrimes || this.usesEnabled(argument);
+    if (!hasPrimes) return false;
     switch (argument.kind) {
-      case 'lambda':
       case 'let':
         return this.isStep(argument.body);
-      case 'operatorReference':
       case 'quantifier':
       case 'action':
         return true;
@@ -195,7 +277,10 @@ export class Unfolding {
       case 'if':
         return this.isStep(argument.then) || this.isStep(argument.else);
       case 'case':
-        return argument.arms.some(({ value }) => this.isStep(value));
+        return (
+          argument.arms.some(({ value }) => this.isStep(value)) ||
+          (argument.other !== undefined && this.isStep(argument.other))
+        );
       case 'primitive':
         return formulas.has(argument.operator);
       default:
@@ -215,15 +300,16 @@ export class Unfolding {
   }
 
   /**
-   * The definitions, with the actions unfolded in those that are recursive or use ENABLED. Few of those are still in
+   * The definitions, with the actions unfolded in functions, recursions and those with ENABLED. Few of those are still in
    * use once the formulas are unfolded, so each is unfolded when its `definition` is first read.
    */
   operators(operators: readonly LoweredOperator[]): readonly LoweredOperator[] {
     return operators.map((operator) => {
       const { symbol } = operator;
-      const isRecursiveAction =
-        symbol.kind === 'operator' && symbol.recursive && this.levels.ofDefinition(symbol) === levelOf.action;
-      if (!isRecursiveAction && !this.definitionUsesEnabled(symbol)) return operator;
+      const isCalledAction =
+        (symbol.kind === 'function' || symbol.recursive) &&
+        this.levels.ofDefinition(symbol) === levelOf.action;
+      if (!isCalledAction && !this.definitionUsesEnabled(symbol)) return operator;
       const unfold = (): CoreDefinition =>
         mapDefinition(mapDefinition(operator.definition, this.unfoldAction), this.prepareEnabled);
       let unfolded: CoreDefinition | undefined;
@@ -271,6 +357,7 @@ export class Unfolding {
       );
     if (node.kind === 'action')
       return mapChildren({ ...node, subscript: this.asTuple(node.subscript) }, this.unfoldAction);
+    if (node.kind === 'operatorReference') return this.asLambda(node);
     if (node.kind !== 'apply' || node.operator.kind !== 'operator') return undefined;
     const symbol = node.operator;
     const isAction =
@@ -282,6 +369,19 @@ export class Unfolding {
     if (once !== undefined) return mapCore(this.noted([node], once), this.unfoldAction);
     return this.recursion(node, (copy) => mapCore(copy, this.unfoldAction));
   };
+
+  /** Unfolds an operator with primes that is passed by its name, as in `SelectSeq(ids, HasChanged)`. */
+  private asLambda(reference: CoreArgument): CoreArgument | undefined {
+    const symbol = definitionUsedBy(reference);
+    const definition = symbol && this.definitions.get(symbol);
+    if (definition?.kind !== 'operator' || definition.symbol.recursive) return undefined;
+    if (this.levels.of(reference) !== levelOf.action) return undefined;
+    const { span } = reference;
+    const params = definition.params.map((parameter) => ({ ...parameter }));
+    const args = params.map((parameter): Core => ({ kind: 'name', symbol: parameter, span }));
+    const body = mapCore({ kind: 'apply', operator: definition.symbol, args, span }, this.unfoldAction);
+    return { kind: 'lambda', params, body, span };
+  }
 
   /** Unfolds definitions of tuples, such as `Channel(c)!vars`, so that UNCHANGED sees their variables. */
   private asTuple(core: Core): Core {
@@ -356,10 +456,21 @@ export class Unfolding {
     const isInline = ({ symbol }: CoreDefinition): boolean =>
       core.body.kind === 'apply' && core.body.operator === symbol;
     for (const definition of core.definitions) {
+      // `old == @` must stay outside of other EXCEPTs, and no prime changes its value.
+      if (
+        definition.kind === 'operator' &&
+        definition.params.length === 0 &&
+        definition.body.kind === 'atSign'
+      )
+        continue;
       const canInline = definition.kind === 'operator' ? !definition.symbol.recursive : !isInline(definition);
       if (canInline && wanted(definition)) inlined.set(definition.symbol, definition);
     }
     if (inlined.size === 0) return core;
+    if ([...inlined.values()].flatMap(definitionChildren).some(usesOldValue))
+      return withOldValueNamed([core], core.span, ([named]) =>
+        this.withoutLet(named as CoreLet, ({ symbol }) => inlined.has(symbol)),
+      );
     const replace: Replace = (node) => {
       if ((node.kind !== 'apply' && node.kind !== 'operatorReference') || typeof node.operator === 'string')
         return undefined;
@@ -375,7 +486,7 @@ export class Unfolding {
       if (node.kind === 'operatorReference')
         return { kind: 'lambda', params, body: mapCore(body, replace), span };
       const args = node.args.map((argument) => mapArgument(argument, replace));
-      return mapCore(this.budget.spend(substituted(body, params, args), span), replace);
+      return mapCore(this.budget.spend(this.instantiated(definition, args, core.definitions), span), replace);
     };
     const body = mapCore(core.body, replace);
     const kept = core.definitions
