@@ -144,12 +144,21 @@ export function entriesLeftBy(resumed: Iterable<string>, contents: Contents | un
   return contents?.entries.filter((entry) => !known.has(entry)) ?? [];
 }
 
+function meaningKey(name: string): string {
+  return `binding:${escapedName(name)}:`;
+}
+
+/** Undefined unless the name has been used as a default name. */
+export async function storedMeaning({ storage }: DurableStore, name: string): Promise<string | undefined> {
+  const stored = (await storage.entries(meaningKey(name)))[0]?.[1];
+  return stored && new TextDecoder().decode(stored);
+}
+
 /** Resolves with what a default name has stood for so far. A new name gets `meaning`, in the store's next batch. */
 export async function settleMeaning(store: DurableStore, name: string, meaning: string): Promise<string> {
-  const key = `binding:${escapedName(name)}:`;
-  const stored = (await store.storage.entries(key))[0]?.[1];
-  if (stored !== undefined) return new TextDecoder().decode(stored);
-  store.markDirty({ collect: (batch) => batch.put(key, new TextEncoder().encode(meaning)) });
+  const stored = await storedMeaning(store, name);
+  if (stored !== undefined) return stored;
+  store.markDirty({ collect: (batch) => batch.put(meaningKey(name), new TextEncoder().encode(meaning)) });
   return meaning;
 }
 

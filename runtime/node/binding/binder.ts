@@ -34,7 +34,7 @@ import { missingKeysWarning } from './missing-keys.ts';
 import { isResource, mapDepthOf, planOf, refusalText } from './plan.ts';
 import type { Plan, Start } from './plan.ts';
 import { Pool } from './pool.ts';
-import { registerName, defaultName, isNamedByProcess } from './stored-names.ts';
+import { registerName, defaultName, isNamedByProcess, otherModelWarning } from './stored-names.ts';
 import type { Method, NodeMailboxesOptions } from './types.ts';
 
 /** What a host has passed for one start. */
@@ -130,7 +130,7 @@ export class Binder {
       const made = isStoredByDefaultName ? registerName(store, start, plan, this.id).then(create) : create();
       if (isResource(made)) finish(made);
       else {
-        const opening = made.then(finish);
+        const opening = made.then(finish).then(() => this.warnOfOtherModel(plan));
         binding.opening.push(opening);
         // If a later parameter throws, nobody awaits this promise, and its rejection must not go unhandled.
         opening.catch(() => undefined);
@@ -223,6 +223,14 @@ export class Binder {
       request,
       isOfProcess ? this.withName(keyOf(), given) : given,
     );
+  }
+
+  private async warnOfOtherModel(plan: Plan): Promise<void> {
+    const { store } = this.node;
+    const name = plan.options['name'];
+    if (!plan.isStored || store === undefined || typeof name !== 'string') return;
+    const warning = await otherModelWarning(store, plan, name);
+    this.warnOnce(plan, () => warning);
   }
 
   /** Warns once for each mapping, since any number of processes may have it. */

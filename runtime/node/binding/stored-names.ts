@@ -15,7 +15,7 @@ import { ContextConfigError } from '../../kernel/index.ts';
 import type { DurableStore } from '../../kernel/index.ts';
 import { sameValue, toTlaString } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
-import { settleMeaning } from '../inventory.ts';
+import { settleMeaning, storedMeaning } from '../inventory.ts';
 import { isAddress } from '../peers.ts';
 import type { Plan, Start } from './plan.ts';
 
@@ -60,5 +60,22 @@ export async function registerName(
     : 'It cannot read those data as they are, even with the option name. Keep the variable as it was, and let a step copy it to a new one. Or rename it, to start from the initial value.';
   throw new ContextConfigError(
     `${plan.mapping.place}: the storage holds ${earlier}, but ${plan.parameter} is now ${meaning}. ${remedy}`,
+  );
+}
+
+/**
+ * Each kind of resource has its own records, so the option `name` cannot hand a persistent variable to a replica. That is
+ * no refusal, because the program may have run like this for long.
+ */
+export async function otherModelWarning(
+  store: DurableStore,
+  plan: Plan,
+  name: string,
+): Promise<Error | undefined> {
+  const earlier = await storedMeaning(store, name.replace(/\[.*\]$/su, ''));
+  if (earlier === undefined || earlier.endsWith(` via ${plan.model}`)) return undefined;
+  return new ContextConfigError(
+    `${plan.mapping.place}: the storage holds ${earlier}, but ${plan.parameter} is now mapped via ${plan.model}, and does not read those data. ` +
+      'To keep them, map the variable as before, and let a step copy it to a new one.',
   );
 }

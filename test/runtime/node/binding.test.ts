@@ -422,3 +422,18 @@ it('a node warns once of a spec that writes an Immutable parameter', async () =>
   await run('r := 2');
   expect(node.warnings.map(String)).toEqual([expect.stringContaining('A can write r')]);
 });
+
+it('a node warns if a given name has the data of another kind of resource', async () => {
+  const storage = rt.newMemoryStorage();
+  const warningsOf = async (macro: string, r: object, disk: rt.Storage): Promise<string[]> => {
+    const node = await strictNode({ storage: disk });
+    await node.run(single(macro, '0', 'r := r + 1').newA, { params: { r, out: () => {} } });
+    return node.warnings.map(String);
+  };
+  await warningsOf('Persistent', {}, storage);
+  expect(await warningsOf('Persistent', { name: 'v' }, storage.crash())).toEqual([]);
+  expect(await warningsOf('Replicated', { name: 'w' }, storage.crash())).toEqual([]);
+  expect(await warningsOf('Replicated', { name: 'v' }, storage.crash())).toEqual([
+    expect.stringContaining('does not read those data'),
+  ]);
+});
