@@ -270,6 +270,12 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
   protected override end(error: unknown): void {
     // An archetype that had finished takes no step, but its log shows the restart.
     if (this.isResuming && error === undefined && this.home?.instance === undefined) this.beginLog();
+    // Without a log, validation would miss a failure in the initial values. An instance has only refused its start.
+    if (this.isStarting && !this.isEnded() && error !== undefined && this.home?.instance === undefined) {
+      // The reads of that attempt were undone.
+      this.recorder.beginAttempt('');
+      this.recorder.start();
+    }
     // The reads of a failed attempt often show why it failed.
     if (this.runningLabel !== undefined) this.recorder.abort();
     const fail = (cause: unknown): void => this.recorder.fail(String(cause), loggedFailureOf(cause));

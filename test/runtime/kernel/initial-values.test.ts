@@ -7,6 +7,7 @@ import { temporaryFolder } from '../../cli/harness.ts';
 import { archetypeOf, load, spec } from '../../compiler/emit/harness.ts';
 import { loadCompiled } from '../../specs/compiled-spec.ts';
 import { eventually, settle } from '../../waiting.ts';
+import { project } from '../assumptions/specs.ts';
 import { outputTo, testNode } from '../node/fixtures.ts';
 import type { Factory } from '../node/fixtures.ts';
 
@@ -209,3 +210,21 @@ describe('the read of an initial value', () => {
     await expect(running).resolves.toBeUndefined();
   });
 });
+
+it.each([false, true])(
+  'validation reports a failure in the initial values (durable: %s)',
+  async (durable) => {
+    const { newA, recorded, validate } =
+      project(`archetype A(ref parts) variables share = 6 \\div parts; { a: share := 0 }
+    process (P \\in 1..2) == instance A(1) mapping @1 via Persistent;`);
+    const node = await testNode({ storage: rt.newMemoryStorage() });
+    await node.run(newA, { self: 1 }, recorded);
+    const params = { parts: await node.persistent('none', 0) };
+    await expect(node.run(newA, { self: 2, params, ...(durable && { durable }) }, recorded)).rejects.toThrow(
+      'div',
+    );
+    await node.close();
+    const report = await validate();
+    expect(report.message).toContain('stopped at an error in an expression');
+  },
+);
