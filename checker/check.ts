@@ -14,6 +14,7 @@ import { checkRunOptions } from './options.ts';
 import { warnOfLateOptions } from './sibling-options.ts';
 import { SpecProblem } from './prepare.ts';
 import type { PreparedModel } from './prepared-model.ts';
+import { realStartNotes } from './real-starts.ts';
 import { exploreReduced } from './reduce.ts';
 import { assumedNotes, weakenedNotes } from './report/assumed/index.ts';
 import { archetypeNotes, checkedFormulas, propertyNotes } from './report/checked.ts';
@@ -184,6 +185,7 @@ async function notesOnProgram(
     ...notes,
     ...(hasRace ? [] : await endlessTimeNotes(judged.model, judged.outcome, options)),
     ...(await largerMailboxNotes(judged.model, judged.outcome, options)),
+    ...(await realStartNotes(model, outcome, notes, options)),
   ];
 }
 

@@ -56,7 +56,7 @@ export async function endlessTimeNotes(
   if (temporal.length === 0 || !(model instanceof ExecutableModel) || effectOf(model) !== undefined)
     return [];
   const facts = programFactsOf(model);
-  const clockSlots = facts?.clockSlots() ?? [];
+  const clockSlots = facts?.slotsWith('Clock') ?? [];
   if (facts === undefined || clockSlots.length === 0) return [];
 
   const { properties, areExcused } = claimsWithoutExcuses(temporal);

@@ -8,6 +8,7 @@
  * So the temporal properties are checked once more, with mailboxes of the real size. A spec that sends again after each
  * timeout has too many states for that, and its verdict says so.
  */
+import { grouped } from '../compiler/internals.ts';
 import { defaultMailboxCapacity } from '../runtime/load-limits.ts';
 import { TlaRecord, except } from '../runtime/tla/index.ts';
 import type { Value } from '../runtime/tla/index.ts';
@@ -27,7 +28,7 @@ import { checkVariant } from './second-search.ts';
 /** Most specs have a capacity because they would be infinite without it. So only a small model is worth a second search. */
 const MOST_STATES = 5000;
 
-const unfinishedText = 'Liveness was checked in full only for the capacity that NewBoundedMailboxes gives';
+const unfinishedText = `Liveness was checked in full only for the capacity that NewBoundedMailboxes gives each sender. A real mailbox holds ${grouped(defaultMailboxCapacity)} messages by default, and a busy sender may take the room of another`;
 
 /** @param first The outcome of the search that has found no violation. */
 export async function largerMailboxNotes(

@@ -1,6 +1,6 @@
 /**
  * A property may hold only because of a bound that the program lacks, such as the end of a clock. So after a check has
- * passed, its temporal properties are checked again on a variant of the model without that bound. The variant may be
+ * passed, it is repeated on a variant of the model without that bound. The variant may be
  * infinite. Its search therefore has limits, which are counts, so that each machine gives the same notes.
  */
 import { checkOnGraph, supervisionOf } from './explore.ts';
@@ -9,8 +9,8 @@ import type { ExecutableModel } from './model/executable-model.ts';
 import type { Model } from './model/index.ts';
 import { inSilence } from './report/outside-search.ts';
 import type { Finding } from './report/report.ts';
-import { Search } from './search/index.ts';
-import type { SearchOutcome } from './search/index.ts';
+import { Search, unguarded } from './search/index.ts';
+import type { Guard, SearchOutcome } from './search/index.ts';
 
 /** The second search may go this much deeper than the first, but at least to `LEAST_DEPTH`. A sequence that grows makes deep states costly. */
 const DEPTH_PER_DEPTH = 4;
@@ -24,22 +24,41 @@ export interface SecondSearch {
   readonly first: SearchOutcome;
   /** The states that the second search may generate. */
   readonly mostStates: number;
+  /** Default: breadth-first, which a variant with properties needs. */
+  readonly order?: ExploreOptions['order'];
+  /** Wraps each slice of the work. */
+  readonly around?: Guard;
   readonly options: ExploreOptions;
 }
 
-/** Checks the properties of the variant. The finding is `ok` only if the search got to its end. */
+export interface CheckedVariant {
+  /** It is `ok` only if the search got to its end. */
+  readonly finding: Finding;
+  readonly outcome: SearchOutcome;
+  /** True if the shortest way to some state is far longer than any in the first search. */
+  readonly isTooDeep: boolean;
+}
+
 export async function checkVariant(
   variant: Model,
-  { model, first, mostStates, options }: SecondSearch,
-): Promise<{ readonly finding: Finding; readonly outcome: SearchOutcome }> {
-  const { spill } = options;
+  { model, first, mostStates, order = 'breadth-first', around = unguarded, options }: SecondSearch,
+): Promise<CheckedVariant> {
+  const { spill, guard = unguarded } = options;
+  const { properties } = variant;
   const maximumDepth = Math.max(LEAST_DEPTH, DEPTH_PER_DEPTH * first.statistics.depth);
-  const search = new Search(variant, { recordGraph: true, maximumDepth, ...(spill && { spill }) });
+  const recordGraph = properties.length > 0;
+  const search = new Search(variant, { order, recordGraph, maximumDepth, ...(spill && { spill }) });
   const supervision = supervisionOf(variant, options);
-  while (!inSilence(model, () => search.advance(STATES_PER_SLICE))) {
+  const quietly: Guard = (work) => around(() => inSilence(model, work));
+  while (!quietly(() => search.advance(STATES_PER_SLICE))) {
     await supervision.pause();
     if (search.progress.generated >= mostStates || supervision.stopIsRequested?.() === true) search.stop();
   }
-  const outcome = search.outcome();
-  return { finding: await checkOnGraph(variant, variant.properties, outcome, options), outcome };
+  const outcome = quietly(() => search.outcome());
+  const finding = await checkOnGraph(variant, properties, outcome, {
+    ...options,
+    guard: (work) => quietly(() => guard(work)),
+  });
+  const isTooDeep = order === 'breadth-first' && outcome.statistics.depth >= maximumDepth;
+  return { finding, outcome, isTooDeep };
 }

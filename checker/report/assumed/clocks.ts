@@ -169,12 +169,3 @@ export function largeTimeNotes(program: CheckedProgram): readonly Note[] {
   const text = `Assumed: a time is small enough to be multiplied (${placeTextOf(product.span)}). A real one counts the milliseconds since 1970, so the product exceeds 2^53. Use a tuple, or multiply a duration`;
   return [note('short-clock', text)];
 }
-
-/** True if a step has a product that `largeTimeNotes` cannot judge, such as `(now - last) * Rate`. It takes a search. */
-export function mayHideOverflow(program: CheckedProgram): boolean {
-  const hasProduct = program.expressions.some(
-    (node) =>
-      ['*', '^'].includes(operatorOf(node) ?? '') && constantOf(program.model.spec, node) === undefined,
-  );
-  return hasProduct && largeTimeNotes(program).length === 0;
-}

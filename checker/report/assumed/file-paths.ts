@@ -1,6 +1,7 @@
 /** The model of a file system treats its paths as independent keys. On a disk, some are invalid, and some exclude each other. */
-import { isModelValue, toTlaString } from '../../../runtime/tla/index.ts';
+import { TlaRecord, isModelValue, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
+import { elementsOf } from '../../model/machine/callers.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import type { CheckedProgram } from './checked-program.ts';
@@ -18,6 +19,21 @@ export function filePathNotes(program: CheckedProgram): readonly Note[] {
       );
   }
   return [...texts].map((text) => note('file-path', text));
+}
+
+/** A node creates no file from the initial state of the model. */
+export function existingFileNotes(program: CheckedProgram): readonly Note[] {
+  const texts = program.parametersWith('FileSystem').flatMap((files) => {
+    const paths = elementsOf(program.initialValueOf(files) ?? false, 1)
+      .filter(([, file]) => file instanceof TlaRecord && file.get('exists') === true)
+      .map(([[path]]) => toTlaString(path as Value));
+    return paths.length === 0
+      ? []
+      : [
+          `Assumed: ${files.variable.name} has ${paths.join(', ')} at the start. A node creates no such file, so put it into its directory`,
+        ];
+  });
+  return [...new Set(texts)].map((text) => note('host', text));
 }
 
 function problemAmong(paths: readonly Value[]): string | undefined {

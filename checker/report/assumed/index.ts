@@ -17,10 +17,10 @@ import { CheckedProgram } from './checked-program.ts';
 import { catchUpNotes } from './catching-up.ts';
 import { claimedReadNotes } from './claimed-reads.ts';
 import { clockEndNotes } from './clock-ends.ts';
-import { clockSkewNotes, largeTimeNotes, lateDecisionNotes, mayHideOverflow } from './clocks.ts';
+import { clockSkewNotes, largeTimeNotes, lateDecisionNotes } from './clocks.ts';
 import { deciderNotes } from './deciders.ts';
 import { fileContentNotes } from './file-contents.ts';
-import { filePathNotes } from './file-paths.ts';
+import { existingFileNotes, filePathNotes } from './file-paths.ts';
 import { forcedTimerNotes } from './forced-timers.ts';
 import { heldCallNotes } from './held-calls.ts';
 import { lateStartNotes, sharedTaskNotes } from './late-starts.ts';
@@ -60,6 +60,7 @@ const rules: readonly Rule[] = [
   answerIdNotes,
   mixedIdNotes,
   filePathNotes,
+  existingFileNotes,
   fileContentNotes,
   backlogNotes,
   sharedBufferNotes,
@@ -81,16 +82,15 @@ export function unchangedTestNotes(model: BuiltModel): readonly Note[] {
 
 /** The facts about a program that the searches past its model's bounds need. */
 export interface ProgramFacts {
-  /** The slots of the variables that the program replaces with clocks, and with mailboxes of either kind. */
-  clockSlots(): readonly number[];
+  /** The slots of the variables that the program replaces with this resource. */
+  slotsWith(resource: NonNullable<ProgramParameter['model']>): readonly number[];
+  /** The same for mailboxes of either kind. */
   mailboxSlots(): readonly number[];
   /** See unread-variables.ts. */
   unreadVariables(): readonly string[];
   /** See times.ts. */
   dividesTime(): boolean;
   variablesWithoutTimes(): readonly string[];
-  /** See clocks.ts. */
-  mayHideOverflow(): boolean;
 }
 
 /** The facts share one analysis of the archetypes' arguments, which takes time for a large spec. */
@@ -102,12 +102,11 @@ export function programFactsOf(model: BuiltModel): ProgramFacts | undefined {
     return model.slots.flatMap(({ variable }, slot) => (names.includes(variable) ? slot : []));
   };
   return {
-    clockSlots: () => slotsWith('Clock'),
+    slotsWith,
     mailboxSlots: () => [...slotsWith('TcpMailbox'), ...slotsWith('RelaxedMailbox')],
     unreadVariables: () => unreadVariablesOf(program),
     dividesTime: () => dividesTime(program),
     variablesWithoutTimes: () => variablesWithoutTimes(program),
-    mayHideOverflow: () => mayHideOverflow(program),
   };
 }
 

@@ -6,7 +6,7 @@ import { callsInInitialValues } from '../../model/plan/time-uses.ts';
 import type { SearchStatistics } from '../../search/index.ts';
 import type { SourcePosition } from '../../trace/index.ts';
 import { placeOf, placeText } from '../../trace/index.ts';
-import { programFactsOf, unchangedTestNotes } from '../assumed/index.ts';
+import { unchangedTestNotes } from '../assumed/index.ts';
 import { note, notesOfKind } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { effectOf, outsideSearch } from '../outside-search.ts';
@@ -14,7 +14,6 @@ import type { Bound, ModelBound } from './bounds.ts';
 import { boundsOf, boundsText, withRestart } from './bounds.ts';
 import { Causes } from './causes.ts';
 import { ClosingWaits } from './closing-waits.ts';
-import { RealTimes } from './real-times.ts';
 import { RelianceOnPeers } from './reliance-on-peers.ts';
 import type { Gap } from './gaps.ts';
 import { gapsOf, groupedBy } from './gaps.ts';
@@ -74,8 +73,6 @@ export function reachedBy(
     notes.push(...scouts.notesOf((copy) => new ClosingWaits(copy)));
   if (hasClock && !isCutOff && !notes.some(({ kind }) => kind === 'short-clock'))
     notes.push(...unchangedTestNotes(model));
-  if (hasClock && programFactsOf(model)?.mayHideOverflow() === true)
-    notes.push(...scouts.notesOf((copy) => new RealTimes(copy)));
   const isSmall = ({ isOfMailboxes }: Bound): boolean => isOfMailboxes === true;
   const hasSmallMailboxes =
     boundsOf(model).some(isSmall) && callsInInitialValues(model.spec, 'NewBoundedMailboxes').length > 0;
@@ -110,7 +107,7 @@ class Scouts {
 
   /** @param share The part of the usual effort that it gets. */
   notesOf(
-    lookoutOn: (copy: ExecutableModel) => LateFailures | ClosingWaits | RealTimes | RelianceOnPeers,
+    lookoutOn: (copy: ExecutableModel) => LateFailures | ClosingWaits | RelianceOnPeers,
     share = 1,
   ): readonly Note[] {
     const search = (): readonly Note[] => this.scouted(this.model, lookoutOn, share).notes;

@@ -36,7 +36,7 @@ import { stepText } from './scout.ts';
 export class LateFailures implements Lookout {
   readonly bounds: readonly Bound[];
   private doubt: Note | undefined;
-  /** By name, a note for each claim that has failed, but may only describe the bound. */
+  /** A note for each claim or step whose failure is too uncertain for a doubt. */
   private readonly caveats = new Map<string, Note>();
   private knownTimeless: readonly string[] | undefined;
   private readonly model: ExecutableModel;
@@ -93,7 +93,7 @@ export class LateFailures implements Lookout {
     if (passed.length === 0) return;
     const isLate = passed.some(({ kind }) => kind === 'clock');
     const claim =
-      (failure && this.failedIn(failure)) ??
+      (failure && this.failedIn(failure, passed)) ??
       (isLate ? this.brokenLate(state, passed) : this.brokenInFull(state, passed));
     const isRoomier = passed.some(({ kind }) => kind === 'capacity');
     const isDeadlock = isRoomier && failure === undefined && this.isDeadlock(state, moves);
@@ -182,14 +182,18 @@ export class LateFailures implements Lookout {
     );
   }
 
-  private failedIn({ cause, step }: StepFailure): string | undefined {
+  private failedIn({ cause, step }: StepFailure, passed: Position['passed']): string | undefined {
     const { model } = this;
     if (cause instanceof TlaAssertionError) return `an assertion in ${stepText(model, step)}`;
-    // Other processes need to work only inside the model. Late times may also exceed a limit of the checker.
+    // Other processes need to work only inside the model.
+    if (model.steps[step]?.isOfArchetype !== true) return undefined;
+    const place = stepText(model, step);
     const isLimit = cause instanceof TlaEvaluationError && ['overflow', 'too-large'].includes(cause.code);
-    return model.steps[step]?.isOfArchetype === true && !isLimit
-      ? `the evaluation of ${stepText(model, step)}`
-      : undefined;
+    if (!isLimit) return `the evaluation of ${place}`;
+    // The leaps of this search may be longer than any pause of the program.
+    const text = `Assumed: the values of ${place} stay small. Past ${boundsText(passed)}, one becomes too large to compute`;
+    this.caveats.set(place, note('scope', text));
+    return undefined;
   }
 }
 

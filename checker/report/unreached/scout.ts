@@ -42,8 +42,6 @@ export interface Lookout {
   readonly bounds: readonly Bound[];
   readonly passed?: readonly ModelBound[];
   readonly isSatisfied?: boolean;
-  /** Replaces the initial states of the model. */
-  initialStates?(visit: (state: State) => void): void;
   /** Gets one initial state before the first trip. */
   begin?(start: State): void;
   /** For each trip of a round, the bounds that it may pass. */
@@ -103,9 +101,7 @@ export class Scout {
     const add = (state: State): void => {
       if (starts.push(state.slice()) === MOST_SUCCESSORS) throw ENOUGH;
     };
-    this.attempt(() =>
-      lookout.initialStates === undefined ? model.initialStates(add) : lookout.initialStates(add),
-    );
+    this.attempt(() => model.initialStates(add));
     if (starts.length === 0) return;
     this.attempt(() => lookout.begin?.(starts[0] as State));
     for (let round = 0; !this.isOver; round += 1) {

@@ -268,6 +268,13 @@ describe('a failure after the end of a clock', () => {
     expect(noteDetails).toMatchObject([{ kind, text: expect.stringContaining('invariant n <= 5') }]);
   });
 
+  it('is named without a doubt if a long pause makes a number overflow', async () => {
+    const { noteDetails } = await reportOf(using('Clock', 'NewClock(2)', 'a: n := r; b: n := 2 ^ (r - n);'));
+    expect(noteDetails).toContainEqual(
+      expect.objectContaining({ kind: 'scope', text: expect.stringMatching(/values of A\.b .* stay small/) }),
+    );
+  });
+
   it('is not advised to use assert FALSE', async () => {
     const given = using('Clock', 'NewClock(2)', 'a: if (r > 5) { assert FALSE; }');
     expect((await reportOf(given, { requireCoverage: true })).message).toMatch(/shorten its waits.$/);

@@ -69,8 +69,8 @@ describe('liveness with bounded mailboxes', () => {
   });
 
   it('says so if the search with more room does not end', async () => {
-    expect(await notesOf('scope', stopping(1, 'TRUE', 'goto first'))).toContain(
-      'Liveness was checked in full only for the capacity that NewBoundedMailboxes gives',
+    expect(await notesOf('scope', stopping(1, 'TRUE', 'goto first'))).toContainEqual(
+      expect.stringContaining('Liveness was checked in full only for the capacity'),
     );
   });
 });

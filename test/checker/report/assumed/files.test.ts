@@ -56,3 +56,14 @@ describe('the paths of files', () => {
     expect(await notesOf('file-path', having('{"reports/today", "reports/old/1", "./b"}'))).toEqual([]);
   });
 });
+
+it('tells the host to create the files that the model starts with', async () => {
+  const starting = (files: string): Case => ({
+    algorithm: `archetype A(ref files[_]) { a: files["f"] := "new" }
+      process (P = 1) == instance A(${files}) mapping @1[_] via FileSystem;`,
+  });
+  expect(await notesOf('host', starting('"f" :> [exists |-> TRUE, content |-> ""]'))).toEqual([
+    expect.stringContaining('has "f" at the start'),
+  ]);
+  expect(await notesOf('host', starting('NewFiles({"f"})'))).toEqual([]);
+});

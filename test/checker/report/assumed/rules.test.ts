@@ -253,3 +253,13 @@ describe('calls that stay open', () => {
     expect(await heldNotesOf(serving('isOpen', { invariants: ['Len(waiting) <= 3'] }))).toEqual([]);
   });
 });
+
+it('names a timer that each input restarts', async () => {
+  const notes = await notesOf('scope', {
+    algorithm: tla`archetype A(ref input, ref timer) variables n = 0; {
+        a: while (TRUE) either { n := input; timer := FALSE } or { await n > 0 /\ timer; n := 0 } }
+      fair process (P = 1) == instance A(NewInputChannel({1}, 2), NewTimer) mapping @1 via InputChannel mapping @2 via Timer;`,
+    options: { properties: ['n > 0 ~> n = 0'] },
+  });
+  expect(notes).toEqual([expect.stringContaining('Each input restarts A.timer')]);
+});

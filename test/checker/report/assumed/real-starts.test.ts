@@ -1,0 +1,66 @@
+import { describe, expect, it } from 'vitest';
+import { reportOf } from './specs.ts';
+import type { Case } from './specs.ts';
+
+const tla = String.raw;
+
+/** The kind and the symptom of each note on a real start. */
+async function symptomsOf(given: Case): Promise<readonly string[]> {
+  const { result, noteDetails } = await reportOf(given);
+  expect(result).toBe('ok');
+  return noteDetails.flatMap(({ kind, text }) => {
+    const symptom = /, and then (.*?)\. [A-Z]/.exec(text)?.[1];
+    return symptom === undefined ? [] : [`${kind}: ${symptom.replace(/ \(Spec.*?\)/, '')}`];
+  });
+}
+
+describe('a search with a real time', () => {
+  const timing = (code: string, ...properties: string[]): Case => ({
+    algorithm: `archetype A(ref clock) variables last = 0, n = 0; { a: ${code} }
+      fair process (P = 1) == instance A(NewClock(2)) mapping @1 via Clock;`,
+    options: { properties },
+  });
+
+  it('finds a property that needs a constant to lie in the future', async () => {
+    const expiring = (never: number): Case =>
+      timing(`last := ${never}; b: n := IF clock < last THEN 1 ELSE 2`, '<>(n = 1)');
+    expect(await symptomsOf(expiring(2 ** 31 - 1))).toEqual(['scope: the property <>(n = 1) fails']);
+    expect(await symptomsOf(expiring(2 ** 52))).toEqual([]);
+  });
+
+  it.each([
+    'n := clock - last; b: while (n > 0) { n := n - 1 }',
+    'n := clock; b: while (last # n) { last := last + 1 }',
+  ])('finds a loop that catches up from 0: %s', async (code) => {
+    expect(await symptomsOf(timing(code))).toEqual(['scope: a loop runs far longer than in the model']);
+    expect(await symptomsOf(timing(`last := clock; first: ${code}`))).toEqual([]);
+  });
+
+  it('ends at a step that walks through all times', async () => {
+    const given = timing(tla`with (now = clock) { await \A t \in 0..now : t >= 0 }`);
+    expect(await symptomsOf(given)).toEqual([expect.stringMatching(/^scope: /)]);
+  });
+});
+
+describe('a search with real ids', () => {
+  const serving = (code: string, ...properties: string[]): Case => ({
+    algorithm: tla`archetype A(ref api) variables c, n = 0, table = LET Ids == 1..2 IN [id \in Ids |-> 0]; { a: c := api; ${code} }
+      fair process (P = 1) == instance A(NewEndpoint({"get"}, 1)) mapping @1 via Endpoint;`,
+    options: { properties },
+  });
+
+  it('doubts a step that fails', async () => {
+    expect(await symptomsOf(serving('b: n := table[c.id]'))).toEqual(['call-id: A.b fails']);
+    expect(await symptomsOf(serving('table := c.id :> 1; b: n := table[c.id]'))).toEqual([]);
+  });
+
+  it('gets to a late step of a large model', async () => {
+    const wide = tla`b: with (x \in 1..70) { n := x }; d: with (x \in 1..70) { n := 70 * n + x }; e: skip;`;
+    expect(await symptomsOf(serving(`${wide} f: n := table[c.id]`))).toEqual(['call-id: A.f fails']);
+  });
+
+  it('finds a property that needs an update of a table', async () => {
+    const given = serving('table[c.id] := 1; b: n := table[1] + table[2]', '<>(n = 1)');
+    expect(await symptomsOf(given)).toEqual(['scope: the property <>(n = 1) fails']);
+  });
+});
