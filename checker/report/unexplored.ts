@@ -33,6 +33,8 @@ function symmetryTexts(model: Model): readonly string[] {
 }
 
 function viewTexts(model: Model): readonly string[] {
-  if (!model.hasView || model.invariants.length === 0) return [];
+  if (!model.hasView) return [];
+  const { always, actions } = safetyChecksOf(model);
+  if (always.length + actions.length === 0) return [];
   return ['Assumed: states with the same VIEW have the same steps, and satisfy the same invariants'];
 }

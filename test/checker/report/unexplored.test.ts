@@ -32,6 +32,7 @@ describe('a check that passes', () => {
     ['INVARIANT NotOnlyChosen SYMMETRY Alike', 'although CHOOSE may single out one'],
     ['PROPERTY FirstMayStay SYMMETRY Alike', 'although the constant First singles out some'],
     ['INVARIANT One VIEW Shown', 'Assumed: states with the same VIEW'],
+    ['PROPERTY FirstMayStay VIEW Shown', 'Assumed: states with the same VIEW'],
   ])('says what `%s` may hide, without a doubt', async (config, text) => {
     expect(await notesWith(config)).toEqual([expect.stringContaining(text)]);
   });

@@ -383,9 +383,21 @@ export const networkMutants: readonly CodeMutant[] = [
     name: 'relaxed-local-blocks',
     promise: 'Writers to relaxed mailboxes do not block.',
     file: 'runtime/resources/mailboxes/local-mailbox.ts',
-    edit: ['!this.dropsOverflow && this.written', 'this.written'],
+    edit: ['!this.dropsOverflow && isFull', 'isFull'],
     caughtBy: [
       ['runtime/resources/mailboxes/guarantees.test.ts', 'do not block a writer whose own mailbox is full'],
+    ],
+  },
+  {
+    name: 'reader-waits-for-itself',
+    promise: 'A reader may put back the messages that it has taken from senders of its node.',
+    file: 'runtime/resources/mailboxes/local-mailbox.ts',
+    edit: [' && this.returnableBy(attempt) === 0', ''],
+    caughtBy: [
+      [
+        'runtime/resources/mailboxes/back-pressure.test.ts',
+        'lets a reader put back the messages whose places another local sender has filled',
+      ],
     ],
   },
   {

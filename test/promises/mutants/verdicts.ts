@@ -413,10 +413,36 @@ export const verdictMutants: readonly CodeMutant[] = [
     name: 'late-failure-unsought',
     promise: 'An ok says if an invariant fails past the end of a clock.',
     file: 'checker/report/unreached/late-failures.ts',
-    edit: ['largest > end || !this.claimsAboutEnd.has(name)', 'false'],
+    edit: ['isAboutEnd && this.largest <= this.end', 'true'],
     caughtBy: [
-      ['checker/report/unreached.test.ts', 'gets a note if it breaks more than a bound on times (%#)'],
+      ['checker/report/unreached.test.ts', 'gets a doubt if it breaks more than a bound on times (%#)'],
     ],
+  },
+  {
+    name: 'surplus-of-best-branch',
+    promise: 'An ok names the loops that may send more than they read.',
+    file: 'checker/report/assumed/surplus.ts',
+    edit: ['Math.max(...afterBlocks)', 'Math.min(...afterBlocks)'],
+    caughtBy: [['checker/report/assumed/capacities.test.ts', 'is named in the verdict: %s']],
+  },
+  {
+    name: 'mailboxes-stay-small',
+    promise: 'An ok says if a property needs the capacity of its mailboxes.',
+    file: 'checker/larger-mailboxes.ts',
+    edit: ['enlarged(value) : value', 'value : value'],
+    caughtBy: [
+      [
+        'checker/report/assumed/capacities.test.ts',
+        'is doubted if a property fails with more room, and the remedy shows the violation',
+      ],
+    ],
+  },
+  {
+    name: 'ids-stay-small',
+    promise: 'An ok says if a step fails with the id of a real call.',
+    file: 'checker/real-starts.ts',
+    edit: ['madeReal(value) : value', 'value : value'],
+    caughtBy: [['checker/report/assumed/real-starts.test.ts', 'doubts a step that fails']],
   },
   {
     name: 'doubt-passes',
