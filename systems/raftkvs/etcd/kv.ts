@@ -1,13 +1,6 @@
 import { nodeEnvironment } from 'mpcal-ts/runtime';
 import { isReadOnly, noLease } from '../protocol/operations.ts';
-import type {
-  Comparison,
-  KeyOperation,
-  Operation,
-  OperationOf,
-  Result,
-  Transaction,
-} from '../protocol/operations.ts';
+import type { Comparison, KeyOperation, OperationOf, Result, Transaction } from '../protocol/operations.ts';
 import { compareResults, compareTargets } from './messages.ts';
 import type {
   Compare,
@@ -36,8 +29,8 @@ type Header = Draft<ResponseHeader>;
 
 export function kvService(backend: Backend): Service {
   const pacer = new Pacer(nodeEnvironment().clock);
-  const write = (operation: Operation, call: Call): Promise<Result> =>
-    writeWithRoom(call, operation, () =>
+  const write = (operation: KeyOperation, call: Call): Promise<Result> =>
+    writeWithRoom(backend, call, operation, () =>
       pacer.run(call.exchange.connection, () => backend.execute(operation, call)),
     );
   let compacted = -1;

@@ -1,7 +1,9 @@
 /** Counts the store's results in the memory of their call. */
 import { sizeOfPairs } from '../client/pager.ts';
-import type { Operation, Result } from '../protocol/operations.ts';
-import type { Call } from './service.ts';
+import { smallCallBytes } from '../gateway/claim.ts';
+import { wholeRange } from '../protocol/operations.ts';
+import type { KeyOperation, Operation, Result } from '../protocol/operations.ts';
+import type { Backend, Call } from './service.ts';
 
 /** The spec's `MaxResult`. */
 const mostResultBytes = 16 * 1024 * 1024;
@@ -17,13 +19,39 @@ export function readWithRoom(call: Call, query: () => Promise<Result>): Promise<
   return call.claim.read(query, sizeOfResult);
 }
 
-/** A write cannot be repeated. So one that may return many pairs first waits for room for the largest result. */
-export function writeWithRoom(
+/**
+ * A write cannot be repeated, so it must wait for room before it takes effect. One that may return many pairs reads them
+ * first to learn their size. Room for the largest result would let a connection run only two such writes at a time.
+ */
+export async function writeWithRoom(
+  backend: Backend,
   call: Call,
-  operation: Operation,
+  operation: KeyOperation,
   write: () => Promise<Result>,
 ): Promise<Result> {
-  return mostPairsOf(operation) <= fewPairs ? write() : call.claim.turnFor(mostResultBytes).then(write);
+  if (mostPairsOf(operation) <= fewPairs) return await write();
+  const roomBytes = await roomFor(backend, call, operation);
+  if (roomBytes > smallCallBytes) await call.claim.turnFor(roomBytes);
+  const result = await write();
+  // A result that has outgrown its room must find free memory, like that of any other write.
+  if (sizeOfResult(result) > roomBytes) call.claim.releaseSpare();
+  return result;
+}
+
+/** Twice the present size of a write's result, since other writes may come first. */
+async function roomFor(backend: Backend, call: Call, operation: KeyOperation): Promise<number> {
+  const result = await backend.execute(readOf(operation) as KeyOperation, call);
+  return result.kind === 'error' ? mostResultBytes : Math.min(2 * sizeOfResult(result), mostResultBytes);
+}
+
+/** Reads the pairs that an operation would return, and changes nothing. Undefined for a write that returns none. */
+function readOf(operation: KeyOperation): KeyOperation | undefined {
+  if (operation.op === 'put') return operation.withPairs ? { op: 'get', key: operation.key } : undefined;
+  if (operation.op === 'delete') return operation.withPairs ? wholeRange(operation) : undefined;
+  if (operation.op !== 'txn') return operation;
+  const readsOf = (list: readonly KeyOperation[]): KeyOperation[] =>
+    list.flatMap((inner) => readOf(inner) ?? []);
+  return { ...operation, success: readsOf(operation.success), failure: readsOf(operation.failure) };
 }
 
 function sizeOfResult(result: Result): number {

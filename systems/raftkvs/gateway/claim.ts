@@ -6,7 +6,7 @@ import { Problem } from './problems.ts';
 import type { Account, Caller, PlaceKind, Ticket, Wait, WaitingLine } from './waiting-line.ts';
 
 /** A call whose request and response stay within this size needs no room, so it does not wait behind large ones. */
-const smallCallBytes = 128 * 1024;
+export const smallCallBytes = 128 * 1024;
 
 /** The number of calls bounds the headers and the responses up to this size. */
 export const uncountedBytes = 1024;

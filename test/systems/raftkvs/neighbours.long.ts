@@ -1,13 +1,17 @@
 /** One client does the heaviest things that the limits allow. Another keeps a lock, quiet watches and prompt writes. */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { openConnection } from '../../../systems/raftkvs/client/connect.ts';
 import type { Connection } from '../../../systems/raftkvs/client/connect.ts';
+import type { RequestOp } from '../../../systems/raftkvs/etcd/messages.ts';
+import type { Draft } from '../../../systems/raftkvs/etcd/protobuf.ts';
 import { seededRandom } from '../../seeded-random.ts';
 import { campaign } from '../../simulation/hosts.ts';
 import { guest } from './client-scene.ts';
 import { TestCluster } from './cluster.ts';
+import { serveEtcdDuring } from './etcd-api.ts';
+import { fillRoom, lineOfLeader } from './full-line.ts';
 import { deeds, fill } from './heavy-client.ts';
 import type { Deed } from './heavy-client.ts';
 import { withSite } from './simulated-site.ts';
@@ -121,6 +125,33 @@ it.for(seeds)(
       const share = (await during(deed({ ...heavy, size, random, sleep }))) / unit;
       console.log(`${share.toFixed(2)} of ${Math.round(unit / 1000)} ms during ${name}`);
       expect.soft(share, name).toBeLessThan(1 / 3);
+    }
+  },
+);
+
+it.for(seeds)(
+  "small writes of etcd's API do not wait behind large calls (seed %i)",
+  limit,
+  async (seed, context) => {
+    const random = seededRandom(seed);
+    const below = (bound: number): number => Math.floor(bound * random());
+    const cluster = await TestCluster.during(context, { servers: 1, settings: 'clientRequestTimeout: 120s' });
+    const { client } = await serveEtcdDuring(context, cluster, 1, { timeoutMilliseconds: limit.timeout });
+    const line = await lineOfLeader(cluster);
+    context.onTestFinished(fillRoom(line));
+    vi.spyOn(line, 'join').mockImplementation(({ ticket }) => ticket.caller.reset());
+    const operationsOn = (key: string): Draft<RequestOp>[] => [
+      { requestPut: { key, prevKv: random() < 0.5 } },
+      { requestDeleteRange: { key, rangeEnd: `${key}z`, prevKv: random() < 0.5 } },
+      { requestRange: { key, rangeEnd: 'z', limit: below(20) } },
+      { requestTxn: { success: [{ requestPut: { key, prevKv: true } }] } },
+    ];
+    for (let count = 0; count < 100; count += 1) {
+      const keys = [...'abcdefghijkl'].slice(below(12));
+      const success = keys.flatMap((key) => operationsOn(key)[below(4)] ?? []);
+      await expect(client.call('Txn', { success }), JSON.stringify(success)).resolves.toMatchObject({
+        succeeded: true,
+      });
     }
   },
 );
