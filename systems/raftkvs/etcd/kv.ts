@@ -24,6 +24,7 @@ import { isSerializable, SerializableBackend } from './serializable.ts';
 import { accepted, keyRangeOf, requireKey } from './service.ts';
 import type { Backend, Call, Service } from './service.ts';
 import { checked, etcdError } from './statuses.ts';
+import { afterWatchStarts } from './watch-order.ts';
 
 type Header = Draft<ResponseHeader>;
 
@@ -31,7 +32,9 @@ export function kvService(backend: Backend): Service {
   const pacer = new Pacer(nodeEnvironment().clock);
   const write = (operation: KeyOperation, call: Call): Promise<Result> =>
     writeWithRoom(backend, call, operation, () =>
-      pacer.run(call.exchange.connection, () => backend.execute(operation, call)),
+      afterWatchStarts(call, () =>
+        pacer.run(call.exchange.connection, () => backend.execute(operation, call)),
+      ),
     );
   let compacted = -1;
   const reader = (serializable: boolean): Backend =>

@@ -8,6 +8,7 @@ import { readWithRoom } from './results.ts';
 import { accepted } from './service.ts';
 import type { Backend, Service, Stream } from './service.ts';
 import { etcdError } from './statuses.ts';
+import { afterWatchStarts } from './watch-order.ts';
 
 /** etcd raises a shorter time to this, if it has its default election timeout. */
 const shortestTtlSeconds = 2;
@@ -32,7 +33,8 @@ export function leaseService(backend: Backend): Service {
     LeaseRevoke: {
       role: 'write',
       unary: async ({ id }, call) => {
-        const { revision } = accepted<'done'>(await backend.execute({ op: 'revoke', id }, call));
+        const result = await afterWatchStarts(call, () => backend.execute({ op: 'revoke', id }, call));
+        const { revision } = accepted<'done'>(result);
         return { header: backend.header(revision) };
       },
     },

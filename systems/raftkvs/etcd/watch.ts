@@ -2,6 +2,7 @@
 import type { WatchRequest, WatchResponse } from './messages.ts';
 import type { Backend, Service, Stream } from './service.ts';
 import type { WatchFormat } from './watch-formats.ts';
+import { expectWatches, holdWritesDuring } from './watch-order.ts';
 import { QuietProofs } from './watch-proofs.ts';
 import { WatchRoom } from './watch-room.ts';
 import { WatchStream } from './watch-stream.ts';
@@ -45,6 +46,7 @@ async function serve(
   stream: Stream<WatchRequest, WatchResponse>,
   readPresent: () => Promise<Present>,
 ): Promise<void> {
+  expectWatches(stream);
   const watches = new WatchStream(host, stream);
   const over = new Promise<void>((resolve) => stream.signal.addEventListener('abort', () => resolve()));
   void over.then(() => watches.close());
@@ -58,7 +60,9 @@ async function serve(
     const size = (createRequest?.key.length ?? 0) + (createRequest?.rangeEnd.length ?? 0);
     requests = requests + 1;
     characters = characters + size;
-    handled = Promise.all([readPresent(), handled])
+    const reading = readPresent();
+    if (createRequest?.startRevision === 0) holdWritesDuring(stream, reading);
+    handled = Promise.all([reading, handled])
       .then(([present]) => watches.handle(request, present))
       .catch((error: unknown) => stream.fail(error))
       .then(() => {

@@ -13,6 +13,7 @@ import type { Backend } from '../../../systems/raftkvs/etcd/service.ts';
 import { WatchRoom } from '../../../systems/raftkvs/etcd/watch-room.ts';
 import { watchService } from '../../../systems/raftkvs/etcd/watch.ts';
 import { mostRunningCalls } from '../../../systems/raftkvs/gateway/waiting-line.ts';
+import { isReadOnly } from '../../../systems/raftkvs/protocol/operations.ts';
 import type { Operation } from '../../../systems/raftkvs/protocol/operations.ts';
 import type { Socket } from '../../../systems/raftkvs/server/security.ts';
 import { settle, stopTheClock } from '../../waiting.ts';
@@ -236,24 +237,6 @@ describe('a call of the etcd API', () => {
     expect(connection.isThrottled).toBe(false);
   });
 
-  it.each([
-    ['DeleteRange', { key: 'a', rangeEnd: 'z', prevKv: true }],
-    ['Txn', { success: [{ requestPut: { key: 'b' } }, { requestRange: { key: 'a', rangeEnd: 'z' } }] }],
-  ] as const)('waits for room before a %s that may return many pairs takes effect', async (name, request) => {
-    const found = page(1, false, 'x'.repeat(200_000));
-    const execute = vi.fn(({ op }: Operation) =>
-      op === 'txn' ? { kind: 'txn', revision: 1, ok: true, results: [{ kind: 'done' }, found] } : found,
-    );
-    const { call, codes, line } = portOf(execute);
-    const free = fillRoom(line);
-    await call(name, [request]);
-    expect(execute).not.toHaveBeenCalled();
-    free();
-    await settle();
-    expect(execute).toHaveBeenCalledOnce();
-    expect(codes).toEqual(['OK']);
-  });
-
   it('is never reported as refused after its write has taken effect', async () => {
     const { call, codes, line } = portOf(() => page(1, false, 'x'.repeat(200_000)), 300_000);
     fillRoom(line);
@@ -323,6 +306,85 @@ describe('a call of the etcd API', () => {
     });
     expect(ended).toEqual(['', '', 'UNAVAILABLE']);
   });
+});
+
+describe.each([
+  ['DeleteRange', { key: 'a', rangeEnd: 'z', prevKv: true }],
+  ['Txn', { success: [{ requestPut: { key: 'b' } }, { requestRange: { key: 'a', rangeEnd: 'z' } }] }],
+  ['Txn', { success: [...'abcdefghi'].map((key) => ({ requestPut: { key, prevKv: true } })) }],
+] as const)('a %s that writes and may return many pairs (case %#)', (name, request) => {
+  function resultOf(operation: Operation, value: string): object {
+    if (operation.op !== 'txn')
+      return page(1, false, 'key' in operation && operation.key === 'a' ? value : '');
+    return {
+      kind: 'txn',
+      revision: 1,
+      ok: true,
+      results: operation.success.map((inner) => resultOf(inner, value)),
+    };
+  }
+
+  /** The value of `a` has one length for reads, and another for writes. The room is full. */
+  function fullPort(readLength: number, writeLength: number) {
+    const write = vi.fn((operation: Operation) => resultOf(operation, 'x'.repeat(writeLength)));
+    const port = portOf(
+      (operation) => (isReadOnly(operation) ? resultOf(operation, 'x'.repeat(readLength)) : write(operation)),
+      8_000_000,
+    );
+    return { ...port, write, free: fillRoom(port.line) };
+  }
+
+  it('needs no room for a small result', async () => {
+    const { call, codes } = fullPort(100, 100);
+    await call(name, [request]);
+    expect(codes).toEqual(['OK']);
+  });
+
+  it('waits for just enough room for a large result before it takes effect', async () => {
+    const { call, codes, write, free } = fullPort(200_000, 200_000);
+    for (let count = 0; count < 4; count += 1) await call(name, [request]);
+    expect(write).not.toHaveBeenCalled();
+    free();
+    await settle();
+    expect(write).toHaveBeenCalledTimes(4);
+    expect(codes).toEqual(['OK', 'OK', 'OK', 'OK']);
+  });
+
+  it('stays within the memory of the server if its result has grown', async () => {
+    const { call, codes, free } = fullPort(200_000, 9_000_000);
+    free();
+    for (let count = 0; count < 2; count += 1) await call(name, [request]);
+    expect(codes).toEqual(['OK', 'UNAVAILABLE']);
+  });
+});
+
+describe('a write behind the request for a watch', () => {
+  it.each([
+    ['Put', { key: 'a' }],
+    ['DeleteRange', { key: 'a' }],
+    ['Txn', { success: [{ requestPut: { key: 'a' } }] }],
+    ['LeaseRevoke', {}],
+  ] as const)(
+    'waits until the watches of its connection have read their start: %s',
+    async (name, request) => {
+      const execute = vi.fn(() => new Promise(() => undefined));
+      const { open, call, backend } = portOf(execute);
+      const failRead: ((error: Error) => void)[] = [];
+      Object.assign(backend.gateway, { run: () => new Promise((_, reject) => failRead.push(reject)) });
+      open(
+        'Watch',
+        [5, 0, 0].map((startRevision) => ({ createRequest: { key: 'a', startRevision } })),
+      );
+      open(name, [request]);
+      await call(name, [request], {}, newConnection());
+      for (const fail of failRead.slice(1)) {
+        expect(execute).toHaveBeenCalledTimes(1);
+        fail(new Error('no answer'));
+        await settle();
+      }
+      expect(execute).toHaveBeenCalledTimes(2);
+    },
+  );
 });
 
 describe('a range of several pages', () => {

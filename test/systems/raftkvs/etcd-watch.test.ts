@@ -4,6 +4,7 @@ import { createConnection } from 'node:net';
 import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { TestContext } from 'vitest';
+import type { WatchResponse } from '../../../systems/raftkvs/etcd/messages.ts';
 import { WatchRoom } from '../../../systems/raftkvs/etcd/watch-room.ts';
 import type { WatchSettings } from '../../../systems/raftkvs/etcd/watch.ts';
 import { useVirtualTime } from '../../virtual-time.ts';
@@ -79,6 +80,21 @@ describe('the Watch service', () => {
       ['put f/1=a', 'put f/1=b was a', 'put f/2=c', 'delete f/1 was b', 'delete f/2 was c'],
     ]);
     expect(responses.at(-1)?.header?.revision).toBe(first + 3);
+  });
+
+  it('reports a put that follows on the same connection without waiting for the watch', async (context) => {
+    const { client, put } = await served(context);
+    await put('hasty', 'before');
+    const stream = client.stream('Watch').on('error', () => undefined);
+    const values: (string | undefined)[] = [];
+    stream.on('data', ({ events }: WatchResponse) => values.push(...events.map(({ kv }) => kv?.value)));
+    await once(stream, 'metadata');
+    const created = once(stream, 'data');
+    stream.write({ createRequest: { key: 'hasty' } });
+    await Promise.all([put('hasty', 'behind'), created]);
+    await put('hasty', 'last');
+    while (!values.includes('last')) await once(stream, 'data');
+    expect(values).toEqual(['behind', 'last']);
   });
 
   it('cancels a watch that starts below the compacted revision', async (context) => {
