@@ -10,12 +10,13 @@ import type { Status } from './statuses.ts';
 import { Throttle } from './throttle.ts';
 
 export class UnaryCall extends ServerCall implements Responder {
-  private readonly throttle = Throttle.of(this.exchange.connection);
+  private readonly throttle = Throttle.of(this.exchange.connection, this.host.line.requests);
   /** A request that exceeds its first window is `held` until it has room, and is then `invited`. */
   private upload: 'starting' | 'held' | 'invited' | 'ended' = 'starting';
   private receivedBytes = 0;
   /** The bytes that the throttle counts. */
   private pendingBytes = 0;
+  private runningBytes = 0;
 
   override get awaitsClient(): boolean {
     return this.upload === 'invited' || this.isOver;
@@ -83,6 +84,7 @@ export class UnaryCall extends ServerCall implements Responder {
   protected override finish(status: Status | undefined): void {
     this.endUpload();
     this.throttle.countPending(-this.pendingBytes);
+    this.throttle.countRunning(-this.runningBytes);
     super.finish(status);
   }
 
@@ -134,6 +136,8 @@ export class UnaryCall extends ServerCall implements Responder {
   private run(message: Buffer): void {
     const handler = this.route?.handler as UnaryHandler<unknown, unknown>;
     this.isRunning = true;
+    this.runningBytes = this.pendingBytes;
+    this.throttle.countRunning(this.runningBytes);
     try {
       this.requireTime();
       handler.unary(this.dialect.decode(message), this).then(

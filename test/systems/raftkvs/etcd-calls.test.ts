@@ -237,6 +237,18 @@ describe('a call of the etcd API', () => {
     expect(connection.isThrottled).toBe(false);
   });
 
+  it('takes the requests that wait for a place until memory is short, so that renewals get through', () => {
+    const { open, connection } = portOf(undefined, 32_000_000);
+    const send = (length: number): ReturnType<typeof open>[] =>
+      Array.from({ length }, () => open('Range', [{ key: 'x'.repeat(10_000) }]));
+    send(700);
+    expect(connection.isThrottled).toBe(false);
+    const last = send(200);
+    expect(connection.isThrottled).toBe(true);
+    for (const { receiver } of last) receiver.onClose();
+    expect(connection.isThrottled).toBe(false);
+  });
+
   it('is never reported as refused after its write has taken effect', async () => {
     const { call, codes, line } = portOf(() => page(1, false, 'x'.repeat(200_000)), 300_000);
     fillRoom(line);
