@@ -10,16 +10,23 @@ import type { ServerStorage } from './storage.ts';
 /** A server stops its pulses when its disk hangs for this long, so that another can lead. */
 export const hungDiskMilliseconds = 5_000;
 
+const readIndexResponse = 'rip';
+const installSnapshotRequest = 'isq';
+
 const leaving = 'the server is handing over or stopping';
 const learning = 'the server is a learner, and does not vote yet';
+const stalled =
+  'the server leads, but too few voters answer, and a learner does not count: start the other servers';
 
 /** Judges whether a server can serve and, on a leader, how its followers are doing. */
 export class Health {
   private readonly id: number;
   private readonly variables: ServerVariables;
   private readonly storage: ServerStorage;
-  /** The commit index in the last message of a leader. */
+  /** The commit index in the last message of a leader. A snapshot does not say how far ahead its sender is. */
   private leaderCommitIndex = Infinity;
+  /** The peers that were learners when they last answered a pulse or a ReadIndex of this server. */
+  private readonly learners = new Set<number>();
 
   /** Each returns a cause while its part of the server cannot serve. */
   readonly conditions: (() => string | undefined)[] = [];
@@ -32,9 +39,29 @@ export class Health {
 
   /** Call with each incoming message. */
   observe(message: TlaFunctionLike): void {
-    const index = message.get('mcommitIndex');
-    if (index !== undefined && message.get('msource') === this.variables.leader.value)
-      this.leaderCommitIndex = index as number;
+    const type = message.get('mtype');
+    const sender = message.get('msource') as number;
+    if (type === readIndexResponse) {
+      if ((message.get('mlearner') ?? '') === '') this.learners.delete(sender);
+      else this.learners.add(sender);
+    }
+    if (sender !== this.variables.leader.value) return;
+    const index = type === installSnapshotRequest ? Infinity : message.get('mcommitIndex');
+    if (index !== undefined) this.leaderCommitIndex = index as number;
+  }
+
+  /**
+   * True for a leader that can commit nothing, such as one of three with a learner and a silent follower. The learner's
+   * pulses keep it in office, so that the learner gets the data. But a learner counts only for entries that all voters
+   * have: see `VoterMatchIndex` in the spec.
+   */
+  get isStalled(): boolean {
+    const { state, members } = this.variables;
+    if (this.learners.size === 0 || state.value !== 'leader') return false;
+    const voters = votersOf(members.value);
+    const answering = voters.filter((id) => id === this.id || this.isReachable(id));
+    const counting = answering.filter((id) => !this.learners.has(id));
+    return answering.length < voters.length && 2 * counting.length <= voters.length;
   }
 
   get isLearner(): boolean {
@@ -55,15 +82,19 @@ export class Health {
 
   /** Empty unless the server leads. */
   followers(): FollowerStatus[] {
-    const { state, members, log, matchIndex, heard, reachable } = this.variables;
+    const { state, members, log, matchIndex } = this.variables;
     if (state.value !== 'leader') return [];
-    const answering = [...asSet(heard.value), ...asSet(reachable.value)];
     const others = [...serversOf(members.value).keys()].filter((id) => id !== this.id);
     return others.map((id) => ({
       id,
-      isReachable: answering.includes(id),
+      isReachable: this.isReachable(id),
       lagEntries: lastIndexOf(log.value) - (applyFunction(matchIndex.value, id) as number),
     }));
+  }
+
+  private isReachable(follower: number): boolean {
+    const { heard, reachable } = this.variables;
+    return asSet(heard.value).has(follower) || asSet(reachable.value).has(follower);
   }
 
   private illness(): string | undefined {
@@ -72,6 +103,7 @@ export class Health {
     if (store.failure !== undefined) return 'the disk has failed';
     if (store.writingMilliseconds >= hungDiskMilliseconds) return 'the disk hangs';
     if (!serversOf(members.value).has(this.id)) return 'the server is not a member of its cluster';
+    if (this.isStalled) return stalled;
     // A leader without a majority steps down, and a follower forgets a silent leader.
     return leader.value === nil ? 'the server knows no leader: a majority may be down' : undefined;
   }

@@ -1,5 +1,5 @@
 import { asFunction, asSet, fieldOf } from 'mpcal-ts/runtime';
-import type { Environment, Monitor, SystemNode, Timer, Value } from 'mpcal-ts/runtime';
+import type { Environment, Monitor, SystemNode, Timer, TlaFunctionLike, Value } from 'mpcal-ts/runtime';
 import type { Logger } from '../../shared/log.ts';
 import { codeOf, isStorageFailure, messageOf } from '../../shared/text.ts';
 import { packageVersion } from '../../shared/version.ts';
@@ -167,7 +167,7 @@ export class Server implements RunningServer {
     this.network = new ServerNetwork(config, {
       ...parts,
       checkSender: (message, features) => this.rulesGuard.check(message, features),
-      admits: (message, features) => this.incarnationGuard.admits(message, features),
+      admits: (message, features) => this.admits(message, features),
       onMessage: (message) => {
         this.log.message(message);
         this.waitReport.message(message);
@@ -354,6 +354,12 @@ export class Server implements RunningServer {
 
   private get isLeaving(): boolean {
     return this.succession.isRunning || this.stopping !== undefined;
+  }
+
+  private admits(message: TlaFunctionLike, features: readonly string[] | undefined): boolean {
+    // A stalled leader would keep every request and every retry, until its log outgrows the heap. Clients ask again.
+    if (this.checkup.isStalled && message.get('mcmd') !== undefined) return false;
+    return this.incarnationGuard.admits(message, features);
   }
 
   private fail(cause: unknown): RaftkvsError {

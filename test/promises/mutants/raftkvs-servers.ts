@@ -175,6 +175,18 @@ export const raftkvsServerMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'stalled-leader-logs-writes',
+    promise: 'A leader that has a majority only with learners takes no requests.',
+    file: 'systems/raftkvs/server/running-server.ts',
+    edit: ['this.checkup.isStalled', 'false'],
+    caughtBy: [
+      [
+        'systems/raftkvs/outages.test.ts',
+        'a leader whose majority needs a learner is unhealthy and logs no writes, until a voter returns',
+      ],
+    ],
+  },
+  {
     name: 'backup-of-stale-state',
     promise: 'A backup has every write that was acknowledged before it began.',
     file: 'systems/raftkvs/server/backup-source.ts',

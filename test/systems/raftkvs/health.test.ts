@@ -21,6 +21,7 @@ function healthOf({
   voters = [1, 2, 3],
   isLearner = false,
   isLeaving = false,
+  getsSnapshot = false,
   store = {},
 }) {
   const servers = fieldOf(fieldOf(emptySnapshot(3), 'members'), 'servers');
@@ -33,6 +34,7 @@ function healthOf({
   const storage = { store: { writingMilliseconds: 4_999, ...store }, isLearner: { value: isLearner } };
   const health = new Health(id, variables as ServerVariables, storage as unknown as ServerStorage);
   health.observe(messageOf({ msource: sender, mcommitIndex: 7 + lag }));
+  if (getsSnapshot) health.observe(messageOf({ msource: sender, mtype: 'isq' }));
   return health.check(isLeaving);
 }
 
@@ -43,6 +45,7 @@ describe('a follower', () => {
       { isLearner: true },
       { voters: [2, 3] },
       { lag: 1_025 },
+      { lag: 0, getsSnapshot: true },
       { sender: 3 },
       { isLeaving: true },
     ])
