@@ -11,7 +11,15 @@
  */
 import { anyCore } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
-import { domain, elements, except, isFunctionLike, sameValue } from '../../../runtime/tla/index.ts';
+import {
+  domain,
+  elements,
+  except,
+  isFunctionLike,
+  mergeFunctions,
+  sameValue,
+  singletonFunction,
+} from '../../../runtime/tla/index.ts';
 import type { SlotValues } from '../../model/internals.ts';
 import { afterModelledCrashes, modelledCrashes } from '../../model/internals.ts';
 import type { LoggedSpec } from '../logged-spec.ts';
@@ -112,6 +120,9 @@ export class EntryStates {
         : value;
       givenSlots.add(slot);
     }
+    for (const slot of givenSlots)
+      for (const node of this.nodesWithoutData(slot))
+        state[slot] = this.withNewKeys(slot, node, initial[slot] as Value, state[slot] as Value);
     for (const process of this.deferred) {
       const first = this.bound.lives.get(process)?.[0] as History;
       if (first.start?.entry !== undefined) this.restore(state, first.start.entry, process, first);
@@ -152,22 +163,51 @@ export class EntryStates {
    */
   private withCurrentElements(found: FoundValue, copy: Value, earlier: Value, initial: Value): Value {
     if (!isFunctionLike(copy) || !isFunctionLike(earlier)) return earlier;
-    const { parts, lives } = this.bound;
-    const isOnNode = (process: number): boolean =>
-      lives.get(process)?.every(({ node }) => node === found.history.node) === true;
+    const { slot } = found.variable;
+    const { node } = found.history;
     let whole: Value = earlier;
     for (const index of elements(domain(earlier))) {
       const own = copy.get(index);
       const other = earlier.get(index) as Value;
       if (own === undefined || sameValue(own, other)) continue;
-      const users = this.facts.users[parts.find(found.variable.slot, [index]) ?? -1];
       const isCurrent =
-        users === undefined
-          ? sameValue(other, elementOf(initial, [index]) ?? own)
-          : [...users].every(isOnNode);
+        this.isUsedOnlyOn(node, slot, index) ?? sameValue(other, elementOf(initial, [index]) ?? own);
       if (isCurrent) whole = except(whole, index, own);
     }
+    return this.withNewKeys(slot, node, copy, whole);
+  }
+
+  /**
+   * A node that has joined later may have keys that the older copies lack. Returns `earlier` with those further keys of
+   * the node's `copy` that no other node uses.
+   */
+  private withNewKeys(slot: number, node: History['node'], copy: Value, earlier: Value): Value {
+    if (!isFunctionLike(copy) || !isFunctionLike(earlier)) return earlier;
+    let whole: Value = earlier;
+    for (const index of elements(domain(copy)))
+      if (earlier.get(index) === undefined && this.isUsedOnlyOn(node, slot, index) !== false)
+        whole = mergeFunctions(whole, singletonFunction(index, copy.get(index) as Value));
     return whole;
+  }
+
+  /** Undefined if no event uses the element. */
+  private isUsedOnlyOn(node: History['node'], slot: number, index: Value): boolean | undefined {
+    const { parts, lives } = this.bound;
+    const users = this.facts.users[parts.find(slot, [index]) ?? -1];
+    return users && [...users].every((process) => lives.get(process)?.every((life) => life.node === node));
+  }
+
+  /** The nodes that store a variable, and have found nothing of it on disk. Their copy is the initial value. */
+  private nodesWithoutData(slot: number): ReadonlySet<History['node']> {
+    const nodes = new Set<History['node']>();
+    for (const [process, [first]] of this.bound.lives) {
+      if (first?.start === undefined || first.start.stay !== undefined) continue;
+      const variables = this.replayer.variables[process];
+      if (first.start.stored?.some((name) => variables?.get(name)?.slot === slot) === true)
+        nodes.add(first.node);
+    }
+    for (const { variable, history } of this.found) if (variable.slot === slot) nodes.delete(history.node);
+    return nodes;
   }
 
   /** Gives the spec the stored state of an entry, if it has one. */

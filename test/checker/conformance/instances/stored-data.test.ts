@@ -113,11 +113,15 @@ NoneFull == \\A bin \\in 3..4 : bins[bin] < 10
 ====`,
     'INVARIANT NoneFull',
   );
-  const shop = (id: number, copy: string, read?: number): Recorded => ({
+  const shop = (id: number, copy: string | undefined, read?: number): Recorded => ({
     of: `AShop(${id})@life${id}`,
-    header: { node: `${id}`, resumed: true, stored: ['AShop.left'], recovered: ['AShop.left'] },
+    header: {
+      node: `${id}`,
+      stored: ['AShop.left'],
+      ...(copy !== undefined && { resumed: true, recovered: ['AShop.left'] }),
+    },
     lines: [
-      { found: ['AShop.left', [], copy] },
+      ...(copy === undefined ? [] : [{ found: ['AShop.left', [], copy] }]),
       ...(read === undefined
         ? []
         : [`sell -> sell: read left[${id + 2}] = ${read}; write left[${id + 2}] = ${read - 1}`]),
@@ -138,6 +142,22 @@ NoneFull == \\A bin \\in 3..4 : bins[bin] < 10
     const lives = [shop(1, '(3 :> 7 @@ 4 :> 10)', firstRead), shop(2, secondCopy, 9)];
     const report = validateRun(shops, recordings(lives), { strict: true });
     expect(report.result, report.message).toBe(result);
+  });
+
+  it.each([
+    ['a new node has its initial value', undefined, 10, 'conforms'],
+    ['a new node has no other value', undefined, 9, 'differs'],
+    ['a node with data has its stored value', '(3 :> 10 @@ 4 :> 9)', 9, 'conforms'],
+    ['a node that has stored no such key is missing', '(3 :> 10)', 10, 'differs'],
+  ])('a new key of %s', (_, secondCopy, secondRead, result) => {
+    const lives = [shop(1, '(3 :> 7)', 7), shop(2, secondCopy, secondRead)];
+    const report = validateRun(shops, recordings(lives));
+    expect(report.result, report.message).toBe(result);
+  });
+
+  it('gives an old node no new key', () => {
+    const lives = [shop(1, undefined, 10), shop(2, '(3 :> 10)', 10)];
+    expect(validateRun(shops, recordings(lives)).result).toBe('differs');
   });
 
   it('takes an unused element from the later log too', () => {
