@@ -126,6 +126,7 @@ function validate(
       ...survey.streams.flatMap(({ logs: parts }) =>
         parts.length > 1 ? [`Read as one log: ${parts.map(({ file }) => file).join(', ')}.`] : [],
       ),
+      ...ignoredArgumentNotes(problem),
       ...(judged > 0 ? inferenceNotes(problem, tally, last, options, end === undefined) : []),
       ...invariants.notes(judged > 0 && end !== undefined && end.violation === undefined),
       ...limits,
@@ -173,6 +174,15 @@ function warnOfInferredSteps({ inferred }: Tally, unlogged: Unlogged, warnings: 
         first,
         `The logs lack ${counted(count, 'step')} of ${label}, the first before this line. If the program does not log them, pass --unlogged ${label}.`,
       );
+}
+
+/** Earlier releases accept such a line even with `strict`, so this is no warning. */
+function ignoredArgumentNotes({ binder, survey }: StepProblem): readonly string[] {
+  const label = survey.kinds.find((line) => binder.kindOf(line).isInitial)?.label;
+  if (label === undefined || survey.labels.get(label) !== true) return [];
+  return [
+    `Not compared: the "args" of ${label}, because the initial predicate has no parameters. To test initial values, log them in "vars".`,
+  ];
 }
 
 function inferenceNotes(

@@ -35,6 +35,13 @@ describe('the arguments of an action', () => {
     expect(() => validated([line])).toThrow(message);
   });
 
+  it('are named as not compared on a line for the initial predicate', () => {
+    const report = validated([{ action: 'Init', args: [5] }, build], { strict: true });
+    expect(report.result).toBe('conforms');
+    expect(report.notes.join()).toContain('Not compared: the "args" of Init');
+    expect(validated([{ action: 'Init' }, build, approve('ann')]).notes.join()).not.toContain('Not compared');
+  });
+
   it('of a label are its process and the names of its with', () => {
     const spec = specOf(
       'pick',
