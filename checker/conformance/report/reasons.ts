@@ -22,6 +22,7 @@ import type { EventReplayer } from '../replay/event-replayer.ts';
 /** Longer values are compared part by part. */
 const longestValue = 100;
 const mostDifferences = 4;
+const charactersBeforeDifference = 30;
 
 /**
  * Describes the mismatch that the replayer has just reported. The replayer must use a detailed program, and must not
@@ -159,12 +160,23 @@ function contrast(name: string, verb: string, found: Value, logged: LoggedValue)
     return `${name} ${verb} ${shortened(texts[0] ?? '')} in the spec; the log has another value`;
   const changes = differences(new Map([[name, found]]), new Map([[name, logged]]));
   const shown = changes.slice(0, mostDifferences).map(({ path, before, after }) => {
-    const inSpec = before === undefined ? 'absent' : shortened(toTlaString(before));
-    const inLog = after === undefined ? 'absent' : shortened(toTlaString(after));
+    const [inSpec, inLog] = aroundDifference(
+      before === undefined ? 'absent' : toTlaString(before),
+      after === undefined ? 'absent' : toTlaString(after),
+    );
     return `${path} ${verb} ${inSpec} in the spec; the log has ${inLog}`;
   });
   const others = changes.length - shown.length;
   return shown.join('; ') + (others > 0 ? `; and ${others} other differences` : '');
+}
+
+/** Shortens two texts, but keeps the first place where they differ, such as the end of a log that has lost an entry. */
+function aroundDifference(first: string, second: string): readonly [string, string] {
+  let common = 0;
+  while (common < first.length && first[common] === second[common]) common += 1;
+  if (common < longestValue - 1) return [shortened(first), shortened(second)];
+  const start = common - charactersBeforeDifference;
+  return [shortened(`…${first.slice(start)}`), shortened(`…${second.slice(start)}`)];
 }
 
 export function shortened(text: string): string {

@@ -247,3 +247,10 @@ describe('an incomplete recording', () => {
     expect(validateRun(mailSpec(), cut).result).toBe('undecided');
   });
 });
+
+it('a rejection shows where two long sequences begin to differ', () => {
+  const numbers = (count: number): string => `<<${[...Array(count).keys()].join(', ')}>>`;
+  const long = specOf('relay', text.replace('first: x := 1', `first: x := ${numbers(60)}`));
+  const report = validated(0, `first -> second: write x = ${numbers(61)}`, {}, long);
+  expect(conformanceText(report).replace(/\s+/g, ' ')).toMatch(/58, 59>> in the spec.* 59, 60>>/);
+});
