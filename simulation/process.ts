@@ -195,7 +195,8 @@ export class SimulatedProcess implements Host, Tenant, DiskUser {
   escaped(what: string, evidence: Error): void {
     const frames = evidence.stack?.split('\n').slice(3) ?? [];
     const place = frames.find((frame) => /:\d+\)?$/u.test(frame) && !/[( ]node:/u.test(frame))?.trim();
-    const advice = 'Use node.sleep, world.sleep and the resources of the node, or pass the host a stand-in.';
+    const advice =
+      'Use node.sleep, world.sleep and the resources of the node, or pass the host a stand-in. A FileSystem needs one too: newFileSystem(directory, access).';
     const message = `${this.name} ${what}, which a simulation cannot control.\n  ${place ?? ''}\n${advice}`;
     this.run.fail({ code: 'REAL_WORLD', message, cause: evidence });
   }

@@ -158,6 +158,7 @@ describe('a failure', () => {
     ],
     ['sets a real timer', () => realSleep(1), 'REAL_WORLD', 'simulate.test.ts'],
     ['reads a real file', () => stat('.'), 'REAL_WORLD', 'w1 used real files'],
+    ['may need a stand-in for its files', () => stat('.'), 'REAL_WORLD', 'newFileSystem(directory, access)'],
     ['throws in a tick', () => process.nextTick(() => expect.fail('late')), 'NODE_FAILED', 'w1 failed: late'],
     [
       'throws in a microtask',
