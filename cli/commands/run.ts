@@ -85,11 +85,11 @@ async function run(args: Arguments, terminal: Terminal): Promise<ExitCode> {
 
 /** The report may ask for missing logs. Those are of earlier runs, and exist only if the user has kept them. */
 function resumptionAdvice({ spec, settings }: Arguments): string {
-  const words = [spec, 'FIRST', 'SECOND', '...', ...(settings === undefined ? [] : ['--settings', settings])];
+  const settingsFlag = settings === undefined ? '' : ` --settings ${shellWord(settings)}`;
   return [
     'The run began with earlier data, so validation may need the logs of the runs that stored them. --validate reads only those of this run, and without --record it deletes logs that pass.',
     '  To validate a single run, pass --data with a new folder.',
-    `  To validate across restarts, give each run its own --record folder, from the first on. Then run: mpcal-ts trace validate ${words.map(shellWord).join(' ')}\n`,
+    `  To validate across restarts, give each run its own --record folder, from the first on. Then run: mpcal-ts trace validate ${shellWord(spec)} FIRST SECOND ...${settingsFlag}\n`,
   ].join('\n');
 }
 

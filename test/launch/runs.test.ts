@@ -317,3 +317,10 @@ itInBulk('a resumed run that gets no verdict says how to validate it with the ea
   expect(error).toContain('Then run: mpcal-ts trace validate s.tla FIRST SECOND');
   expect((await runIn(folder, 'trace', 'validate', 's.tla', 'first', 'second')).code).toBe(0);
 });
+
+itInBulk('a run that fails in its initial values is not asked for another folder of logs', async () => {
+  const spec = specOf(`archetype A(n) variables share = 1 \\div n; { a: share := share + 1 }
+    process (P = 1) == instance A(0);`);
+  const { error } = await start(spec, '', 's.tla --validate --record logs').ends(75);
+  expect(error).not.toContain('Name the folder of one run');
+});
