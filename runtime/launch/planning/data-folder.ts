@@ -16,11 +16,14 @@ import type { Inventory } from '../../node/inventory.ts';
 import { titleOf } from '../../node/launched-state.ts';
 import { openLevelReader } from '../../resources/durable/level-reader.ts';
 import type { StorageReader } from '../../resources/durable/level-reader.ts';
+import { isStore } from '../../resources/durable/nested-stores.ts';
 import { storedArchetypes } from '../../resources/durable/stored-variables.ts';
 import { hasCode } from '../../resources/errors.ts';
 import { asString, fieldOf } from '../../tla/index.ts';
-import { formatList, orRefuse, Refusal } from '../refusal.ts';
+import { orRefuse, Refusal } from '../refusal.ts';
 import type { Settings } from './settings.ts';
+import { dataOfNamesake, dataWithoutSpec } from './stray-data.ts';
+import type { StrayData } from './stray-data.ts';
 
 /** Release 0.3.0 lists the contents of a directory in this file. */
 const contentsFile = 'CONTENTS';
@@ -50,13 +53,6 @@ export interface DataFolder {
   readonly notes: readonly string[];
   /** Set if the folder is new, and its data may be elsewhere. That matters only to a run that stores something. */
   readonly strayData?: StrayData;
-}
-
-export interface StrayData {
-  /** The whole message. */
-  readonly text: string;
-  /** False for a warning. */
-  readonly isRefusal: boolean;
 }
 
 /** A data folder that is empty, or does not exist yet. */
@@ -106,7 +102,7 @@ export async function findDataFolder(settings: Settings, module: string, home: s
 
 /** The option `directory` of a host program names one store, so a user may well pass that as the data folder. */
 function storeWarnings(path: string, directories: readonly StoredDirectory[]): readonly string[] {
-  if (!existsSync(join(path, 'CURRENT'))) return [];
+  if (!isStore(path)) return [];
   if (directories.length > 0)
     return [
       `warning: a host program has used ${relative('', path) || '.'} itself as its directory. This run resumes only the directories in it, and not the host's data. To share data, give the host the directory of a node.`,
@@ -114,44 +110,6 @@ function storeWarnings(path: string, directories: readonly StoredDirectory[]): r
   return [
     `warning: ${relative('', path) || '.'} is the directory of one node, and this run does not resume its data. Pass --data with a folder that has a directory for each node, named after that node.`,
   ];
-}
-
-/**
- * The current folder has data under the spec's name, and the spec has none beside it. If their own spec is still here,
- * this gives a warning. Otherwise the spec has probably moved without its data, and this gives a refusal.
- */
-function dataOfNamesake(module: string, usual: string): StrayData {
-  const path = relative('', usual);
-  const problem = `this spec keeps its data in ${path}, which is new, and not in ${module}.data. To resume the data in ${module}.data, move that folder there, or name it with --data.`;
-  if (existsSync(`${module}.tla`)) return { text: `warning: ${problem}`, isRefusal: false };
-  return { text: `${module}: ${problem} To start afresh, create the empty folder ${path}.`, isRefusal: true };
-}
-
-/**
- * Warns if a new data folder has a neighbour `X.data` without an `X.tla`, as it does after the spec was renamed. That is
- * no refusal, because the neighbour may belong to another program.
- */
-function dataWithoutSpec(usual: string): StrayData | undefined {
-  const home = dirname(usual);
-  const others = namesIn(home)
-    .filter((name) => name.endsWith('.data') && !existsSync(join(home, name.replace(/data$/, 'tla'))))
-    .map((name) => join(home, name))
-    .filter((path) => namesIn(path).some((name) => existsSync(join(path, name, 'CURRENT'))))
-    .map((path) => relative('', path));
-  if (others.length === 0) return undefined;
-  return {
-    text: `warning: ${relative('', usual)} is new, and this run does not resume the data in ${formatList(others)}. If you have renamed the spec, stop the run, and give the spec its old name. Or name the old folder as data in the file of --settings, and give each stored variable the option name.`,
-    isRefusal: false,
-  };
-}
-
-/** Empty unless the path is a readable folder. Somebody else's files must not stop a run. */
-function namesIn(path: string): readonly string[] {
-  try {
-    return readdirSync(path);
-  } catch {
-    return [];
-  }
 }
 
 function warningOf(earlier: string, usual: string): string {
@@ -180,14 +138,11 @@ export function projectOf(folderOfProgram: string): string {
   return folderOfProgram;
 }
 
-/**
- * The names of the nodes' directories. The folder may have other things too, such as `lost+found`. Every LevelDB
- * database has the file CURRENT.
- */
+/** The names of the nodes' directories. The folder may have other things too, such as `lost+found`. */
 function storesIn(path: string): readonly string[] {
   const names = existsSync(path) ? orRefuse('--data', () => readdirSync(path), 'Name another folder.') : [];
   return names
-    .filter((name) => ['CURRENT', contentsFile].some((file) => existsSync(join(path, name, file))))
+    .filter((name) => isStore(join(path, name)) || existsSync(join(path, name, contentsFile)))
     .sort();
 }
 

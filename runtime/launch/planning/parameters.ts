@@ -111,10 +111,12 @@ export function bindProcess(
   }
   const mappings = Object.entries(declaration.mappings);
   const params: Record<string, unknown> = {};
+  const inSubfolders = new Set<string>();
   for (const [name, mapping] of mappings) {
     const setting = settingOf(name);
     const ofClaim = claimedOptions(placed, name, planning);
     params[name] = optionsOf(mapping, setting, ofClaim, mailboxes, subfolderOf(placed, name));
+    if (subfoldersOption(mapping, setting, ofClaim) === true) inSubfolders.add(name);
   }
 
   const start = { ...bare, params: { ...values, ...params } };
@@ -128,9 +130,7 @@ export function bindProcess(
       ? plan?.ids
       : orRefuse(mapping.place, () => elementsOf(start, mapping), constantRemedy);
     const setting = settingOf(name);
-    const isInSubfolder =
-      plan?.model === 'FileSystem' &&
-      subfoldersOption(mapping, setting, claimedOptions(placed, name, planning)) === true;
+    const isInSubfolder = plan?.model === 'FileSystem' && inSubfolders.has(name);
     const stream = plan && streamOf(plan);
     return [{ name, mapping, plan, given: setting?.value, elements, stream, isInSubfolder }];
   });

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { ResourceError } from '../errors.ts';
 
 /** Every LevelDB database has the file CURRENT. */
-const isStore = (path: string): boolean => existsSync(join(path, 'CURRENT'));
+export const isStore = (path: string): boolean => existsSync(join(path, 'CURRENT'));
 
 /** A warning if the directory is no store yet, but has stores in it. Call it before the store is opened. */
 export function nestedStoreWarning(directory: string): ResourceError | undefined {
