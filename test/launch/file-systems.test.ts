@@ -1,5 +1,5 @@
 /** The separate file systems of a model need separate directories. */
-import { mkdirSync, renameSync } from 'node:fs';
+import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { temporaryFolder } from '../cli/harness.ts';
@@ -80,4 +80,16 @@ it.each([
   // A directory that the user has named is never refused, even if it looks like a subfolder.
   renameSync(join(store, after), join(store, before));
   expect(await errorWith({ directory: join(store, after) })).toContain('All archetypes have finished');
+});
+
+it.each([
+  ['an unrelated folder', (path: string): void => mkdirSync(path)],
+  ['a file from before the option', (path: string): void => writeFileSync(path, 'old')],
+])('a new subfolder beside %s gets a warning at the first start', async (_, create) => {
+  const store = temporaryFolder();
+  create(join(store, 'note'));
+  const yaml = `archetypes: { A: { params: { files: ${JSON.stringify({ directory: store, subfolders: true })} } } }`;
+  const module = storesWith(own);
+  expect((await run(module, { yaml })).error).toMatch(/warning: .*A\.files, and does not use note beside it/);
+  expect((await run(module, { yaml })).error).not.toContain('warning');
 });

@@ -9,19 +9,24 @@
  * folder. So we look at the directory itself.
  */
 import { existsSync, readdirSync } from 'node:fs';
+import type { Dirent } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { formatList, orRefuse, Refusal } from '../refusal.ts';
 import type { Deployment, PlannedNode } from './deployment.ts';
 import type { Reference } from './parameters.ts';
 
-/** The names that `subfolderOf` can give to a folder, such as `disk` and `AStore.files`. */
-const subfolderName = /^\w+(\.\w+)?$/;
+/** The two forms of name that `subfolderOf` gives to a folder, as in `disk` and `AStore.files`. */
+const nameForms = [/^\w+$/, /^\w+\.\w+$/];
 
 /**
- * Throws a Refusal if a file system would start a new subfolder beside one that the run does not use.
+ * Throws a Refusal if a file system would start a new subfolder beside an unused one whose name has the same form.
+ * Returns a warning for any other neighbours. They may be unrelated, or may be the files from before the option was set.
  * @param localNodes Those that run on this machine.
  */
-export function requireSubfoldersResumed(deployment: Deployment, localNodes: readonly PlannedNode[]): void {
+export function requireSubfoldersResumed(
+  deployment: Deployment,
+  localNodes: readonly PlannedNode[],
+): readonly string[] {
   const used = [deployment.folder.path, ...fileSystemsOf(deployment.nodes).map(({ directory }) => directory)];
   const isUsed = (path: string): boolean => used.some((one) => (resolve(one) + sep).startsWith(path + sep));
   const missing = new Map<string, string>();
@@ -30,19 +35,26 @@ export function requireSubfoldersResumed(deployment: Deployment, localNodes: rea
     const named = mapping.variable === undefined ? dirname(directory) : directory;
     if (isInSubfolder && !existsSync(named)) missing.set(named, mapping.place);
   }
-  for (const [folder, place] of missing) {
+  return [...missing].flatMap(([folder, place]) => {
     const parent = dirname(folder);
-    if (!existsSync(parent)) continue;
-    const unused = orRefuse(place, () => readdirSync(parent, { withFileTypes: true }))
-      .filter((entry) => entry.isDirectory() && subfolderName.test(entry.name))
-      .map(({ name }) => name)
-      .filter((name) => !isUsed(join(parent, name)));
-    if (unused.length === 0) continue;
-    throw new Refusal(
-      `${place}: this run would start the new folder ${relative('', folder)}, and would not use ${formatList(unused)} beside it.\n` +
-        `  If a name in the spec has changed, rename the old folder to ${basename(folder)}. To start without those files, create the new folder empty.`,
+    if (!existsSync(parent)) return [];
+    const unused = orRefuse(place, () => readdirSync(parent, { withFileTypes: true })).filter(
+      ({ name }) => !name.startsWith('.') && !isUsed(join(parent, name)),
     );
-  }
+    if (unused.length === 0) return [];
+    const form = nameForms.find((one) => one.test(basename(folder)));
+    const alike = unused.filter((entry) => entry.isDirectory() && form?.test(entry.name) === true);
+    if (alike.length > 0)
+      throw new Refusal(
+        `${place}: this run would start the new folder ${relative('', folder)}, and would not use ${listOf(alike)} beside it.\n` +
+          `  If a name in the spec has changed, rename the old folder to ${basename(folder)}. To start without those files, create the new folder empty.`,
+      );
+    return `${place}: warning: this run starts the new folder ${relative('', folder)}, and does not use ${listOf(unused)} beside it. If the spec needs those files, stop the run, and move them into the folder of their file system.`;
+  });
+}
+
+function listOf(entries: readonly Dirent[]): string {
+  return formatList(entries.map(({ name }) => name));
 }
 
 function fileSystemsOf(

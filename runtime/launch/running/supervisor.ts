@@ -21,6 +21,7 @@ import { reasonOf } from '../../kernel/errors.ts';
 import { nodeEnvironment } from '../../kernel/index.ts';
 import type { Flags } from '../flags.ts';
 import type { Deployment } from '../planning/deployment.ts';
+import { newReplicaWarnings } from '../planning/new-replicas.ts';
 import { requireSubfoldersResumed } from '../planning/renamed-subfolders.ts';
 import { select } from '../planning/selection.ts';
 import type { Selection } from '../planning/selection.ts';
@@ -79,9 +80,10 @@ export async function supervise(
   const selection = select(deployment, flags);
   requireOwnDirectories(deployment);
   requireAllResumed(deployment).forEach(say);
-  requireSubfoldersResumed(deployment, selection.nodes);
+  requireSubfoldersResumed(deployment, selection.nodes).forEach(say);
   compareStoredIds(deployment).forEach(say);
   forgottenSettingsWarnings(deployment.settings, deployment.folder).forEach(say);
+  newReplicaWarnings(deployment, selection).forEach(say);
 
   const { record } = selection;
   const folders = new NewFolders();

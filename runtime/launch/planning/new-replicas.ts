@@ -1,0 +1,30 @@
+/**
+ * The replicas of a `Replicated` variable cannot change. If the settings go from one node to three, the old node refuses
+ * its data, and a run of all nodes ends there. But with `--node`, the two new ones do not hear of that. They are a
+ * majority, and begin a second history from the initial value.
+ *
+ * To them, this looks like the first start of a new system with one machine down, which must work. So we can only warn.
+ */
+import { formatList } from '../refusal.ts';
+import { storedDirectoryOf } from './data-folder.ts';
+import type { Deployment } from './deployment.ts';
+import type { Selection } from './selection.ts';
+
+/** A warning for each variable that a node without data replicates with nodes elsewhere. */
+export function newReplicaWarnings(
+  { folder, uses }: Deployment,
+  { nodes, isWhole }: Selection,
+): readonly string[] {
+  const [node] = nodes;
+  if (isWhole || node === undefined || storedDirectoryOf(folder, node.name) !== undefined) return [];
+  return [...uses].flatMap(([variable, all]) => {
+    const holders = new Set(
+      all.flatMap(({ plan, process }) => (plan?.model === 'Replicated' ? process.node : [])),
+    );
+    if (!holders.has(node.name) || holders.size === 1) return [];
+    return [
+      `warning: the node ${node.name} starts a new replica of ${variable}. A majority of new replicas begins from the initial value, even if another node has data.`,
+      `  That is right for a new system. If ${variable} has had other nodes than ${formatList([...holders])}, stop now, and give it a new name and its last value. See "When a majority is lost" in docs/resources/replicated.md.`,
+    ].join('\n');
+  });
+}
