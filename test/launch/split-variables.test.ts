@@ -94,3 +94,11 @@ it('a node that could use any element warns once when it first shares the variab
   expect((await serve(data, 'tea', 'milk')).error).toContain(warning);
   expect((await serve(data, 'tea', 'milk')).error).not.toContain(warning);
 });
+
+it('a node that could once use any element warns of each one that another node gets later', async () => {
+  const data = temporaryFolder();
+  await serve(data, 'tea', 'milk', '', clerks('= "a"'));
+  await serve(data, 'rice', 'milk');
+  expect((await serve(data, 'rice', 'tea')).error).toContain('other nodes now use store["tea"],');
+  expect((await serve(data, 'rice', 'tea')).error).not.toContain('other nodes now use');
+});

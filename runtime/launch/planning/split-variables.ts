@@ -23,6 +23,12 @@ interface StoredVariable extends UsedElements {
   readonly others: readonly VariableUse[];
 }
 
+/** A node's use of a variable in all its runs so far. */
+interface PastUse extends UsedElements {
+  /** Set if some run could use any element. It lists those that other nodes have got since, with a warning. */
+  readonly anyExcept?: readonly string[];
+}
+
 /** An element that a node has stored, and that another node now uses. */
 export interface MovedElement {
   /** Its text in `leaveBehind`. */
@@ -58,8 +64,9 @@ function otherUsersOf({ others }: StoredVariable): (index: string) => string | u
   return (index) => users.get(index) ?? ofWhole;
 }
 
-function earlierUseOf({ name }: StoredVariable, contents: Contents | undefined): UsedElements | undefined {
-  return contents?.usedElements?.find((one) => one.name === name);
+function earlierUseOf({ name }: StoredVariable, contents: Contents | undefined): PastUse | undefined {
+  const use = contents?.usedElements?.find((one) => one.name === name);
+  return use !== undefined && use.indices === undefined ? { name, anyExcept: [] } : use;
 }
 
 /** Users' settings have this text, so it must never change. */
@@ -93,8 +100,13 @@ export function splitWarnings(node: PlannedNode, deployment: Deployment): readon
   const contents = storedDirectoryOf(deployment.folder, node.name)?.contents;
   return variablesOf(node, deployment).flatMap((variable) => {
     const earlier = earlierUseOf(variable, contents);
-    const elements = indicesOf(variable.others).map((index) => `${variable.name}[${index}]`);
-    if (earlier === undefined || earlier.indices !== undefined || elements.length === 0) return [];
+    if (earlier?.anyExcept === undefined) return [];
+    // `movedElements` deals with the listed indices.
+    const settled = new Set([...earlier.anyExcept, ...(earlier.indices ?? [])]);
+    const elements = indicesOf(variable.others)
+      .filter((index) => !settled.has(index))
+      .map((index) => `${variable.name}[${index}]`);
+    if (elements.length === 0) return [];
     return `warning: ${relative('', node.directory as string)} has stored all of ${variable.name}, but other nodes now use ${formatList(elements)}, without the values from there. If they need those, put their processes on the node ${node.name}.`;
   });
 }
@@ -108,12 +120,14 @@ export function elementsToStore(
   deployment: Deployment,
   earlier: Contents | undefined,
 ): Pick<Contents, 'usedElements'> {
-  const usedElements = variablesOf(node, deployment).map((variable): UsedElements => {
-    const { name, indices } = variable;
-    if (indices === undefined) return { name };
+  const usedElements = variablesOf(node, deployment).map((variable): PastUse => {
+    const { name, indices, others } = variable;
+    const past = earlierUseOf(variable, earlier);
     const userOf = otherUsersOf(variable);
-    const kept = earlierUseOf(variable, earlier)?.indices?.filter((index) => userOf(index) === undefined);
-    return { name, indices: [...new Set([...(kept ?? []), ...indices])] };
+    const kept = past?.indices?.filter((index) => userOf(index) === undefined) ?? [];
+    if (indices === undefined) return { name, indices: kept, anyExcept: [] };
+    const anyExcept = past?.anyExcept && [...new Set([...past.anyExcept, ...indicesOf(others)])];
+    return { name, indices: [...new Set([...kept, ...indices])], ...(anyExcept && { anyExcept }) };
   });
   return usedElements.length === 0 ? {} : { usedElements };
 }
