@@ -239,7 +239,7 @@ it('a spec that has moved away from its data does not start with new ones in sil
   mkdirSync('s.data');
   renameSync(join(site.data, '1'), 's.data/1');
   await expect(warningsIn(home)).rejects.toThrow('To resume the data in s.data, move that folder there');
-  expect(await warningsIn(home, storingNothing)).toEqual([]);
+  expect(await warningsIn(home, storingNothing)).toEqual([expect.stringContaining('and not in s.data')]);
   writeFileSync('s.tla', text);
   expect(await warningsIn(home)).toEqual([expect.stringMatching(/^warning: .* is new/)]);
   rmSync('s.tla');
@@ -256,9 +256,22 @@ it('a renamed spec is warned of the data under its old name', async () => {
   expect(await warningsIn(home)).toEqual([]);
   renameSync(join(site.data, '1'), join(home, 'old.data/1'));
   expect(await warningsIn(home)).toEqual([expect.stringMatching(/s\.data is new, .* in \S*old\.data\. If/)]);
-  expect(await warningsIn(home, storingNothing)).toEqual([]);
+  // A spec also stores nothing if its settings were forgotten.
+  expect(await warningsIn(home, storingNothing)).toHaveLength(1);
   writeFileSync(join(home, 'old.tla'), '');
   expect(await warningsIn(home)).toEqual([]);
+});
+
+it('a spec that was both moved and renamed is warned of its data in the current folder', async () => {
+  const site = new Site();
+  await site.run();
+  const before = process.cwd();
+  process.chdir(temporaryFolder());
+  onTestFinished(() => process.chdir(before));
+  mkdirSync('old.data');
+  renameSync(join(site.data, '1'), 'old.data/1');
+  for (const home of [temporaryFolder(), '.'])
+    expect(await warningsIn(home)).toEqual([expect.stringContaining('the data in old.data. If')]);
 });
 
 describe('a directory', () => {

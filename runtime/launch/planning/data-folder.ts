@@ -51,7 +51,7 @@ export interface DataFolder {
   /** Those with stored data, sorted by name. */
   readonly directories: readonly StoredDirectory[];
   readonly notes: readonly string[];
-  /** Set if the folder is new, and its data may be elsewhere. That matters only to a run that stores something. */
+  /** Set if the folder is new, and its data may be elsewhere. */
   readonly strayData?: StrayData;
 }
 

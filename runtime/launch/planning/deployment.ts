@@ -158,8 +158,10 @@ export function planDeployment(
   for (const one of processes) requireAssumptions(one, planning);
   for (const [variable, its] of uses) planning.problems.add(sharingProblem(variable, its));
   planning.problems.refuseAny();
-  const strayData = nodes.some(({ directory }) => directory !== undefined) ? folder.strayData : undefined;
-  if (strayData?.isRefusal === true) throw new Refusal(strayData.text);
+  const { strayData } = folder;
+  // A run that stores nothing still gets a warning, because the user may have forgotten its settings.
+  if (strayData?.isRefusal === true && nodes.some(({ directory }) => directory !== undefined))
+    throw new Refusal(strayData.text);
 
   const strings = new Set(Object.values(values).flatMap(stringsIn));
   const absent = [
@@ -180,7 +182,7 @@ export function planDeployment(
     isComplete: absent.length === 0,
     notes: [
       ...folder.notes,
-      ...(strayData === undefined ? [] : [strayData.text]),
+      ...(strayData === undefined ? [] : [`warning: ${strayData.text}`]),
       ...notesOn(processes, planning, { absent, sharedVariables, standIns }),
     ],
   };

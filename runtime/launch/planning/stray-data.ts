@@ -8,9 +8,8 @@ import { isStore } from '../../resources/durable/nested-stores.ts';
 import { formatList } from '../refusal.ts';
 
 export interface StrayData {
-  /** The whole message. */
   readonly text: string;
-  /** False for a warning. */
+  /** False for a warning. A run that stores nothing is never refused. */
   readonly isRefusal: boolean;
 }
 
@@ -21,24 +20,23 @@ export interface StrayData {
 export function dataOfNamesake(module: string, usual: string): StrayData {
   const path = relative('', usual);
   const problem = `this spec keeps its data in ${path}, which is new, and not in ${module}.data. To resume the data in ${module}.data, move that folder there, or name it with --data.`;
-  if (existsSync(`${module}.tla`)) return { text: `warning: ${problem}`, isRefusal: false };
+  if (existsSync(`${module}.tla`)) return { text: problem, isRefusal: false };
   return { text: `${module}: ${problem} To start afresh, create the empty folder ${path}.`, isRefusal: true };
 }
 
 /**
- * Warns if a new data folder has a neighbour `X.data` without an `X.tla`, as it does after the spec was renamed. That is
- * no refusal, because the neighbour may belong to another program.
+ * Warns of an `X.data` without an `X.tla`, as a renamed spec leaves it. It may be beside the new data folder, or in the
+ * current folder if the spec has moved too. That is no refusal, because it may belong to another program.
  */
 export function dataWithoutSpec(usual: string): StrayData | undefined {
-  const home = dirname(usual);
-  const others = namesIn(home)
-    .filter((name) => name.endsWith('.data') && !existsSync(join(home, name.replace(/data$/, 'tla'))))
-    .map((name) => join(home, name))
+  const others = [dirname(usual), '.']
+    .flatMap((folder) => namesIn(folder).map((name) => join(folder, name)))
+    .filter((path) => path.endsWith('.data') && !existsSync(path.replace(/data$/, 'tla')))
     .filter((path) => namesIn(path).some((name) => isStore(join(path, name))))
     .map((path) => relative('', path));
   if (others.length === 0) return undefined;
   return {
-    text: `warning: ${relative('', usual)} is new, and this run does not resume the data in ${formatList(others)}. If you have renamed the spec, stop the run, and give the spec its old name. Or name the old folder as data in the file of --settings, and give each stored variable the option name.`,
+    text: `${relative('', usual)} is new, and this run does not resume the data in ${formatList(others)}. If you have renamed the spec, stop the run, and give the spec its old name. Or name the old folder as data in the file of --settings, and give each stored variable the option name. This warning ends once the new folder exists.`,
     isRefusal: false,
   };
 }
