@@ -1,5 +1,5 @@
 /** Draws a small spec whose processes share variables in many ways, and settings for it. */
-import { Random } from '../../../checker/model/index.ts';
+import { Dice } from './dice.ts';
 
 export interface RandomProgram {
   readonly spec: string;
@@ -56,13 +56,8 @@ export function randomProgram(seed: number): RandomProgram {
   return new ProgramDrawer(seed).program();
 }
 
-class ProgramDrawer {
-  private readonly random: Random;
+class ProgramDrawer extends Dice {
   private lastId = 0;
-
-  constructor(seed: number) {
-    this.random = new Random(seed);
-  }
 
   program(): RandomProgram {
     const variables = this.several(1, 3, (number): Variable => {
@@ -148,19 +143,5 @@ class ProgramDrawer {
       macros: Object.fromEntries([...claims.map(({ name, claim }) => [name, claim]), ...ownClaims]) as object,
       leaveOut: hasMeddler ? [...leftOut, 'Meddler'] : leftOut,
     };
-  }
-
-  private chance(some: number, all: number): boolean {
-    return this.random.below(all) < some;
-  }
-
-  private pick<Item>(items: readonly Item[]): Item {
-    return items[this.random.below(items.length)] as Item;
-  }
-
-  private several<Item>(least: number, most: number, make: (number: number) => Item): Item[] {
-    return Array.from({ length: least + this.random.below(most - least + 1) }, (_, number) =>
-      make(number + 1),
-    );
   }
 }
