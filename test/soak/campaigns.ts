@@ -79,6 +79,7 @@ const named: readonly Campaign[] = [
   { name: 'random-specs', files: ['test/checker/model/packed/random-specs.long.ts'], count: 20 },
   { name: 'random-systems', files: ['test/agreement/run.ts'], count: 250 },
   { name: 'random-settings', files: ['test/agreement/settings/agreement.test.ts'], count: 1000 },
+  { name: 'random-changes', files: ['test/agreement/changes/changes.test.ts'], count: 100 },
   { name: 'random-reductions', files: ['test/checker/reduction/random.long.ts'], count: 300 },
   { name: 'random-expressions', files: ['test/naive/random.long.ts'], count: 500 },
   { name: 'random-liveness', files: ['test/checker/liveness/random.long.ts'], count: 100 },
