@@ -94,6 +94,11 @@ export class Levels {
     return inheritsAll || core.args.some(isAction) ? level : levelOf.state;
   }
 
+  /** A top-level definition, or one of a LET whose level was inferred. */
+  definitionOf(symbol: DefinitionSymbol): CoreDefinition | undefined {
+    return this.definitions.get(symbol);
+  }
+
   ofDefinition(symbol: DefinitionSymbol): FormulaLevel {
     const known = this.known.get(symbol);
     if (known !== undefined) return known;

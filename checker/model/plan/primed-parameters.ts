@@ -26,7 +26,7 @@ type Definitions = ReadonlyMap<DefinitionSymbol, CoreDefinition>;
  * The parameters and other symbols that the expressions may read in the next state, directly or through the definitions that they
  * use. A prime on a whole call does not count for the parameters of its operator.
  */
-export function primedSymbols(cores: readonly Core[], topLevel: Definitions): ReadonlySet<object> {
+function primedSymbols(cores: readonly Core[], topLevel: Definitions): ReadonlySet<object> {
   const nodes = nodesWithDefinitions(cores, topLevel);
   const local = nodes.flatMap((node) => (node.kind === 'let' ? node.definitions : []));
   const primed = new Set<object>();

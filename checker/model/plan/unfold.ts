@@ -1,7 +1,6 @@
 import type {
   BoundNameSymbol,
   Diagnostic,
-  FormulaLevel,
   Levels,
   Core,
   CoreApply,
@@ -27,6 +26,7 @@ import {
   mapChildren,
   isExpression,
   isOfLibrary,
+  isTranslation,
   mapCore,
   mapDefinition,
   specialised,
@@ -38,7 +38,7 @@ import {
 import { EnabledVariables } from './enabled-variables.ts';
 import type { NotedActions } from './noted-calls.ts';
 import { withCallsNoted } from './noted-calls.ts';
-import { lostPrimes, primedSymbols } from './primed-parameters.ts';
+import { lostPrimes } from './primed-parameters.ts';
 import { UnfoldingBudget } from './unfolding-budget.ts';
 
 /** Operators that may take part in determining a next value. */
@@ -194,18 +194,22 @@ export class Unfolding {
   }
 
   /**
-   * With `g[i \in S] == f[i]'`, `g[x]` is `f'[x]` and not `f'[x']`. So a primed
-   * key is bound to its value first: by `\E k \in {i} : e` if e may determine a variable, or else by `[k \in {i} |-> e][i]`.
+   * With `g[i \in S] == f[i]'`, `g[x]` is `f'[x]` and not `f'[x']`. Nor does an ENABLED in g capture the prime of `g[x']`.
+   * So wherever there are primes or ENABLED, a key is bound to its value first: by `\E k \in {i} : e` if e may determine a
+   * variable, or else by `[k \in {i} |-> e][i]`.
    */
   private withKeysBound(
     body: Core,
     keys: OperatorDefinition['params'],
     siblings: readonly CoreDefinition[],
   ): Core {
-    const primed = primedSymbols([withNeededDefinitions(body, [siblings])], this.definitions);
+    if (!this.needsUnfolding(withNeededDefinitions(body, [siblings]))) return body;
+    // One branch may be a formula, and another a number.
+    if (body.kind === 'if' || body.kind === 'case')
+      return mapChildren(body, (part) => this.withKeysBound(part as Core, keys, siblings)) as Core;
     const { span } = body;
     let result = body;
-    for (const key of keys.filter((each) => primed.has(each))) {
+    for (const key of keys) {
       const symbol: BoundNameSymbol = { kind: 'bound', binder: 'expression', name: key.name, span };
       const args: readonly Core[] = [{ kind: 'name', symbol: key, span }];
       const bounds: readonly CoreBound[] = [
@@ -228,7 +232,10 @@ export class Unfolding {
       case 'action':
         return true;
       case 'primitive':
-        return core.operator !== "'" && formulas.has(core.operator);
+        return core.operator === "'" ? isTranslation(core.args[0], 'Init') : formulas.has(core.operator);
+      case 'name':
+        // A step of the algorithm, such as `Next`.
+        return this.levels.of(core) === levelOf.action;
       case 'if':
         return isFormula(core.then) || isFormula(core.else);
       case 'case':
@@ -236,9 +243,10 @@ export class Unfolding {
       case 'let':
         return this.isFormula(core.body, [...local, ...core.definitions], seen);
       default: {
+        if (core.kind === 'apply' && core.operator.kind === 'translation') return true;
         const used = definitionUsedBy(core);
         const definition =
-          used && (local.find(({ symbol }) => symbol === used) ?? this.definitions.get(used));
+          used && (local.find(({ symbol }) => symbol === used) ?? this.levels.definitionOf(used));
         if (core.kind !== 'apply' || definition?.kind !== 'operator' || seen.has(definition)) return false;
         seen.add(definition);
         return isFormula(substituted(definition.body, definition.params, core.args));
@@ -348,8 +356,7 @@ export class Unfolding {
   }
 
   private readonly unfoldAction: Replace = (node) => {
-    if (node.kind === 'let' && (this.isAbout(node, levelOf.action) || this.usesEnabled(node)))
-      return this.withinLet(node);
+    if (node.kind === 'let' && this.needsUnfolding(node)) return this.withinLet(node);
     if (node.kind === 'primitive' && node.operator === 'UNCHANGED')
       return mapChildren(
         { ...node, args: node.args.map((operand) => this.asTuple(operand)) },
@@ -418,23 +425,27 @@ export class Unfolding {
     return named?.kind === 'name' && this.levels.of(named) === levelOf.state ? named : undefined;
   }
 
-  private isAbout(core: Core, level: FormulaLevel): boolean {
-    return this.levels.of(core) >= level;
+  /** True if the expression speaks of a next state, with a prime or under ENABLED. */
+  private needsUnfolding(core: Core): boolean {
+    return this.levels.of(core) >= levelOf.action || this.usesEnabled(core);
+  }
+
+  /** True if the LET applies this definition to an argument that `isStep`. */
+  private isGivenStep({ symbol }: CoreDefinition, core: CoreLet): boolean {
+    return anyCore(
+      core,
+      (node) =>
+        node.kind === 'apply' &&
+        node.operator === symbol &&
+        node.args.some((argument) => this.isStep(argument)),
+    );
   }
 
   /** Unfolds a LET around an action. Its state-level definitions are evaluated once, unless they are primed. */
   private withinLet(core: CoreLet): Core {
     const isAction = (definition: CoreDefinition): boolean =>
-      definitionChildren(definition).some(
-        (child) => this.isAbout(child, levelOf.action) || this.usesEnabled(child),
-      ) ||
-      anyCore(
-        core,
-        (node) =>
-          node.kind === 'apply' &&
-          node.operator === definition.symbol &&
-          node.args.some((argument) => this.isStep(argument)),
-      );
+      definitionChildren(definition).some((child) => this.needsUnfolding(child)) ||
+      this.isGivenStep(definition, core);
     const stated = this.withoutLet(core, isAction);
     if (stated !== core) return mapCore(stated, this.unfoldAction);
     const unfolded: CoreLet = {
@@ -442,6 +453,9 @@ export class Unfolding {
       definitions: core.definitions.map((definition) => mapDefinition(definition, this.unfoldAction)),
       body: mapCore(core.body, this.unfoldAction),
     };
+    // A step that passes through an inner LET shows only now.
+    const passed = this.withoutLet(unfolded, (definition) => this.isGivenStep(definition, unfolded));
+    if (passed !== unfolded) return mapCore(passed, this.unfoldAction);
     const primed = definitionsUnderPrimes(unfolded);
     return this.withoutLet(unfolded, ({ symbol }) => primed.has(symbol));
   }
@@ -496,13 +510,12 @@ export class Unfolding {
   }
 }
 
-/** The definitions of a LET that are evaluated in a state other than the current one. */
-function definitionsUnderPrimes({ definitions, body }: CoreLet): ReadonlySet<object> {
-  const own = new Map<object, CoreDefinition>(
-    definitions.map((definition) => [definition.symbol, definition]),
-  );
+/** The definitions of a LET, and of the LETs inside it, that are evaluated in a state other than the current one. */
+function definitionsUnderPrimes(outermost: CoreLet): ReadonlySet<object> {
+  const own = new Map<object, CoreDefinition>();
   const found = new Set<object>();
   const collect = (core: CoreArgument, isPrimed: boolean): void => {
+    if (core.kind === 'let') for (const inner of core.definitions) own.set(inner.symbol, inner);
     const symbol = isPrimed ? definitionUsedBy(core) : undefined;
     const definition = symbol && own.get(symbol);
     if (definition !== undefined && !found.has(definition.symbol)) {
@@ -517,9 +530,7 @@ function definitionsUnderPrimes({ definitions, body }: CoreLet): ReadonlySet<obj
     const primes = core.kind === 'primitive' && primingOperators.has(core.operator);
     for (const child of coreChildren(core)) collect(child, isPrimed || primes);
   };
-  for (const definition of definitions)
-    for (const child of definitionChildren(definition)) collect(child, false);
-  collect(body, false);
+  collect(outermost, false);
   return found;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Makes random integer expressions that nest EXCEPT, LET, LAMBDA, functions and primes. Each comes with its meaning as a closure,
- * so the expected value owes nothing to the compiler.
+ * Makes random integer expressions that nest EXCEPT, LET, LAMBDA, functions, recursions and primes. Each comes with its meaning
+ * as a closure, so the expected value owes nothing to the compiler.
  */
 import { Random } from '../../../checker/model/random.ts';
 
@@ -49,8 +49,18 @@ export class RandomNesting {
     this.nameCount += 1;
     const name = `n${this.nameCount}`;
     const operator = `Op${this.nameCount}`;
-    const form = this.pick(['except', 'except', 'prime', 'let', 'operator', 'lambda', 'function'] as const);
-    const hasPrimes = scope.allowsPrimes && form !== 'prime' && this.pick([true, false]);
+    const form = this.pick([
+      'except',
+      'except',
+      'prime',
+      'let',
+      'operator',
+      'lambda',
+      'function',
+      'recursion',
+    ] as const);
+    const hasPrimes =
+      scope.allowsPrimes && form !== 'prime' && form !== 'recursion' && this.pick([true, false]);
     const argument = this.term(form === 'prime' ? depth - 1 : this.random.below(depth), {
       ...scope,
       allowsPrimes: hasPrimes,
@@ -79,6 +89,12 @@ export class RandomNesting {
         return binding('@', (body) => `[<<${argument.text}>> EXCEPT ![1] = ${body}][1]`);
       case 'let':
         return binding(name, (body) => defined(`${name} == ${argument.text}`, body));
+      case 'recursion': {
+        // The name is used as `name(1)`, so that a prime falls on the call itself.
+        const count = `k${name}`;
+        const recursion = `${name}(${count}) == IF ${count} = 0 THEN ${argument.text} ELSE ${name}(${count} - 1)`;
+        return binding(`${name}(1)`, (body) => defined(`RECURSIVE ${name}(_) ${recursion}`, body));
+      }
       case 'operator':
         return binding(name, (body) =>
           defined(`${operator}(${name}) == ${body}`, `${operator}(${argument.text})`),
@@ -92,7 +108,7 @@ export class RandomNesting {
           defined(
             `${operator}(G(_), v) == G(v)`,
             `${operator}(LAMBDA ${name} : ${body}, ${argument.text})`,
-            true,
+            this.pick([true, false]),
           ),
         );
     }

@@ -71,7 +71,27 @@ describe('a prime in a function does not reach its argument', () => {
     String.raw`g[i \in 0..3] == ENABLED (Step /\ (x - i)' = 0)  Claim == ~g[x]`,
     String.raw`Map(Op(_)) == [i \in 0..3 |-> Op(i)]  Claim == Map(LAMBDA v : (v + x)')[x] = x + x'`,
     String.raw`Same(A) == A  g[i \in 0..3] == Same(Step /\ (x # i)')  Claim == ENABLED g[x]`,
+    String.raw`g[i \in 0..3] == LET OfKey(Op(_)) == Op(i) IN OfKey(LAMBDA v : v')  Claim == g[x] = x`,
+    String.raw`g[i \in 0..3] == IF i = 0 THEN i' = 0 ELSE i'  Claim == IF x = 0 THEN g[x] ELSE g[x] = x`,
+    String.raw`g[i \in 0..3] == CASE i = 0 -> i' = 0 [] OTHER -> i'  Claim == x = 0 \/ g[x] = x`,
   ])('in %s', expectClaim);
+
+  it('in a function that calls a local recursive action', async () => {
+    await expectAllStates(
+      String.raw`Next == LET RECURSIVE Go(_) Go(n) == IF n = 0 THEN Step ELSE Go(n - 1) IN LET go[i \in 0..3] == Go(i) IN go[x]`,
+      'INIT Init NEXT Next',
+    );
+  });
+
+  it.each(['P(i)', 'Next'])('in a function that takes the step %s of an algorithm', async (step) => {
+    const spec = String.raw`---- MODULE Spec ----
+EXTENDS Integers
+(* --algorithm Spec { variables x = 0; process (P \in 0..1) { flip: while (TRUE) { x := 1 - x } } } *)
+go[i \in 0..1] == ${step}
+Turn == go[x]
+====`;
+    expect(await checked(spec, 'INIT Init NEXT Turn')).toMatchObject({ result: 'ok', distinct: 2 });
+  });
 
   it('in a function of actions', async () => {
     await expectAllStates(
@@ -80,6 +100,28 @@ describe('a prime in a function does not reach its argument', () => {
     );
   });
 });
+
+describe('ENABLED in a function does not capture a prime in its argument', () => {
+  it.each([
+    String.raw`stays[i \in 0..3] == ENABLED (x' = x /\ x' = i)  Claim == ~stays[x']`,
+    String.raw`ready == [i \in 0..3 |-> ENABLED (i # x /\ Step)]  Claim == ready[x']`,
+  ])('in %s', expectClaim);
+});
+
+describe('a prime on a local recursion reaches what it uses from outside', () => {
+  const sum = 'LET RECURSIVE Sum(_) Sum(n) == IF n = 0 THEN 0 ELSE s[n] + Sum(n - 1) IN';
+  it.each([
+    `Claim == LET s == f IN ${sum} Sum(2)' # Sum(2)`,
+    `Conserves(s) == ${sum} Sum(2)' = Sum(2)  Claim == ~Conserves(<<x, 1>>)`,
+  ])('in %s', expectClaim);
+});
+
+it.each([
+  String.raw`Next == LET When(c, A) == c /\ A IN LET Go(B) == When(x < 4, B) IN Go(Step)`,
+  String.raw`Next == LET OfX(F(_)) == F(x) IN LET Pass(G(_)) == OfX(G) IN Step /\ Pass(LAMBDA v : v' # v)`,
+])('an inner LET may pass an action to an outer one, in %s', (next) =>
+  expectAllStates(next, 'INIT Init NEXT Next'),
+);
 
 describe('a prime in an operator that is passed as an argument reaches the variable', () => {
   it.each([
