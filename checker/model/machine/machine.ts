@@ -18,6 +18,7 @@ import {
   sameValue,
   toTlaString,
 } from '../../../runtime/tla/index.ts';
+import { underPrime } from '../../../runtime/tla/primes.ts';
 import type { Branches } from '../branches.ts';
 import { RAN, withBranch } from '../branches.ts';
 import type { PartialState } from './next-state.ts';
@@ -73,8 +74,6 @@ export const MOVED = -3;
 export class Machine implements ActionMachine, TypeCheckMachine {
   state: readonly Value[] = [];
   next: Value[] = [];
-  /** The number of primes around the current expression. */
-  primes = 0;
   base = 0;
   self: Value = false;
   /** The targets of the process's ref parameters, by position and by the name that is passed to procedures. */
@@ -225,17 +224,16 @@ export class Machine implements ActionMachine, TypeCheckMachine {
 
   /** The value of an expression in the second state. */
   primed(evaluate: () => Value): Value {
-    const before = this.state;
-    this.state = this.next;
-    this.primes += 1;
+    const { state, next } = this;
+    this.state = next;
     try {
-      const value = evaluate();
-      // Lazy parts would otherwise be evaluated in the first state.
-      force(value);
-      return value;
+      return underPrime(
+        // Lazy parts would otherwise be evaluated in the first state.
+        () => this.computed(evaluate()),
+        (outside) => this.evaluate(outside, state, next),
+      );
     } finally {
-      this.primes -= 1;
-      this.state = before;
+      this.state = state;
     }
   }
 

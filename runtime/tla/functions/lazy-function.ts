@@ -2,6 +2,7 @@ import { noteEnumeration } from '../enumeration-meter.ts';
 import { fail } from '../errors.ts';
 import { TlaFunction, canonicalFunction } from './function.ts';
 import { TlaFunctionLike } from './function-like.ts';
+import { atPrimeDepth, primeDepth } from '../primes.ts';
 import { TlaRecord } from './record.ts';
 import type { TlaSet } from '../sets/set.ts';
 import type { Site } from '../site.ts';
@@ -20,6 +21,7 @@ let created = 0;
 export class LazyFunction extends TlaFunctionLike {
   readonly domainSet: TlaSet;
   readonly #serial: number;
+  readonly #primeDepth: number;
   readonly #body: (x: Value) => Value;
   #known: Map<Value, Value | undefined> | null;
   #knownAtObjects: Tree;
@@ -30,6 +32,7 @@ export class LazyFunction extends TlaFunctionLike {
     super(Kind.LazyFunction);
     this.domainSet = domainSet;
     this.#serial = ++created;
+    this.#primeDepth = primeDepth();
     this.#known = null;
     this.#knownAtObjects = null;
     this.#evaluated = null;
@@ -58,13 +61,20 @@ export class LazyFunction extends TlaFunctionLike {
     return this.domainSet.has(key, undefined) ? this.compute(key) : undefined;
   }
 
+  /** Returns the body instead of calling it, so that a recursion needs no further stack. */
+  #bodyInOwnState(): (x: Value) => Value {
+    return primeDepth() > this.#primeDepth
+      ? (x) => atPrimeDepth(this.#primeDepth, this.#body, x)
+      : this.#body;
+  }
+
   /** The value at an argument known to be in the domain. */
   compute(key: Value): Value {
     noteEnumeration(1);
     if (typeof key === 'object') {
       const known = lookUp(this.#knownAtObjects, key);
       if (known !== undefined) return known;
-      const value = this.#body(key);
+      const value = this.#bodyInOwnState()(key);
       this.#knownAtObjects = insertKey(this.#knownAtObjects, key, value);
       return value;
     }
@@ -82,7 +92,7 @@ export class LazyFunction extends TlaFunctionLike {
     this.#known.set(key, undefined);
     let value: Value | undefined;
     try {
-      value = this.#body(key);
+      value = this.#bodyInOwnState()(key);
       return value;
     } finally {
       if (value === undefined) this.#known.delete(key);

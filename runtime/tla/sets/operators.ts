@@ -8,6 +8,7 @@ import { CombinedSet, FilteredSet } from './infinite-sets.ts';
 import { IntervalSet } from './interval.ts';
 import { functionSetOf, productOf, recordSetOf, sequenceSetOf } from './lazy-sets.ts';
 import { PowerSet, powerSetOf } from './power-set.ts';
+import { atPrimeDepth, primeDepth } from '../primes.ts';
 import { changesBetween } from '../functions/function-changes.ts';
 import type { NextChange } from '../functions/function-changes.ts';
 import { recordShape } from '../functions/record.ts';
@@ -270,8 +271,14 @@ function mayBeFinite(set: TlaSet): boolean {
 /** `{x \in S : p}`; lazy if S is infinite. */
 export function setFilter(set: Value, predicate: (x: Value) => Value, at?: Site, onDemand = false): TlaSet {
   const base = operand(set, '{x \\in S : P}', at);
+  const isLazy = onDemand || isInfinite(base) || isCostly(base);
+  if (!isLazy) return filtered(base, predicate, at);
+  const depth = primeDepth();
+  return lazilyFiltered(base, (x) => atPrimeDepth(depth, predicate, x), at);
+}
+
+function lazilyFiltered(base: TlaSet, predicate: (x: Value) => Value, at?: Site): TlaSet {
   if (isInfinite(base)) return new FilteredSet(base, (x) => isTrue(predicate(x), FILTER, at));
-  if (!onDemand && !isCostly(base)) return filtered(base, predicate, at);
   return new DeferredSet({
     has: (x, place) => base.has(x, place) && isTrue(predicate(x), FILTER, at),
     list: () => {

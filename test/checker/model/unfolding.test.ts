@@ -108,6 +108,16 @@ describe('ENABLED in a function does not capture a prime in its argument', () =>
   ])('in %s', expectClaim);
 });
 
+describe('a prime does not reach into a lazy value that was bound outside it', () => {
+  it.each([
+    String.raw`Claim == \E S \in {{i \in Nat : i = x}} : (x \notin S)'`,
+    String.raw`Claim == \E S \in {{s \in SUBSET (0..24) : x \in s}} : ({x} \notin S)'`,
+    String.raw`Claim == \E g \in {[i \in Nat |-> i + x]} : (g[0] - x)' = x - x'`,
+    String.raw`g[i \in 0..1] == IF i = 0 THEN x ELSE g[0]  Claim == \E h \in {g} : (h[1] - g[1])' = x - x'`,
+    String.raw`Claim == \E g \in {[i \in Nat |-> x' - x]} : \E d \in {x' - x} : (ENABLED (Step /\ g[0]' = d))'`,
+  ])('in %s', expectClaim);
+});
+
 describe('a prime on a local recursion reaches what it uses from outside', () => {
   const sum = 'LET RECURSIVE Sum(_) Sum(n) == IF n = 0 THEN 0 ELSE s[n] + Sum(n - 1) IN';
   it.each([
