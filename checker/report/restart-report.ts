@@ -186,5 +186,7 @@ export function sentence(names: readonly string[], about: (names: string) => str
 
 /** `a, b and c`, without repetitions. */
 function listed(names: readonly string[]): string {
-  return [...new Set(names)].join(', ').replace(/, (?=[^,]*$)/, ' and ');
+  const distinct = [...new Set(names)];
+  const last = distinct.pop() ?? '';
+  return distinct.length === 0 ? last : `${distinct.join(', ')} and ${last}`;
 }

@@ -55,6 +55,12 @@ const workers = specOf(
 describe('without settings', () => {
   const options = { ...serving, durable: ['ALoader', 'AServer'] };
 
+  it('the report keeps the comma inside an id', async () => {
+    const spec = specOf('archetype A() { work: skip; } process (P = <<"u", 1>>) == instance A();');
+    const report = await checkedWith(spec, undefined, { restarts: 1 });
+    expect(report.restarts?.assumptions[0]).toBe('May crash: P(<<"u", 1>>).');
+  });
+
   it('processes that share a variable crash together and lose it', async () => {
     const report = await checkedWith(handoff, undefined, options);
     expect(report.result).toBe('property');
