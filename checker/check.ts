@@ -128,11 +128,8 @@ async function checked(prepared: PreparedModel, options: CheckOptions, threads: 
   const expressions = traceExpressions(model, config, options.traceExpressions ?? []);
   const order = options.order ?? 'breadth-first';
   const exploring = exploreOptions(prepared, options, threads);
-  const { finding, outcome, graph, notes, workers, hasSeenCycles, isReduced, unreduced } = await explored(
-    model,
-    options.reduce === true,
-    exploring,
-  );
+  const exploration = await explored(model, options.reduce === true, exploring);
+  const { finding, outcome, graph, notes, workers, hasSeenCycles, isReduced } = exploration;
   model.profiler?.enter(Phase.report);
   const limited = qualifyVerdict(model, finding, outcome.statistics, isReduced);
   const judged = withPossible(model, limited.finding, outcome.statistics.reached);
@@ -145,7 +142,7 @@ async function checked(prepared: PreparedModel, options: CheckOptions, threads: 
   const partial = outcome.statistics.distinct === 0 ? 'nothing' : hasSeenCycles ? 'cycles' : 'safety';
   const reach = shown.result === 'ok' ? 'everything' : partial;
   const ofProgram = hasPassed(shown)
-    ? await notesOnProgram(model, outcome, unreduced, exploring)
+    ? await notesOnProgram(model, exploration, exploring)
     : weakenedNotes(model);
   const reached = shown.result === 'ok' ? reachedBy(model, outcome.statistics, endsWithin) : undefined;
   const report = {
@@ -173,10 +170,10 @@ async function checked(prepared: PreparedModel, options: CheckOptions, threads: 
 /** The notes for a check that has passed, on what its model has for free and a program lacks. */
 async function notesOnProgram(
   model: PreparedModel['model'],
-  outcome: SearchOutcome,
-  unreduced: Exploration['unreduced'],
+  exploration: Exploration,
   options: ExploreOptions,
 ): Promise<readonly Note[]> {
+  const { outcome, unreduced } = exploration;
   const notes = await withoutNeedlessStrongFairness(assumedNotes(model), model, outcome, options);
   if (outcome.verdict.kind !== 'ok') return notes;
   const judged = unreduced ?? { model, outcome };
@@ -184,8 +181,8 @@ async function notesOnProgram(
   return [
     ...notes,
     ...(hasRace ? [] : await endlessTimeNotes(judged.model, judged.outcome, options)),
-    ...(await largerMailboxNotes(judged.model, judged.outcome, options)),
-    ...(await realStartNotes(model, outcome, notes, options)),
+    ...(await largerMailboxNotes(model, outcome, options)),
+    ...(await realStartNotes(model, exploration, notes, options)),
   ];
 }
 

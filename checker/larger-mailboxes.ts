@@ -14,7 +14,7 @@ import { TlaRecord, except } from '../runtime/tla/index.ts';
 import type { Value } from '../runtime/tla/index.ts';
 import type { ExploreOptions } from './explore.ts';
 import { ExecutableModel } from './model/executable-model.ts';
-import type { Model, SlotValues, TemporalProperty } from './model/index.ts';
+import type { BuiltModel, SlotValues } from './model/index.ts';
 import { withResults } from './model/machine/parts-of-values.ts';
 import { callsInInitialValues } from './model/plan/time-uses.ts';
 import { programFactsOf } from './report/assumed/index.ts';
@@ -23,56 +23,41 @@ import type { Note } from './report/notes.ts';
 import { effectOf } from './report/outside-search.ts';
 import { safetyChecksOf } from './search/index.ts';
 import type { SearchOutcome } from './search/index.ts';
-import { checkVariant } from './second-search.ts';
-
-/** Most specs have a capacity because they would be infinite without it. So only a small model is worth a second search. */
-const MOST_STATES = 5000;
+import { checkSmallVariant, isSmall, variantOf, withChanges } from './small-variants.ts';
 
 const unfinishedText = `Liveness was checked in full only for the capacity that NewBoundedMailboxes gives each sender. A real mailbox holds ${grouped(defaultMailboxCapacity)} messages by default, and a busy sender may take the room of another`;
 
 /** @param first The outcome of the search that has found no violation. */
 export async function largerMailboxNotes(
-  model: Model,
+  model: BuiltModel,
   first: SearchOutcome,
   options: ExploreOptions,
 ): Promise<readonly Note[]> {
   const { temporal } = safetyChecksOf(model);
+  const { isContinuation = false } = model;
   // For a spec with effects, the note `skipped` says that no such search runs.
   if (temporal.length === 0 || !(model instanceof ExecutableModel) || effectOf(model) !== undefined)
     return [];
   const slots = programFactsOf(model)?.mailboxSlots() ?? [];
   if (slots.length === 0 || callsInInitialValues(model.spec, 'NewBoundedMailboxes').length === 0) return [];
-  if (first.statistics.generated > MOST_STATES) return [note('scope', unfinishedText)];
+  if (!isSmall(first) || isContinuation) return [note('scope', unfinishedText)];
 
-  const variant = withRealCapacities(model, slots, temporal);
-  const { finding } = await checkVariant(variant, { model, first, mostStates: MOST_STATES, options });
-  if (finding.result === 'ok') return [];
-  if (!finding.isLiveness || finding.path === undefined) return [note('scope', unfinishedText)];
+  const { finding } = (await checkSmallVariant(withRealCapacities(model, slots), first, options)) ?? {};
+  if (finding?.result === 'ok') return [];
+  if (finding?.result !== 'property') return [note('scope', unfinishedText)];
   const text = `Property ${finding.violated} holds only because of the capacity that NewBoundedMailboxes gives. A real mailbox holds far more. Raise that capacity to see the trace`;
   return [note('small-mailbox', text)];
 }
 
-/** The properties are the variant's only claims, since an invariant may just describe the capacity. */
-function withRealCapacities(
-  model: ExecutableModel,
-  slots: readonly number[],
-  properties: readonly TemporalProperty[],
-): Model {
-  const changes: Partial<Model> = {
-    invariants: [],
-    possible: [],
-    checksDeadlock: false,
-    properties,
-    initialStates: (visit) => {
-      const starts: SlotValues[] = [];
-      model.initialStates((state) => starts.push(model.valuesOf(state).slice()));
-      for (const values of starts)
-        visit(model.stateOf(values.map((value, slot) => (slots.includes(slot) ? enlarged(value) : value))));
-    },
-    // A collection would free the states of the first search, which its caller may still hold.
-    newCollector: () => (slice) => slice(),
-  };
-  return Object.assign(Object.create(model) as Model, changes);
+/** A deadlock must not end the search. report/unreached/late-failures.ts looks for those. */
+function withRealCapacities(model: ExecutableModel, slots: readonly number[]): ExecutableModel {
+  const variant = variantOf(model, (copy, visit) => {
+    const starts: SlotValues[] = [];
+    copy.initialStates((state) => starts.push(copy.valuesOf(state).slice()));
+    for (const values of starts)
+      visit(copy.stateOf(values.map((value, slot) => (slots.includes(slot) ? enlarged(value) : value))));
+  });
+  return withChanges(variant, { checksDeadlock: false });
 }
 
 function enlarged(value: Value): Value {

@@ -6,36 +6,33 @@
  *     (now - last) * Rate            overflows while `last` is still 0
  *     status[call.id] := "open"      is outside a table on 1..3
  *
- * So the model is searched once more from each of the real starts, and a note says what then goes wrong.
+ * So the model is searched once more from each of the real starts, and a note says what then goes wrong. If that
+ * search cannot finish, a scout looks for steps that fail.
  *
  * Only some findings doubt the verdict. A constant such as `Noon = 2` may stand for a real time, and a property may name a call
  * by its id. Such a spec is right, although this search fails.
  */
-import { withEnumerationMeter } from '../runtime/tla/enumeration-meter.ts';
 import { TlaEvaluationError, TlaRecord, except } from '../runtime/tla/index.ts';
 import type { Value } from '../runtime/tla/index.ts';
-import type { ExploreOptions } from './explore.ts';
-import { newModel } from './model/assemble.ts';
+import type { Exploration, ExploreOptions } from './explore.ts';
+import { endsWithin } from './host.ts';
 import { ExecutableModel } from './model/executable-model.ts';
-import type { BuiltModel, Model } from './model/index.ts';
+import type { BuiltModel, StepFailure } from './model/index.ts';
 import { withClocks } from './model/machine/clocks.ts';
 import { withResults } from './model/machine/parts-of-values.ts';
 import { programFactsOf } from './report/assumed/index.ts';
 import { note } from './report/notes.ts';
 import type { Note, NoteKind } from './report/notes.ts';
-import { effectOf } from './report/outside-search.ts';
-import { stepText } from './report/unreached/scout.ts';
+import { effectOf, inSilence } from './report/outside-search.ts';
+import { boundsOf } from './report/unreached/bounds.ts';
+import { Scout, effortAfter, stepText } from './report/unreached/scout.ts';
+import type { Lookout } from './report/unreached/scout.ts';
 import { safetyChecksOf } from './search/index.ts';
-import type { Guard, SearchOutcome } from './search/index.ts';
-import { checkVariant } from './second-search.ts';
-import type { SecondSearch } from './second-search.ts';
+import type { CheckedVariant } from './second-search.ts';
+import { checkSmallVariant, isSmall, variantOf } from './small-variants.ts';
 
 /** As a time, January 2027 in milliseconds since 1970. */
 const REAL_START = 1_800_000_000_000;
-const MOST_STATES = 3000;
-/** The elements of sets that one search may visit. `\A t \in 0..clock` would never end. */
-const MOST_ELEMENTS = 5_000_000;
-const TOO_COSTLY = new Error('checker: a costly step');
 
 interface Symptom {
   readonly kind: 'overflow' | 'failure' | 'other';
@@ -46,6 +43,7 @@ interface Symptom {
 /** A kind of number that is small in the model, and large in the program. */
 interface Start {
   readonly resource: 'Clock' | 'Endpoint';
+  readonly numbers: string;
   /** Gives the real start to the initial value of the resource's variable. */
   readonly madeReal: (value: Value) => Value;
   readonly doubt: NoteKind;
@@ -57,6 +55,7 @@ interface Start {
 const starts: readonly Start[] = [
   {
     resource: 'Clock',
+    numbers: 'times',
     madeReal: withRealTimes,
     doubt: 'short-clock',
     doubtedSymptoms: ['overflow'],
@@ -66,6 +65,7 @@ const starts: readonly Start[] = [
   },
   {
     resource: 'Endpoint',
+    numbers: 'call ids',
     madeReal: withRealIds,
     doubt: 'call-id',
     doubtedSymptoms: ['overflow', 'failure'],
@@ -74,94 +74,112 @@ const starts: readonly Start[] = [
   },
 ];
 
+/** The result of the searches from one real start. */
+interface Trial {
+  readonly symptoms: readonly Symptom[];
+  /** False if they have left out the temporal properties, or steps that they could not take. */
+  readonly isEnough: boolean;
+}
+
 /**
- * @param first The outcome of the search that has found no violation.
+ * @param first The search that has found no violation.
  * @param known The notes so far. A start that one of them doubts needs no search.
  */
 export async function realStartNotes(
   model: BuiltModel,
-  first: SearchOutcome,
+  first: Exploration,
   known: readonly Note[],
   options: ExploreOptions,
 ): Promise<readonly Note[]> {
-  if (model.isContinuation === true || !(model instanceof ExecutableModel) || effectOf(model) !== undefined)
-    return [];
+  if (model.isContinuation === true || !(model instanceof ExecutableModel)) return [];
   const facts = programFactsOf(model);
   const notes: Note[] = [];
-  for (const { resource, madeReal, doubt, doubtedSymptoms, assumption, remedy } of starts) {
+  const unchecked: string[] = [];
+  for (const { resource, numbers, madeReal, doubt, doubtedSymptoms, assumption, remedy } of starts) {
     const slots = facts?.slotsWith(resource) ?? [];
     if (slots.length === 0 || known.some(({ kind }) => kind === doubt)) continue;
     const replace = (value: Value, slot: number): Value => (slots.includes(slot) ? madeReal(value) : value);
-    const symptom = await symptomWith(replace, model, first, options);
-    if (symptom === undefined) continue;
-    const kind = doubtedSymptoms.includes(symptom.kind) ? doubt : 'scope';
-    notes.push(note(kind, `Assumed: ${assumption}, and then ${symptom.text}. ${remedy}`));
+    const { symptoms, isEnough } = await trialWith(replace, model, first, options);
+    const doubted = symptoms.find(({ kind }) => doubtedSymptoms.includes(kind));
+    const symptom = doubted ?? symptoms[0];
+    if (symptom !== undefined)
+      notes.push(
+        note(doubted ? doubt : 'scope', `Assumed: ${assumption}, and then ${symptom.text}. ${remedy}`),
+      );
+    else if (!isEnough) unchecked.push(numbers);
   }
-  return notes;
+  if (unchecked.length === 0) return notes;
+  const text = `Assumed: nothing depends on the model's small ${unchecked.join(' and ')}. It could not be checked in full with real ones`;
+  return [...notes, note('scope', text)];
 }
 
-/**
- * Searches the model from other initial values. Invariants are left out, since one may just describe the model's numbers. A
- * model that is too large is searched depth-first, which gets further into its code, but cannot judge liveness.
- */
-async function symptomWith(
+async function trialWith(
   replace: (value: Value, slot: number) => Value,
-  { parts }: ExecutableModel,
-  first: SearchOutcome,
+  model: ExecutableModel,
+  first: Exploration,
   options: ExploreOptions,
-): Promise<Symptom | undefined> {
-  // Packed code has loops of its own, whose elements the meter could not count.
-  const model = newModel({ ...parts, tuning: { ...parts.tuning, packs: false }, profiler: undefined });
-  const isSmall = first.statistics.generated <= MOST_STATES;
-  const changes: Partial<Model> = {
-    invariants: [],
-    possible: [],
-    properties: isSmall ? safetyChecksOf(model).temporal : [],
-    initialStates: (visit) => model.initialStatesWith(replace, visit),
+): Promise<Trial> {
+  // An INIT of the spec's own would keep the small numbers.
+  if (model.parts.plan.specification.initial !== undefined || effectOf(model) !== undefined)
+    return { symptoms: [], isEnough: false };
+  const newVariant = (): ExecutableModel =>
+    variantOf(model, (copy, visit) => copy.initialStatesWith(replace, visit));
+  const checked = isSmall(first.outcome)
+    ? await checkSmallVariant(newVariant(), first.outcome, options)
+    : undefined;
+  if (checked?.finding.result === 'ok') return { symptoms: [], isEnough: true };
+
+  const { symptoms, isEnough } = scouted(newVariant(), first);
+  return {
+    symptoms: [...symptoms, ...(checked === undefined ? [] : symptomsIn(checked, model, first))],
+    isEnough: isEnough && safetyChecksOf(model).temporal.length === 0,
   };
-  const variant = Object.assign(Object.create(model) as Model, changes);
-  const order = isSmall ? 'breadth-first' : 'depth-first';
-  try {
-    return await symptomOf(variant, {
-      model,
-      first,
-      mostStates: MOST_STATES,
-      order,
-      around: metered(),
-      options,
-    });
-  } catch (error) {
-    // A RangeError is a value that grew too large.
-    if (error !== TOO_COSTLY && !(error instanceof RangeError)) throw error;
-    return { kind: 'other', text: 'the steps are too costly to check' };
-  }
 }
 
-async function symptomOf(variant: Model, search: SecondSearch): Promise<Symptom | undefined> {
-  const { finding, outcome, isTooDeep } = await checkVariant(variant, search);
-  const { verdict } = outcome;
-  if (verdict.kind === 'assert' || verdict.kind === 'error') {
-    const { step, cause } = verdict;
-    // Formulas and ordinary processes need to work only inside the model.
-    if (step === undefined || variant.steps[step]?.isOfArchetype !== true) return undefined;
-    const place = stepText(search.model, step);
-    return cause instanceof TlaEvaluationError && cause.code === 'overflow'
-      ? { kind: 'overflow', text: `${place} computes a number beyond 2^53` }
-      : { kind: 'failure', text: `${place} fails` };
-  }
-  if (verdict.kind === 'deadlock') return { kind: 'other', text: 'there is a deadlock' };
-  if (finding.result === 'property') return { kind: 'other', text: `the property ${finding.violated} fails` };
-  return isTooDeep ? { kind: 'other', text: 'a loop runs far longer than in the model' } : undefined;
+function symptomsIn(
+  { finding, outcome: { verdict }, isTooDeep }: CheckedVariant,
+  model: ExecutableModel,
+  { isReduced }: Exploration,
+): readonly Symptom[] {
+  if (verdict.kind === 'assert' || verdict.kind === 'error') return symptomsOfFailure(model, verdict);
+  if (verdict.kind === 'deadlock') return [{ kind: 'other', text: 'there is a deadlock' }];
+  if (finding.result === 'property')
+    return [{ kind: 'other', text: `the property ${finding.violated} fails` }];
+  // A reduced search merges steps, so its depth is no measure.
+  return isTooDeep && isReduced !== true
+    ? [{ kind: 'other', text: 'a loop runs far longer than in the model' }]
+    : [];
 }
 
-/** Throws TOO_COSTLY once all the work together has visited too many elements. */
-function metered(): Guard {
-  let elementsLeft = MOST_ELEMENTS;
-  const count = (elements: number): void => {
-    elementsLeft -= elements;
-    if (elementsLeft < 0) throw TOO_COSTLY;
+/** Unlike a search, a scout gets deep into a large model, and goes on after a failure. */
+function scouted(variant: ExecutableModel, { outcome }: Exploration): Trial {
+  const failures: StepFailure[] = [];
+  const lookout: Lookout = {
+    bounds: boundsOf(variant).filter(({ kind }) => kind === 'constraint'),
+    trips: () => [[]],
+    see: (_position, _moves, failure) => {
+      if (failure !== undefined) failures.push(failure);
+    },
   };
-  return (work) => withEnumerationMeter(count, work);
+  const scout = new Scout(variant, lookout, effortAfter(outcome.statistics, endsWithin));
+  const isWhole = inSilence(variant, () => scout.search());
+  return {
+    symptoms: failures.flatMap((failure) => symptomsOfFailure(variant, failure)),
+    // Any failure hides the steps behind it.
+    isEnough: isWhole && failures.length === 0,
+  };
+}
+
+/** Formulas and ordinary processes need to work only inside the model, so their failures are no symptom. */
+function symptomsOfFailure(
+  model: ExecutableModel,
+  { step, cause }: { readonly step: number | undefined; readonly cause?: unknown },
+): readonly Symptom[] {
+  if (step === undefined || model.steps[step]?.isOfArchetype !== true) return [];
+  const place = stepText(model, step);
+  return cause instanceof TlaEvaluationError && cause.code === 'overflow'
+    ? [{ kind: 'overflow', text: `${place} computes a number beyond 2^53` }]
+    : [{ kind: 'failure', text: `${place} fails` }];
 }
 
 function withRealTimes(value: Value): Value {

@@ -24,8 +24,6 @@ export interface SecondSearch {
   readonly first: SearchOutcome;
   /** The states that the second search may generate. */
   readonly mostStates: number;
-  /** Default: breadth-first, which a variant with properties needs. */
-  readonly order?: ExploreOptions['order'];
   /** Wraps each slice of the work. */
   readonly around?: Guard;
   readonly options: ExploreOptions;
@@ -41,13 +39,13 @@ export interface CheckedVariant {
 
 export async function checkVariant(
   variant: Model,
-  { model, first, mostStates, order = 'breadth-first', around = unguarded, options }: SecondSearch,
+  { model, first, mostStates, around = unguarded, options }: SecondSearch,
 ): Promise<CheckedVariant> {
   const { spill, guard = unguarded } = options;
   const { properties } = variant;
   const maximumDepth = Math.max(LEAST_DEPTH, DEPTH_PER_DEPTH * first.statistics.depth);
   const recordGraph = properties.length > 0;
-  const search = new Search(variant, { order, recordGraph, maximumDepth, ...(spill && { spill }) });
+  const search = new Search(variant, { recordGraph, maximumDepth, ...(spill && { spill }) });
   const supervision = supervisionOf(variant, options);
   const quietly: Guard = (work) => around(() => inSilence(model, work));
   while (!quietly(() => search.advance(STATES_PER_SLICE))) {
@@ -59,6 +57,6 @@ export async function checkVariant(
     ...options,
     guard: (work) => quietly(() => guard(work)),
   });
-  const isTooDeep = order === 'breadth-first' && outcome.statistics.depth >= maximumDepth;
+  const isTooDeep = outcome.statistics.depth >= maximumDepth;
   return { finding, outcome, isTooDeep };
 }

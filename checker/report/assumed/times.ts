@@ -30,13 +30,18 @@ export function dividesTime(program: CheckedProgram): boolean {
   );
 }
 
-/** The names of the archetypes' locals and arguments into which no time flows. Their fields may still hold one. */
+/** The names of the archetypes' locals and arguments that get neither a time nor the difference of two. Their fields may still hold one. */
 export function variablesWithoutTimes(program: CheckedProgram): readonly string[] {
   const times = timesFrom(program, program.parametersWith('Clock'), { inAnyUnit: true });
+  const durations = new DataFlow(program, {
+    decide: (core) =>
+      operatorOf(core) === '-' ? operandsOf(core).every((one) => times.carries(one)) : undefined,
+  });
+  const getsTime = (holder: object): boolean => times.reaches(holder) || durations.reaches(holder);
   const { bySymbol } = program.model.spec.layout;
   const locals = program.initialLocals.flatMap(([local]) =>
-    times.reaches(local) ? [] : (bySymbol.get(local) ?? []),
+    getsTime(local) ? [] : (bySymbol.get(local) ?? []),
   );
-  const shared = program.parameters.map(({ variable }) => variable).filter((one) => !times.reaches(one));
+  const shared = program.parameters.map(({ variable }) => variable).filter((one) => !getsTime(one));
   return [...locals, ...shared].map(({ name }) => name);
 }

@@ -19,7 +19,7 @@ import type { Gap } from './gaps.ts';
 import { gapsOf, groupedBy } from './gaps.ts';
 import { LateFailures } from './late-failures.ts';
 import type { Effort, Lookout } from './scout.ts';
-import { Scout } from './scout.ts';
+import { Scout, effortAfter } from './scout.ts';
 
 /** A label, a branch or an action that never ran to its end. */
 export interface UnreachedCode {
@@ -38,8 +38,6 @@ export interface Reached {
   readonly notes: readonly Note[];
 }
 
-/** The scout may generate this many states, and one more for each thousand of the search. */
-const FEWEST_STATES = 1200;
 const MOST_NOTES = 4;
 const MOST_IN_NOTE = 3;
 
@@ -49,10 +47,10 @@ export function reachedBy(
   endsWithin: Effort['endsWithin'],
 ): Reached | undefined {
   if (model.isContinuation === true || !(model instanceof ExecutableModel)) return undefined;
-  const { branches, coverage, generated, depth } = statistics;
+  const { branches, coverage } = statistics;
   // Without a record, a step that was taken stands for all its branches.
   const gaps = gapsOf(model, branches?.map(BigInt) ?? coverage.map(({ taken }) => (taken > 0 ? -1n : 0n)));
-  const scouts = new Scouts(model, { endsWithin, states: FEWEST_STATES + generated / 1000, depth });
+  const scouts = new Scouts(model, effortAfter(statistics, endsWithin));
   const causes = scouts.causesOf(gaps);
   const unreached = gaps.flatMap((gap): UnreachedCode[] => {
     const { kind, label, text, span, needsBound } = gap;

@@ -13,6 +13,7 @@ import type { ModelStep, State } from '../../model/index.ts';
 import { Random, StepFailure } from '../../model/index.ts';
 import type { SlotValues } from '../../model/model.ts';
 import { isFailureOfSpec } from '../../model/reduction/visibility.ts';
+import type { SearchStatistics } from '../../search/index.ts';
 import { placeOf, placeText } from '../../trace/index.ts';
 import type { Bound, ModelBound } from './bounds.ts';
 
@@ -50,6 +51,8 @@ export interface Lookout {
   see(position: Position, moves: readonly Move[], failure: StepFailure | undefined): void;
 }
 
+/** The scout may generate this many states, and one more for each thousand of the search. */
+const FEWEST_STATES = 1200;
 const MOST_SUCCESSORS = 256;
 /** The search ends after visiting this many elements, which takes a second or two. */
 const MOST_ELEMENTS = 20_000_000;
@@ -59,6 +62,13 @@ const MOST_ELEMENTS_OF_SET = 1_000_000;
 const HANG_MILLISECONDS = 120_000;
 const ENOUGH = new Error('model: enough states');
 const TOO_COSTLY = new Error('model: a costly step');
+
+export function effortAfter(
+  { generated, depth }: SearchStatistics,
+  endsWithin: Effort['endsWithin'],
+): Effort {
+  return { states: FEWEST_STATES + generated / 1000, depth, endsWithin };
+}
 
 export class Scout {
   private readonly model: ExecutableModel;

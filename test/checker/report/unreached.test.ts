@@ -258,6 +258,7 @@ describe('a failure after the end of a clock', () => {
     ['a sum of durations', 'n + (now - last)', 'short-clock'],
     ['a count of ticks', 'n + 1', 'short-clock'],
     ['a time', 'now', 'scope'],
+    ['a duration', 'now - last', 'scope'],
   ])('is in the verdict if an invariant limits %s', async (_, next, kind) => {
     const { noteDetails } = await reportOf({
       body: `archetype A(ref clock) variables n = 0, last = clock; {

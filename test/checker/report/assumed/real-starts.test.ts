@@ -38,7 +38,14 @@ describe('a search with a real time', () => {
 
   it('ends at a step that walks through all times', async () => {
     const given = timing(tla`with (now = clock) { await \A t \in 0..now : t >= 0 }`);
-    expect(await symptomsOf(given)).toEqual([expect.stringMatching(/^scope: /)]);
+    expect((await reportOf(given)).notes).toContainEqual(expect.stringContaining("the model's small times"));
+  });
+
+  it('finds an overflow behind a deadlock', async () => {
+    const given = timing('either { b: await clock < 9 } or { c: skip; d: n := 10000; e: n := n * clock }');
+    expect(await symptomsOf({ ...given, checksDeadlock: true })).toEqual([
+      'short-clock: A.e computes a number beyond 2^53',
+    ]);
   });
 });
 
@@ -48,6 +55,7 @@ describe('a search with real ids', () => {
       fair process (P = 1) == instance A(NewEndpoint({"get"}, 1)) mapping @1 via Endpoint;`,
     options: { properties },
   });
+  const wide = tla`b: with (x \in 1..70) { n := x }; d: with (x \in 1..70) { n := 70 * n + x }; e: skip;`;
 
   it('doubts a step that fails', async () => {
     expect(await symptomsOf(serving('b: n := table[c.id]'))).toEqual(['call-id: A.b fails']);
@@ -55,8 +63,18 @@ describe('a search with real ids', () => {
   });
 
   it('gets to a late step of a large model', async () => {
-    const wide = tla`b: with (x \in 1..70) { n := x }; d: with (x \in 1..70) { n := 70 * n + x }; e: skip;`;
     expect(await symptomsOf(serving(`${wide} f: n := table[c.id]`))).toEqual(['call-id: A.f fails']);
+  });
+
+  it('says so if it leaves out the liveness of a large model, or cannot change the INIT', async () => {
+    const ownStart = {
+      units: tla`Start == \E first \in {0} : Init /\ n = first`,
+      config: 'INIT Start NEXT Next',
+    };
+    for (const given of [serving(wide, 'Termination'), { ...serving('b: skip'), ...ownStart }])
+      expect((await reportOf(given)).notes).toContainEqual(
+        expect.stringContaining("the model's small call ids"),
+      );
   });
 
   it('finds a property that needs an update of a table', async () => {

@@ -1,0 +1,80 @@
+/**
+ * Checks a small model again from other initial states, such as those with a real time. Nobody has asked for that search, and
+ * the spec was not written for it: a step may now walk through `0..clock`, or have a successor for each subset of a large
+ * mailbox. So it gives up as soon as a count shows that it is costly.
+ */
+import { withEnumerationMeter } from '../runtime/tla/enumeration-meter.ts';
+import type { ExploreOptions } from './explore.ts';
+import { newModel } from './model/assemble.ts';
+import type { ExecutableModel } from './model/executable-model.ts';
+import type { Model, State } from './model/index.ts';
+import { safetyChecksOf } from './search/index.ts';
+import type { SearchOutcome } from './search/index.ts';
+import { checkVariant } from './second-search.ts';
+import type { CheckedVariant } from './second-search.ts';
+
+const MOST_STATES = 5000;
+/** The work of the whole search, in visited elements of sets. A successor counts as `WORK_OF_STATE` of them. */
+const MOST_WORK = 2_000_000;
+const WORK_OF_STATE = 50;
+const TOO_COSTLY = new Error('checker: a costly variant');
+
+/**
+ * A copy of the model with other initial states. It has no invariants, since one may just describe the model's bounds.
+ * @param initialStates Gets the copy, whose states it must visit.
+ */
+export function variantOf(
+  { parts }: ExecutableModel,
+  initialStates: (copy: ExecutableModel, visit: (state: State) => void) => void,
+): ExecutableModel {
+  // Packed code has loops of its own, whose elements no meter could count.
+  const copy = newModel({ ...parts, tuning: { ...parts.tuning, packs: false }, profiler: undefined });
+  return withChanges(copy, {
+    invariants: [],
+    possible: [],
+    properties: safetyChecksOf(copy).temporal,
+    initialStates: (visit) => initialStates(copy, visit),
+  });
+}
+
+export function withChanges(model: ExecutableModel, changes: Partial<Model>): ExecutableModel {
+  return Object.assign(Object.create(model) as ExecutableModel, changes);
+}
+
+/** True if the search has left room for a second one. */
+export function isSmall({ statistics }: SearchOutcome): boolean {
+  return statistics.generated <= MOST_STATES;
+}
+
+/** Undefined if the variant is too costly. It may then be left in the middle of a step, so nothing else may use it. */
+export async function checkSmallVariant(
+  model: ExecutableModel,
+  first: SearchOutcome,
+  options: ExploreOptions,
+): Promise<CheckedVariant | undefined> {
+  let workLeft = MOST_WORK;
+  const count = (work: number): void => {
+    workLeft -= work;
+    if (workLeft < 0) throw TOO_COSTLY;
+  };
+  const counting = withChanges(model, {
+    successors: (state, sink) =>
+      model.successors(state, (next, step, branches) => {
+        count(WORK_OF_STATE);
+        sink(next, step, branches);
+      }),
+  });
+  try {
+    return await checkVariant(counting, {
+      model,
+      first,
+      mostStates: MOST_STATES,
+      around: (work) => withEnumerationMeter(count, work),
+      options,
+    });
+  } catch (error) {
+    // A RangeError is a value that grew too large.
+    if (error !== TOO_COSTLY && !(error instanceof RangeError)) throw error;
+    return undefined;
+  }
+}
