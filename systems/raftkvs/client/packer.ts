@@ -22,7 +22,7 @@ export interface PackerOptions {
   readonly environment: Environment;
   /** Multiplies the size of a pack, and the writes under way. */
   readonly scale?: number | undefined;
-  /** If a pack is answered in part, the time limit of the rest begins again. */
+  /** An answer restarts the time limit of the rest of its pack. An answer to scans also does so for those that wait. */
   readonly isPatient?: boolean | undefined;
   /** @param sinceMilliseconds When the request was first sent, if this is a repeat. */
   readonly send: (request: Request, sinceMilliseconds?: number) => Promise<Answer | Failure>;
@@ -77,6 +77,8 @@ export class Packer {
   /** These take turns, so that other writes pass between them. */
   private readonly scans: ScanPack[] = [];
   private scansUnderWay = 0;
+  /** The time limit of a waiting scan begins no earlier than this. */
+  private scanProgressMilliseconds = -Infinity;
   private isScheduled = false;
   /** The callers of the packs that await an answer or a turn. The pool counts each pack as one request. */
   private unanswered = 0;
@@ -136,6 +138,8 @@ export class Packer {
 
   /** Undefined if the request must go alone. */
   private operationOf(request: Request): Operation | undefined {
+    // Alone, the pool drops it. In a pack, it would take effect however long ago its caller gave up.
+    if (isUnwanted(request)) return undefined;
     if ('ops' in request)
       return request.once === undefined && request.ops.length === 1 && request.interest?.goesAlone !== true
         ? request.ops[0]
@@ -163,8 +167,8 @@ export class Packer {
     for (const pack of this.scans.splice(0, mostScansUnderWay - this.scansUnderWay)) {
       this.scansUnderWay += 1;
       this.unanswered -= pack.callers.length;
-      pack.lastAnswer?.then(this.endScan, this.endScan);
-      this.send(pack.type, pack.callers, pack.sinceMilliseconds);
+      pack.lastAnswer?.then(this.endAnsweredScan, this.endScan);
+      this.send(pack.type, pack.callers, Math.max(pack.sinceMilliseconds, this.scanProgressMilliseconds));
     }
   };
 
@@ -186,6 +190,12 @@ export class Packer {
   private readonly endWrite = (): void => {
     this.writesUnderWay -= 1;
     if (this.gathering !== undefined) this.schedule();
+  };
+
+  private readonly endAnsweredScan = (): void => {
+    const { isPatient, environment } = this.options;
+    if (isPatient) this.scanProgressMilliseconds = environment.clock.nowMilliseconds();
+    this.endScan();
   };
 
   private readonly endScan = (): void => {

@@ -35,19 +35,24 @@ async function packed(
   return { answers: await Promise.all(requests.map((request) => packer.submit(request))), sent };
 }
 
-/** A packer whose requests end only through `ends`. `inTurns` submits one in each turn, and lists those that left. */
-function unanswered() {
+/** A packer whose requests end only through `ends` or `answers`. `inTurns` submits one in each turn, and lists those that left. */
+function unanswered(isPatient = false) {
   const clock = new ManualClock();
   const sent: string[] = [];
   const starts: (number | undefined)[] = [];
   const ends: ((error: Error) => void)[] = [];
+  const answers: ((answer: Answer) => void)[] = [];
   const packer = new Packer({
+    isPatient,
     environment: { ...nodeEnvironment(), clock, defer: queueMicrotask.bind(undefined) },
     hasRevisions: () => true,
     send: (request, sinceMilliseconds) => {
       starts.push(sinceMilliseconds);
       sent.push(`${request.type}${countOf(request) || ''}`);
-      return new Promise((_, reject) => ends.push(reject));
+      return new Promise((resolve, reject) => {
+        answers.push(resolve);
+        ends.push(reject);
+      });
     },
   });
   const inTurns = async (...requests: Request[]): Promise<string> => {
@@ -58,7 +63,7 @@ function unanswered() {
     }
     return sent.splice(0).join();
   };
-  return { clock, sent, starts, ends, inTurns };
+  return { clock, sent, starts, answers, ends, inTurns };
 }
 
 describe('a packer', () => {
@@ -132,6 +137,38 @@ describe('a packer', () => {
       expect(await inTurns()).toBe(next);
     }
     expect(starts.slice(-3)).toEqual([arrival, arrival, arrival]);
+  });
+
+  it.each([true, false])(
+    'restarts the time limit of a waiting scan after an answer only if patient (%s)',
+    async (isPatient) => {
+      const { clock, starts, answers, ends, inTurns } = unanswered(isPatient);
+      const success = [plainPut('a', 'x'.repeat(70_000)), wholeRange({ key: 'a', end: ['b'] })];
+      const scan: Request = {
+        type: 'batch',
+        key: '',
+        ops: [{ op: 'txn', compare: [], success, failure: [] }],
+      };
+      const start = clock.nowMilliseconds() + (isPatient ? 1_000 : 0);
+      await inTurns(scan, scan, scan, scan);
+      clock.advance(1_000);
+      answers[0]?.(done(1));
+      await inTurns();
+      clock.advance(1_000);
+      ends[1]?.(new Error('no answer'));
+      await inTurns();
+      expect(starts.slice(2)).toEqual([start, start]);
+    },
+  );
+
+  it('does not pack a write whose caller has gone, so that the pool can drop it', async () => {
+    const writes = [false, true, false].map((isOver): Request => ({
+      type: 'batch',
+      key: '',
+      ops: [plainPut('a', '')],
+      interest: { caller: { isOver }, goesAlone: false },
+    }));
+    expect((await packed(writes)).sent.join()).toBe('batch1,batch2');
   });
 
   it('does not start the revisions of an upgraded cluster', async () => {
