@@ -25,6 +25,7 @@ const progressSchema = z.object({
   version: z.string().max(100).optional(),
   module: z.string().max(100).optional(),
   rules: z.string().max(100).optional(),
+  /** A leader that can commit nothing says `candidate`, so that clients of every release report the outage. */
   role: z.enum(['follower', 'candidate', 'leader']),
   isLearner: z.boolean(),
   term: z.int(),
@@ -56,6 +57,11 @@ const descriptionSchema = z.object({
 
 /** A server's account of itself and its cluster. */
 export type Description = z.infer<typeof descriptionSchema>;
+
+/** True if the server leads in `term`, but can commit nothing. Unlike a real candidate, it lists followers. */
+export function isStalledLeader({ progress }: Description, term: number): boolean {
+  return progress?.term === term && progress.role === 'candidate' && progress.followers.length > 0;
+}
 
 /** The reply repeats the address of the inquiry, which the server itself may not know. */
 export const replySchema = z.object({ address, description: descriptionSchema });

@@ -21,6 +21,7 @@ export class AddressBook {
   /** The addresses of the servers on which the file and the membership disagree. */
   private disputed: ReadonlySet<string> = new Set();
   private askedServers: readonly number[] = [];
+  private askedLeader: number | undefined = undefined;
 
   /** `cluster` returns the name of this server's cluster, which is empty at first. */
   constructor(
@@ -68,6 +69,12 @@ export class AddressBook {
     this.watch();
   }
 
+  /** Keeps asking this leader too, instead of that of the last call. */
+  askLeader(id: number | undefined): void {
+    this.askedLeader = id;
+    this.watch();
+  }
+
   /** The last description from the address at which we reach a server. That server may be gone. */
   descriptionOf(id: number): Description | undefined {
     const addresses = this.server(id);
@@ -93,7 +100,8 @@ export class AddressBook {
   }
 
   private watch(): void {
-    const asked = this.askedServers.flatMap((id) => this.server(id)?.mailboxAddr ?? []);
+    const ids = this.askedServers.concat(this.askedLeader ?? []);
+    const asked = ids.flatMap((id) => this.server(id)?.mailboxAddr ?? []);
     this.inquirer.watch(new Set([...this.disputed, ...asked]));
   }
 

@@ -1,9 +1,11 @@
 import { applyFunction, asSet } from 'mpcal-ts/runtime';
 import type { TlaFunctionLike } from 'mpcal-ts/runtime';
 import { maxAppendEntries } from '../protocol/constants.ts';
+import { isStalledLeader } from '../protocol/descriptions.ts';
 import { serversOf, votersOf } from '../protocol/members.ts';
 import { lastIndexOf, nil } from '../protocol/server-variables.ts';
 import type { ServerVariables } from '../protocol/server-variables.ts';
+import type { AddressBook } from './address-book.ts';
 import type { FollowerStatus, ServerHealth } from './status.ts';
 import type { ServerStorage } from './storage.ts';
 
@@ -15,14 +17,14 @@ const installSnapshotRequest = 'isq';
 
 const leaving = 'the server is handing over or stopping';
 const learning = 'the server is a learner, and does not vote yet';
-const stalled =
-  'the server leads, but too few voters answer, and a learner does not count: start the other servers';
+const stalled = 'too few voters answer the leader, and a learner does not count: start the other servers';
 
 /** Judges whether a server can serve and, on a leader, how its followers are doing. */
 export class Health {
   private readonly id: number;
   private readonly variables: ServerVariables;
   private readonly storage: ServerStorage;
+  private readonly addresses: Pick<AddressBook, 'descriptionOf'>;
   /** The commit index in the last message of a leader. A snapshot does not say how far ahead its sender is. */
   private leaderCommitIndex = Infinity;
   /** The peers that were learners when they last answered a pulse or a ReadIndex of this server. */
@@ -31,10 +33,16 @@ export class Health {
   /** Each returns a cause while its part of the server cannot serve. */
   readonly conditions: (() => string | undefined)[] = [];
 
-  constructor(id: number, variables: ServerVariables, storage: ServerStorage) {
+  constructor(
+    id: number,
+    variables: ServerVariables,
+    storage: ServerStorage,
+    addresses: Pick<AddressBook, 'descriptionOf'>,
+  ) {
     this.id = id;
     this.variables = variables;
     this.storage = storage;
+    this.addresses = addresses;
   }
 
   /** Call with each incoming message. */
@@ -97,13 +105,19 @@ export class Health {
     return asSet(heard.value).has(follower) || asSet(reachable.value).has(follower);
   }
 
+  /** Heartbeats do not show whether a leader can commit, but its description does. */
+  private followsStalledLeader(): boolean {
+    const description = this.addresses.descriptionOf(this.variables.leader.value as number);
+    return description !== undefined && isStalledLeader(description, Number(this.storage.currentTerm.value));
+  }
+
   private illness(): string | undefined {
     const { leader, members } = this.variables;
     const { store } = this.storage;
     if (store.failure !== undefined) return 'the disk has failed';
     if (store.writingMilliseconds >= hungDiskMilliseconds) return 'the disk hangs';
     if (!serversOf(members.value).has(this.id)) return 'the server is not a member of its cluster';
-    if (this.isStalled) return stalled;
+    if (this.isStalled || this.followsStalledLeader()) return stalled;
     // A leader without a majority steps down, and a follower forgets a silent leader.
     return leader.value === nil ? 'the server knows no leader: a majority may be down' : undefined;
   }

@@ -14,6 +14,7 @@ import type { Interpose } from '../protocol/interpose.ts';
 import { linkOptions } from '../protocol/links.ts';
 import { everybody, serversOf, votersOf } from '../protocol/members.ts';
 import { loggedLevel } from '../protocol/peer-versions.ts';
+import { commandsByType } from '../protocol/request-kinds.ts';
 import { shippedName } from '../protocol/rules-names.ts';
 import {
   historyExtentOf,
@@ -199,7 +200,7 @@ export class Server implements RunningServer {
     this.tombstones = new Tombstones(this.tombstoneNote?.read());
     this.observeApplied();
     this.quota = new Quota(config.quota ?? budget.quotaBytes, this.variables);
-    this.checkup = new Health(id, this.variables, storage);
+    this.checkup = new Health(id, this.variables, storage, this.network.addresses);
     // In the mode allow, nobody needs the certificate yet.
     if (config.tls?.mode !== 'allow') this.requireForReadiness(() => this.security.certificateFault());
     this.backups = new BackupSource(id, {
@@ -357,8 +358,11 @@ export class Server implements RunningServer {
   }
 
   private admits(message: TlaFunctionLike, features: readonly string[] | undefined): boolean {
+    const command = message.get('mcmd');
     // A stalled leader would keep every request and every retry, until its log outgrows the heap. Clients ask again.
-    if (this.checkup.isStalled && message.get('mcmd') !== undefined) return false;
+    // A change of members may end the stall, and the log holds at most one that is uncommitted.
+    if (command !== undefined && this.checkup.isStalled)
+      return commandsByType.get(fieldOf(command, 'type'))?.effect === 'reconfigures';
     return this.incarnationGuard.admits(message, features);
   }
 
@@ -460,7 +464,7 @@ export class Server implements RunningServer {
       acceptanceIndex: storage.isLearner.value === true ? undefined : acceptanceOf(members, this.id).index,
       members: this.located([...serversOf(members).keys()]),
       etcdUrl: this.etcdUrl,
-      progress: this.progress(),
+      progress: this.checkup.isStalled ? { ...this.progress(), role: 'candidate' } : this.progress(),
     };
   }
 
@@ -537,6 +541,7 @@ export class Server implements RunningServer {
     // A learner that was accepted no longer needs the servers that it only remembered.
     this.learn(members);
     this.parts.storage.remembered.noteRevision(this.variables.sm.value);
+    this.askLeader();
     this.log.standing();
     this.log.followers(this.checkup.followers());
     if (this.security.review()) this.network.describer.announce();
@@ -548,6 +553,13 @@ export class Server implements RunningServer {
       if (this.config.servers.get(id)?.mailboxAddr !== mailboxAddr) this.log.unlisted(id, mailboxAddr);
     if (this.variables.leader.value !== nil || !serversOf(members).has(this.id)) this.waitReport.end();
     else this.waitReport.wait(new Map(others.map(({ id, mailboxAddr }) => [id, mailboxAddr])), isLearner);
+  }
+
+  /** A follower's health depends on its leader's description. */
+  private askLeader(): void {
+    const { leader } = this.glance();
+    const canAsk = leader !== null && leader !== this.id && this.network.isCurrent(leader);
+    this.network.addresses.askLeader(canAsk ? leader : undefined);
   }
 
   private reportDrops(): void {

@@ -176,9 +176,9 @@ export const raftkvsServerMutants: readonly CodeMutant[] = [
   },
   {
     name: 'stalled-leader-logs-writes',
-    promise: 'A leader that has a majority only with learners takes no requests.',
+    promise: 'A leader that has a majority only with learners takes no reads or writes.',
     file: 'systems/raftkvs/server/running-server.ts',
-    edit: ['this.checkup.isStalled', 'false'],
+    edit: ['&& this.checkup.isStalled', '&& false'],
     caughtBy: [
       [
         'systems/raftkvs/outages.test.ts',

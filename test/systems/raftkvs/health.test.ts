@@ -32,7 +32,9 @@ function healthOf({
     members: { value: toValue({ servers, voters: makeSet(voters) }) },
   };
   const storage = { store: { writingMilliseconds: 4_999, ...store }, isLearner: { value: isLearner } };
-  const health = new Health(id, variables as ServerVariables, storage as unknown as ServerStorage);
+  const health = new Health(id, variables as ServerVariables, storage as unknown as ServerStorage, {
+    descriptionOf: () => undefined,
+  });
   health.observe(messageOf({ msource: sender, mcommitIndex: 7 + lag }));
   if (getsSnapshot) health.observe(messageOf({ msource: sender, mtype: 'isq' }));
   return health.check(isLeaving);
