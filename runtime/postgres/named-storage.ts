@@ -18,6 +18,13 @@ import { lockClassOf, numberOf } from './tables/tables.ts';
 
 const pollMilliseconds = 200;
 
+/**
+ * True if the session holds the lock ($1, $2). The view pg_locks would tell, but it copies every lock of the server. So
+ * we release the lock, which succeeds only if we have it, and take it again. The transaction holds it in between.
+ */
+const holdsLock = `case when not pg_try_advisory_xact_lock($1, $2) then false
+  when pg_advisory_unlock($1, $2) then pg_try_advisory_lock($1, $2) else false end`;
+
 interface Batch extends Change {
   readonly changes: Changes;
 }
@@ -55,8 +62,7 @@ export async function openNamedStorage(
   let lastWrite: Promise<unknown> = Promise.resolve();
   // The host's statements run on the session that holds the name, so they could release it to a standby.
   const fence = {
-    text: `select ${assertion('count(*) > 0', 'the name was released')} from pg_locks
-      where pid = pg_backend_pid() and locktype = 'advisory' and classid = $1::integer::oid and objid = $2`,
+    text: `select ${assertion(holdsLock, 'the name was released')}`,
     values: database.parametersOf([lockClass, number]),
   };
   const queue = new CommitQueue<Batch>({

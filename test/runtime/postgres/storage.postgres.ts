@@ -1,5 +1,6 @@
+import { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import * as rt from '../../../runtime/index.ts';
 import type { StorageOperation } from '../../../runtime/kernel/index.ts';
 import type { Transaction } from '../../../runtime/postgres/index.ts';
@@ -97,6 +98,20 @@ it('a storage fails if its statements release the lock of its name', async () =>
   await expect(old.write([put('a', 1)], [unlock])).rejects.toThrow('its locks');
   await expect(old.write([put('a', 2)])).rejects.toThrow();
   expect(await (await database.open({ name: 'shop' })).entries('')).toEqual([]);
+});
+
+it('a storage keeps its name through commits with statements, and does not read pg_locks for them', async () => {
+  const database = testDatabase();
+  const storage = await database.open({ name: 'shop' });
+  const sent = vi.spyOn(Socket.prototype, 'write');
+  onTestFinished(() => sent.mockRestore());
+  for (const value of [1, 2])
+    await storage.write([put('a', value)], [(sql: Transaction) => sql.query('select 1')]);
+  const traffic = sent.mock.calls.map(([bytes]) => Buffer.from(bytes).toString()).join('');
+  expect(traffic).toContain('the name was released');
+  expect(traffic).not.toContain('from pg_locks');
+  const held = `select from pg_locks where locktype = 'advisory' and classid = $1::regclass`;
+  expect(await database.sql(held, [`${database.at}.entries`])).toHaveLength(1);
 });
 
 it('processes that start together create the tables once', async () => {
