@@ -17,9 +17,8 @@
  */
 import type { DurableStore, Storage, StorageOperation } from '../kernel/index.ts';
 import { directoryOf } from '../resources/durable/directory-size.ts';
-import { escapedName, keyPrefixes, openRecord, sealRecord } from '../resources/durable/durable-record.ts';
+import { escapedName, openRecord, sealRecord } from '../resources/durable/durable-record.ts';
 import type { IdentifiedStorage } from '../resources/durable/identified-storage.ts';
-import type { StorageReader } from '../resources/durable/level-reader.ts';
 import { ResourceError } from '../resources/errors.ts';
 import { fromValue, sameValue, toTlaString, toValue } from '../tla/index.ts';
 import type { Plain, Value } from '../tla/index.ts';
@@ -81,29 +80,17 @@ async function valueAt(storage: Reader, key: string): Promise<Value | undefined>
  * @param fileLines The present lines of the file CONTENTS, if it exists.
  */
 export async function readInventory(
-  storage: StorageReader,
+  storage: Reader,
   fileLines: readonly string[] | undefined,
 ): Promise<Inventory> {
   const owner = await valueAt(storage, ownerKey);
   const record = await valueAt(storage, contentsKey);
-  const listed = record === undefined ? undefined : (fromValue(record) as unknown as Contents);
-  const stored = listed && (await withoutUnwrittenElements(listed, storage));
+  const stored = record === undefined ? undefined : (fromValue(record) as unknown as Contents);
   const hasId = typeof owner === 'string' && owner.startsWith(ownerPrefix);
   return {
     owner: hasId ? owner.slice(ownerPrefix.length) : undefined,
     contents: fileLines === undefined ? stored : withChangesOfFile(stored, fileLines),
   };
-}
-
-/** A variable that no step has changed has no records. Its elements can move to another node without any loss. */
-async function withoutUnwrittenElements(contents: Contents, storage: StorageReader): Promise<Contents> {
-  if (contents.usedElements === undefined) return contents;
-  const usedElements: UsedElements[] = [];
-  for (const variable of contents.usedElements) {
-    const records = await storage.page(`${keyPrefixes.structure}${escapedName(variable.name)}:`, '', 1);
-    if (records.length > 0) usedElements.push(variable);
-  }
-  return { ...contents, usedElements };
 }
 
 /**

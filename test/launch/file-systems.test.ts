@@ -1,5 +1,5 @@
 /** The separate file systems of a model need separate directories. */
-import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
+import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { temporaryFolder } from '../cli/harness.ts';
@@ -92,4 +92,21 @@ it.each([
   const module = storesWith(own);
   expect((await run(module, { yaml })).error).toMatch(/warning: .*A\.files, and does not use note beside it/);
   expect((await run(module, { yaml })).error).not.toContain('warning');
+});
+
+it.each([
+  ['private file systems', own, 'A.files'],
+  ['a global file system', global('one'), 'one'],
+])('a run without subfolders warns of the files of %s in them', async (_, declarations, folder) => {
+  const directory = temporaryFolder();
+  const module = storesWith(declarations);
+  const errorWith = async (subfolders: boolean): Promise<string> => {
+    const yaml = `archetypes: { A: { params: { files: ${JSON.stringify({ directory, subfolders })} } } }`;
+    return (await run(module, { yaml })).error;
+  };
+  const warning = 'does not use the files in';
+  expect(await errorWith(true)).not.toContain(warning);
+  expect(await errorWith(false)).toContain(warning);
+  rmSync(join(directory, folder), { recursive: true });
+  expect(await errorWith(false)).not.toContain(warning);
 });

@@ -54,7 +54,7 @@ class Site {
     const { keepsModelValues, settings, folder } = deployment;
     if (keepsModelValues)
       requireStoredForm({ form: 'model values', names: ['m'], isFixed: true }, settings, folder);
-    requireAllResumed(deployment);
+    await requireAllResumed(deployment);
     for (const planned of deployment.nodes) {
       const node = await testNode({ self: planned.self as Plain, directory: planned.directory });
       await recordContents(deployment, planned, node, () => true);
@@ -65,7 +65,7 @@ class Site {
   /** Empty if the run may start. */
   async refusal(yaml = ''): Promise<string> {
     try {
-      requireAllResumed(await this.plan(yaml));
+      await requireAllResumed(await this.plan(yaml));
       return '';
     } catch (error) {
       if (error instanceof Refusal) return error.message;
@@ -287,7 +287,7 @@ describe('a directory', () => {
         return Promise.reject(new Damage('000005.ldb', 'is missing'));
       });
     const deployment = await site.plan(durable);
-    requireAllResumed(deployment);
+    await requireAllResumed(deployment);
     expect(storedFormOfIds(deployment.folder)).toBe('strings');
     expect(spy).toHaveBeenCalledTimes(8);
   });

@@ -1,4 +1,6 @@
 /** An element of a stored variable does not move to another node in silence. */
+import { renameSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { temporaryFolder } from '../cli/harness.ts';
 import { useVirtualTime } from '../virtual-time.ts';
@@ -90,15 +92,44 @@ it('leaveBehind allows one move, and not the way back', async () => {
 it('a node that could use any element warns once when it first shares the variable', async () => {
   const data = temporaryFolder();
   await serve(data, 'tea', 'milk', '', clerks('= "a"'));
-  const warning = 'has stored all of store, but other nodes now use store["milk"]';
-  expect((await serve(data, 'tea', 'milk')).error).toContain(warning);
-  expect((await serve(data, 'tea', 'milk')).error).not.toContain(warning);
+  const warning = 'has stored all of store, but other nodes now use store["tea"]';
+  expect((await serve(data, 'milk', 'tea')).error).toContain(warning);
+  expect((await serve(data, 'milk', 'tea')).error).not.toContain(warning);
 });
 
-it('a node that could once use any element warns of each one that another node gets later', async () => {
+it('a node that could once use any element warns of each changed one that another node gets later', async () => {
   const data = temporaryFolder();
   await serve(data, 'tea', 'milk', '', clerks('= "a"'));
-  await serve(data, 'rice', 'milk');
+  expect((await serve(data, 'rice', 'milk')).error).not.toContain('other nodes now use');
   expect((await serve(data, 'rice', 'tea')).error).toContain('other nodes now use store["tea"],');
   expect((await serve(data, 'rice', 'tea')).error).not.toContain('other nodes now use');
+});
+
+it('an element that was never changed may move, although its node has changed another', async () => {
+  const data = temporaryFolder();
+  await serve(data, 'rice', 'milk');
+  await serve(data, 'tea', 'milk', '', clerks('\\in {"a", "b"}', 0));
+  expect(stockOf(await serve(data, 'rice', 'tea'))).toEqual({ rice: 2, tea: 1 });
+  await expect(serve(data, 'tea', 'milk')).rejects.toThrow('the element store["tea"] of "b"');
+});
+
+it('an unchanged element does not move back to a value that was left behind', async () => {
+  const data = temporaryFolder();
+  const idle = clerks('\\in {"a", "b"}', 0);
+  await serve(data, 'tea', 'milk', '', clerks('= "a"'));
+  await serve(data, 'rice', 'tea', '', idle);
+  await expect(serve(data, 'tea', 'milk')).rejects.toThrow('the element store["tea"] of "b"');
+});
+
+it('a node may start after another one has taken over its unchanged element', async () => {
+  const data = temporaryFolder();
+  const backup = temporaryFolder();
+  await serve(data, 'rice', 'milk');
+  await serve(data, 'tea', 'milk', '', clerks('\\in {"a", "b"}', 0));
+  // To the directory of a, this is a run of b alone.
+  renameSync(join(data, 'a'), join(backup, 'a'));
+  await serve(data, 'rice', 'tea');
+  rmSync(join(data, 'a'), { recursive: true });
+  renameSync(join(backup, 'a'), join(data, 'a'));
+  expect(stockOf(await serve(data, 'rice', 'tea'))).toEqual({ rice: 2, tea: 2 });
 });

@@ -59,6 +59,7 @@ async function scripted(
     };
     supervisors.push(connectRpc(child.channel, node));
   });
+  await until(() => supervisors.length > 0);
   return { run, calls, supervisor: supervisors[0] as SupervisorCalls };
 }
 

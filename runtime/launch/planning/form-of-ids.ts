@@ -55,6 +55,7 @@ export function requireStoredForm(
 ): void {
   const stored = storedFormOfIds(folder) ?? form;
   if (stored === form || names.length === 0) return;
+  // `requireIdsOfHost` compares the user's word with the stored values.
   if (isFormAssumed(folder) && wantedFormOfIds(settings) === form) return;
   const problem = `the data in ${folder.path} have ${formatList(names)} as ${stored}`;
   if (!isFixed)

@@ -7,9 +7,11 @@
  */
 import { join, relative } from 'node:path';
 import { archetypeEntry } from '../../node/inventory.ts';
-import { formatList } from '../refusal.ts';
+import { formatList, Refusal } from '../refusal.ts';
+import { storedDirectoryOf } from './data-folder.ts';
 import type { StoredDirectory, UnlistedState } from './data-folder.ts';
 import type { Deployment, PlannedNode } from './deployment.ts';
+import { storedModelValues } from './stored-values.ts';
 
 /** The states that a host has stored for durable processes of this node, which have none under their titles. */
 export function statesOfHost(
@@ -40,4 +42,22 @@ export function unlistedDataWarnings(
       ? `${start} No node of this run uses that directory. Give it the name of its node, or move it out of the data folder.`
       : `${start} This run opens only ${formatList(entries)}. If the host has stored a variable under another name, give that as its option name.`;
   });
+}
+
+/**
+ * Rejects with a Refusal if a host has stored model values for which this run has strings. A warning would come too
+ * late, because the first run records its form of ids for all later ones.
+ */
+export async function requireIdsOfHost({ folder, nodes, standIns }: Deployment): Promise<void> {
+  if (standIns.length === 0) return;
+  for (const { name, directory } of nodes) {
+    const stored = storedDirectoryOf(folder, name);
+    if (directory === undefined || stored?.owner === undefined || stored.contents !== undefined) continue;
+    const found = await storedModelValues(directory);
+    const ids = standIns.filter((id) => found.has(id));
+    if (ids.length > 0)
+      throw new Refusal(
+        `${relative('', directory)} has ${formatList(ids)} as model values, but this run has strings, and would not find them. Set keepModelValues: true in the file of --settings. A compiled program needs model values as its constants too. To start afresh, pass --data with a new folder.`,
+      );
+  }
 }

@@ -13,6 +13,7 @@ import type { Dirent } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { formatList, orRefuse, Refusal } from '../refusal.ts';
 import type { Deployment, PlannedNode } from './deployment.ts';
+import { subfolderOf } from './file-systems.ts';
 import type { Reference } from './parameters.ts';
 
 /** The two forms of name that `subfolderOf` gives to a folder, as in `disk` and `AStore.files`. */
@@ -27,8 +28,7 @@ export function requireSubfoldersResumed(
   deployment: Deployment,
   localNodes: readonly PlannedNode[],
 ): readonly string[] {
-  const used = [deployment.folder.path, ...fileSystemsOf(deployment.nodes).map(({ directory }) => directory)];
-  const isUsed = (path: string): boolean => used.some((one) => (resolve(one) + sep).startsWith(path + sep));
+  const isUsed = usedPathTest(deployment);
   const missing = new Map<string, string>();
   for (const { directory, mapping, isInSubfolder } of fileSystemsOf(localNodes)) {
     // The last folder of a private file system is the id of its process, and a new process has no earlier files.
@@ -53,17 +53,51 @@ export function requireSubfoldersResumed(
   });
 }
 
+/**
+ * Warns if a file system without the option `subfolders` has the folder that the option would give it. That is no
+ * refusal, because the spec itself may use a path of that name.
+ */
+export function leftSubfolderWarnings(
+  deployment: Deployment,
+  localNodes: readonly PlannedNode[],
+): readonly string[] {
+  const isUsed = usedPathTest(deployment);
+  const left = new Map<string, string>();
+  for (const { directory, subfolder, mapping, isInSubfolder } of fileSystemsOf(localNodes)) {
+    const folder = resolve(directory, subfolder);
+    // With a separator at its end, the path matches no file.
+    if (!isInSubfolder && !isUsed(folder) && existsSync(folder + sep)) left.set(folder, mapping.place);
+  }
+  return [...left].map(
+    ([folder, place]) =>
+      `${place}: warning: this run does not use the files in ${relative('', folder)} as its file system. If an earlier run had subfolders: true, set that again. Or move the files up into the directory that the settings name, and remove this folder.`,
+  );
+}
+
+/** The test is true for a folder that the run uses, and for each one above it. */
+function usedPathTest({ folder, nodes }: Deployment): (path: string) => boolean {
+  const used = [folder.path, ...fileSystemsOf(nodes).map(({ directory }) => directory)];
+  return (path) => used.some((one) => (resolve(one) + sep).startsWith(path + sep));
+}
+
 function listOf(entries: readonly Dirent[]): string {
   return formatList(entries.map(({ name }) => name));
 }
 
-function fileSystemsOf(
-  nodes: readonly PlannedNode[],
-): readonly (Reference & { readonly directory: string })[] {
+interface FileSystemUse extends Reference {
+  readonly directory: string;
+  /** The folder that the option `subfolders` would add, or has added. */
+  readonly subfolder: string;
+}
+
+function fileSystemsOf(nodes: readonly PlannedNode[]): readonly FileSystemUse[] {
   return nodes
-    .flatMap(({ processes }) => processes.flatMap(({ references }) => references))
-    .flatMap((reference) => {
-      const directory = reference.plan?.model === 'FileSystem' && reference.plan.options['directory'];
-      return typeof directory === 'string' ? { ...reference, directory } : [];
-    });
+    .flatMap(({ processes }) => processes)
+    .flatMap((process) =>
+      process.references.flatMap((reference) => {
+        const directory = reference.plan?.model === 'FileSystem' && reference.plan.options['directory'];
+        if (typeof directory !== 'string') return [];
+        return { ...reference, directory, subfolder: subfolderOf(process, reference.name) };
+      }),
+    );
 }

@@ -6,26 +6,31 @@
  *
  * If a constant now gives `"tea"` to b, both nodes still open their variable, and the 7 is lost. So each node lists the
  * elements that it has used, and a later run must not use them elsewhere. It may leave one unused, which loses nothing.
+ * It may also move one that has its initial value on both nodes.
  */
 import { relative } from 'node:path';
 import { defaultName } from '../../node/binding/stored-names.ts';
 import type { Contents, UsedElements } from '../../node/inventory.ts';
-import { toTlaString } from '../../tla/index.ts';
+import { sameValue, toTlaString } from '../../tla/index.ts';
+import type { Value } from '../../tla/index.ts';
+import { entriesOf } from '../../tla/leaves.ts';
 import { formatList } from '../refusal.ts';
 import { storedDirectoryOf } from './data-folder.ts';
 import type { Deployment, PlannedNode } from './deployment.ts';
 import { isReplica } from './selection.ts';
 import type { VariableUse } from './sharing.ts';
+import { storedValueOf } from './stored-values.ts';
 
 /** A global variable that a node stores as a whole. Its `indices` are those of this run. */
 interface StoredVariable extends UsedElements {
+  readonly initial: Value | undefined;
   /** Its uses on other nodes. */
   readonly others: readonly VariableUse[];
 }
 
 /** A node's use of a variable in all its runs so far. */
 interface PastUse extends UsedElements {
-  /** Set if some run could use any element. It lists those that other nodes have got since, with a warning. */
+  /** Set if some run could use any element. It lists those that other nodes have got since. */
   readonly anyExcept?: readonly string[];
 }
 
@@ -49,7 +54,8 @@ function variablesOf(node: PlannedNode, { uses }: Deployment): readonly StoredVa
     const others = all.filter(({ process, plan }) => process.node !== node.name && plan?.isStored === true);
     const names = new Set(own.flatMap((use) => storedNameOf(use, node) ?? []));
     const isKnown = own.every(({ elements }) => elements !== undefined);
-    return [...names].map((name) => ({ name, others, ...(isKnown && { indices: indicesOf(own) }) }));
+    const initial = own.find((use) => storedNameOf(use, node) !== undefined)?.plan?.initial;
+    return [...names].map((name) => ({ name, initial, others, ...(isKnown && { indices: indicesOf(own) }) }));
   });
 }
 
@@ -64,7 +70,7 @@ function otherUsersOf({ others }: StoredVariable): (index: string) => string | u
   return (index) => users.get(index) ?? ofWhole;
 }
 
-function earlierUseOf({ name }: StoredVariable, contents: Contents | undefined): PastUse | undefined {
+function earlierUseOf({ name }: UsedElements, contents: Contents | undefined): PastUse | undefined {
   const use = contents?.usedElements?.find((one) => one.name === name);
   return use !== undefined && use.indices === undefined ? { name, anyExcept: [] } : use;
 }
@@ -81,39 +87,97 @@ export function elementEntriesOf(node: PlannedNode, deployment: Deployment): rea
   );
 }
 
-export function movedElements(node: PlannedNode, deployment: Deployment): readonly MovedElement[] {
-  const contents = storedDirectoryOf(deployment.folder, node.name)?.contents;
-  return variablesOf(node, deployment).flatMap((variable) => {
-    const userOf = otherUsersOf(variable);
-    return (earlierUseOf(variable, contents)?.indices ?? []).flatMap((index) => {
-      const user = userOf(index);
-      return user === undefined ? [] : { entry: entryOf(variable.name, index, node), node: user };
-    });
+/** Those of the indices at which a node's stored copy differs from the initial value. */
+async function changedAmong(
+  indices: readonly string[],
+  { name, initial }: Pick<StoredVariable, 'name' | 'initial'>,
+  node: PlannedNode,
+  { folder }: Deployment,
+): Promise<readonly string[]> {
+  const stored = indices.length === 0 ? undefined : await storedValueOf(folder, node.name, name);
+  if (stored === undefined) return [];
+  const now = elementsByIndex(stored);
+  const atFirst = elementsByIndex(initial);
+  return indices.filter((index) => {
+    const found = now.get(index);
+    const first = atFirst.get(index);
+    return found !== undefined && (first === undefined || !sameValue(found, first));
   });
 }
 
-/**
- * Warns if a node could use any element before, and now shares the variable. It may never have touched the elements of
- * the others, so this is no refusal.
- */
-export function splitWarnings(node: PlannedNode, deployment: Deployment): readonly string[] {
+function elementsByIndex(value: Value | undefined): ReadonlyMap<string, Value> {
+  const entries = value === undefined ? [] : entriesOf(value);
+  return new Map(entries.map(([index, element]) => [toTlaString(index), element]));
+}
+
+/** Those of the indices whose new node would find a value that it once left behind. */
+async function outdatedAmong(
+  indices: readonly string[],
+  variable: StoredVariable,
+  deployment: Deployment,
+): Promise<readonly string[]> {
+  const userOf = otherUsersOf(variable);
+  const outdated: (readonly string[])[] = [];
+  for (const heir of deployment.nodes) {
+    const use = variable.others.find(({ process }) => process.node === heir.name);
+    const name = use && storedNameOf(use, heir);
+    if (name === undefined) continue;
+    // With `--node`, the new node may have started first. It then lists the element, and its value is current.
+    const listed = new Set(
+      earlierUseOf({ name }, storedDirectoryOf(deployment.folder, heir.name)?.contents)?.indices,
+    );
+    const arriving = indices.filter((index) => userOf(index) === heir.name && !listed.has(index));
+    outdated.push(await changedAmong(arriving, { ...variable, name }, heir, deployment));
+  }
+  return outdated.flat();
+}
+
+/** The elements that have moved away from a node, unless they keep their values. Rejects with a Refusal. */
+export async function movedElements(
+  node: PlannedNode,
+  deployment: Deployment,
+): Promise<readonly MovedElement[]> {
   const contents = storedDirectoryOf(deployment.folder, node.name)?.contents;
-  return variablesOf(node, deployment).flatMap((variable) => {
+  const elements: MovedElement[] = [];
+  for (const variable of variablesOf(node, deployment)) {
+    const userOf = otherUsersOf(variable);
+    const moved =
+      earlierUseOf(variable, contents)?.indices?.filter((index) => userOf(index) !== undefined) ?? [];
+    const changed = await changedAmong(moved, variable, node, deployment);
+    const outdated = await outdatedAmong(moved, variable, deployment);
+    for (const index of new Set([...changed, ...outdated]))
+      elements.push({ entry: entryOf(variable.name, index, node), node: userOf(index) as string });
+  }
+  return elements;
+}
+
+/**
+ * Warns if a node could use any element before, and other nodes now use some that differ from the initial value. That
+ * value may have been edited while the node never touched them, so this is no refusal.
+ */
+export async function splitWarnings(node: PlannedNode, deployment: Deployment): Promise<readonly string[]> {
+  const contents = storedDirectoryOf(deployment.folder, node.name)?.contents;
+  const warnings: string[] = [];
+  for (const variable of variablesOf(node, deployment)) {
     const earlier = earlierUseOf(variable, contents);
-    if (earlier?.anyExcept === undefined) return [];
+    if (earlier?.anyExcept === undefined) continue;
     // `movedElements` deals with the listed indices.
     const settled = new Set([...earlier.anyExcept, ...(earlier.indices ?? [])]);
-    const elements = indicesOf(variable.others)
-      .filter((index) => !settled.has(index))
-      .map((index) => `${variable.name}[${index}]`);
-    if (elements.length === 0) return [];
-    return `warning: ${relative('', node.directory as string)} has stored all of ${variable.name}, but other nodes now use ${formatList(elements)}, without the values from there. If they need those, put their processes on the node ${node.name}.`;
-  });
+    const moved = indicesOf(variable.others).filter((index) => !settled.has(index));
+    const elements = (await changedAmong(moved, variable, node, deployment)).map(
+      (index) => `${variable.name}[${index}]`,
+    );
+    if (elements.length > 0)
+      warnings.push(
+        `warning: ${relative('', node.directory as string)} has stored all of ${variable.name}, but other nodes now use ${formatList(elements)}, without the values from there. If they need those, put their processes on the node ${node.name}.`,
+      );
+  }
+  return warnings;
 }
 
 /**
  * The inventory's part on elements. It keeps those that no node uses at present, since a later run may give them to
- * another node. It drops those that have moved, which `leaveBehind` has allowed.
+ * another node. It drops those that have moved, which were unchanged or named in `leaveBehind`.
  */
 export function elementsToStore(
   node: PlannedNode,

@@ -9,6 +9,7 @@
  * The setting `leaveBehind` waives single entries. The list is only a guard, and no data are ever deleted.
  */
 import { join, relative } from 'node:path';
+import type { Plan } from '../../node/binding/plan.ts';
 import { defaultName } from '../../node/binding/stored-names.ts';
 import type { SystemNode } from '../../node/index.ts';
 import { archetypeEntry, entriesLeftBy, writeContents } from '../../node/inventory.ts';
@@ -32,16 +33,20 @@ type EntriesByDirectory = ReadonlyMap<string, readonly string[]>;
 type StoredTest = (process: BoundProcess, parameter: string) => boolean;
 
 /** All that a node stores. Inventories on disk and users' settings have these texts, so they must never change. */
-function entriesOf({ self, processes }: PlannedNode, isStored: StoredTest): readonly string[] {
-  const entries = processes.flatMap((process) => [
+function entriesOf(node: PlannedNode, isStored: StoredTest): readonly string[] {
+  const entries = node.processes.flatMap((process) => [
     ...(process.durable === false ? [] : [archetypeEntry(process.title)]),
     ...process.references.flatMap(({ name, plan, given }) => {
       if (isMaker(given) && isStored(process, name)) return `the resource ${name} of ${process.title}`;
-      if (plan?.isStored !== true) return [];
-      return `the variable ${plan.options['name'] ?? defaultName(process, plan, self)} of ${toTlaString(self)}`;
+      return plan?.isStored === true ? variableEntry(process, plan, node) : [];
     }),
   ]);
   return [...new Set(entries)];
+}
+
+/** The entry of a stored variable in the list of its node. */
+export function variableEntry(process: BoundProcess, plan: Plan, { self }: PlannedNode): string {
+  return `the variable ${plan.options['name'] ?? defaultName(process, plan, self)} of ${toTlaString(self)}`;
 }
 
 /** Writes a node's list into its store. Call it before the first section, so that no data reach the disk unlisted. */
@@ -91,10 +96,10 @@ export function forgottenSettingsWarnings(
 }
 
 /**
- * Throws a Refusal if the data folder holds something that this run would not read, and `leaveBehind` does not name it.
- * Returns a warning for each case in which it cannot tell.
+ * Rejects with a Refusal if the data folder holds something that this run would not read, and `leaveBehind` does not
+ * name it. Resolves with a warning for each case in which it cannot tell.
  */
-export function requireAllResumed(deployment: Deployment): readonly string[] {
+export async function requireAllResumed(deployment: Deployment): Promise<readonly string[]> {
   const { folder, nodes, settings } = deployment;
   const users = new Map(
     nodes.filter(({ directory }) => directory !== undefined).map((node) => [folderNameOf(node.name), node]),
@@ -116,7 +121,7 @@ export function requireAllResumed(deployment: Deployment): readonly string[] {
         `${path}: no node of this run uses the directory, and it cannot be read. To go on without it, move it out of the data folder.\n  The cause: ${damage}`,
       );
     const named = leaveBehind.get(name) ?? [];
-    const missed = node === undefined ? [] : missedEntries(node, directory, deployment);
+    const missed = node === undefined ? [] : await missedEntries(node, directory, deployment);
     const explained = missed.filter(({ entry }) => !named.includes(entry));
     const left = [
       ...entriesLeftBy([...(resumed.get(name) ?? []), ...named], contents),
@@ -138,10 +143,9 @@ export function requireAllResumed(deployment: Deployment): readonly string[] {
         `    leaveBehind: ${yamlOf(leaveBehind)}`,
       ].join('\n'),
     );
-  return [
-    ...unlistedDataWarnings(deployment, resumed),
-    ...[...users.values()].flatMap((node) => splitWarnings(node, deployment)),
-  ];
+  const warnings = [...unlistedDataWarnings(deployment, resumed)];
+  for (const node of users.values()) warnings.push(...(await splitWarnings(node, deployment)));
+  return warnings;
 }
 
 /**
@@ -178,16 +182,16 @@ interface MissedEntry {
   readonly reason: string;
 }
 
-function missedEntries(
+async function missedEntries(
   node: PlannedNode,
   directory: StoredDirectory,
   deployment: Deployment,
-): readonly MissedEntry[] {
+): Promise<readonly MissedEntry[]> {
   const states = statesOfHost(node, directory).map(({ name, title }) => ({
     entry: archetypeEntry(name),
     reason: `A host program has stored ${title} under the name ${name}, and only a host program can resume it there.`,
   }));
-  const elements = movedElements(node, deployment).map(({ entry, node: user }) => ({
+  const elements = (await movedElements(node, deployment)).map(({ entry, node: user }) => ({
     entry,
     reason: `The node ${user} now uses elements that ${node.name} has stored, and would not find their values.`,
   }));

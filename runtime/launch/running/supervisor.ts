@@ -21,8 +21,9 @@ import { reasonOf } from '../../kernel/errors.ts';
 import { nodeEnvironment } from '../../kernel/index.ts';
 import type { Flags } from '../flags.ts';
 import type { Deployment } from '../planning/deployment.ts';
+import { requireIdsOfHost } from '../planning/host-data.ts';
 import { newReplicaWarnings } from '../planning/new-replicas.ts';
-import { requireSubfoldersResumed } from '../planning/renamed-subfolders.ts';
+import { leftSubfolderWarnings, requireSubfoldersResumed } from '../planning/renamed-subfolders.ts';
 import { select } from '../planning/selection.ts';
 import type { Selection } from '../planning/selection.ts';
 import { compareStoredIds } from '../planning/stored-ids.ts';
@@ -79,8 +80,10 @@ export async function supervise(
 ): Promise<RunResult> {
   const selection = select(deployment, flags);
   requireOwnDirectories(deployment);
-  requireAllResumed(deployment).forEach(say);
+  await requireIdsOfHost(deployment);
+  (await requireAllResumed(deployment)).forEach(say);
   requireSubfoldersResumed(deployment, selection.nodes).forEach(say);
+  leftSubfolderWarnings(deployment, selection.nodes).forEach(say);
   compareStoredIds(deployment).forEach(say);
   forgottenSettingsWarnings(deployment.settings, deployment.folder).forEach(say);
   newReplicaWarnings(deployment, selection).forEach(say);

@@ -49,3 +49,11 @@ export async function* storedVariables(storage: StorageReader): AsyncGenerator<S
     if (!ofReplica.test(name))
       yield { name, read: async () => openRecord(key, (await storage.get(key)) ?? new Uint8Array()) };
 }
+
+/** The values of all variables, replicas and durable archetypes, and the entries of all logs, in their stored form. */
+export async function* allStoredValues(storage: StorageReader): AsyncGenerator<Value> {
+  for await (const [, prefix] of namesIn(storage, keyPrefixes.structure)) yield structureAt(prefix, storage);
+  for (const common of [keyPrefixes.value, keyPrefixes.log])
+    for await (const [, prefix] of namesIn(storage, common))
+      for (const [key, record] of await storage.entries(prefix)) yield openRecord(key, record);
+}
