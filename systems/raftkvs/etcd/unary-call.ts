@@ -58,7 +58,7 @@ export class UnaryCall extends ServerCall implements Responder {
   hold(bytes: number): void {
     const { claim } = this;
     const isExpected = !this.isWrite || claim.spareBytes > 0 || bytes <= uncountedBytes;
-    if (!isExpected && !claim.tryKeep(bytes) && !claim.tryReceive(bytes))
+    if (!isExpected && !claim.tryKeep(bytes) && !claim.tryBorrow(bytes) && !claim.tryReceive(bytes))
       throw ownError(
         'UNAVAILABLE',
         'the request has taken effect, but this server has no room for the response',

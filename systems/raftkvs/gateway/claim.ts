@@ -26,6 +26,7 @@ export class Claim implements Ticket {
   private sharedBytes = 0;
   private place: PlaceKind | undefined = undefined;
   private isRunning = false;
+  private hasBorrowed = false;
   private wait: (Wait & { readonly cancel: (() => void) | undefined }) | undefined = undefined;
   private delivery: Delivery | undefined = undefined;
   private state: 'open' | 'abandoned' | 'closed' = 'open';
@@ -111,6 +112,17 @@ export class Claim implements Ticket {
   }
 
   /**
+   * Takes free room out of turn, for the response to a write that has taken effect and so cannot wait. `deliver` moves that
+   * response to the spool at once, because more of them may follow.
+   */
+  tryBorrow(bytes: number): boolean {
+    if (this.caller.isBehind || !this.account.room.fits(bytes)) return false;
+    this.line.addRoom(this, bytes);
+    this.hasBorrowed = true;
+    return true;
+  }
+
+  /**
    * Runs a read, and counts its result. Nobody knows that size beforehand. So a result that does not fit is dropped, and
    * is read again when the line has granted room for it.
    */
@@ -139,6 +151,7 @@ export class Claim implements Ticket {
   deliver(chunks: Iterable<Buffer>, outlet: Outlet): void {
     this.delivery = new Delivery(chunks, outlet, this.line.spool);
     this.delivery.send();
+    if (this.hasBorrowed) this.spill();
   }
 
   spill(): boolean {

@@ -16,7 +16,7 @@ import { mostRunningCalls } from '../../../systems/raftkvs/gateway/waiting-line.
 import { isReadOnly } from '../../../systems/raftkvs/protocol/operations.ts';
 import type { Operation } from '../../../systems/raftkvs/protocol/operations.ts';
 import type { Socket } from '../../../systems/raftkvs/server/security.ts';
-import { settle, stopTheClock } from '../../waiting.ts';
+import { eventually, settle, stopTheClock } from '../../waiting.ts';
 import { silentLogger } from './cluster.ts';
 import { fillRoom, newLine, otherClaim } from './full-line.ts';
 
@@ -360,6 +360,21 @@ describe.each([
     await settle();
     expect(write).toHaveBeenCalledTimes(4);
     expect(codes).toEqual(['OK', 'OK', 'OK', 'OK']);
+  });
+
+  it('moves grown results to the spool while its client is slow', async () => {
+    const { open, codes, line, free } = fullPort(100, 1_000_000);
+    free();
+    const calls: ReturnType<typeof open>[] = [];
+    for (let count = 0; count < 16; count += 1) {
+      const opened = open(name, [request]);
+      opened.stream.isStalled = true;
+      calls.push(opened);
+      await eventually(() => codes.length > count && line.room.usedBytes < 3_000_000);
+    }
+    expect(codes).toEqual(calls.map(() => 'OK'));
+    for (const { receiver } of calls) receiver.onClose();
+    await eventually(() => line.isIdle);
   });
 
   it('stays within the memory of the server if its result has grown', async () => {
