@@ -71,7 +71,9 @@ export function lostPrimes(
       'MP213',
       span,
       `${name} primes this argument, but it is recursive, so it gets only the current value of ${spanText(span)}.`,
-      { hint: `Prime only variables in ${name}, as in f'[i], or pass the next value as another argument.` },
+      {
+        hint: `Put primes only on variables in ${name}, as in f'[i], or pass the next value as another argument.`,
+      },
     ),
   );
 }
