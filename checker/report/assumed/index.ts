@@ -30,6 +30,7 @@ import { outputOrderNotes } from './output-order.ts';
 import { raceNotes } from './races.ts';
 import { readerNotes } from './readers.ts';
 import { sharedBufferNotes } from './shared-buffers.ts';
+import { sharedInputNotes } from './shared-input.ts';
 import { steadyLoadNotes } from './steady-load.ts';
 import { strongFairnessNotes } from './strong-fairness.ts';
 import { addedFailureNotes, errorTextNotes } from './task-errors.ts';
@@ -50,6 +51,7 @@ const rules: readonly Rule[] = [
   forcedTimerNotes,
   steadyLoadNotes,
   heldCallNotes,
+  sharedInputNotes,
   majorityNotes,
   raceNotes,
   clockSkewNotes,

@@ -263,3 +263,13 @@ it('names a timer that each input restarts', async () => {
   });
   expect(notes).toEqual([expect.stringContaining('Each input restarts A.timer')]);
 });
+
+it('names the inputs that run takes from one stream, if progress is checked', async () => {
+  const algorithm = `archetype A(ref left, ref right) variables n = 0; { a: n := left; b: n := right }
+    process (P = 1) == instance A(NewInputChannel({1}, 1), NewInputChannel({1}, 1))
+      mapping @1 via InputChannel mapping @2 via InputChannel;`;
+  expect(await notesOf('scope', { algorithm, checksDeadlock: true })).toEqual([
+    expect.stringMatching(/inputs A.left, A.right do not hold each other up.* 4,096/),
+  ]);
+  expect(await notesOf('scope', { algorithm })).toEqual([]);
+});
