@@ -13,7 +13,7 @@ import type { Release, Stage, StepOptions } from './deployment/index.ts';
 import { explore, supervisionOf } from './explore.ts';
 import type { Exploration, ExploreOptions } from './explore.ts';
 import type { Work } from './liveness/index.ts';
-import { StepFailure, optionSpan } from './model/index.ts';
+import { StepFailure, optionSpan, withChanges } from './model/index.ts';
 import type { BuiltModel, Model } from './model/index.ts';
 import { SpecProblem } from './prepare.ts';
 import { failureFinding } from './report/deployment-report.ts';
@@ -100,7 +100,7 @@ export class DeploymentSearch {
       if (succeeds(() => earlier.successors(state, sink))) return;
       for (const step of earlier.steps.keys()) succeeds(() => earlier.successorsOf(state, step, sink));
     };
-    const tolerant = Object.assign(Object.create(earlier) as Model, { successors });
+    const tolerant = withChanges(earlier, { successors });
     const explored = await explore(tolerant, { ...this.options, keepGraph: true });
     const { statistics } = explored.outcome;
     const { finding } = qualifyVerdict(earlier, explored.finding, statistics);

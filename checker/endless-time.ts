@@ -11,7 +11,7 @@
  */
 import { grouped } from '../compiler/internals.ts';
 import { mergeFunctions } from '../runtime/tla/functions/function-merge.ts';
-import { TlaRecord, makeRecordFromObject } from '../runtime/tla/index.ts';
+import { makeRecordFromObject } from '../runtime/tla/index.ts';
 import type { Value } from '../runtime/tla/index.ts';
 import type { ExploreOptions } from './explore.ts';
 import { withoutTimeIsUp } from './liveness/index.ts';
@@ -20,7 +20,7 @@ import { ExecutableModel } from './model/executable-model.ts';
 import { firstInitialState } from './model/first-initial-state.ts';
 import { leavesOf } from './model/formula.ts';
 import type { Model, ModelStep, TemporalProperty } from './model/index.ts';
-import { withResults } from './model/machine/parts-of-values.ts';
+import { withMailboxes } from './model/machine/mailboxes.ts';
 import type { SlotValues } from './model/model.ts';
 import { programFactsOf } from './report/assumed/index.ts';
 import type { ProgramFacts } from './report/assumed/index.ts';
@@ -138,10 +138,7 @@ function smallMailboxesOf(facts: ProgramFacts): ((values: SlotValues) => SlotVal
   const slots = facts.mailboxSlots();
   if (slots.length === 0) return undefined;
   const capacity = makeRecordFromObject({ capacity: SMALL_CAPACITY });
-  const small = (value: Value): Value =>
-    value instanceof TlaRecord && value.get('unread') !== undefined
-      ? mergeFunctions(value, capacity)
-      : withResults(value, small);
+  const small = (value: Value): Value => withMailboxes(value, (mailbox) => mergeFunctions(mailbox, capacity));
   return (values) => values.map((value, slot) => (slots.includes(slot) ? small(value) : value));
 }
 

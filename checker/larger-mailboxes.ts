@@ -10,12 +10,13 @@
  */
 import { grouped } from '../compiler/internals.ts';
 import { defaultMailboxCapacity } from '../runtime/load-limits.ts';
-import { TlaRecord, except } from '../runtime/tla/index.ts';
+import { except } from '../runtime/tla/index.ts';
 import type { Value } from '../runtime/tla/index.ts';
 import type { ExploreOptions } from './explore.ts';
 import { ExecutableModel } from './model/executable-model.ts';
 import type { BuiltModel, SlotValues } from './model/index.ts';
-import { withResults } from './model/machine/parts-of-values.ts';
+import { withChanges } from './model/index.ts';
+import { withMailboxes } from './model/machine/mailboxes.ts';
 import { callsInInitialValues } from './model/plan/time-uses.ts';
 import { programFactsOf } from './report/assumed/index.ts';
 import { note } from './report/notes.ts';
@@ -23,7 +24,7 @@ import type { Note } from './report/notes.ts';
 import { effectOf } from './report/outside-search.ts';
 import { safetyChecksOf } from './search/index.ts';
 import type { SearchOutcome } from './search/index.ts';
-import { checkSmallVariant, isSmall, variantOf, withChanges } from './small-variants.ts';
+import { checkSmallVariant, isSmall, variantOf } from './small-variants.ts';
 
 const unfinishedText = `Liveness was checked in full only for the capacity that NewBoundedMailboxes gives each sender. A real mailbox holds ${grouped(defaultMailboxCapacity)} messages by default, and a busy sender may take the room of another`;
 
@@ -61,7 +62,7 @@ function withRealCapacities(model: ExecutableModel, slots: readonly number[]): E
 }
 
 function enlarged(value: Value): Value {
-  const isMailbox = value instanceof TlaRecord && value.get('unread') !== undefined;
-  if (!isMailbox) return withResults(value, enlarged);
-  return value.get('capacity') === undefined ? value : except(value, 'capacity', defaultMailboxCapacity);
+  return withMailboxes(value, (mailbox) =>
+    mailbox.get('capacity') === undefined ? mailbox : except(mailbox, 'capacity', defaultMailboxCapacity),
+  );
 }

@@ -5,9 +5,10 @@
  */
 import { withEnumerationMeter } from '../runtime/tla/enumeration-meter.ts';
 import type { ExploreOptions } from './explore.ts';
-import { newModel } from './model/assemble.ts';
+import { unpackedCopyOf } from './model/assemble.ts';
 import type { ExecutableModel } from './model/executable-model.ts';
-import type { Model, State } from './model/index.ts';
+import { withChanges } from './model/index.ts';
+import type { State } from './model/index.ts';
 import { safetyChecksOf } from './search/index.ts';
 import type { SearchOutcome } from './search/index.ts';
 import { checkVariant } from './second-search.ts';
@@ -24,21 +25,16 @@ const TOO_COSTLY = new Error('checker: a costly variant');
  * @param initialStates Gets the copy, whose states it must visit.
  */
 export function variantOf(
-  { parts }: ExecutableModel,
+  model: ExecutableModel,
   initialStates: (copy: ExecutableModel, visit: (state: State) => void) => void,
 ): ExecutableModel {
-  // Packed code has loops of its own, whose elements no meter could count.
-  const copy = newModel({ ...parts, tuning: { ...parts.tuning, packs: false }, profiler: undefined });
+  const copy = unpackedCopyOf(model);
   return withChanges(copy, {
     invariants: [],
     possible: [],
     properties: safetyChecksOf(copy).temporal,
     initialStates: (visit) => initialStates(copy, visit),
   });
-}
-
-export function withChanges(model: ExecutableModel, changes: Partial<Model>): ExecutableModel {
-  return Object.assign(Object.create(model) as ExecutableModel, changes);
 }
 
 /** True if the search has left room for a second one. */

@@ -6,6 +6,7 @@
  */
 import type { Work } from '../liveness/index.ts';
 import type { BuiltModel, Formula, State, TemporalProperty } from '../model/index.ts';
+import { withChanges } from '../model/index.ts';
 import type { SlotValues } from '../model/internals.ts';
 import { Progression } from '../model/progression.ts';
 import { conjunctsOf, isStatePredicate } from '../search/index.ts';
@@ -133,7 +134,7 @@ export class Arrivals {
       possible: [],
       isContinuation: true,
     };
-    return Object.assign(Object.create(model) as BuiltModel, changes);
+    return withChanges(model, changes);
   }
 
   /** The earlier steps of a counterexample of `model()`. */

@@ -6,6 +6,7 @@
  */
 import type { Work } from '../liveness/index.ts';
 import type { BuiltModel, ModelStep, State } from '../model/index.ts';
+import { withChanges } from '../model/index.ts';
 import type { SlotValues } from '../model/internals.ts';
 import { OUTSIDE } from '../search/index.ts';
 import type { StateGraph } from '../search/index.ts';
@@ -178,5 +179,5 @@ export function modelWithEntries(
     for (const values of hasOwnStarts ? initial : []) visit(model.stateOf(values));
     for (const { values } of entries) visit(model.stateOf(values));
   };
-  return Object.assign(Object.create(model) as BuiltModel, { initialStates });
+  return withChanges(model, { initialStates });
 }

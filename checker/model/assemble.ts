@@ -135,6 +135,11 @@ export function newModel(parts: ModelParts): ExecutableModel {
   return parts.profiler === undefined ? new ExecutableModel(parts) : new ProfiledModel(parts, parts.profiler);
 }
 
+/** A model with states of its own, whose work an enumeration meter can count. Packed code has loops that no meter sees. */
+export function unpackedCopyOf({ parts }: ExecutableModel): ExecutableModel {
+  return newModel({ ...parts, tuning: { ...parts.tuning, packs: false }, profiler: undefined });
+}
+
 /** The impure uses that the constants do not switch off. A constant that was drawn counts among the initial values. */
 function liveImpurities(
   spec: CompiledSpec,

@@ -17,6 +17,7 @@ import type { Times } from './machine/clocks.ts';
 import { withParts } from './machine/parts-of-values.ts';
 import type { Branches } from './branches.ts';
 import type { Model, SlotValues, State, StepAlternatives, SuccessorSink, TemporalProperty } from './model.ts';
+import { withChanges } from './with-changes.ts';
 
 /** Any value serves that is larger than the numbers of a small model, and small enough for `0..clock` to be listed. */
 const EPOCH = 23_000;
@@ -66,7 +67,7 @@ export class EndlessClock {
       // A collection would free the states of the search before this one, which its caller may still hold.
       newCollector: () => (slice) => slice(),
     };
-    return Object.assign(Object.create(model) as Model, changes);
+    return withChanges(model, changes);
   }
 
   /** True if a clock has reached its end, so that the next step begins by making room. */

@@ -64,6 +64,7 @@ import {
 } from './rows/index.ts';
 import { siteOf } from './sites.ts';
 import { ValueModel } from './value-model.ts';
+import { withChanges } from './with-changes.ts';
 import { pack, unpack } from './words/packing.ts';
 
 /** A disjunct of a next-state relation that goes beyond the algorithm's. */
@@ -457,7 +458,7 @@ export class ExecutableModel implements Model {
 
   withoutSymmetry(): Model | undefined {
     const changes = { hasSymmetry: false, symmetry: undefined, images: [] };
-    return this.hasSymmetry ? Object.assign(Object.create(this) as Model, changes) : undefined;
+    return this.hasSymmetry ? withChanges(this, changes) : undefined;
   }
 
   assumesOnlyFairSteps(): boolean {
@@ -481,7 +482,7 @@ export class ExecutableModel implements Model {
 
   withoutView(): Model | undefined {
     const changes = { hasView: false, projection: undefined, view: undefined };
-    return this.hasView ? Object.assign(Object.create(this) as Model, changes) : undefined;
+    return this.hasView ? withChanges(this, changes) : undefined;
   }
 
   analyseView(): ViewAnalysis | undefined {

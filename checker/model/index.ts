@@ -36,6 +36,7 @@ export type {
 export { changesSpec, classKeyOf, haveSameView, isInsideConstraints, sameState } from './states.ts';
 export { leavesOf, partsOfFormula } from './formula.ts';
 export type { Formula } from './formula.ts';
+export { withChanges } from './with-changes.ts';
 export { buildModel } from './build.ts';
 export type { BuiltModel, ModelOverrides } from './build.ts';
 export { ExpressionProblem } from './compiled-spec.ts';

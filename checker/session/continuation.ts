@@ -1,5 +1,5 @@
 import type { BuiltModel, Formula, State } from '../model/index.ts';
-import { partsOfFormula } from '../model/index.ts';
+import { partsOfFormula, withChanges } from '../model/index.ts';
 import { Progression } from '../model/progression.ts';
 
 /**
@@ -29,5 +29,5 @@ export function continuationOf(model: BuiltModel, states: readonly State[]): Bui
     possible: [],
     isContinuation: true,
   };
-  return Object.assign(Object.create(model) as BuiltModel, changes);
+  return withChanges(model, changes);
 }

@@ -4,6 +4,7 @@ import type { ExecutableModel } from '../executable-model.ts';
 import type { MergeListener, Model, ModelStep, State, SuccessorSink } from '../model.ts';
 import { unlessStepFails } from '../model.ts';
 import { Phase, during } from '../profiler.ts';
+import { withChanges } from '../with-changes.ts';
 import { Accesses } from './accesses.ts';
 import { CrashParts } from './crash-parts.ts';
 import { Ledger } from './ledger.ts';
@@ -48,7 +49,7 @@ export class Reduction {
         whole.initialStates((state) => this.settle(state, -1, visit, onMerged), draw),
       successors: (state, sink, onMerged) => this.successors(state, sink, onMerged),
     };
-    this.model = Object.assign(Object.create(whole) as Model, changes);
+    this.model = withChanges(whole, changes);
   }
 
   /** Prepares another search, after the ledger has been contradicted. */

@@ -1,5 +1,5 @@
 /** Says what a complete search did not reach. gaps.ts finds that code, and the lookouts of scout.ts the rest. */
-import { newModel } from '../../model/assemble.ts';
+import { unpackedCopyOf } from '../../model/assemble.ts';
 import { ExecutableModel } from '../../model/executable-model.ts';
 import type { BuiltModel } from '../../model/index.ts';
 import { callsInInitialValues } from '../../model/plan/time-uses.ts';
@@ -130,12 +130,11 @@ class Scouts {
   }
 
   private scouted<Kind extends Lookout>(
-    { parts }: ExecutableModel,
+    model: ExecutableModel,
     lookoutOn: (copy: ExecutableModel) => Kind,
     share = 1,
   ): Kind {
-    // Packed code has loops of its own, whose elements the scout could not count.
-    const copy = newModel({ ...parts, tuning: { ...parts.tuning, packs: false }, profiler: undefined });
+    const copy = unpackedCopyOf(model);
     const lookout = lookoutOn(copy);
     const isWhole = new Scout(copy, lookout, { ...this.effort, states: this.effort.states * share }).search();
     this.wereCutShort ||= !isWhole;
