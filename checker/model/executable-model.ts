@@ -2,7 +2,6 @@ import type { ModelExpression, ModelImpurities, ModelLayout, Span } from '../../
 import type { Value } from '../../runtime/tla/index.ts';
 import type { EvaluationContext } from '../../runtime/tla/hooks.ts';
 import { TlaEvaluationError, asBoolean, sameValue, makeTupleFrom } from '../../runtime/tla/index.ts';
-import { primeDepth } from '../../runtime/tla/primes.ts';
 import type { CompiledSpec } from './compiled-spec.ts';
 import type { Engine } from './engine.ts';
 import { crashStepsOf, engineOf, recorderOf } from './engine.ts';
@@ -241,7 +240,10 @@ export class ExecutableModel implements Model {
   }
 
   isAboutState(): boolean {
-    return this.predicates.state !== undefined || primeDepth() > 0;
+    return (
+      this.predicates.state !== undefined ||
+      this.engine.machine.primes + (this.recorder?.machine.primes ?? 0) > 0
+    );
   }
 
   stateInQuestion(): State | undefined {

@@ -2,6 +2,7 @@ import type { ModelLayout } from '../../../compiler/internals.ts';
 import { isSlotBeside } from '../../../compiler/internals.ts';
 import type { Site, Value } from '../../../runtime/tla/index.ts';
 import { fail } from '../../../runtime/tla/index.ts';
+import { underSwitch } from '../../../runtime/tla/state-switches.ts';
 import { NextState } from './next-state.ts';
 import type { PartialState, StateReader } from './next-state.ts';
 import type { Branches } from '../branches.ts';
@@ -99,7 +100,7 @@ export class Actions {
 
   /** ENABLED. A variable that the action does not determine may have any next value. */
   enabled(action: Action): boolean {
-    return this.run(action, this.push(this.machine.state.length), unrestricted, stop);
+    return this.runNested(action, this.push(this.machine.state.length), stop);
   }
 
   /** True if the action leads from `machine.state` to `machine.next`. A composition needs this, since its intermediate state must be searched for. */
@@ -118,7 +119,7 @@ export class Actions {
     const middle = this.push(state.length);
     const after = next.values as Value[];
     const finish = (): boolean => machine.evaluate(found, state, after);
-    return this.run(first, middle, unrestricted, () => {
+    return this.runNested(first, middle, () => {
       next.undo(mark);
       for (const { number, value } of middle.recorded) next.record(number, value);
       return machine.evaluate(
@@ -182,6 +183,16 @@ export class Actions {
     next.from = this.machine.state;
     next.step = next.branches = next.history = undefined;
     return next;
+  }
+
+  /** Runs an action inside an expression, whose lazy values must keep reading the present states. */
+  private runNested(action: Action, next: NextState, found: Found): boolean {
+    const { machine } = this;
+    const { state, next: outer } = machine;
+    return underSwitch(
+      () => this.run(action, next, unrestricted, found),
+      (outside) => machine.evaluate(outside, state, outer),
+    );
   }
 
   /** Runs an action on the state that was pushed last, and pops it. */

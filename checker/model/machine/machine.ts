@@ -18,7 +18,7 @@ import {
   sameValue,
   toTlaString,
 } from '../../../runtime/tla/index.ts';
-import { underPrime } from '../../../runtime/tla/primes.ts';
+import { underSwitch } from '../../../runtime/tla/state-switches.ts';
 import type { Branches } from '../branches.ts';
 import { RAN, withBranch } from '../branches.ts';
 import type { PartialState } from './next-state.ts';
@@ -74,6 +74,8 @@ export const MOVED = -3;
 export class Machine implements ActionMachine, TypeCheckMachine {
   state: readonly Value[] = [];
   next: Value[] = [];
+  /** The number of primes around the current expression. */
+  primes = 0;
   base = 0;
   self: Value = false;
   /** The targets of the process's ref parameters, by position and by the name that is passed to procedures. */
@@ -226,13 +228,15 @@ export class Machine implements ActionMachine, TypeCheckMachine {
   primed(evaluate: () => Value): Value {
     const { state, next } = this;
     this.state = next;
+    this.primes += 1;
     try {
-      return underPrime(
+      return underSwitch(
         // Lazy parts would otherwise be evaluated in the first state.
         () => this.computed(evaluate()),
         (outside) => this.evaluate(outside, state, next),
       );
     } finally {
+      this.primes -= 1;
       this.state = state;
     }
   }

@@ -155,7 +155,7 @@ export function nodesBehind(spec: Spec, cores: readonly Core[]): readonly CoreAr
   return [...nodes];
 }
 
-function bodyUsedBy({ bound }: Spec, node: CoreArgument): readonly CoreArgument[] {
+export function bodyUsedBy({ bound }: Spec, node: CoreArgument): readonly CoreArgument[] {
   const used = definitionUsedBy(node);
   const isUsed = ({ symbol }: LoweredOperator): boolean => symbol === used;
   const operator = used && (bound.spec.operators.find(isUsed) ?? bound.added.find(isUsed));

@@ -2,7 +2,7 @@ import { noteEnumeration } from '../enumeration-meter.ts';
 import { fail } from '../errors.ts';
 import { TlaFunction, canonicalFunction } from './function.ts';
 import { TlaFunctionLike } from './function-like.ts';
-import { atPrimeDepth, primeDepth } from '../primes.ts';
+import { atSwitchDepth, switchDepth } from '../state-switches.ts';
 import { TlaRecord } from './record.ts';
 import type { TlaSet } from '../sets/set.ts';
 import type { Site } from '../site.ts';
@@ -21,7 +21,7 @@ let created = 0;
 export class LazyFunction extends TlaFunctionLike {
   readonly domainSet: TlaSet;
   readonly #serial: number;
-  readonly #primeDepth: number;
+  readonly #switchDepth: number;
   readonly #body: (x: Value) => Value;
   #known: Map<Value, Value | undefined> | null;
   #knownAtObjects: Tree;
@@ -32,7 +32,7 @@ export class LazyFunction extends TlaFunctionLike {
     super(Kind.LazyFunction);
     this.domainSet = domainSet;
     this.#serial = ++created;
-    this.#primeDepth = primeDepth();
+    this.#switchDepth = switchDepth();
     this.#known = null;
     this.#knownAtObjects = null;
     this.#evaluated = null;
@@ -63,8 +63,8 @@ export class LazyFunction extends TlaFunctionLike {
 
   /** Returns the body instead of calling it, so that a recursion needs no further stack. */
   #bodyInOwnState(): (x: Value) => Value {
-    return primeDepth() > this.#primeDepth
-      ? (x) => atPrimeDepth(this.#primeDepth, this.#body, x)
+    return switchDepth() > this.#switchDepth
+      ? (x) => atSwitchDepth(this.#switchDepth, this.#body, x)
       : this.#body;
   }
 

@@ -8,7 +8,7 @@ import { CombinedSet, FilteredSet } from './infinite-sets.ts';
 import { IntervalSet } from './interval.ts';
 import { functionSetOf, productOf, recordSetOf, sequenceSetOf } from './lazy-sets.ts';
 import { PowerSet, powerSetOf } from './power-set.ts';
-import { atPrimeDepth, primeDepth } from '../primes.ts';
+import { atSwitchDepth, switchDepth } from '../state-switches.ts';
 import { changesBetween } from '../functions/function-changes.ts';
 import type { NextChange } from '../functions/function-changes.ts';
 import { recordShape } from '../functions/record.ts';
@@ -273,8 +273,8 @@ export function setFilter(set: Value, predicate: (x: Value) => Value, at?: Site,
   const base = operand(set, '{x \\in S : P}', at);
   const isLazy = onDemand || isInfinite(base) || isCostly(base);
   if (!isLazy) return filtered(base, predicate, at);
-  const depth = primeDepth();
-  return lazilyFiltered(base, (x) => atPrimeDepth(depth, predicate, x), at);
+  const depth = switchDepth();
+  return lazilyFiltered(base, (x) => atSwitchDepth(depth, predicate, x), at);
 }
 
 function lazilyFiltered(base: TlaSet, predicate: (x: Value) => Value, at?: Site): TlaSet {

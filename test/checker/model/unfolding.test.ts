@@ -118,6 +118,14 @@ describe('a prime does not reach into a lazy value that was bound outside it', (
   ])('in %s', expectClaim);
 });
 
+describe('ENABLED and composition do not reach into a lazy value that was bound outside them', () => {
+  it.each([
+    String.raw`Claim == \E S \in {{i \in Nat : i = x'}}, n \in {x'} : ENABLED (x' = 7 /\ n \in S)`,
+    String.raw`Claim == \E S \in {{i \in Nat : i = x}}, n \in {x} : ENABLED ((x' = 7) \cdot (x' = 8 /\ n \in S))`,
+    String.raw`Claim == ENABLED (x' = 8 /\ \E g \in {[i \in Nat |-> x']} : (x' = 7 /\ g[0] = 8) \cdot (x' = 8))`,
+  ])('in %s', expectClaim);
+});
+
 describe('a prime on a local recursion reaches what it uses from outside', () => {
   const sum = 'LET RECURSIVE Sum(_) Sum(n) == IF n = 0 THEN 0 ELSE s[n] + Sum(n - 1) IN';
   it.each([
