@@ -8,6 +8,7 @@ import type { ExploreOptions } from './explore.ts';
 import type { ExecutableModel } from './model/executable-model.ts';
 import type { Model } from './model/index.ts';
 import { inSilence } from './report/outside-search.ts';
+import { findingOf } from './report/report.ts';
 import type { Finding } from './report/report.ts';
 import { Search, unguarded } from './search/index.ts';
 import type { Guard, SearchOutcome } from './search/index.ts';
@@ -53,10 +54,10 @@ export async function checkVariant(
     if (search.progress.generated >= mostStates || supervision.stopIsRequested?.() === true) search.stop();
   }
   const outcome = quietly(() => search.outcome());
-  const finding = await checkOnGraph(variant, properties, outcome, {
-    ...options,
-    guard: (work) => quietly(() => guard(work)),
-  });
+  const quietOptions: ExploreOptions = { ...options, guard: (work) => quietly(() => guard(work)) };
+  const finding = recordGraph
+    ? await checkOnGraph(variant, properties, outcome, quietOptions)
+    : findingOf(variant, outcome.verdict);
   const isTooDeep = outcome.statistics.depth >= maximumDepth;
   return { finding, outcome, isTooDeep };
 }

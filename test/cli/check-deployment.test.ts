@@ -55,6 +55,12 @@ describe('the check of a deployment', () => {
     expect(labelsOf(await checkIn(wider, { invariants: ['r[1] # Ok(2)'] }))).toBe('(deploy) a b');
   });
 
+  it('says that it does not try real times', async () => {
+    const folder = folderWith(`archetype A(ref clock) variables n = 0; { a: n := clock; }
+      process (P = 1) == instance A(NewClock(1)) mapping @1 via Clock;`);
+    expect((await checkIn(folder)).notes).toContainEqual(expect.stringContaining("the model's small times"));
+  });
+
   it('loses the unsent outputs of every node', async () => {
     const folder = folderWith(`archetype A(ref out) { a: out := self; } variables seen = <<>>;
       process (P \\in 1..2) == instance A(ref seen) mapping seen via OutputChannel;`);

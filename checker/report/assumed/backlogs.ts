@@ -25,7 +25,7 @@ import { isFunctionLike, sameValue, toTlaString } from '../../../runtime/tla/ind
 import { elementsOf } from '../../model/machine/callers.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { nodesBehind } from '../../model/plan/time-uses.ts';
-import { note } from '../notes.ts';
+import { notesOfKind } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { Barriers } from './barriers.ts';
 import { isInput, placeTextOf } from './checked-program.ts';
@@ -46,8 +46,7 @@ interface Backlog {
 }
 
 export function backlogNotes(program: CheckedProgram): readonly Note[] {
-  if (!program.model.parts.waiting.checksProgress || program.parametersWith('TcpMailbox').length === 0)
-    return [];
+  if (program.parametersWith('TcpMailbox').length === 0) return [];
   const routes = new MessageRoutes(program);
   const texts = routes.queues
     .flatMap((sender) =>
@@ -57,8 +56,10 @@ export function backlogNotes(program: CheckedProgram): readonly Note[] {
       ({ loop: { sender, body, section }, obstacle }) =>
         `Assumed: ${sender.variable.name} holds all that the loop at ${body.name}.${section.label} (${placeTextOf(section.span)}) sends, while ${obstacle}. A real sender blocks at a full mailbox. Limit the messages that are under way, or read in a branch that sends nothing`,
     );
-  if (texts.length === 0) return surplusNotes(program);
-  return [...new Set(texts)].map((text) => note('backlog', text));
+  // A hang breaks no invariant, so a check of invariants alone is right. Its user should still hear of the loop.
+  const { checksProgress } = program.model.parts.waiting;
+  if (texts.length > 0) return notesOfKind(checksProgress ? 'backlog' : 'scope', [...new Set(texts)]);
+  return checksProgress ? surplusNotes(program) : [];
 }
 
 function isMailbox({ model }: ProgramParameter): boolean {

@@ -441,7 +441,7 @@ export const verdictMutants: readonly CodeMutant[] = [
     name: 'ids-stay-small',
     promise: 'An ok says if a step fails with the id of a real call.',
     file: 'checker/real-starts.ts',
-    edit: ['madeReal(value) : value', 'value : value'],
+    edit: ['changed: withRealIds', 'changed: (value) => value'],
     caughtBy: [['checker/report/assumed/real-starts.test.ts', 'doubts a step that fails']],
   },
   {

@@ -43,6 +43,14 @@ describe('a loop that sends', () => {
     ]);
   });
 
+  it('is named without a doubt if the check claims no progress', async () => {
+    const { noteDetails } = await reportOf({
+      ...collecting(sendsAll),
+      options: { invariants: ['sent < 3'] },
+    });
+    expect(noteDetails.filter(({ text }) => text.includes('stay unread'))).toMatchObject([{ kind: 'scope' }]);
+  });
+
   it('needs no note in a pipeline, or if it reads each answer', async () => {
     const inTurn =
       'send: while (sent < 2) { sent := sent + 1; net["worker"] := sent; collect: m := net[self] };';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { reportOf } from './specs.ts';
+import { notesOf, reportOf } from './specs.ts';
 import type { Case } from './specs.ts';
 
 const tla = String.raw;
@@ -21,11 +21,30 @@ describe('a search with a real time', () => {
     options: { properties },
   });
 
-  it('finds a property that needs a constant to lie in the future', async () => {
+  it('doubts a property that needs a constant to lie in the future', async () => {
     const expiring = (never: number): Case =>
       timing(`last := ${never}; b: n := IF clock < last THEN 1 ELSE 2`, '<>(n = 1)');
-    expect(await symptomsOf(expiring(2 ** 31 - 1))).toEqual(['scope: the property <>(n = 1) fails']);
+    expect(await symptomsOf(expiring(2 ** 31 - 1))).toEqual(['short-clock: the property <>(n = 1) fails']);
     expect(await symptomsOf(expiring(2 ** 52))).toEqual([]);
+  });
+
+  it('does not doubt a constant within the clock, which may stand for a real time', async () => {
+    const given = timing('n := clock; b: await n <= 2', 'Termination');
+    expect(await symptomsOf(given)).toEqual(['scope: the property Termination fails']);
+  });
+
+  it('says so if a constraint excludes the real times', async () => {
+    const notesWith = async (constraint: string): Promise<readonly string[]> =>
+      (
+        await reportOf({
+          ...timing('last := clock'),
+          units: `Small == ${constraint}`,
+          config: 'CONSTRAINT Small',
+        })
+      ).notes;
+    const unchecked: unknown = expect.stringContaining("the model's small times");
+    expect(await notesWith('last < 9')).toContainEqual(unchecked);
+    expect(await notesWith('n < 9')).not.toContainEqual(unchecked);
   });
 
   it.each([
@@ -38,7 +57,7 @@ describe('a search with a real time', () => {
 
   it('ends at a step that walks through all times', async () => {
     const given = timing(tla`with (now = clock) { await \A t \in 0..now : t >= 0 }`);
-    expect((await reportOf(given)).notes).toContainEqual(expect.stringContaining("the model's small times"));
+    expect(await symptomsOf(given)).toEqual(['cut-short: some steps are too costly to try']);
   });
 
   it('finds an overflow behind a deadlock', async () => {
@@ -62,16 +81,25 @@ describe('a search with real ids', () => {
     expect(await symptomsOf(serving('table := c.id :> 1; b: n := table[c.id]'))).toEqual([]);
   });
 
+  it('needs no note if a small model has no deadlock with them', async () => {
+    const given = { ...serving('b: skip'), checksDeadlock: true, options: { invariants: ['n = 0'] } };
+    expect(await reportOf(given)).toMatchObject({ result: 'ok', notes: [] });
+  });
+
   it('gets to a late step of a large model', async () => {
     expect(await symptomsOf(serving(`${wide} f: n := table[c.id]`))).toEqual(['call-id: A.f fails']);
   });
 
-  it('says so if it leaves out the liveness of a large model, or cannot change the INIT', async () => {
+  it('says so if it leaves out the liveness or the deadlocks of a large model, or cannot change the INIT', async () => {
     const ownStart = {
       units: tla`Start == \E first \in {0} : Init /\ n = first`,
       config: 'INIT Start NEXT Next',
     };
-    for (const given of [serving(wide, 'Termination'), { ...serving('b: skip'), ...ownStart }])
+    for (const given of [
+      serving(wide, 'Termination'),
+      { ...serving(wide), checksDeadlock: true },
+      { ...serving('b: skip'), ...ownStart },
+    ])
       expect((await reportOf(given)).notes).toContainEqual(
         expect.stringContaining("the model's small call ids"),
       );
@@ -80,5 +108,28 @@ describe('a search with real ids', () => {
   it('finds a property that needs an update of a table', async () => {
     const given = serving('table[c.id] := 1; b: n := table[1] + table[2]', '<>(n = 1)');
     expect(await symptomsOf(given)).toEqual(['scope: the property <>(n = 1) fails']);
+  });
+});
+
+describe('a spec with a clock and an endpoint', () => {
+  const serving = (code: string): Case => ({
+    algorithm: tla`define { Ids == 1..2 }
+      archetype A(ref api, ref clock) variables c, n = 10000, table = [id \in Ids |-> 0]; { a: c := api; b: ${code} }
+      fair process (P = 1) == instance A(NewEndpoint({"get"}, 1), NewClock(2)) mapping @1 via Endpoint mapping @2 via Clock;`,
+  });
+
+  it.each([
+    ['n := clock', []],
+    ['n := table[c.id] + clock', ['call-id: A.b fails']],
+    ['n := n * clock', ['short-clock: A.b computes a number beyond 2^53']],
+  ])('blames only the numbers that cause a fault: %s', async (code, symptoms) => {
+    expect(await symptomsOf(serving(code))).toEqual(symptoms);
+  });
+
+  it('doubts an update of a table that has no real id', async () => {
+    expect(await notesOf('call-id', serving('table[c.id] := clock'))).toHaveLength(1);
+    expect(await notesOf('call-id', serving('table := c.id :> 0 @@ table; d: table[c.id] := clock'))).toEqual(
+      [],
+    );
   });
 });

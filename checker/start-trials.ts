@@ -1,0 +1,103 @@
+/** Searches a model again from changed initial values, and lists what then goes wrong. real-starts.ts judges the result. */
+import { TlaEvaluationError } from '../runtime/tla/index.ts';
+import type { Value } from '../runtime/tla/index.ts';
+import type { Exploration, ExploreOptions } from './explore.ts';
+import { endsWithin } from './host.ts';
+import type { ExecutableModel } from './model/executable-model.ts';
+import type { StepFailure } from './model/index.ts';
+import { inSilence } from './report/outside-search.ts';
+import { boundsOf } from './report/unreached/bounds.ts';
+import { Scout, effortAfter, stepText } from './report/unreached/scout.ts';
+import type { Lookout } from './report/unreached/scout.ts';
+import { safetyChecksOf } from './search/index.ts';
+import type { CheckedVariant } from './second-search.ts';
+import { checkSmallVariant, isSmall, variantOf } from './small-variants.ts';
+
+export interface Symptom {
+  /** A `violation` is a deadlock, or a temporal property that fails. */
+  readonly kind: 'overflow' | 'failure' | 'violation' | 'long-loop' | 'costly-step';
+  /** Such as `A.serve (shop.tla:4:5) fails`. */
+  readonly text: string;
+}
+
+export interface Trial {
+  readonly symptoms: readonly Symptom[];
+  /** False if it has left out deadlocks, temporal properties, or steps that it could not take. */
+  readonly isEnough: boolean;
+}
+
+/**
+ * A small model gets a whole search. If that does not pass, or the model is large, a scout looks for steps that fail.
+ * @param replace Changes the initial value of a slot.
+ * @param first The search of `model`, which has found no violation.
+ */
+export async function trialWith(
+  replace: (value: Value, slot: number) => Value,
+  model: ExecutableModel,
+  first: Exploration,
+  options: ExploreOptions,
+): Promise<Trial> {
+  const newVariant = (): ExecutableModel =>
+    variantOf(model, (copy, visit) => copy.initialStatesWith(replace, visit));
+  const checked = isSmall(first.outcome)
+    ? await checkSmallVariant(newVariant(), first.outcome, options)
+    : undefined;
+  // A constraint such as `deadline <= 3` may exclude all states with the new values.
+  const isConstrained = model.constraints.length + model.actionConstraints.length > 0;
+  if (checked?.finding.result === 'ok') {
+    const hasFewerStates = checked.outcome.statistics.distinct < first.outcome.statistics.distinct;
+    return { symptoms: [], isEnough: !(isConstrained && hasFewerStates) };
+  }
+
+  const { symptoms, isEnough } = scouted(newVariant(), first);
+  const claimsProgress = model.checksDeadlock || safetyChecksOf(model).temporal.length > 0;
+  return {
+    symptoms: [...symptoms, ...(checked === undefined ? [] : symptomsIn(checked, model, first))],
+    isEnough: isEnough && !claimsProgress && !isConstrained,
+  };
+}
+
+function symptomsIn(
+  { finding, outcome: { verdict }, isTooDeep }: CheckedVariant,
+  model: ExecutableModel,
+  { isReduced }: Exploration,
+): readonly Symptom[] {
+  if (verdict.kind === 'assert' || verdict.kind === 'error') return symptomsOfFailure(model, verdict);
+  if (verdict.kind === 'deadlock') return [{ kind: 'violation', text: 'there is a deadlock' }];
+  if (finding.result === 'property')
+    return [{ kind: 'violation', text: `the property ${finding.violated} fails` }];
+  // A reduced search merges steps, so its depth is no measure.
+  return isTooDeep && isReduced !== true
+    ? [{ kind: 'long-loop', text: 'a loop runs far longer than in the model' }]
+    : [];
+}
+
+/** Unlike a search, a scout gets deep into a large model, and goes on after a failure. */
+function scouted(variant: ExecutableModel, { outcome }: Exploration): Trial {
+  const failures: StepFailure[] = [];
+  const lookout: Lookout = {
+    bounds: boundsOf(variant).filter(({ kind }) => kind === 'constraint'),
+    trips: () => [[]],
+    see: (_position, _moves, failure) => {
+      if (failure !== undefined) failures.push(failure);
+    },
+  };
+  const scout = new Scout(variant, lookout, effortAfter(outcome.statistics, endsWithin));
+  const isWhole = inSilence(variant, () => scout.search());
+  const symptoms = failures.flatMap((failure) => symptomsOfFailure(variant, failure));
+  if (!isWhole) symptoms.push({ kind: 'costly-step', text: 'some steps are too costly to try' });
+  // Any failure hides the steps behind it.
+  return { symptoms, isEnough: isWhole && failures.length === 0 };
+}
+
+/** Formulas and ordinary processes need to work only inside the model, so their failures are no symptom. */
+function symptomsOfFailure(
+  model: ExecutableModel,
+  { step, cause }: { readonly step: number | undefined; readonly cause?: unknown },
+): readonly Symptom[] {
+  if (step === undefined || model.steps[step]?.isOfArchetype !== true) return [];
+  const place = stepText(model, step);
+  return cause instanceof TlaEvaluationError && cause.code === 'overflow'
+    ? [{ kind: 'overflow', text: `${place} computes a number beyond 2^53` }]
+    : [{ kind: 'failure', text: `${place} fails` }];
+}
