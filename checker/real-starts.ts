@@ -19,6 +19,7 @@ import type { BuiltModel } from './model/index.ts';
 import { withClocks } from './model/machine/clocks.ts';
 import { withResults } from './model/machine/parts-of-values.ts';
 import { programFactsOf } from './report/assumed/index.ts';
+import type { ProgramFacts } from './report/assumed/index.ts';
 import { note } from './report/notes.ts';
 import type { Note, NoteKind } from './report/notes.ts';
 import { effectOf } from './report/outside-search.ts';
@@ -27,6 +28,7 @@ import type { Symptom, Trial } from './start-trials.ts';
 
 /** As a time, January 2027 in milliseconds since 1970. */
 const REAL_START = 1_800_000_000_000;
+const WEEK = 7 * 24 * 60 * 60 * 1000;
 
 /** Changes the initial value of each variable that stands for this kind of resource. */
 interface Start {
@@ -38,21 +40,21 @@ interface Start {
 interface RealStart extends Start {
   readonly numbers: string;
   readonly doubt: NoteKind;
-  /** The symptoms that no right spec has. */
-  readonly doubtedSymptoms: readonly Symptom['kind'][];
+  /** Finds a symptom that no right spec has. */
+  readonly doubtedAmong: typeof doubtedWithRealTimes;
   readonly assumption: string;
   readonly remedy: string;
 }
 
 const realTimes: RealStart = {
   resource: 'Clock',
-  changed: (value) => withLaterClocks(value, () => REAL_START),
+  changed: (value) => withLaterClocks(value, REAL_START),
   numbers: 'times',
   doubt: 'short-clock',
-  doubtedSymptoms: ['overflow'],
+  doubtedAmong: doubtedWithRealTimes,
   assumption: 'the clock starts at 0. A real one counts the milliseconds since 1970',
   remedy:
-    'Multiply only durations, start a stored time at the clock, as in `last = clock`, and compare times only with real ones',
+    'Multiply only durations, start a stored time at the clock, as in `last = clock`, and compare times only with real ones, such as 2^52 for never',
 };
 
 const realIds: RealStart = {
@@ -60,18 +62,17 @@ const realIds: RealStart = {
   changed: withRealIds,
   numbers: 'call ids',
   doubt: 'call-id',
-  doubtedSymptoms: ['overflow', 'failure'],
+  doubtedAmong: (symptoms) =>
+    Promise.resolve(symptoms.find(({ kind }) => kind === 'overflow' || kind === 'failure')),
   assumption: 'calls have the ids 1, 2, 3 and so on. Real ids are large',
   remedy: 'Only store ids and compare them with each other',
 };
 
-/** Each clock starts just after its end, when all times of the model have passed. */
-const afterModelTimes: Start = {
+/** A time beyond the numbers of a model, but before 2^31. It has the same weekday and hour as the real start. */
+const firstWeek: Start = {
   resource: 'Clock',
-  changed: (value) => withLaterClocks(value, (end) => end + 1),
+  changed: (value) => withLaterClocks(value, REAL_START % WEEK),
 };
-
-type TryStarts = (starts: readonly Start[]) => Promise<Trial>;
 
 /**
  * @param first The search that has found no violation.
@@ -97,57 +98,42 @@ export async function realStartNotes(
   if (model.parts.plan.specification.initial !== undefined || effectOf(model) !== undefined)
     return [uncheckedNote(starts)];
 
-  return notesOnStarts(starts, (tried) => {
-    const replace = (value: Value, slot: number): Value =>
-      tried.find(({ resource }) => slots[resource].includes(slot))?.changed(value) ?? value;
-    return trialWith(replace, model, first, options);
-  });
-}
-
-/** One search tries all starts together. Only if something goes wrong does each get its own, to find the cause. */
-async function notesOnStarts(starts: readonly RealStart[], tryStarts: TryStarts): Promise<readonly Note[]> {
-  const together = await tryStarts(starts);
-  if (together.symptoms.length === 0) return together.isEnough ? [] : [uncheckedNote(starts)];
-
+  const trialFrom = ({ resource, changed }: Start): Promise<Trial> =>
+    trialWith(
+      (value, slot) => (slots[resource].includes(slot) ? changed(value) : value),
+      model,
+      first,
+      options,
+    );
   const notes: Note[] = [];
   const unchecked: RealStart[] = [];
+  // Each gets its own search. With a real time, `if (clock < Noon)` would hide the code that fails with a real id.
   for (const start of starts) {
-    const { symptoms, isEnough } = starts.length === 1 ? together : await tryStarts([start]);
-    if (symptoms.length > 0) notes.push(await symptomNote(start, symptoms, tryStarts));
-    else if (!isEnough) unchecked.push(start);
+    const { symptoms, isEnough } = await trialFrom(start);
+    const doubted = await start.doubtedAmong(symptoms, facts, trialFrom);
+    const symptom = doubted ?? symptoms[0];
+    if (symptom !== undefined) {
+      const text = `Assumed: ${start.assumption}, and then ${symptom.text}. ${start.remedy}`;
+      notes.push(note(doubted === undefined ? 'scope' : start.doubt, text));
+    } else if (!isEnough) unchecked.push(start);
   }
-  if (notes.length === 0) return [uncheckedNote(starts, `With real ones, ${together.symptoms[0]?.text}`)];
   return unchecked.length === 0 ? notes : [...notes, uncheckedNote(unchecked)];
 }
 
-async function symptomNote(
-  start: RealStart,
+async function doubtedWithRealTimes(
   symptoms: readonly Symptom[],
-  tryStarts: TryStarts,
-): Promise<Note> {
-  const noteOn = (kind: NoteKind, { text }: Symptom): Note =>
-    note(kind, `Assumed: ${start.assumption}, and then ${text}. ${start.remedy}`);
-  const among = (kinds: readonly Symptom['kind'][]): Symptom | undefined =>
-    symptoms.find(({ kind }) => kinds.includes(kind));
-
-  const doubted = among(start.doubtedSymptoms);
-  if (doubted !== undefined) return noteOn(start.doubt, doubted);
-  if (start === realTimes) {
-    const fault = among(['failure', 'violation']);
-    if (fault !== undefined && (await outlivesModelTimes(tryStarts))) return noteOn(start.doubt, fault);
-    const costly = among(['costly-step']);
-    if (costly !== undefined) return noteOn('cut-short', costly);
-  }
-  return noteOn('scope', symptoms[0] as Symptom);
-}
-
-/**
- * A number that stands for a real time, as `Noon = 2` does, lies within the model's clock. If the spec works after all of
- * those have passed, they do not explain a fault at the real time. Its cause is a later constant, such as 2147483647.
- */
-async function outlivesModelTimes(tryStarts: TryStarts): Promise<boolean> {
-  const { symptoms, isEnough } = await tryStarts([afterModelTimes]);
-  return isEnough && symptoms.length === 0;
+  facts: ProgramFacts,
+  trialFrom: (start: Start) => Promise<Trial>,
+): Promise<Symptom | undefined> {
+  const certain = symptoms.find(
+    ({ kind }) => kind === 'overflow' || (kind === 'costly-step' && facts.spansAllTimes()),
+  );
+  if (certain !== undefined) return certain;
+  const fault = symptoms.find(({ kind }) => kind === 'failure' || kind === 'violation');
+  if (fault === undefined) return undefined;
+  // A small number that stands for a real time would cause the fault in the first week too. 2147483647 does not.
+  const early = await trialFrom(firstWeek);
+  return early.symptoms.length === 0 ? fault : undefined;
 }
 
 function uncheckedNote(
@@ -158,9 +144,9 @@ function uncheckedNote(
   return note('scope', `Assumed: nothing depends on the model's small ${numbers}. ${reason}`);
 }
 
-function withLaterClocks(value: Value, delayFor: (end: number) => number): Value {
+function withLaterClocks(value: Value, delay: number): Value {
   return withClocks(value, (clock, { now, end }) =>
-    except(except(clock, 'now', now + delayFor(end)), 'end', end + delayFor(end)),
+    except(except(clock, 'now', now + delay), 'end', end + delay),
   );
 }
 

@@ -233,11 +233,21 @@ export class Machine implements ActionMachine, TypeCheckMachine {
       return underSwitch(
         // Lazy parts would otherwise be evaluated in the first state.
         () => this.computed(evaluate()),
-        (outside) => this.evaluate(outside, state, next),
+        (outside) => this.unprimed(outside, state, next),
       );
     } finally {
       this.primes -= 1;
       this.state = state;
+    }
+  }
+
+  /** Evaluates outside the innermost prime, where the states are these. */
+  private unprimed<T>(code: () => T, state: readonly Value[], next: readonly Value[]): T {
+    this.primes -= 1;
+    try {
+      return this.evaluate(code, state, next);
+    } finally {
+      this.primes += 1;
     }
   }
 

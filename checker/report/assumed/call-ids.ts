@@ -101,8 +101,9 @@ class IdUses {
       return this.valuesOf(operands[0] as Core).some((one) => this.hasIdAsKey(one));
     if (node.kind === 'except')
       return (
-        node.updates.some(({ path: [key] }) => key !== undefined && this.ids.carries(key)) &&
-        this.isFixedTable(node.base)
+        node.updates.some(
+          ({ path: [key] }) => key?.kind === 'field' && key.name === 'id' && this.ids.carries(key),
+        ) && this.isFixedTable(node.base)
       );
     if (node.kind !== 'functionApplication' || !node.args.some((one) => this.ids.carries(one))) return false;
     return this.valuesOf(node.function).some(isOnInterval);

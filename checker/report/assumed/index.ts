@@ -34,7 +34,7 @@ import { sharedInputNotes } from './shared-input.ts';
 import { steadyLoadNotes } from './steady-load.ts';
 import { strongFairnessNotes } from './strong-fairness.ts';
 import { addedFailureNotes, errorTextNotes } from './task-errors.ts';
-import { dividesTime, variablesWithoutTimes } from './times.ts';
+import { dividesTime, spansAllTimes, variablesWithoutTimes } from './times.ts';
 import { unreadVariablesOf } from './unread-variables.ts';
 import { untypedInputNotes } from './untyped-inputs.ts';
 
@@ -92,6 +92,7 @@ export interface ProgramFacts {
   unreadVariables(): readonly string[];
   /** See times.ts. */
   dividesTime(): boolean;
+  spansAllTimes(): boolean;
   variablesWithoutTimes(): readonly string[];
 }
 
@@ -108,6 +109,7 @@ export function programFactsOf(model: BuiltModel): ProgramFacts | undefined {
     mailboxSlots: () => [...slotsWith('TcpMailbox'), ...slotsWith('RelaxedMailbox')],
     unreadVariables: () => unreadVariablesOf(program),
     dividesTime: () => dividesTime(program),
+    spansAllTimes: () => spansAllTimes(program),
     variablesWithoutTimes: () => variablesWithoutTimes(program),
   };
 }

@@ -30,6 +30,15 @@ export function dividesTime(program: CheckedProgram): boolean {
   );
 }
 
+/** True if a step has an interval such as `0..clock`, which holds each millisecond since 1970. */
+export function spansAllTimes(program: CheckedProgram): boolean {
+  const times = timesFrom(program, program.parametersWith('Clock'), { inAnyUnit: true });
+  return program.expressions.some((node) => {
+    const [low, high] = operatorOf(node) === '..' ? operandsOf(node) : [];
+    return low?.kind === 'integer' && high !== undefined && times.carries(high);
+  });
+}
+
 /** The names of the archetypes' locals and arguments that get neither a time nor the difference of two. Their fields may still hold one. */
 export function variablesWithoutTimes(program: CheckedProgram): readonly string[] {
   const times = timesFrom(program, program.parametersWith('Clock'), { inAnyUnit: true });

@@ -28,10 +28,13 @@ describe('a search with a real time', () => {
     expect(await symptomsOf(expiring(2 ** 52))).toEqual([]);
   });
 
-  it('does not doubt a constant within the clock, which may stand for a real time', async () => {
-    const given = timing('n := clock; b: await n <= 2', 'Termination');
-    expect(await symptomsOf(given)).toEqual(['scope: the property Termination fails']);
-  });
+  it.each(['n <= 2', 'n < 99', 'n % 7 <= 2'])(
+    'does not doubt %s, whose number may stand for a real time',
+    async (guard) => {
+      const given = timing(`n := clock; b: await ${guard}`, 'Termination');
+      expect(await symptomsOf(given)).toEqual(['scope: the property Termination fails']);
+    },
+  );
 
   it('says so if a constraint excludes the real times', async () => {
     const notesWith = async (constraint: string): Promise<readonly string[]> =>
@@ -57,7 +60,7 @@ describe('a search with a real time', () => {
 
   it('ends at a step that walks through all times', async () => {
     const given = timing(tla`with (now = clock) { await \A t \in 0..now : t >= 0 }`);
-    expect(await symptomsOf(given)).toEqual(['cut-short: some steps are too costly to try']);
+    expect(await symptomsOf(given)).toEqual(['short-clock: some steps are too costly to try']);
   });
 
   it('finds an overflow behind a deadlock', async () => {
@@ -121,6 +124,7 @@ describe('a spec with a clock and an endpoint', () => {
   it.each([
     ['n := clock', []],
     ['n := table[c.id] + clock', ['call-id: A.b fails']],
+    ['if (clock < 2) { n := table[c.id] }', ['call-id: A.b fails']],
     ['n := n * clock', ['short-clock: A.b computes a number beyond 2^53']],
   ])('blames only the numbers that cause a fault: %s', async (code, symptoms) => {
     expect(await symptomsOf(serving(code))).toEqual(symptoms);
@@ -128,6 +132,7 @@ describe('a spec with a clock and an endpoint', () => {
 
   it('doubts an update of a table that has no real id', async () => {
     expect(await notesOf('call-id', serving('table[c.id] := clock'))).toHaveLength(1);
+    expect(await notesOf('call-id', serving('n := <<c.id, 1>>; table[n[2]] := clock'))).toEqual([]);
     expect(await notesOf('call-id', serving('table := c.id :> 0 @@ table; d: table[c.id] := clock'))).toEqual(
       [],
     );
