@@ -39,8 +39,13 @@ import type { RestartModel, RestartState } from '../replay/restart-model.ts';
 interface Plan extends RestartedProcesses {
   /** The parts that only the restarted processes use, and that survive. */
   readonly durable: ReadonlySet<number>;
-  /** The parts that only the restarted processes use, and that return to their initial values. */
+  /** The parts that only the restarted processes use, and that may return to their initial values. */
   readonly volatile: readonly number[];
+  /**
+   * The alternatives for those that do. A crash resets all. In a rerun, the host may keep a variable that several processes
+   * share, and no log says whether it has.
+   */
+  readonly resets: readonly (readonly number[])[];
   /** The variables whose mapping macros define what a crash does. */
   readonly crashes: readonly ModelledCrash[];
   /** The durable steps that the crash may have lost, newest first. */
@@ -171,7 +176,9 @@ export class Restarts implements RestartModel {
         : [],
     );
     const volatile = own.filter((part) => !survives(part) && inMemory?.has(parts.slotOf(part)) !== false);
-    return { ...processes, durable: new Set(own.filter(survives)), volatile, crashes, stored };
+    const unshared = volatile.filter((part) => users[part]?.size === 1);
+    const resets = restart.isRerun && unshared.length < volatile.length ? [volatile, unshared] : [volatile];
+    return { ...processes, durable: new Set(own.filter(survives)), volatile, resets, crashes, stored };
   }
 
   /** True if the assumptions call this parameter of a process durable. */
@@ -187,7 +194,7 @@ export class Restarts implements RestartModel {
   /** The possible states after a restart, those that lose the fewest steps first. */
   statesAfter(restart: BoundEvent, present: SlotValues, initial: SlotValues): readonly RestartState[] {
     if (restart.entered !== undefined) return this.entries.statesAfter(restart, present, initial);
-    const { durable, volatile, crashes, resumed, starting, deferred, dropped, losable } = this.plans.get(
+    const { durable, resets, crashes, resumed, starting, deferred, dropped, losable } = this.plans.get(
       restart,
     ) as Plan;
     const { parts } = this.bound;
@@ -225,17 +232,19 @@ export class Restarts implements RestartModel {
     );
     // If no state fits, keep the one that loses nothing. The next event then fails, and the report names the
     // difference.
-    return (fitting.length > 0 ? fitting : outcomes.slice(0, 1)).flatMap((outcome) => {
-      const { state } = outcome;
-      for (const part of volatile) parts.copy(part, initial, state);
-      for (const process of dropped)
-        for (const slot of this.replayer.localsOf(process)) state[slot] = initial[slot] as Value;
-      return afterModelledCrashes(this.replayer.machine, state, crashes).map((after) => ({
-        ...outcome,
-        deferred: new Set(deferred.keys()),
-        state: this.withRecovery(after, volatile),
-      }));
-    });
+    return (fitting.length > 0 ? fitting : outcomes.slice(0, 1)).flatMap((outcome) =>
+      resets.flatMap((reset) => {
+        const state = outcome.state.slice();
+        for (const part of reset) parts.copy(part, initial, state);
+        for (const process of dropped)
+          for (const slot of this.replayer.localsOf(process)) state[slot] = initial[slot] as Value;
+        return afterModelledCrashes(this.replayer.machine, state, crashes).map((after) => ({
+          ...outcome,
+          deferred: new Set(deferred.keys()),
+          state: this.withRecovery(after, reset),
+        }));
+      }),
+    );
   }
 
   /** For each context, the first step that an outcome of a restart has undone although nobody had seen it. */
