@@ -71,8 +71,7 @@ const mostRevisions = 8;
  *
  * Each label has a counter with one digit per choice on the path, the deepest being least significant. The counter
  * starts at random and advances with every commit. While a section keeps meeting the same choices, with sets of the
- * same
- * sizes, it therefore takes every combination that stays enabled. It promises nothing if these change.
+ * same sizes, it therefore takes every combination that stays enabled. It promises nothing if these change.
  *
  * A fair `either` first tries the branch that has waited longest. So an enabled branch is passed over at most once for
  * each other branch, whatever the other choices do.

@@ -11,8 +11,7 @@ import type { ArchetypeInterface } from '../archetype.ts';
 
 /**
  * A generated function, the spec's names for its parameters, and the type of its result if that is known. The name of
- * an
- * operator parameter ends in `()`.
+ * an operator parameter ends in `()`.
  */
 type Row = readonly [
   compiled: (iface: ArchetypeInterface, ...args: never[]) => Value,
@@ -45,7 +44,8 @@ function argumentOf(input: unknown, parameter: string, owner: string): unknown {
   };
 }
 
-export function plainOperators<Table extends Record<string, Row>>(
+/** Without `const`, TypeScript would take the row of an operator named `valueOf` for an array, and not for a tuple. */
+export function plainOperators<const Table extends Record<string, Row>>(
   iface: ArchetypeInterface,
   table: Table,
 ): { [Name in keyof Table]: PlainFunction<Table[Name]> } {
