@@ -29,12 +29,9 @@ const oracle = ['test/checker/oracle.long.ts'];
 
 /** The long tests that CI has no time for. Most try other tests against defects, try large sizes, or wait for real programs. */
 const beyondCi = [
-  'checker/conformance/search/shop',
   'checker/session/against-tlc',
   'cli/check-sizes',
   'cli/stopping',
-  'compiler/emit/identifiers',
-  'compiler/growth',
   'compiler/pluscal/states',
   'conformance/bindings',
   'docs/from-the-spec',

@@ -92,9 +92,8 @@ export class Process {
       const macro = instance?.mappings[position];
       return { name: parameter.name, arity: parameter.arity, variable, slot, macro };
     });
-    const bodies = [body, ...layout.procedures];
     this.returnPoints = new ReturnPoints(
-      layout.procedures.map((each) => ({ name: each.name, callers: callSitesOf(each, bodies) })),
+      [...callSitesOf([body], layout.procedures)].map(([name, callers]) => ({ name, callers })),
     );
   }
 

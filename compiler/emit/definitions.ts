@@ -10,6 +10,7 @@ import type {
   CoreArgument,
   CoreDefinition,
   DefinitionSymbol,
+  LoweredArchetype,
   LoweredSpec,
   LoweredVariable,
   Section,
@@ -113,4 +114,16 @@ export function collectDefinitions(
 export function archetypeExpressions(spec: LoweredSpec): readonly Core[] {
   const bodies = [...(spec.algorithm?.archetypes ?? []), ...(spec.algorithm?.procedures ?? [])];
   return bodies.flatMap((body) => bodyExpressions(body.variables, body.sections));
+}
+
+/** The variables that a body assigns, or passes by reference. */
+export function changedIn({ sections }: LoweredArchetype): ReadonlySet<object> {
+  return new Set(
+    stepsWithin(sections.flatMap(({ body }) => body)).flatMap((step): readonly object[] => {
+      if (step.kind === 'set') return [step.target];
+      return step.kind === 'call'
+        ? step.args.flatMap((each) => (each.kind === 'variable' ? each.variable : []))
+        : [];
+    }),
+  );
 }

@@ -3,8 +3,8 @@
  * runtime must then find the `call` statement that each stored frame belongs to. So a module lists the callers of each
  * procedure, in terms that survive edits elsewhere in the spec: names and checksums instead of positions.
  */
-import type { CallStep, LoweredArchetype } from '../../lower/index.ts';
-import { stepsWithin } from '../definitions.ts';
+import type { CallStep, LoweredArchetype, Step } from '../../lower/index.ts';
+import { changedIn, stepsWithin } from '../definitions.ts';
 import { digestOf } from '../spec-digest.ts';
 
 /** A `call` statement. See `MPCalCallSite` in the runtime. */
@@ -21,59 +21,66 @@ export interface CallSite {
   readonly strings: Readonly<Record<string, string>>;
 }
 
-/** The statements of `bodies` that call a procedure, with their labels as written. */
+/** For the name of each procedure, the statements that call it, with their labels as written. */
 export function callSitesOf(
-  procedure: LoweredArchetype,
-  bodies: readonly LoweredArchetype[],
-): readonly CallSite[] {
-  const changed = changedIn(procedure);
-  const siteOf = (body: LoweredArchetype, label: string, { span, args, returnTo }: CallStep): CallSite => {
-    const written = (name: string): string =>
-      body.sections.find((section) => section.label === name)?.written ?? name;
-    const references: [string, string][] = [];
-    const strings: [string, string][] = [];
-    procedure.params.forEach((parameter, position) => {
-      const argument = args[position];
-      if (argument?.kind === 'reference') references.push([parameter.name, argument.parameter.name]);
-      else if (argument?.kind === 'variable') references.push([parameter.name, argument.variable.name]);
-      else if (argument?.value.kind === 'string' && !changed.has(parameter))
-        strings.push([parameter.name, argument.value.value]);
-    });
-    return {
-      section: `${body.name}.${written(label)}`,
-      statement: digestOf([span]),
-      ...(returnTo && { returnsTo: returnTo.kind === 'section' ? written(returnTo.label) : 'Done' }),
-      references: Object.fromEntries(references),
-      strings: Object.fromEntries(strings),
-    };
-  };
-  return bodies.flatMap((body) =>
-    body.sections.flatMap(({ label, body: steps }) =>
-      stepsWithin(steps)
-        .flatMap((step) =>
-          step.kind === 'call' && step.procedure === procedure.name ? [siteOf(body, label, step)] : [],
-        )
-        .map(numbered),
-    ),
-  );
+  archetypes: readonly LoweredArchetype[],
+  procedures: readonly LoweredArchetype[],
+): ReadonlyMap<string, readonly CallSite[]> {
+  const callees = new Map(procedures.map((one) => [one.name, calleeOf(one)]));
+  for (const body of [...archetypes, ...procedures]) {
+    const labels = new Map(body.sections.map(({ label, written }) => [label, written]));
+    const written = (label: string): string => labels.get(label) ?? label;
+    for (const section of body.sections) {
+      const counts = new Map<string, number>();
+      for (const { procedure, span, args, returnTo } of callsIn(section.body)) {
+        const digest = digestOf([span]);
+        const earlier = counts.get(`${procedure} ${digest}`) ?? 0;
+        counts.set(`${procedure} ${digest}`, earlier + 1);
+        const callee = callees.get(procedure);
+        callee?.sites.push({
+          section: `${body.name}.${written(section.label)}`,
+          statement: earlier === 0 ? digest : `${digest}-${earlier}`,
+          ...(returnTo && { returnsTo: returnTo.kind === 'section' ? written(returnTo.label) : 'Done' }),
+          ...argumentsOf(args, callee),
+        });
+      }
+    }
+  }
+  return new Map([...callees].map(([name, { sites }]) => [name, sites]));
 }
 
-/** Distinguishes equal statements of one section by their order. */
-function numbered(site: CallSite, position: number, all: readonly CallSite[]): CallSite {
-  const { length } = all.slice(0, position).filter(({ statement }) => statement === site.statement);
-  return length === 0 ? site : { ...site, statement: `${site.statement}-${length}` };
+interface Callee {
+  readonly params: LoweredArchetype['params'];
+  /** Includes the parameters whose values may change before the procedure returns. */
+  readonly changed: ReadonlySet<object>;
+  readonly sites: CallSite[];
 }
 
-/** The variables that a procedure assigns, or passes by reference. */
-function changedIn({ sections, params }: LoweredArchetype): ReadonlySet<object> {
-  return new Set<object>(
-    stepsWithin(sections.flatMap(({ body }) => body)).flatMap((step): readonly object[] => {
-      if (step.kind === 'set') return [step.target];
-      // A tail call may lead back here with other arguments.
-      if (step.kind === 'call' && step.returnTo === undefined) return params;
-      return step.kind === 'call'
-        ? step.args.flatMap((each) => ('variable' in each ? each.variable : []))
-        : [];
-    }),
+function calleeOf(procedure: LoweredArchetype): Callee {
+  const { params, sections } = procedure;
+  // A tail call may lead back here with other arguments.
+  const hasTailCall = sections.some(({ body }) =>
+    callsIn(body).some(({ returnTo }) => returnTo === undefined),
   );
+  return { params, changed: hasTailCall ? new Set(params) : changedIn(procedure), sites: [] };
+}
+
+function callsIn(steps: readonly Step[]): readonly CallStep[] {
+  return stepsWithin(steps).filter((step) => step.kind === 'call');
+}
+
+function argumentsOf(
+  args: CallStep['args'],
+  { params, changed }: Callee,
+): Pick<CallSite, 'references' | 'strings'> {
+  const references: [string, string][] = [];
+  const strings: [string, string][] = [];
+  params.forEach((parameter, position) => {
+    const argument = args[position];
+    if (argument?.kind === 'reference') references.push([parameter.name, argument.parameter.name]);
+    else if (argument?.kind === 'variable') references.push([parameter.name, argument.variable.name]);
+    else if (argument?.value.kind === 'string' && !changed.has(parameter))
+      strings.push([parameter.name, argument.value.value]);
+  });
+  return { references: Object.fromEntries(references), strings: Object.fromEntries(strings) };
 }

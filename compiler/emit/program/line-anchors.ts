@@ -28,7 +28,7 @@ export interface LineAnchor {
 const tableName = 'line$';
 
 export class LineAnchors {
-  /** For each file name, a sparse array with each anchor at the index of its line. */
+  /** For each file name, the nearest anchor on or above each line, up to the last anchor. */
   private readonly files = new Map<string, (LineAnchor | undefined)[]>();
   private readonly used = new Set<LineAnchor>();
 
@@ -63,13 +63,14 @@ export class LineAnchors {
     for (const { name, span } of [...bodies, ...macros, ...instances, ...processes]) add(name, span);
     for (const { symbol } of globals) add(symbol.name, symbol.span);
     for (const { span } of spec.assumptions) add(`ASSUME_${tagOf(spanText(span))}`, span);
+    for (const own of this.files.values())
+      for (let line = 1; line < own.length; line += 1) own[line] ??= own[line - 1];
   }
 
   /** The nearest anchor on or above a line. */
   above(file: string, line: number): LineAnchor | undefined {
     const own = this.files.get(file) ?? [];
-    for (let at = Math.min(line, own.length); at > 0; at -= 1) if (own[at] !== undefined) return own[at];
-    return undefined;
+    return own[Math.min(line, own.length - 1)];
   }
 
   /** The code for the number of a line: `line$.Send + 2`. */
@@ -92,7 +93,9 @@ export class LineAnchors {
   declarations(): readonly Doc[] {
     const rows = [...this.files.values()]
       .map((own) =>
-        own.flatMap((one) => (one && this.used.has(one) ? `${one.name}: ${one.line}` : [])).join(', '),
+        [...new Set(own)]
+          .flatMap((one) => (one && this.used.has(one) ? `${one.name}: ${one.line}` : []))
+          .join(', '),
       )
       .filter((row) => row !== '');
     return rows.length === 0 ? [] : [[`const ${tableName} = `, lines('{', rows, '}'), ';']];

@@ -515,9 +515,10 @@ class ModuleEmitter {
         this.jumpTableRow(body, section, sectionNames[position] ?? ''),
       ),
     );
+    const callSites = callSitesOf(this.archetypes, this.procedures);
     const procedures = this.bodies
       .filter(({ body }) => body.kind === 'procedure')
-      .map((names) => this.procedureValue(names));
+      .map((names) => this.procedureValue(names, callSites.get(names.body.name) ?? []));
     return [
       [`export const jumpTable: ${module.useType('MPCalJumpTable')} = `, lines('[', sections, ']'), ';'],
       ...this.labels(),
@@ -548,7 +549,7 @@ class ModuleEmitter {
     return `{ ${fields.join(', ')} }`;
   }
 
-  private procedureValue(names: BodyNames): Doc {
+  private procedureValue(names: BodyNames, callers: readonly CallSite[]): Doc {
     const { body } = names;
     const paramNames = (ref: boolean): Doc =>
       stringList(body.params.filter((parameter) => parameter.ref === ref).map(({ name }) => name));
@@ -557,10 +558,7 @@ class ModuleEmitter {
       ['entry', this.module.labelConstant(names.sectionNames[0] ?? '')],
       ['refParams', paramNames(true)],
       ['valParams', paramNames(false)],
-      [
-        'callers',
-        lines('[', callSitesOf(body, [...this.archetypes, ...this.procedures]).map(callSiteValue), ']'),
-      ],
+      ['callers', lines('[', callers.map(callSiteValue), ']')],
       ...this.frameProperties(names),
     ]);
   }

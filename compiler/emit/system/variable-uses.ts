@@ -13,7 +13,7 @@
  */
 import { anyCore, coreNodes, mapCore } from '../../lower/index.ts';
 import type { Core, CoreArgument, LoweredArchetype, Step } from '../../lower/index.ts';
-import { stepExpressions, stepsWithin } from '../definitions.ts';
+import { changedIn, stepExpressions, stepsWithin } from '../definitions.ts';
 import type { ModelDeclaration, ModelLayout, ModelVariable } from '../model/layout.ts';
 
 /** An access to a global variable, or to a `ref` argument that an instance creates from an expression. */
@@ -75,6 +75,8 @@ class UseFinder {
   private readonly layout: ModelLayout;
   private readonly isConstant: (use: Core) => boolean;
   private readonly globals: ReadonlySet<object>;
+  private readonly procedures: ReadonlyMap<string, LoweredArchetype>;
+  private readonly changed = new Map<LoweredArchetype, ReadonlySet<object>>();
   /** The calls that were followed without the values of their arguments. */
   private readonly followed = new Set<string>();
 
@@ -82,15 +84,15 @@ class UseFinder {
     this.layout = layout;
     this.isConstant = isConstant;
     this.globals = new Set(layout.globals.map(({ symbol }) => symbol));
+    this.procedures = new Map(layout.procedures.map((one) => [one.name, one]));
   }
 
   /** Records the value of a variable, unless the body may change it. */
   bind(body: LoweredArchetype, symbol: object, value: Core | undefined, scope: Scope): void {
-    const changes = (step: Step): boolean =>
-      step.kind === 'call'
-        ? step.args.some((argument) => argument.kind === 'variable' && argument.variable === symbol)
-        : step.kind === 'set' && step.target === symbol;
-    if (value !== undefined && !stepsOf(body).some(changes)) scope.values.set(symbol, value);
+    if (value === undefined) return;
+    const changed = this.changed.get(body) ?? changedIn(body);
+    this.changed.set(body, changed);
+    if (!changed.has(symbol)) scope.values.set(symbol, value);
   }
 
   /** The expression in terms of `self` and constants, if it has such a form. */
@@ -154,7 +156,7 @@ class UseFinder {
     outer: Scope,
     callers: readonly LoweredArchetype[],
   ): void {
-    const procedure = this.layout.procedures.find(({ name }) => name === step.procedure);
+    const procedure = this.procedures.get(step.procedure);
     if (procedure === undefined) return;
     const scope = newScope();
     procedure.params.forEach((parameter, position) => {

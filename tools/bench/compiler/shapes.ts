@@ -8,6 +8,7 @@ export interface Shape {
   readonly square?: string;
 }
 
+const usersAreCompared = 'each instance line is compared with the others that use its variable';
 const depthIsLimited = 'every element stands in the one before, and depth has a limit';
 
 const times = (size: number, line: (number: number) => string): string =>
@@ -40,8 +41,8 @@ export const shapes: readonly Shape[] = [
   { name: 'names bound by one with', text: (n) => module('', archetype(`l: with (${times(n, (i) => `b${i} = v + ${i}${i < n ? ',' : ''}`)}) { v := b${n}; }`)), square: depthIsLimited },
   { name: 'choices of one with', text: (n) => module('', archetype(`l: with (${times(n, (i) => `b${i} \\in {v, ${i}}${i < n ? ',' : ''}`)}) { v := b${n}; }`)), square: depthIsLimited },
   { name: 'alternatives', text: (n) => module('', archetype(`l: either { skip; }\n${times(n, (i) => `or { v := ${i}; }`)}`)) },
-  { name: 'archetypes and processes', text: (n) => module('', `${times(n, (i) => `archetype A${i}(ref x) variables v = 0; { l${i}: x := x + v; }`)}\nvariables shared = 0;\n${times(n, (i) => `process (P${i} = ${i}) == instance A${i}(ref shared);`)}`) },
-  { name: 'processes of one archetype', text: (n) => module('', archetype('l: x := x + v;') + `\n${times(n, (i) => `process (Q${i} = ${i + 1}) == instance A(ref shared);`)}`) },
+  { name: 'archetypes and processes', text: (n) => module('', `${times(n, (i) => `archetype A${i}(ref x) variables v = 0; { l${i}: x := x + v; }`)}\nvariables shared = 0;\n${times(n, (i) => `process (P${i} = ${i}) == instance A${i}(ref shared);`)}`), square: usersAreCompared },
+  { name: 'processes of one archetype', text: (n) => module('', archetype('l: x := x + v;') + `\n${times(n, (i) => `process (Q${i} = ${i + 1}) == instance A(ref shared);`)}`), square: usersAreCompared },
   { name: 'procedures and calls', text: (n) => module('', archetype(times(n, (i) => `l${i}: call P${i}(ref v, ${i});`), 'variables v = 0;', times(n, (i) => `procedure P${i}(ref r, a) variables b = a; { p${i}: r := r + b; return; }`))) },
   { name: 'calls of one macro', text: (n) => module('', archetype(times(n, (i) => `l${i}: M(v, ${i});`), 'variables v = 0;', 'macro M(t, e) { with (fresh = t + e) { t := fresh; } }')) },
   { name: 'macros', text: (n) => module('', archetype('l: M1(v);', 'variables v = 0;', times(n, (i) => `macro M${i}(t) { t := t + ${i}; }`))) },
