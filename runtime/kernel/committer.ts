@@ -86,8 +86,6 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
   protected underWay: Run | undefined = undefined;
   /** The store of the context's durable changes. */
   protected store: DurableStore | undefined = undefined;
-  /** Set when a resource registers a durable change. */
-  protected hasStoredChange = false;
   /**
    * The syncs that the context's output waits for, and its outlets, such as the host's consumer of an output. Their
    * failure fails the context.
@@ -488,7 +486,6 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
         `${this.archetype.name}(${toTlaString(this.self)}) writes a durable resource but belongs to no durability domain: add withDurability`,
       );
     }
-    this.hasStoredChange = true;
     this.store.markDirty(participant);
   }
 

@@ -144,6 +144,8 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
 
   /** The time at which the current section first parked, or NaN. While it is set, the label counts us as `waiting`. */
   private blockedSinceMilliseconds = NaN;
+  /** True if the initial values have read a resource. */
+  private hasInitialReads = false;
   /** Set if the host has supplied a wrong value since the last commit. */
   private refusal: ArchetypeError | undefined = undefined;
   /** The text of the last warning of a wrong value, so that further attempts do not repeat it. */
@@ -290,7 +292,6 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
       return;
     }
     this.isStarting = true;
-    this.hasStoredChange = false;
     this.computeInitialValues();
   }
 
@@ -312,6 +313,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
       const cause = error === blockedRead ? new ContextConfigError(initialValueWaits) : error;
       failure = new ArchetypeError(`${this.archetype.name} (initial values)`, this.self, cause);
     }
+    this.hasInitialReads = this.touched.length > 0;
     this.excuseDeciders();
     if (failure === undefined) this.commitAttempt(this.label);
     else this.failAttempt(failure);
@@ -551,10 +553,10 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   protected saveState(next: number): void {
     const { keeper } = this;
     if (keeper === undefined) return;
-    // A restart before the first step can compute the initial values again, unless their reads have changed the disk.
-    // An instance and a migrated archetype always store them.
+    // A restart before the first step can compute the initial values again, unless they have read a resource, as in
+    // `began = clock`. An instance and a migrated archetype always store them.
     const canBeComputedAgain =
-      this.isStarting && keeper.instance === undefined && !keeper.isMigrated && !this.hasStoredChange;
+      this.isStarting && keeper.instance === undefined && !keeper.isMigrated && !this.hasInitialReads;
     if (!canBeComputedAgain) keeper.save(this.nextFrame ?? this.frame, next, this);
   }
 

@@ -228,3 +228,21 @@ it.each([false, true])(
     expect(report.message).toContain('stopped at an error in an expression');
   },
 );
+
+it('a durable archetype keeps the time of its start while it waits for its first step', async () => {
+  const { newA } =
+    project(`archetype A(ref clock) variables began = clock; { a: await clock >= began + 3600000 }
+    process (P = 1) == instance A(NewClock(1)) mapping @1 via Clock;`);
+  let storage = rt.newMemoryStorage();
+  const starts: unknown[] = [];
+  for (let life = 0; life < 2; life += 1) {
+    const node = await testNode({ storage });
+    await node.start(newA, { self: 1, durable: true });
+    const began = node.inspect()[0]?.variables['began'] as number;
+    starts.push(began);
+    await eventually(() => Date.now() > began + 5);
+    await node.close();
+    storage = storage.crash();
+  }
+  expect(starts).toEqual([expect.any(Number), starts[0]]);
+});
