@@ -17,6 +17,7 @@ import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { allStepsOf, placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
+import { countersIn, resultsOf } from './counters.ts';
 import { DataFlow, isOrdering, operandsOf, operatorOf } from './data-flow.ts';
 import { timesFrom } from './times.ts';
 
@@ -63,30 +64,13 @@ export function catchUpNotes(program: CheckedProgram): readonly Note[] {
   return [note('scope', text)];
 }
 
-/** Follows the values of some expressions, also through arithmetic. */
-function resultsOf(program: CheckedProgram, isSource: (core: Core) => boolean): DataFlow {
-  return new DataFlow(program, {
-    decide(core, flow) {
-      if (isSource(core)) return true;
-      const isArithmetic = ['+', '-', '*', '\\div'].includes(operatorOf(core) ?? '');
-      return isArithmetic ? operandsOf(core).some((one) => flow.carries(one)) : undefined;
-    },
-  });
-}
-
 /**
  * A *count* comes from a sum whose result returns as its own operand, as in `due := due + Period`. Its *strides* are the names
  * in what is added to it there, or multiplied with it. These are durations.
  */
 function countingIn(program: CheckedProgram): { counts: DataFlow; strides: ReadonlySet<object> } {
-  const uses = (operator: string): readonly Core[] =>
-    program.expressions.filter(isExpression).filter((node) => operatorOf(node) === operator);
-  const sums = new Map<Core, DataFlow>();
-  for (const sum of uses('+')) {
-    const oldValue = operandsOf(sum).find(({ kind }) => kind === 'atSign');
-    const results = resultsOf(program, (core) => core === sum || core === oldValue);
-    if (operandsOf(sum).some((one) => results.carries(one))) sums.set(sum, results);
-  }
+  const products = program.expressions.filter(isExpression).filter((node) => operatorOf(node) === '*');
+  const sums = countersIn(program);
   const counts = resultsOf(program, (core) => sums.has(core));
   const beside = (core: Core, flow: DataFlow): readonly Core[] => {
     const others = operandsOf(core).filter((one) => !flow.carries(one));
@@ -94,7 +78,7 @@ function countingIn(program: CheckedProgram): { counts: DataFlow; strides: Reado
   };
   const amounts = [
     ...[...sums].flatMap(([sum, results]) => beside(sum, results)),
-    ...uses('*').flatMap((product) => beside(product, counts)),
+    ...products.flatMap((product) => beside(product, counts)),
   ];
   const nodes = nodesBehind(program.model.spec, amounts);
   return { counts, strides: new Set(nodes.flatMap((node) => (node.kind === 'name' ? [node.symbol] : []))) };

@@ -27,6 +27,7 @@ import { lateStartNotes, sharedTaskNotes } from './late-starts.ts';
 import { majorityNotes } from './majorities.ts';
 import { mixedIdNotes } from './mixed-ids.ts';
 import { outputOrderNotes } from './output-order.ts';
+import { powerNotes } from './powers.ts';
 import { raceNotes } from './races.ts';
 import { readerNotes } from './readers.ts';
 import { sharedBufferNotes } from './shared-buffers.ts';
@@ -58,6 +59,7 @@ const rules: readonly Rule[] = [
   lateDecisionNotes,
   largeTimeNotes,
   catchUpNotes,
+  powerNotes,
   callIdNotes,
   answerIdNotes,
   mixedIdNotes,

@@ -19,12 +19,21 @@ import { constantOf, nodesBehind } from '../../model/plan/time-uses.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { DataFlow, isComparison, operandsOf } from './data-flow.ts';
+import { DataFlow, isComparison, operandsOf, operatorOf } from './data-flow.ts';
 
 export function errorTextNotes(program: CheckedProgram): readonly Note[] {
   const texts = new Set<string>();
   for (const [task, results] of listedResults(program)) {
     const errors = [...new Set(results.flatMap((result) => fieldIn(result, 'error') ?? []))];
+    const coded = errors.find(
+      (error) => ['number', 'boolean'].includes(typeof error) || isFunctionLike(error),
+    );
+    if (coded !== undefined && examinesError(program, task)) {
+      texts.add(
+        `Assumed: ${task.name} can fail with ${toTlaString(coded)}. A real error is always a string. Let the function return other data, and list them as Ok(...)`,
+      );
+      continue;
+    }
     if (errors.length === 0 || !treatsEachSpecially(program, task, errors)) continue;
     texts.add(
       `Assumed: ${task.name} fails only with ${errors.map((error) => toTlaString(error)).join(' or ')}, which the code tests for. Its function may throw any error. Add Failed("other") to the results of the task`,
@@ -86,6 +95,26 @@ function listedResults(program: CheckedProgram): ReadonlyMap<ProgramParameter, r
   return new Map(tasks.map((task) => [task, resultsOf(task)]));
 }
 
+/** Follows the results of a task, and the errors in them. */
+function flowsFrom(program: CheckedProgram, task: ProgramParameter): { results: DataFlow; texts: DataFlow } {
+  const results = new DataFlow(program, { resources: [task] });
+  const texts = new DataFlow(program, {
+    decide: (core) =>
+      (core.kind === 'field' && core.name === 'error' && results.carries(core.record)) || undefined,
+  });
+  return { results, texts };
+}
+
+/** True if the code compares the task's error, computes with it or takes a field of it. Passing it on works for any type. */
+function examinesError(program: CheckedProgram, task: ProgramParameter): boolean {
+  const { texts } = flowsFrom(program, task);
+  return program.expressions.some((node) => {
+    if (node.kind === 'field') return texts.carries(node.record);
+    const isOperation = isComparison(node) || ['+', '-', '*', '%', '\\div'].includes(operatorOf(node) ?? '');
+    return isOperation && operandsOf(node).filter((one) => texts.carries(one)).length === 1;
+  });
+}
+
 /** True if the code compares the task's error with each of these, or uses it as an index. */
 function treatsEachSpecially(
   program: CheckedProgram,
@@ -93,11 +122,7 @@ function treatsEachSpecially(
   errors: readonly Value[],
 ): boolean {
   const { spec } = program.model;
-  const results = new DataFlow(program, { resources: [task] });
-  const texts = new DataFlow(program, {
-    decide: (core) =>
-      (core.kind === 'field' && core.name === 'error' && results.carries(core.record)) || undefined,
-  });
+  const { results, texts } = flowsFrom(program, task);
   const isFailure = (core: Core): boolean =>
     coreNodes([core]).some((node) => definitionUsedBy(node)?.name === 'Failed');
   const compared = program.expressions.filter(isComparison).flatMap((node) => {

@@ -160,3 +160,21 @@ describe('a deadline on the clock', () => {
     expect(await notesOf('race', racing(code))).toEqual([]);
   });
 });
+
+describe('a listed error that is no string', () => {
+  it.each([
+    ['Failed(404), Failed(503)', 'r.error >= 500'],
+    ['Failed(404), Failed(503)', 'r.error = 503'],
+    ['Failed([isFinal |-> TRUE])', 'r.error.isFinal'],
+  ])('is doubted if the code examines it: %s with %s', async (failures, test) => {
+    expect(
+      await notesOf('task-error', calling(`{Ok(0), ${failures}}`, `if (~r.ok) { n := ${test} }`)),
+    ).toEqual([expect.stringContaining('A real error is always a string')]);
+  });
+
+  it('needs no note if the code only passes it on', async () => {
+    expect(
+      await notesOf('task-error', calling('{Ok(0), Failed(404)}', 'if (~r.ok) { n := r.error }')),
+    ).toEqual([]);
+  });
+});
