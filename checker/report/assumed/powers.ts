@@ -4,9 +4,10 @@
  *
  *     due := clock + Min({Cap, 2^tries}); tries := tries + 1
  *
- * The rule names a counter in an exponent that no step compares with anything. A deadline or another counter may still keep
+ * The rule names a counter in an exponent that no step compares with anything but 0. A deadline or another counter may still keep
  * it small, so the note does not doubt the verdict.
  */
+import { constantOf } from '../../model/plan/time-uses.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { placeTextOf } from './checked-program.ts';
@@ -21,7 +22,9 @@ export function powerNotes(program: CheckedProgram): readonly Note[] {
   if (exponents.length === 0) return [];
   const limited = program.expressions
     .filter((node) => isComparison(node) || operatorOf(node) === 'Min')
-    .flatMap(operandsOf);
+    .map(operandsOf)
+    .filter((operands) => !operands.some((one) => constantOf(program.model.spec, one) === 0))
+    .flat();
   const unlimited = [...countersIn(program).values()].filter(
     (count) => !limited.some((one) => count.carries(one)),
   );

@@ -107,12 +107,25 @@ function flowsFrom(program: CheckedProgram, task: ProgramParameter): { results: 
 
 /** True if the code compares the task's error, computes with it or takes a field of it. Passing it on works for any type. */
 function examinesError(program: CheckedProgram, task: ProgramParameter): boolean {
-  const { texts } = flowsFrom(program, task);
+  const { results, texts } = flowsFrom(program, task);
   return program.expressions.some((node) => {
     if (node.kind === 'field') return texts.carries(node.record);
-    const isOperation = isComparison(node) || ['+', '-', '*', '%', '\\div'].includes(operatorOf(node) ?? '');
-    return isOperation && operandsOf(node).filter((one) => texts.carries(one)).length === 1;
+    // A list of errors carries them too, and the code may index that list, or test whether it is empty.
+    if (node.kind === 'functionApplication')
+      return node.function.kind === 'field' && node.function.name === 'error' && texts.carries(node.function);
+    if (!isComparison(node) && !['+', '-', '*', '%', '\\div'].includes(operatorOf(node) ?? '')) return false;
+    const operands = operandsOf(node);
+    if (operands.some((one) => results.carries(one)) && operands.some(isFailure)) return true;
+    return !operands.some(isEmpty) && operands.filter((one) => texts.carries(one)).length === 1;
   });
+}
+
+function isEmpty(core: Core): boolean {
+  return (core.kind === 'tuple' || core.kind === 'set') && core.elements.length === 0;
+}
+
+function isFailure(core: Core): boolean {
+  return coreNodes([core]).some((node) => definitionUsedBy(node)?.name === 'Failed');
 }
 
 /** True if the code compares the task's error with each of these, or uses it as an index. */
@@ -123,8 +136,6 @@ function treatsEachSpecially(
 ): boolean {
   const { spec } = program.model;
   const { results, texts } = flowsFrom(program, task);
-  const isFailure = (core: Core): boolean =>
-    coreNodes([core]).some((node) => definitionUsedBy(node)?.name === 'Failed');
   const compared = program.expressions.filter(isComparison).flatMap((node) => {
     const operands = operandsOf(node);
     const isOfResult = operands.some((one) => results.carries(one)) && operands.some(isFailure);

@@ -4,6 +4,7 @@ import { notesOf } from './specs.ts';
 it.each([
   ['Least(2, 2^tries)', 1],
   ['Least(2, Doubled(tries + 1))', 1],
+  ['(IF tries = 0 THEN 1 ELSE 2^tries)', 1],
   ['2^Capped(tries)', 0],
   ['1 + tries^2', 0],
 ])('a retry with the pause %s gets %d notes on its exponent', async (pause, count) => {

@@ -165,6 +165,8 @@ describe('a listed error that is no string', () => {
   it.each([
     ['Failed(404), Failed(503)', 'r.error >= 500'],
     ['Failed(404), Failed(503)', 'r.error = 503'],
+    ['Failed(404), Failed(503)', 'r = Failed(503)'],
+    ['Failed(<<4, 0>>)', 'r.error[2]'],
     ['Failed([isFinal |-> TRUE])', 'r.error.isFinal'],
   ])('is doubted if the code examines it: %s with %s', async (failures, test) => {
     expect(
@@ -174,7 +176,10 @@ describe('a listed error that is no string', () => {
 
   it('needs no note if the code only passes it on', async () => {
     expect(
-      await notesOf('task-error', calling('{Ok(0), Failed(404)}', 'if (~r.ok) { n := r.error }')),
+      await notesOf(
+        'task-error',
+        calling('{Ok(0), Failed(404)}', 'if (~r.ok) { n := <<r.error>>; assert n # <<>> }'),
+      ),
     ).toEqual([]);
   });
 });
