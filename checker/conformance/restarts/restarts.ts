@@ -41,10 +41,7 @@ interface Plan extends RestartedProcesses {
   readonly durable: ReadonlySet<number>;
   /** The parts that only the restarted processes use, and that may return to their initial values. */
   readonly volatile: readonly number[];
-  /**
-   * The alternatives for those that do. A crash resets all. In a rerun, the host may keep a variable that several processes
-   * share, and no log says whether it has.
-   */
+  /** The alternatives for those that do. A crash resets all. */
   readonly resets: readonly (readonly number[])[];
   /** The variables whose mapping macros define what a crash does. */
   readonly crashes: readonly ModelledCrash[];
@@ -176,9 +173,19 @@ export class Restarts implements RestartModel {
         : [],
     );
     const volatile = own.filter((part) => !survives(part) && inMemory?.has(parts.slotOf(part)) !== false);
-    const unshared = volatile.filter((part) => users[part]?.size === 1);
-    const resets = restart.isRerun && unshared.length < volatile.length ? [volatile, unshared] : [volatile];
+    const resets = restart.isRerun ? this.resetsInRerun(volatile, users) : [volatile];
     return { ...processes, durable: new Set(own.filter(survives)), volatile, resets, crashes, stored };
+  }
+
+  /**
+   * No log says which variables the host has created anew for a rerun. We try all, those that no two processes share, and
+   * none.
+   */
+  private resetsInRerun(volatile: readonly number[], users: readonly ReadonlySet<number>[]): Plan['resets'] {
+    const { parts } = this.bound;
+    const shared = new Set(users.flatMap(({ size }, part) => (size > 1 ? parts.slotOf(part) : [])));
+    const unshared = volatile.filter((part) => !shared.has(parts.slotOf(part)));
+    return [volatile, unshared, []].filter((reset, at, all) => reset.length !== all[at - 1]?.length);
   }
 
   /** True if the assumptions call this parameter of a process durable. */
