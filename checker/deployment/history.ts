@@ -121,7 +121,7 @@ export class History {
 
   /** Appends a stage. `behaviours` are those of `modelWithEntries`. */
   *add(release: Release, behaviours: Behaviours, entries: readonly Entry[]): Work<Stage> {
-    const { model, initial, firstSites, copies } = release;
+    const { model, initial, firstSites, fewestSites, copies } = release;
     const positions: Position[] = [];
     const starts: Position[] = [];
     const stage: Stage = { release, behaviours, positions, starts };
@@ -143,10 +143,11 @@ export class History {
     const idOf = (values: SlotValues): number | undefined => ids.get(release.keyOf(model.stateOf(values)));
     for (const first of behaviours.hasOwnStarts ? initial : []) {
       const id = idOf(first);
-      if (id !== undefined)
-        starts.push(
-          positionAt(id, { first, sites: firstSites, written: writtenIn(copies, [], first, () => first) }),
-        );
+      if (id === undefined) continue;
+      const written = writtenIn(copies, [], first, () => first);
+      starts.push(
+        ...new Set([firstSites, fewestSites].map((sites) => positionAt(id, { first, sites, written }))),
+      );
     }
     for (const entry of entries) {
       const id = idOf(entry.values);

@@ -1,5 +1,5 @@
 /** One program in a chain of deployments: the model of its spec, and what its host passes to it. */
-import { specDigest } from '../../compiler/internals.ts';
+import { hasInitialReads, specDigest } from '../../compiler/internals.ts';
 import type { DurableStateOptions } from '../../runtime/kernel/index.ts';
 import { toTlaString } from '../../runtime/tla/index.ts';
 import type { ExecutableModel } from '../model/executable-model.ts';
@@ -70,9 +70,18 @@ export class Release {
     return !this.singleIds.has(toTlaString(self));
   }
 
-  /** An instance is stored at its start, and any other archetype at its first commit. */
+  /** An instance is stored at its start, and so is an archetype whose initial values read a resource. Others wait for their first commit. */
   get firstSites(): StoredSites {
-    return this.processes.map((each) => (each.isDurable && this.isInstance(each) ? [] : undefined));
+    return this.sitesAtStart((each) => this.isInstance(each) || hasInitialReads(each.declaration.body));
+  }
+
+  /** Only the start of an instance waits for the disk, so an early crash may leave nothing else. */
+  get fewestSites(): StoredSites {
+    return this.sitesAtStart((each) => this.isInstance(each));
+  }
+
+  private sitesAtStart(isStored: (process: Process) => boolean): StoredSites {
+    return this.processes.map((each) => (each.isDurable && isStored(each) ? [] : undefined));
   }
 
   sitesAfter(sites: StoredSites, step: ModelStep, values: () => SlotValues): StoredSites {

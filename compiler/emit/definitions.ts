@@ -16,7 +16,7 @@ import type {
   Section,
   Step,
 } from '../lower/index.ts';
-import { referencesIn, definitionChildren } from '../lower/index.ts';
+import { anyCore, referencesIn, definitionChildren } from '../lower/index.ts';
 
 /** Every definition of a spec, those in LETs included, by its symbol. */
 export type Definitions = ReadonlyMap<DefinitionSymbol, CoreDefinition>;
@@ -125,5 +125,12 @@ export function changedIn({ sections }: LoweredArchetype): ReadonlySet<object> {
         ? step.args.flatMap((each) => (each.kind === 'variable' ? each.variable : []))
         : [];
     }),
+  );
+}
+
+/** True if the initial value of a local reads a resource, as in `variables began = clock`. */
+export function hasInitialReads({ variables }: Pick<LoweredArchetype, 'variables'>): boolean {
+  return variables.some(
+    ({ initial }) => initial && anyCore(initial.value, ({ kind }) => kind === 'nestedRead'),
   );
 }

@@ -55,6 +55,18 @@ describe('the check of a deployment', () => {
     expect(labelsOf(await checkIn(wider, { invariants: ['r[1] # Ok(2)'] }))).toBe('(deploy) a b');
   });
 
+  it.each([
+    ['clock', 'error'],
+    ['0', 'ok'],
+  ])('knows whether a single archetype with n = %s is stored at its first label', async (initial, result) => {
+    const folder = folderWith(
+      `archetype A(ref clock) variables n = ${initial}; { wait: n := clock; }
+      process (P = 1) == instance A(NewClock(1)) mapping @1 via Clock;`,
+      ['wait:', 'rest:'],
+    );
+    expect((await checkIn(folder, {}, { fromVersion: 1, single: ['A'] })).result).toBe(result);
+  });
+
   it('says that it does not try real times', async () => {
     const folder = folderWith(`archetype A(ref clock) variables n = 0; { a: n := clock; }
       process (P = 1) == instance A(NewClock(1)) mapping @1 via Clock;`);

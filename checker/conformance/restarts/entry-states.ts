@@ -9,7 +9,7 @@
  *
  * To the spec, the end of a stay is a crash of the instance alone. It affects only the resources that closed with it.
  */
-import { anyCore } from '../../../compiler/internals.ts';
+import { hasInitialReads } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import {
   domain,
@@ -231,10 +231,7 @@ export class EntryStates {
     const { layout, population } = this.spec;
     const { variables = [], sections } =
       layout.declarations[population.places[process]?.declaration ?? -1]?.body ?? {};
-    const reads = variables.some(
-      ({ initial }) => initial && anyCore(initial.value, ({ kind }) => kind === 'nestedRead'),
-    );
-    if (!reads || history.initial !== undefined) return false;
+    if (!hasInitialReads({ variables }) || history.initial !== undefined) return false;
     this.unchecked.add(history);
     const label = sections?.[0]?.label ?? 'Done';
     const { archetype, self } = context;

@@ -195,11 +195,8 @@ export const checkerMutants: readonly CodeMutant[] = [
   {
     name: 'index-changed-by-call',
     promise: 'An index that depends on a variable that changes may be any element.',
-    file: 'compiler/emit/system/variable-uses.ts',
-    edit: [
-      "step.args.some((argument) => argument.kind === 'variable' && argument.variable === symbol)",
-      'false',
-    ],
+    file: 'compiler/emit/definitions.ts',
+    edit: ["each.kind === 'variable' ? each.variable : []", '[]'],
     caughtBy: [['checker/restarts/guarantees.test.ts', 'if another node reads it %s']],
   },
   {
