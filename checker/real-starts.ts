@@ -114,7 +114,8 @@ export async function realStartNotes(
     const symptom = doubted ?? symptoms[0];
     if (symptom !== undefined) {
       const text = `Assumed: ${start.assumption}, and then ${symptom.text}. ${start.remedy}`;
-      notes.push(note(doubted === undefined ? 'scope' : start.doubt, text));
+      const doubt = symptom.kind === 'costly-step' ? 'cut-short' : start.doubt;
+      notes.push(note(doubted === undefined ? 'scope' : doubt, text));
     } else if (!isEnough) unchecked.push(start);
   }
   return unchecked.length === 0 ? notes : [...notes, uncheckedNote(unchecked)];

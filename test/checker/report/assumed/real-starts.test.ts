@@ -60,7 +60,7 @@ describe('a search with a real time', () => {
 
   it('ends at a step that walks through all times', async () => {
     const given = timing(tla`with (now = clock) { await \A t \in 0..now : t >= 0 }`);
-    expect(await symptomsOf(given)).toEqual(['short-clock: some steps are too costly to try']);
+    expect(await symptomsOf(given)).toEqual(['cut-short: some steps are too costly to try']);
   });
 
   it('finds an overflow behind a deadlock', async () => {
