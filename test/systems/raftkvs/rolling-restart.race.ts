@@ -3,7 +3,8 @@ import { connect } from '../../../systems/raftkvs/index.ts';
 import { LocalCluster } from '../../../systems/raftkvs/local-cluster.ts';
 import { programArguments } from './run-program.ts';
 
-const electionMilliseconds = 1_000;
+/** A busy machine delays a request by a second or two, which must not look like a wait for a timer. */
+const electionMilliseconds = 5_000;
 const users = 32;
 
 it.each([3, 5])(
