@@ -30,7 +30,7 @@ export function patternOf(titles: readonly string[]): RegExp {
   const literal = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
   const patterns = titles.map((title) =>
     title
-      .split(/%[sdijo]|\$\w+/)
+      .split(/%[sdijo#]|\$\w+/)
       .map(literal)
       .join('.*'),
   );

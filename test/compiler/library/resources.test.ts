@@ -92,6 +92,16 @@ describe('the models of the resources', () => {
     await expectValues(block, [done, 'x', ['<<0, 0, 0>>', '<<0, 0, 1>>', '<<1, 1, 1>>']]);
   });
 
+  it('no time need pass for a loop that polls the clock', async () => {
+    const block = single('Clock', 'NewClock(3)', 'wait: either { await r >= 9 } or { goto wait }');
+    const text = withResources(block, 'Polls == []<>(pc[1] = "wait")');
+    for (const optimize of [true, false])
+      expect(await checked(text, 'PROPERTY Polls', { optimize })).toMatchObject({
+        result: 'ok',
+        distinct: 1,
+      });
+  });
+
   describe('TimeIsUp', () => {
     const outcomeOf = async (
       wait: string,

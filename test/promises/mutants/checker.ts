@@ -337,6 +337,6 @@ export const checkerMutants: readonly CodeMutant[] = [
     promise: 'Nothing forces time to pass for a loop that polls it.',
     file: 'checker/model/machine/bounded-runner.ts',
     edit: ['if (!isBlocked || accessed.size === 0) return;', 'if (accessed.size === 0) return;'],
-    caughtBy: [['compiler/library/resources.test.ts', 'does not excuse %s']],
+    caughtBy: [['compiler/library/resources.test.ts', 'no time need pass for a loop that polls the clock']],
   },
 ];

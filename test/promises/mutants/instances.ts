@@ -135,7 +135,12 @@ export const instancesMutants: readonly CodeMutant[] = [
     promise: 'A state with a higher version is never migrated.',
     file: 'runtime/kernel/durable-state/migration.ts',
     edit: ['isTooNew(state, resumer)', 'false'],
-    caughtBy: [[resuming, 'is never given to the migrate of an older one']],
+    caughtBy: [
+      [
+        'cli/deployment-settings.test.ts',
+        'a state of a higher version fails the deployment of a run, and makes a host warn',
+      ],
+    ],
   },
   {
     name: 'instance-value-fails-store',
@@ -172,7 +177,7 @@ export const instancesMutants: readonly CodeMutant[] = [
     promise: 'If the spec or a constant has changed, the node resumes every waiting instance once.',
     file: `${folder}/program.ts`,
     edit: ['module.digest ?? ', ''],
-    caughtBy: [[`${folder}/sweeps.test.ts`, 'get the deadline of a changed %s']],
+    caughtBy: [[`${folder}/sweeps.test.ts`, 'notice a changed definition without a constant operator']],
   },
   {
     name: 'instance-woken-after-stop',
@@ -198,8 +203,8 @@ export const instancesMutants: readonly CodeMutant[] = [
   {
     name: 'instance-wait-ignores-signal',
     promise: 'A signal ends a wait.',
-    file: `${folder}/share.ts`,
-    edit: ['waiters.add(id, signal)', 'waiters.add(id, undefined)'],
+    file: `${folder}/instances.ts`,
+    edit: ["signalOf('wait', options)", 'undefined'],
     caughtBy: [[`${folder}/guarantees.test.ts`, 'a wait ends when its signal aborts, and other waits go on']],
   },
   {

@@ -170,6 +170,15 @@ describe('instances that wait in a procedure', () => {
     await stored(storage, newANap, usual);
     expect(await stored(storage, factory, delay)).toMatchObject(ids.map((id) => ({ id, deadline })));
   });
+
+  // A wait that calls such an operator is computed again at every start.
+  it('notice a changed definition without a constant operator', async () => {
+    const fixed = edited(text, 'Delay(self)', '5000');
+    const storage = lasting();
+    await stored(storage, await factoryOf(fixed), usual);
+    const longer = await factoryOf(edited(fixed, '== 0', '== 7'));
+    expect(await stored(storage, longer, usual)).toMatchObject(ids.map((id) => ({ id, deadline: 5007 })));
+  });
 });
 
 it.each([
