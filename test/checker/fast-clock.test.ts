@@ -91,10 +91,16 @@ it.each(chosenPages)(
     for (const { language, argument, text } of blocksOf(read(page))) {
       if (language === 'diff') applyDiff(join(folder, argument), text);
       if (language !== 'console') continue;
-      for (const command of captures(text, /^\$ ((?:mkdir|cp|sed) .*)$/gmu))
+      // `cp -r` copies the data of a run, and nothing runs here.
+      for (const command of captures(text, /^\$ ((?:mkdir|cp(?! -r)|sed) .*)$/gmu))
         execSync(command, { cwd: folder });
-      for (const command of checksIn(text))
-        expect(await compareClocks(folder, wordsOf(command)), command).toHaveProperty('result');
+      for (const command of checksIn(text)) {
+        const outcome = await compareClocks(folder, wordsOf(command));
+        // A page may also show an error in a spec.
+        expect(outcome, command).toHaveProperty(
+          argument === 'fails' && !('result' in outcome) ? 'diagnostics' : 'result',
+        );
+      }
     }
   },
 );
