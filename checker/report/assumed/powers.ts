@@ -16,6 +16,7 @@ import { countersIn } from './counters.ts';
 import { isComparison, operandsOf, operatorOf } from './data-flow.ts';
 
 export function powerNotes(program: CheckedProgram): readonly Note[] {
+  if (program.parametersWith('Clock').length === 0) return [];
   const exponents = program.expressions.flatMap((node) =>
     operatorOf(node) === '^' ? operandsOf(node).slice(1) : [],
   );
