@@ -277,6 +277,8 @@ export class Share {
     const stay = this.stayManager.stays.get(record.id);
     this.waiters.reject(record.id, () => new Moved());
     if (stay !== undefined) await this.stayManager.leave(stay, stopped);
+    // The log of a deletion says that the instance's last step was on disk. After a failed write, it may not be.
+    if (record.store.failure !== undefined) throw record.store.failure;
     try {
       recordDeletion(this.options, this.options.program.archetype.name, record, this.options.scheduler);
     } catch (error) {
