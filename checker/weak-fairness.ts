@@ -4,6 +4,7 @@
  */
 import { checkOnGraph } from './explore.ts';
 import type { ExploreOptions } from './explore.ts';
+import { withChanges } from './model/index.ts';
 import type { Model } from './model/index.ts';
 import type { Note } from './report/notes.ts';
 import { safetyChecksOf } from './search/index.ts';
@@ -23,7 +24,7 @@ export async function withoutNeedlessStrongFairness(
     ...one,
     strong: one.strong && [...one.steps].every((step) => model.steps[step]?.isOfArchetype !== true),
   }));
-  const weaker = Object.create(model, { fairness: { value: fairness } }) as Model;
+  const weaker = withChanges(model, { fairness });
   const finding = await checkOnGraph(weaker, safetyChecksOf(model).temporal, outcome, options);
   return finding.result === 'ok' ? others : notes;
 }

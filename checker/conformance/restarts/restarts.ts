@@ -39,9 +39,7 @@ import type { RestartModel, RestartState } from '../replay/restart-model.ts';
 interface Plan extends RestartedProcesses {
   /** The parts that only the restarted processes use, and that survive. */
   readonly durable: ReadonlySet<number>;
-  /** The parts that only the restarted processes use, and that may return to their initial values. */
-  readonly volatile: readonly number[];
-  /** The alternatives for those that do. A crash resets all. */
+  /** The parts that only the restarted processes use, and that return to their initial values. A rerun has several alternatives. */
   readonly resets: readonly (readonly number[])[];
   /** The variables whose mapping macros define what a crash does. */
   readonly crashes: readonly ModelledCrash[];
@@ -109,7 +107,7 @@ export class Restarts implements RestartModel {
         ...restart.restarted.flatMap((each) => replayer.localsOf(each)),
       ];
       const others = slots.flatMap((slot) => (bound.parts.isPart(slot) ? bound.parts.partsOf(slot) : []));
-      const touched = new Set([...plan.durable, ...plan.volatile, ...others]);
+      const touched = new Set([...plan.durable, ...plan.resets.flat(), ...others]);
       restart.touched = [...touched].map((part) => ({ part, isWritten: true }));
       this.plans.set(restart, { ...plan, losable: losable.toReversed(), unseen: unseen.toReversed() });
     }
@@ -174,7 +172,7 @@ export class Restarts implements RestartModel {
     );
     const volatile = own.filter((part) => !survives(part) && inMemory?.has(parts.slotOf(part)) !== false);
     const resets = restart.isRerun ? this.resetsInRerun(volatile, users) : [volatile];
-    return { ...processes, durable: new Set(own.filter(survives)), volatile, resets, crashes, stored };
+    return { ...processes, durable: new Set(own.filter(survives)), resets, crashes, stored };
   }
 
   /**
