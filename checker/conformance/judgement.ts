@@ -17,6 +17,7 @@ import { withCrashLoss } from './report/crash-losses.ts';
 import { differencesAt } from './report/diagnosis.ts';
 import { isPartlyJudged, unseenSenders } from './report/gaps.ts';
 import { impossibleStart, lateReadsIn, lateStartNotes } from './report/late-starts.ts';
+import { forgottenStart, lostStartNotes, lostStartsIn } from './report/lost-starts.ts';
 import {
   assumedStepsNote,
   limitNote,
@@ -99,6 +100,7 @@ export function judgementOf(
   const explained = moves.filter(({ event }) => isAttempt(event)).length;
   const assumed = moves.filter(({ event }) => event.isAssumed);
   const late = lateReadsIn(explanation);
+  const lost = options.restarts?.rollback === true ? [] : lostStartsIn(explanation);
   return {
     spec,
     explanation,
@@ -111,7 +113,8 @@ export function judgementOf(
       unsafe ??
       failureInSpec(bound.histories, explained) ??
       warnings.violationIfStrict(broken) ??
-      warnings.violationIfStrict(impossibleStart(late)),
+      warnings.violationIfStrict(impossibleStart(late)) ??
+      warnings.violationIfStrict(forgottenStart(lost)),
     isBroken: broken !== undefined,
     parameterNotes: parameterNotes(bound, replayer, spec, start ?? (initial[0] as SlotValues)),
     notes: [
@@ -119,6 +122,7 @@ export function judgementOf(
         ? unreadNotes(bound, replayer)
         : []),
       ...lateStartNotes(late, explanation),
+      ...lostStartNotes(lost),
       ...assumed.map(
         ({ event: { logged } }) =>
           `Assumed: ${logged.context.name} took one more step after its log ends at ${placeText(logged.place)}.`,

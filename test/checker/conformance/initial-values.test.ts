@@ -164,6 +164,37 @@ describe('after a restart', () => {
   });
 });
 
+describe('a durable archetype that has taken no step, and reads its initial values again', () => {
+  const again = life('c', '900', [show('900')], durable);
+  const crashed = life('a', '500', [], durable);
+  const resumed: Recorded = {
+    of: 'A(1)@b',
+    header: { node: 'n', durable: true, resumed: true },
+    lines: [{ locals: { 'A.t': '500' } }],
+  };
+
+  it('gets a note after a crash', () => {
+    const { result, notes } = judged(clock, [crashed, again]);
+    expect(result).toBe('conforms');
+    expect(notes).toContainEqual(expect.stringContaining('A lost directory would give the same logs'));
+    expect(judged(clock, [crashed, resumed]).notes.join()).not.toContain('lost directory');
+  });
+
+  it.each([
+    ['an orderly end', [life('a', '500', [end], durable), again]],
+    ['a life that has found them', [crashed, resumed, again]],
+  ])('has lost them after %s', (_, lives) => {
+    const loss = 'has lost its initial values';
+    const strict = judged(clock, lives);
+    expect(strict.result).toBe('differs');
+    expect(conformanceText(strict)).toContain(loss);
+    expect(judged(clock, lives, '', { strict: false })).toMatchObject({
+      result: 'conforms',
+      warnings: [expect.stringContaining(loss)],
+    });
+  });
+});
+
 it('a durable archetype that starts again although its steps were stored is rejected at its next step', () => {
   const first = life('a', '500', [`${show('500')} | held`, { released: 1 }], durable);
   expect(judged(clock, [first, life('b', '900', [show('900')], durable)]).differences).toMatchObject([
