@@ -63,7 +63,7 @@ const realIds: RealStart = {
   numbers: 'call ids',
   doubt: 'call-id',
   doubtedAmong: (symptoms) =>
-    Promise.resolve(symptoms.find(({ kind }) => kind === 'overflow' || kind === 'failure')),
+    Promise.resolve(symptoms.find(({ kind }) => ['overflow', 'failure', 'lost-update'].includes(kind))),
   assumption: 'calls have the ids 1, 2, 3 and so on. Real ids are large',
   remedy: 'Only store ids and compare them with each other',
 };
@@ -109,16 +109,32 @@ export async function realStartNotes(
   const unchecked: RealStart[] = [];
   // Each gets its own search. With a real time, `if (clock < Noon)` would hide the code that fails with a real id.
   for (const start of starts) {
-    const { symptoms, isEnough } = await trialFrom(start);
+    const trial = await trialFrom(start);
+    const unchanged = (): Promise<Trial> => trialFrom({ ...start, changed: (value) => value });
+    const symptoms = [...trial.symptoms, ...(await lostUpdatesIn(trial, facts, unchanged))];
     const doubted = await start.doubtedAmong(symptoms, facts, trialFrom);
     const symptom = doubted ?? symptoms[0];
     if (symptom !== undefined) {
       const text = `Assumed: ${start.assumption}, and then ${symptom.text}. ${start.remedy}`;
       const doubt = symptom.kind === 'costly-step' ? 'cut-short' : start.doubt;
       notes.push(note(doubted === undefined ? 'scope' : doubt, text));
-    } else if (!isEnough) unchecked.push(start);
+    } else if (!trial.isEnough) unchecked.push(start);
   }
   return unchecked.length === 0 ? notes : [...notes, uncheckedNote(unchecked)];
+}
+
+/** An update outside its table does not fail. It is a symptom unless it also misses with the model's own numbers. */
+async function lostUpdatesIn(
+  { warnedAt }: Trial,
+  facts: ProgramFacts,
+  unchanged: () => Promise<Trial>,
+): Promise<readonly Symptom[]> {
+  if (warnedAt.size === 0) return [];
+  const usual = (await unchanged()).warnedAt;
+  return facts
+    .placesOfUpdates()
+    .filter((place) => warnedAt.has(place) && !usual.has(place))
+    .map((place) => ({ kind: 'lost-update', text: `an update (${place}) misses its table` }));
 }
 
 async function doubtedWithRealTimes(

@@ -1,9 +1,12 @@
 /** Searches a model again from changed initial values, and lists what then goes wrong. real-starts.ts judges the result. */
+import { withWarningListener } from '../runtime/tla/hooks.ts';
+import type { WarningListener } from '../runtime/tla/hooks.ts';
 import { TlaEvaluationError } from '../runtime/tla/index.ts';
 import type { Value } from '../runtime/tla/index.ts';
 import type { Exploration, ExploreOptions } from './explore.ts';
 import { endsWithin } from './host.ts';
 import type { ExecutableModel } from './model/executable-model.ts';
+import { withChanges } from './model/index.ts';
 import type { StepFailure } from './model/index.ts';
 import { inSilence } from './report/outside-search.ts';
 import { boundsOf } from './report/unreached/bounds.ts';
@@ -12,10 +15,11 @@ import type { Lookout } from './report/unreached/scout.ts';
 import { safetyChecksOf } from './search/index.ts';
 import type { CheckedVariant } from './second-search.ts';
 import { checkSmallVariant, isSmall, variantOf } from './small-variants.ts';
+import { placeText } from './trace/index.ts';
 
 export interface Symptom {
   /** A `violation` is a deadlock, or a temporal property that fails. */
-  readonly kind: 'overflow' | 'failure' | 'violation' | 'long-loop' | 'costly-step';
+  readonly kind: 'overflow' | 'failure' | 'violation' | 'lost-update' | 'long-loop' | 'costly-step';
   /** Such as `A.serve (shop.tla:4:5) fails`. */
   readonly text: string;
 }
@@ -24,6 +28,8 @@ export interface Trial {
   readonly symptoms: readonly Symptom[];
   /** False if it has left out deadlocks, temporal properties, or steps that it could not take. */
   readonly isEnough: boolean;
+  /** The places at which a step has caused a warning, as an update outside its table does. */
+  readonly warnedAt: ReadonlySet<string>;
 }
 
 /**
@@ -37,8 +43,12 @@ export async function trialWith(
   first: Exploration,
   options: ExploreOptions,
 ): Promise<Trial> {
+  const warnedAt = new Set<string>();
   const newVariant = (): ExecutableModel =>
-    variantOf(model, (copy, visit) => copy.initialStatesWith(replace, visit));
+    notingWarnings(
+      variantOf(model, (copy, visit) => copy.initialStatesWith(replace, visit)),
+      warnedAt,
+    );
   const checked = isSmall(first.outcome)
     ? await checkSmallVariant(newVariant(), first.outcome, options)
     : undefined;
@@ -46,7 +56,7 @@ export async function trialWith(
   const isConstrained = model.constraints.length + model.actionConstraints.length > 0;
   if (checked?.finding.result === 'ok') {
     const hasFewerStates = checked.outcome.statistics.distinct < first.outcome.statistics.distinct;
-    return { symptoms: [], isEnough: !(isConstrained && hasFewerStates) };
+    return { symptoms: [], isEnough: !(isConstrained && hasFewerStates), warnedAt };
   }
 
   const { symptoms, isEnough } = scouted(newVariant(), first);
@@ -54,7 +64,19 @@ export async function trialWith(
   return {
     symptoms: [...symptoms, ...(checked === undefined ? [] : symptomsIn(checked, model, first))],
     isEnough: isEnough && !claimsProgress && !isConstrained,
+    warnedAt,
   };
+}
+
+function notingWarnings(model: ExecutableModel, places: Set<string>): ExecutableModel {
+  const listener: WarningListener = {
+    hear: (_message, at) => {
+      if (at !== undefined) places.add(placeText(at));
+    },
+  };
+  return withChanges(model, {
+    successors: (state, sink) => withWarningListener(listener, () => model.successors(state, sink)),
+  });
 }
 
 function symptomsIn(
@@ -73,7 +95,7 @@ function symptomsIn(
 }
 
 /** Unlike a search, a scout gets deep into a large model, and goes on after a failure. */
-function scouted(variant: ExecutableModel, { outcome }: Exploration): Trial {
+function scouted(variant: ExecutableModel, { outcome }: Exploration): Omit<Trial, 'warnedAt'> {
   const failures: StepFailure[] = [];
   const lookout: Lookout = {
     bounds: boundsOf(variant).filter(({ kind }) => kind === 'constraint'),

@@ -46,7 +46,6 @@ interface Backlog {
 }
 
 export function backlogNotes(program: CheckedProgram): readonly Note[] {
-  if (program.parametersWith('TcpMailbox').length === 0) return [];
   const routes = new MessageRoutes(program);
   const texts = routes.queues
     .flatMap((sender) =>
@@ -59,7 +58,24 @@ export function backlogNotes(program: CheckedProgram): readonly Note[] {
   // A hang breaks no invariant, so a check of invariants alone is right. Its user should still hear of the loop.
   const { checksProgress } = program.model.parts.waiting;
   if (texts.length > 0) return notesOfKind(checksProgress ? 'backlog' : 'scope', [...new Set(texts)]);
-  return checksProgress ? surplusNotes(program) : [];
+  return checksProgress ? [...channelNotes(program, routes), ...surplusNotes(program)] : [];
+}
+
+/**
+ * A channel has its real capacity in the model, so the check is right for its constants. But a burst that fits with
+ * `Jobs = 3` may not fit in the program. This is no doubt, since the capacity may be `Jobs` too.
+ */
+function channelNotes(program: CheckedProgram, routes: MessageRoutes): readonly Note[] {
+  const texts = program
+    .parametersWith('Channel')
+    .filter(({ mapping }) => mapping.claim === undefined)
+    .flatMap((channel) => routes.burstsOf(channel))
+    .flatMap((burst) => {
+      const obstacle = obstacleOf(program, routes, burst);
+      if (obstacle === undefined) return [];
+      return `Assumed: the loop at ${labelOf(burst)} (${placeTextOf(burst.section.span)}) sends no more than in the model. A longer one may block at the full channel ${burst.sender.variable.name}, while ${obstacle}. Check it with more messages than its channels hold`;
+    });
+  return notesOfKind('scope', [...new Set(texts)]);
 }
 
 function isMailbox({ model }: ProgramParameter): boolean {
@@ -222,7 +238,7 @@ function readerWithoutLoop(
   { sender, section, send }: Burst,
 ): string | undefined {
   const target = constantIndexOf(program, send);
-  if (target === undefined || !hasReader(program, sender, target) || isBounded(program, sender))
+  if (target === undefined || isBounded(program, sender) || !hasReader(program, sender, target))
     return undefined;
   const loop = new ControlFlow(program.bodiesOf(sender.declaration)).loopThrough(section);
   const conditions = conditionsAmong(loop.flatMap(({ body }) => stepsWithin(body)));

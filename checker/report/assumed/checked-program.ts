@@ -1,7 +1,8 @@
 /** The facts about a spec's archetypes that several rules need. */
-import { hasBehaviour } from '../../../compiler/internals.ts';
 import {
   coreNodes,
+  hasBehaviour,
+  isOfLibrary,
   stepExpressions,
   stepsWithin,
   withCalled,
@@ -122,6 +123,14 @@ export class CheckedProgram {
     const isMapped = spec.layout.declarations.some(({ instance }) => instance?.mappings.includes(resource));
     const isClaimed = lowered.settings?.claims.some(({ model }) => model === resource) === true;
     return isMapped || isClaimed ? this.parameters.filter(({ model }) => model === resource) : [];
+  }
+
+  /** True if some instance maps a variable via a macro of the module Resources. */
+  get hasBuiltInMacros(): boolean {
+    const { declarations, mappingMacros } = this.model.spec.layout;
+    return mappingMacros
+      .filter(({ span }) => isOfLibrary(span.source))
+      .some(({ name }) => declarations.some(({ instance }) => instance?.mappings.includes(name)));
   }
 
   /** The value of an argument's variable in the first initial state. Undefined if there is no such state. */

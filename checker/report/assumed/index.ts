@@ -13,7 +13,7 @@ import type { Note } from '../notes.ts';
 import { answerIdNotes } from './answer-ids.ts';
 import { backlogNotes } from './backlogs.ts';
 import { callIdNotes } from './call-ids.ts';
-import { CheckedProgram } from './checked-program.ts';
+import { CheckedProgram, placeTextOf } from './checked-program.ts';
 import { catchUpNotes } from './catching-up.ts';
 import { claimedReadNotes } from './claimed-reads.ts';
 import { clockEndNotes } from './clock-ends.ts';
@@ -26,6 +26,7 @@ import { heldCallNotes } from './held-calls.ts';
 import { lateStartNotes, sharedTaskNotes } from './late-starts.ts';
 import { majorityNotes } from './majorities.ts';
 import { mixedIdNotes } from './mixed-ids.ts';
+import { obstacleNotes } from './obstacles.ts';
 import { outputOrderNotes } from './output-order.ts';
 import { powerNotes } from './powers.ts';
 import { raceNotes } from './races.ts';
@@ -70,6 +71,7 @@ const rules: readonly Rule[] = [
   sharedBufferNotes,
   readerNotes,
   claimedReadNotes,
+  obstacleNotes,
 ];
 
 /** The notes for a check that has found no violation. */
@@ -90,6 +92,8 @@ export interface ProgramFacts {
   slotsWith(resource: NonNullable<ProgramParameter['model']>): readonly number[];
   /** The same for mailboxes of either kind. */
   mailboxSlots(): readonly number[];
+  /** The places of the archetypes' updates, such as `table[key] := 1` and `[table EXCEPT ![key] = 1]`. */
+  placesOfUpdates(): readonly string[];
   /** See unread-variables.ts. */
   unreadVariables(): readonly string[];
   /** See times.ts. */
@@ -109,6 +113,10 @@ export function programFactsOf(model: BuiltModel): ProgramFacts | undefined {
   return {
     slotsWith,
     mailboxSlots: () => [...slotsWith('TcpMailbox'), ...slotsWith('RelaxedMailbox')],
+    placesOfUpdates: () =>
+      [...program.steps, ...program.expressions].flatMap((node) =>
+        node.kind === 'write' || node.kind === 'except' ? [placeTextOf(node.span)] : [],
+      ),
     unreadVariables: () => unreadVariablesOf(program),
     dividesTime: () => dividesTime(program),
     spansAllTimes: () => spansAllTimes(program),

@@ -342,6 +342,31 @@ describe('a channel on the way of a burst', () => {
   });
 });
 
+describe('a loop that sends only through channels', () => {
+  const notesOn = (boss: string): Promise<readonly string[]> =>
+    notesOf('scope', {
+      algorithm: `archetype Boss(ref jobs, ref results) variables sent = 0, got = 0, m; { ${boss} }
+        archetype Worker(ref jobs, ref results) { work: while (TRUE) { results := jobs } }
+        variables there = NewChannel(2), back = NewChannel(2);
+        fair process (B = 1) == instance Boss(ref there, ref back) mapping @1 via Channel mapping @2 via Channel;
+        fair process (W = 2) == instance Worker(ref there, ref back) mapping @1 via Channel mapping @2 via Channel;`,
+      options: { properties: ['<>(pc[1] = "Done")'] },
+    });
+
+  it('is named if it reads the answers only after its end', async () => {
+    expect(await notesOn(`${sendAll('jobs')} ${takeAll.replace('net[self]', 'results')}`)).toEqual([
+      expect.stringMatching(
+        /Boss.send .* full channel there, while the messages from Worker.work stay unread/,
+      ),
+    ]);
+  });
+
+  it('needs no note if it reads each answer', async () => {
+    const inTurn = 'ask: while (sent < 2) { sent := sent + 1; jobs := sent; hear: m := results }';
+    expect(await notesOn(inTurn)).toEqual([]);
+  });
+});
+
 describe('a reader that waits for a third process', () => {
   const map = `${sendAll('net["reduce"]')} ctl["master"] := "mapped"`;
   const hear = (label: string): string => `${label}: m := ctl[self];`;

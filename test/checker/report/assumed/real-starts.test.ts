@@ -63,6 +63,11 @@ describe('a search with a real time', () => {
     expect(await symptomsOf(given)).toEqual(['cut-short: some steps are too costly to try']);
   });
 
+  it('names an update of a table that has only the times of the model', async () => {
+    const given = timing(tla`n := [time \in 0..2 |-> 0]; b: n[clock] := 1`);
+    expect(await symptomsOf(given)).toEqual(['scope: an update misses its table']);
+  });
+
   it('finds an overflow behind a deadlock', async () => {
     const given = timing('either { b: await clock < 9 } or { c: skip; d: n := 10000; e: n := n * clock }');
     expect(await symptomsOf({ ...given, checksDeadlock: true })).toEqual([
@@ -77,6 +82,7 @@ describe('a search with real ids', () => {
       fair process (P = 1) == instance A(NewEndpoint({"get"}, 1)) mapping @1 via Endpoint;`,
     options: { properties },
   });
+  const lostUpdate = 'call-id: an update misses its table';
   const wide = tla`b: with (x \in 1..70) { n := x }; d: with (x \in 1..70) { n := 70 * n + x }; e: skip;`;
 
   it('doubts a step that fails', async () => {
@@ -110,7 +116,38 @@ describe('a search with real ids', () => {
 
   it('finds a property that needs an update of a table', async () => {
     const given = serving('table[c.id] := 1; b: n := table[1] + table[2]', '<>(n = 1)');
-    expect(await symptomsOf(given)).toEqual(['scope: the property <>(n = 1) fails']);
+    expect(await symptomsOf(given)).toEqual([lostUpdate]);
+  });
+
+  it.each([
+    ['n := c.id; b: table[n] := 1', [lostUpdate]],
+    ['table := LET Mark(id) == [table EXCEPT ![id] = 1] IN Mark(c.id)', [lostUpdate]],
+    [`${wide} f: table[c.id] := 1`, [lostUpdate]],
+    ['table := <<>>; b: table[c.id] := 1', []],
+  ])('doubts an update that only a real id misses: %s', async (code, symptoms) => {
+    expect(await symptomsOf(serving(code))).toEqual(symptoms);
+  });
+
+  it.each([
+    ['', ''],
+    ['[_]', ''],
+    ['', 'mapping @2 via Persistent'],
+    ['[_]', 'mapping @2[_] via Persistent'],
+    ['[_]', 'mapping @2[_] via SharedVariable'],
+  ])('doubts that update of ref table%s %s', async (index, mapping) => {
+    const update = index === '' ? 'table := [table EXCEPT ![c.id] = 1]' : 'table[c.id] := 1';
+    const algorithm = tla`archetype A(ref api, ref table${index}) variables c; { a: c := api; ${update} }
+      variables seen = [id \in 1..2 |-> 0];
+      process (P = 1) == instance A(NewEndpoint({"get"}, 1), ref seen${index}) mapping @1 via Endpoint ${mapping};`;
+    expect(await notesOf('call-id', { algorithm })).toHaveLength(1);
+  });
+
+  it('lets an ordinary process keep a table by ids', async () => {
+    const algorithm = tla`archetype A(ref api, ref last) { a: last := api.id }
+      variables latest = 0, seen = [id \in 0..2 |-> 0];
+      process (P = 1) == instance A(NewEndpoint({"get"}, 1), ref latest) mapping @1 via Endpoint;
+      process (Observer = 2) { look: seen[latest] := 1 }`;
+    expect(await symptomsOf({ algorithm })).toEqual([]);
   });
 });
 
