@@ -67,6 +67,16 @@ describe('the check of a deployment', () => {
     expect((await checkIn(folder, {}, { fromVersion: 1, single: ['A'] })).result).toBe(result);
   });
 
+  it('also deploys onto a crash that has lost the stored initial values', async () => {
+    const folder = folderWith(
+      `archetype A(ref clock) variables n = clock, isNew = FALSE; { wait: n := clock; }
+      process (P = 1) == instance A(NewClock(1)) mapping @1 via Clock;`,
+      ['FALSE', 'TRUE'],
+    );
+    const report = await checkIn(folder, { invariants: ['~isNew'] }, { fromVersion: 1, single: ['A'] });
+    expect([report.result, labelsOf(report)]).toEqual(['invariant', '(deploy)']);
+  });
+
   it('says that it does not try real times', async () => {
     const folder = folderWith(`archetype A(ref clock) variables n = 0; { a: n := clock; }
       process (P = 1) == instance A(NewClock(1)) mapping @1 via Clock;`);

@@ -118,6 +118,11 @@ describe('a prime does not reach into a lazy value that was bound outside it', (
   ])('in %s', expectClaim);
 });
 
+it('a prime does not raise the level in a lazy value that was bound outside it', async () => {
+  await expectClaim(String.raw`INSTANCE TLC
+Claim == \E S \in {{i \in Nat : i = TLCGet("level")}}, n \in {TLCGet("level")} : (n + x - x \in S)'`);
+});
+
 describe('ENABLED and composition do not reach into a lazy value that was bound outside them', () => {
   it.each([
     String.raw`Claim == \E S \in {{i \in Nat : i = x'}}, n \in {x'} : ENABLED (x' = 7 /\ n \in S)`,

@@ -84,6 +84,12 @@ describe('the restart of a node with several archetypes', () => {
     expect([0, 1, 2].map(seeing)).toEqual(['conforms', 'conforms', expect.stringMatching(/^differs/)]);
   });
 
+  it('may keep the memory of one archetype if the host only runs it again', () => {
+    const seeing = (count: number): string =>
+      verdict(till('1@a', [cache(0), end]), till('1@a_2', [cache(count)]));
+    expect([0, 1, 2].map(seeing)).toEqual(['conforms', 'conforms', expect.stringMatching(/^differs/)]);
+  });
+
   it('may lose a write that only another life of the same scheduler has read', () => {
     const again = [till('1@a', [end]), till('2@a', [sell(0)]), till('1@a_2', [after(sell(1), '2@a')])];
     expect(verdict(...again, till('2@b', [sell(0)]))).toBe('conforms');
