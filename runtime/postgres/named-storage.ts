@@ -5,6 +5,7 @@ import type { StorageOperation } from '../kernel/index.ts';
 import type { IdentifiedStorage } from '../resources/durable/identified-storage.ts';
 import { CommitQueue } from './committing/commit-queue.ts';
 import type { Change } from './committing/commit-queue.ts';
+import { assertion } from './committing/failure.ts';
 import { Entries } from './tables/entries.ts';
 import { Evictor } from './sharing/evictor.ts';
 import { Locks } from './sharing/locks.ts';
@@ -18,14 +19,11 @@ import { lockClassOf, numberOf } from './tables/tables.ts';
 const pollMilliseconds = 200;
 
 /**
- * SQL that is true if the session holds the lock. The view pg_locks would tell, but it copies every lock of the server. So
+ * True if the session holds the lock ($1, $2). The view pg_locks would tell, but it copies every lock of the server. So
  * we release the lock, which succeeds only if we have it, and take it again. The transaction holds it in between.
  */
-function holdsLock(lockClass: number, number: number): string {
-  const key = `${lockClass}, ${number}`;
-  return `case when not pg_try_advisory_xact_lock(${key}) then false
-    when pg_advisory_unlock(${key}) then pg_try_advisory_lock(${key}) else false end`;
-}
+const holdsLock = `case when not pg_try_advisory_xact_lock($1, $2) then false
+  when pg_advisory_unlock($1, $2) then pg_try_advisory_lock($1, $2) else false end`;
 
 interface Batch extends Change {
   readonly changes: Changes;
@@ -62,12 +60,16 @@ export async function openNamedStorage(
   let closing: Promise<void> | undefined;
   // Each batch builds on the last. So there is one at a time, and it needs no other session.
   let lastWrite: Promise<unknown> = Promise.resolve();
-  // The host's statements run on the session that holds the name, so they could release it to a standby.
-  const holdsName = holdsLock(lockClass, number);
+  // The host's statements run on the session that holds the name, so they could release it to a standby. A deferred
+  // trigger can do that during the commit. The transaction still holds the name then, but no write may follow it.
+  const fence = {
+    text: `select ${assertion(holdsLock, 'the name was released')}`,
+    values: database.parametersOf([lockClass, number]),
+  };
   const queue = new CommitQueue<Batch>({
     holder,
     lanes: { take: () => Promise.resolve(session), giveBack: ignore, stalledMilliseconds: 0 },
-    endingOf: ([batch]) => Promise.resolve({ changes: (batch as Batch).changes, holdsName }),
+    endingOf: ([batch]) => Promise.resolve({ changes: (batch as Batch).changes, fence, afterCommit: fence }),
   });
 
   const commit = (changes: Changes, works: readonly HostWork[]): Promise<void> =>

@@ -7,7 +7,7 @@
  */
 import type { Core, CoreArgument } from '../../../compiler/internals.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
-import { constantOf } from '../../model/plan/time-uses.ts';
+import { bodyUsedBy, constantOf } from '../../model/plan/time-uses.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { placeTextOf } from './checked-program.ts';
@@ -99,8 +99,34 @@ class IdUses {
     if (isComparison(node)) return hasId && others.some((one) => this.isCount(one));
     if (ofSequences.includes(operatorOf(node)))
       return this.valuesOf(operands[0] as Core).some((one) => this.hasIdAsKey(one));
+    if (node.kind === 'except')
+      return (
+        node.updates.some(
+          ({ path: [key] }) => key?.kind === 'field' && key.name === 'id' && this.ids.carries(key),
+        ) && this.isFixedTable(node.base)
+      );
     if (node.kind !== 'functionApplication' || !node.args.some((one) => this.ids.carries(one))) return false;
     return this.valuesOf(node.function).some(isOnInterval);
+  }
+
+  /** True for a local on an interval such as 1..3, which never gets a new key. With a real id, an update of it changes nothing. */
+  private isFixedTable(core: Core): boolean {
+    const keepsKeys = (value: Core): boolean => {
+      if (value.kind === 'except') return keepsKeys(value.base);
+      if (value.kind === 'name') return core.kind === 'name' && value.symbol === core.symbol;
+      return value.kind === 'function' && value.bounds.every(({ set }) => this.isConstantInterval(set));
+    };
+    const values = this.valuesOf(core);
+    return values.some(({ kind }) => kind === 'function') && values.every(keepsKeys);
+  }
+
+  private isConstantInterval(set: CoreArgument): boolean {
+    const { spec } = this.program.model;
+    const [interval = set] = bodyUsedBy(spec, set);
+    return (
+      operatorOf(interval) === '..' &&
+      operandsOf(interval).every((end) => constantOf(spec, end) !== undefined)
+    );
   }
 
   /** 0 and negative numbers often stand for "no call", and no real id equals them. */

@@ -5,7 +5,6 @@
  *
  * It usually takes two round trips. The first has the host's statements, and the second our rows and the commit.
  */
-import { reasonOf } from '../../kernel/errors.ts';
 import type { Answer, Row, Statement } from '../connection/flight.ts';
 import { ignore, sqlStateOf } from '../connection/session.ts';
 import type { Changes, Session } from '../connection/session.ts';
@@ -38,8 +37,8 @@ export interface Ending {
   readonly changes: Changes;
   /** Fails an `assertion` unless this process may still make the changes, and keeps that true until the commit. */
   readonly fence?: Statement;
-  /** The fence of a named storage, as an SQL condition. The commit tests it, since a deferred trigger can make it false. */
-  readonly holdsName?: string;
+  /** Fails unless this process may make further changes. Any failure counts as `fenced`, so the commit is not repeated. */
+  readonly afterCommit?: Statement;
 }
 
 interface Step {
@@ -50,8 +49,6 @@ interface Step {
   /** Overrides `kindOf`. */
   readonly judge?: (error: unknown) => FailureKind | undefined;
 }
-
-const nameReleased = 'the name was released';
 
 /** A lane is given up if a cancelled statement goes on for this long. */
 const rollbackMilliseconds = 1000;
@@ -217,8 +214,8 @@ export class SharedTransaction implements CallServices {
     );
   }
 
-  private planEnd({ changes, fence, holdsName }: Ending): void {
-    const { session } = this;
+  private planEnd({ changes, fence, afterCommit }: Ending): void {
+    const { session, calls } = this;
     const { forUs, floors, restoring } = session.settings;
     const locks = [this.terms.gate, this.terms.laneTag].filter((lock) => lock !== undefined);
     const level = setCommitLevel('transaction', [...floors, ...[...this.levels].sort(), currentLevel]);
@@ -241,18 +238,12 @@ export class SharedTransaction implements CallServices {
     // The locks pass from the session to the transaction, which releases them as it ends.
     for (const lock of locks) this.plan(`select ${calling('xact_lock', lock)}, ${calling('unlock', lock)}`);
     // Deferred triggers can change settings too, and the commit fills a held cursor after they have run.
-    const last = [level, forUs, ...(holdsName === undefined ? [] : [assertion(holdsName, nameReleased)])];
-    this.plan(`declare mpcal_last cursor with hold for select ${last.join()}`);
+    this.plan(`declare mpcal_last cursor with hold for select ${level}, ${forUs}`);
     this.steps.push(
       { statement: { text: restoring, values: this.hostsValues }, judge: () => 'server' },
-      { statement: { text: 'commit' }, judge: (error) => this.judgeCommit(error) },
+      { statement: { text: 'commit' }, judge: () => (calls.length > 0 ? undefined : 'server') },
     );
-  }
-
-  private judgeCommit(error: unknown): FailureKind | undefined {
-    // A trigger of the host can fail with the same code as an assertion.
-    if (isAssertion(error) && reasonOf(error).includes(nameReleased)) return 'fenced';
-    return this.calls.length > 0 ? undefined : 'server';
+    if (afterCommit !== undefined) this.steps.push({ statement: afterCommit, judge: () => 'fenced' });
   }
 
   private planTestForTriggers(): void {

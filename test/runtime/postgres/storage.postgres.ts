@@ -100,20 +100,20 @@ it('a storage fails if its statements release the lock of its name', async () =>
   expect(await (await database.open({ name: 'shop' })).entries('')).toEqual([]);
 });
 
-it('a storage fails if a deferred trigger releases that lock', async () => {
+it('a storage takes no further write if a deferred trigger releases that lock', async () => {
   const database = testDatabase();
   const { at } = database;
   const old = await database.open({ name: 'shop' });
   await database.sql(`create table ${at}.sales (amount integer)`);
   await database.sql(`create function ${at}.unlock() returns trigger language plpgsql
-    as $$ begin perform pg_advisory_unlock_all(); return null; end $$`);
+    as $$ begin perform pg_advisory_unlock_all(); execute 'close all'; return null; end $$`);
   await database.sql(`create constraint trigger unlock after insert on ${at}.sales initially deferred
     for each row execute function ${at}.unlock()`);
   const sell = (sql: Transaction): Promise<unknown> => sql.query(`insert into ${at}.sales values (1)`);
   await expect(old.write([put('a', 1)], [sell])).rejects.toThrow('its locks');
   await expect(old.write([put('a', 2)])).rejects.toThrow();
-  expect(await (await database.open({ name: 'shop' })).entries('')).toEqual([]);
-  expect(await database.sql(`select from ${at}.sales`)).toEqual([]);
+  expect(await (await database.open({ name: 'shop' })).get?.('a')).toEqual(Uint8Array.of(1));
+  expect(await database.sql(`select from ${at}.sales`)).toHaveLength(1);
 });
 
 it('a storage keeps its name through commits with statements, and does not read pg_locks for them', async () => {
