@@ -4,14 +4,16 @@
  * nothing wrong.
  *
  * A crash right after the start gives the same logs, so such a run gets a note. If the logs rule out the crash, it gets a
- * warning. Only a strict validation rejects it, because earlier releases stored nothing before the first step.
+ * warning. A strict validation rejects it.
  */
 import type { History } from '../logs/history.ts';
+import { loggedText } from '../logs/log.ts';
+import type { LoggedEvent } from '../logs/log.ts';
 import { isAttempt } from '../search/explanation.ts';
 import type { Explanation } from '../search/explanation.ts';
 import type { Violation } from './report.ts';
 
-/** A life of a durable archetype that has found no stored state, and has read its initial values again. */
+/** A life of a durable archetype that has found no stored state, and has read other initial values than before. */
 export interface LostStart {
   readonly life: History;
   /** True if the life before has ended in order, or has itself resumed. */
@@ -29,13 +31,20 @@ export function lostStartsIn({ moves, bound }: Explanation): readonly LostStart[
     // An instance has an entry, and its host may delete it and start it again.
     if (life?.start?.isFresh !== true || life.start.entry !== undefined) continue;
     const lives = bound.lives.get(event.process) ?? [];
-    const before = lives[lives.indexOf(life) - 1];
-    if (before?.start?.isDurable !== true) continue;
-    const hasEnded = before.initial !== undefined && before.stop?.reason === 'end';
-    const hasResumed = before.start.isResumed === true && before.start.isFresh !== true;
-    lost.push({ life, wasStored: hasEnded || hasResumed, explained });
+    const earlier = lives.slice(0, lives.indexOf(life));
+    const before = earlier.at(-1);
+    const lastReads = earlier.findLast(({ initial }) => initial !== undefined)?.initial;
+    if (before?.start?.isDurable !== true || lastReads === undefined) continue;
+    // The runtime need not store the read of a value that never changes.
+    if (valuesReadBy(lastReads) === valuesReadBy(event.logged)) continue;
+    const wasStored = before.stop?.reason === 'end' || before.start.isFresh !== true;
+    lost.push({ life, wasStored, explained });
   }
   return lost;
+}
+
+function valuesReadBy({ accesses }: LoggedEvent): string {
+  return accesses.map(({ value }) => loggedText(value)).join();
 }
 
 export function forgottenStart(lost: readonly LostStart[]): Violation | undefined {

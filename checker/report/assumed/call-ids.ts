@@ -109,7 +109,10 @@ class IdUses {
     return this.valuesOf(node.function).some(isOnInterval);
   }
 
-  /** True for a local on an interval such as 1..3, which never gets a new key. With a real id, an update of it changes nothing. */
+  /**
+   * True for a local on an interval such as 1..3, which never gets a new key. With a real id, an update of it changes nothing.
+   * real-starts.ts finds other such tables, but may miss the update in a large model.
+   */
   private isFixedTable(core: Core): boolean {
     const keepsKeys = (value: Core): boolean => {
       if (value.kind === 'except') return keepsKeys(value.base);

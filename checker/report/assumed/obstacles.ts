@@ -10,7 +10,9 @@ export function obstacleNotes(program: CheckedProgram): readonly Note[] {
   // With settings, program-report.ts names all parameters that lack a resource.
   if (program.model.lowered.settings !== undefined || !program.hasBuiltInMacros) return [];
   const parameters = program.parameters
-    .filter(({ mapping }) => mapping.macro !== undefined && mapping.obstacle !== undefined)
+    .filter(
+      ({ mapping }) => mapping.macro !== undefined && mapping.uses !== '' && mapping.obstacle !== undefined,
+    )
     .map(({ name, mapping }) => `${name} (${mapping.obstacle})`);
   if (parameters.length === 0) return [];
   return notesOfKind('host', [

@@ -181,6 +181,15 @@ describe('a durable archetype that has taken no step, and reads its initial valu
   });
 
   it.each([
+    ['reads the same values', life('a', '900', [end], durable)],
+    ['follows a release that stored none', { ...crashed, lines: [{ locals: { 'A.t': '0' } }, end] }],
+  ])('has lost nothing if it %s', (_, before) => {
+    const { result, notes } = judged(clock, [before, again]);
+    expect(result).toBe('conforms');
+    expect(notes.join()).not.toContain('lost directory');
+  });
+
+  it.each([
     ['an orderly end', [life('a', '500', [end], durable), again]],
     ['a life that has found them', [crashed, resumed, again]],
   ])('has lost them after %s', (_, lives) => {

@@ -14,6 +14,12 @@ describe('a note names a parameter for which a node has no resource', () => {
     ]);
   });
 
+  it('unless its archetype never uses it', async () => {
+    const algorithm = `archetype A(ref jobs) { a: skip }
+      process (P = 1) == instance A([NewChannel(2) EXCEPT !.values = <<7>>]) mapping @1 via Channel;`;
+    expect(await notesOf('host', { algorithm })).toEqual([]);
+  });
+
   it('if one network has both kinds of mailbox', async () => {
     const notesWith = (macro: string): Promise<readonly string[]> =>
       notesOf('host', {

@@ -169,6 +169,8 @@ describe('a spec with a clock and an endpoint', () => {
 
   it('doubts an update of a table that has no real id', async () => {
     expect(await notesOf('call-id', serving('table[c.id] := clock'))).toHaveLength(1);
+    const late = 'while (n > 0) { n := n - 1 }; d: table[c.id] := clock';
+    expect(await notesOf('call-id', serving(late))).toHaveLength(1);
     expect(await notesOf('call-id', serving('n := <<c.id, 1>>; table[n[2]] := clock'))).toEqual([]);
     expect(await notesOf('call-id', serving('table := c.id :> 0 @@ table; d: table[c.id] := clock'))).toEqual(
       [],
