@@ -22,6 +22,7 @@
 import { toTlaString } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import { copyOf } from './evaluation/activations.ts';
+import { LockWait } from './evaluation/lock-wait.ts';
 import type { Frame, MPCalArchetype } from './archetype.ts';
 import { bindStore } from './setup/binding.ts';
 import { clear } from './clear.ts';
@@ -102,6 +103,10 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
   protected readonly touched: Resource[] = [];
   /** Set exactly during an asynchronous commit. This context is the `owner` of each of these resources. */
   private locked: readonly Resource[] | undefined = undefined;
+  /** True if those locks have blocked another context. */
+  private hasRivals = false;
+  /** Set once a lock has blocked the current section. */
+  private lockWait: LockWait | undefined = undefined;
   /** The mark of the current attempt. A resource with this mark is in `touched` already. */
   private touchMark = 0;
   /** A copy of the frame from before the current attempt. It is set if the attempt may have to be undone. */
@@ -203,6 +208,18 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     }
     clear(this.touched);
     clear(this.effects);
+  }
+
+  /** Queues the section behind the lock of a resource. Returns the resources that it should hold meanwhile. */
+  protected queueFor(resource: Resource): readonly Resource[] {
+    const { owner } = resource;
+    this.lockWait ??= new LockWait();
+    this.lockWait.noteLocked(resource);
+    if (!(owner instanceof Committer)) return [];
+    const isCommitting = owner.locked !== undefined;
+    owner.hasRivals ||= isCommitting;
+    const mayHold = isCommitting || this.lockWait.isOlderThan(owner.lockWait);
+    return mayHold ? this.lockWait.wonAmong(this.touched) : [];
   }
 
   // --- commit ---
@@ -388,16 +405,25 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     if (locked !== undefined) this.unlock(locked);
     const outcome = typeof given === 'number' ? given : this.undo(given);
     clear(this.touched);
-    // A vetoed section is queued before those that waited for its locks, and a committed one after them. So no section
-    // is overtaken for ever.
     if (outcome === undefined && !this.isEnded()) this.retry();
-    if (locked !== undefined) for (const resource of locked) resource.wake();
+    if (locked !== undefined) this.passOn(locked);
     if (this.effects.length > 0) this.releaseEffects();
     if (this.touched.length + this.effects.length > 0)
       throw misusedCommit('a resource has used a commit after its end');
     if (typeof outcome === 'object') this.end(outcome);
     else if (this.postponedFailure !== undefined) this.failOutside(this.postponedFailure);
     else if (outcome !== undefined && !this.isEnded()) this.finishCommit(outcome);
+  }
+
+  /** Wakes the sections that have waited for the locks. A vetoed section runs before them, and a committed one after them. */
+  private passOn(locked: readonly Resource[]): void {
+    for (const resource of locked) resource.wake();
+    if (!this.hasRivals) return;
+    this.hasRivals = false;
+    this.scheduler.sortQueue((runnable) => {
+      if (runnable === this) return 0;
+      return runnable instanceof Committer ? runnable.lockWait?.ticket : undefined;
+    });
   }
 
   private unlock(locked: readonly Resource[]): void {
@@ -444,6 +470,7 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     invariant(this.locked === undefined, 'a context holds no lock when it moves to the next label');
     this.vetoes = 0;
     this.vetoesOfChoice = 0;
+    this.lockWait = undefined;
     this.advanceTo(next);
   }
 

@@ -106,6 +106,15 @@ export class Scheduler {
     this.requestSlice();
   }
 
+  /** Kernel only: puts the lowest rank first. The runnables without a rank come last, and keep their order. */
+  sortQueue(rankOf: (runnable: Runnable) => number | undefined): void {
+    const last = Number.MAX_SAFE_INTEGER;
+    this.ready = this.ready
+      .slice(this.head)
+      .sort((one, other) => (rankOf(one) ?? last) - (rankOf(other) ?? last));
+    this.head = 0;
+  }
+
   /**
    * Runs `action` at the end of the current slice, or soon if none is running. Used to batch the work of many steps.
    */
