@@ -12,7 +12,7 @@ import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { DataFlow, isComparison, isOrdering, operandsOf, operatorOf } from './data-flow.ts';
+import { DataFlow, fieldsSetBy, isComparison, isOrdering, operandsOf, operatorOf } from './data-flow.ts';
 
 const arithmetic: readonly unknown[] = ['+', '-', '*', '..', '%', '\\div'];
 const ofSequences: readonly unknown[] = ['Len', 'Head', 'Tail', 'Append', 'SubSeq', 'SelectSeq', '\\o'];
@@ -26,7 +26,7 @@ export function callIdNotes(program: CheckedProgram): readonly Note[] {
   const use =
     program.expressions.find((node) => uses.takesIdAsNumber(node)) ??
     program.formulas.find((node) => (repliesWithId ? uses.takesIdAsNumber(node) : comparesReplyWithId(node)));
-  if (use === undefined) return orderNotes(program, endpoints, uses);
+  if (use === undefined) return orderNotes(program, endpoints, uses, repliesWithId);
   const text = `Assumed: calls have the ids 1, 2, 3 and so on (${placeTextOf(use.span)}). Real ids are large and have gaps. Count the calls in a variable of your own, and use Cardinality(DOMAIN f) for a function on ids`;
   return [note('call-id', text)];
 }
@@ -35,15 +35,20 @@ function orderNotes(
   program: CheckedProgram,
   endpoints: readonly ProgramParameter[],
   uses: IdUses,
+  repliesWithId: boolean,
 ): readonly Note[] {
   const { crashes, lowered } = program.model;
   const mayRestart = crashes !== undefined || (lowered.settings?.durable.length ?? 0) > 0;
   const servers = endpoints.flatMap(({ declaration }) => program.processesOf(declaration));
-  const use = program.expressions.find((node) => uses.ordersIds(node));
-  const mixesEndpoints = servers.length > 1 && uses.leaveTheirProcess();
-  if (use === undefined || (!mayRestart && !mixesEndpoints)) return [];
+  const hasSeveralSeries = mayRestart || servers.length > 1;
+  const inSteps = mayRestart || (servers.length > 1 && uses.leaveTheirProcess()) ? program.expressions : [];
+  const inFormulas = hasSeveralSeries && repliesWithId ? program.formulas : [];
+  const ordering = [...inSteps, ...inFormulas].find((node) => uses.ordersIds(node));
+  // CHOOSE takes the smallest id. Most specs would do with any other, so that is no doubt.
+  const use = ordering ?? inSteps.find((node) => uses.choosesId(node));
+  if (use === undefined) return [];
   const text = `Assumed: a later call has a larger id (${placeTextOf(use.span)}). Each real endpoint starts at a random id, also after a restart. Count the calls in a variable of your own`;
-  return [note('call-id', text)];
+  return [note(ordering === undefined ? 'scope' : 'call-id', text)];
 }
 
 class IdUses {
@@ -59,11 +64,15 @@ class IdUses {
     this.program = program;
     this.endpoints = endpoints;
     this.calls = calls;
-    // Each answer has a field `id`, and so may a request. So that name alone says nothing.
-    this.ids = new DataFlow(program, {
-      decide: (core) =>
-        core.kind === 'field' && core.name === 'id' ? calls.carries(core.record) : undefined,
+    // The spec may copy an id into a record of its own, as in `[id |-> call.id, value |-> 1]`.
+    const ofCalls = idsIn(program, calls);
+    const hasId = (core: Core): boolean =>
+      fieldsSetBy(core).some(([name, value]) => name === 'id' && ofCalls.carries(value));
+    const withIds = new DataFlow(program, {
+      resources: endpoints,
+      decide: (core) => hasId(core) || undefined,
     });
+    this.ids = idsIn(program, withIds);
     this.counts = new DataFlow(program, {
       decide: (core) => (core.kind === 'field' ? false : arithmetic.includes(operatorOf(core)) || undefined),
     });
@@ -89,6 +98,10 @@ class IdUses {
   ordersIds(node: CoreArgument): boolean {
     const isExtreme = ['Min', 'Max'].includes(operatorOf(node) ?? '');
     return (isOrdering(node) || isExtreme) && operandsOf(node).every((operand) => this.ids.carries(operand));
+  }
+
+  choosesId(node: CoreArgument): boolean {
+    return node.kind === 'choose' && (this.ids.carries(node) || this.calls.carries(node));
   }
 
   takesIdAsNumber(node: CoreArgument): boolean {
@@ -154,6 +167,14 @@ class IdUses {
       ...steps.flatMap((step) => (step.kind === 'set' && step.target === core.symbol ? [step.value] : [])),
     ];
   }
+}
+
+/** Follows the field `id` of some records. A request may have such a field too, so that name alone says nothing. */
+function idsIn(program: CheckedProgram, records: DataFlow): DataFlow {
+  return new DataFlow(program, {
+    decide: (core) =>
+      core.kind === 'field' && core.name === 'id' ? records.carries(core.record) : undefined,
+  });
 }
 
 /** `call.reply = call.id` holds in the model if the replies count the calls. */

@@ -24,7 +24,7 @@ export function clockSkewNotes(program: CheckedProgram): readonly Note[] {
     const own = clocks.filter((one) => one.variable === variable);
     if (nodesWith(program, program.usersOf(own[0] as ProgramParameter)) < 2) return [];
     const times = timesFrom(program, own);
-    const sending = sendingOfTime(program, own, times);
+    const sending = sendingOfTime(program, times);
     const agreement = sending === undefined ? agreedTime(program, own, times) : undefined;
     const place = sending ?? agreement;
     if (place === undefined) return [];
@@ -40,15 +40,12 @@ function nodesWith({ model }: CheckedProgram, processes: readonly number[]): num
   return (model.placement?.nodes ?? []).filter((node) => node.some((one) => processes.includes(one))).length;
 }
 
-function sendingOfTime(
-  program: CheckedProgram,
-  clocks: readonly ProgramParameter[],
-  times: DataFlow,
-): Span | undefined {
+/** The sender may have the time from another process of its node, and no clock itself. */
+function sendingOfTime(program: CheckedProgram, times: DataFlow): Span | undefined {
   const crossesNodes = (step: Step, declaration: number): boolean =>
     program.writtenBy([step], declaration).some(({ model }) => hasBehaviour(model, 'crossesNodes'));
-  return clocks
-    .flatMap(({ declaration }) =>
+  return [...new Set(program.parameters.map(({ declaration }) => declaration))]
+    .flatMap((declaration) =>
       program
         .bodiesOf(declaration)
         .flatMap(allStepsOf)

@@ -49,11 +49,15 @@ const keeping: readonly unknown[] = [
 
 export class DataFlow {
   private readonly holders: Set<Holder>;
+  private readonly program: CheckedProgram;
   private readonly origin: Origin;
+  /** Follows the records that have such a value in a field. It is built at its first use. */
+  private records: DataFlow | undefined;
   /** For each `ref` parameter, the variables that it may stand for. */
   private readonly variables = new Map<object, Holder[]>();
 
   constructor(program: CheckedProgram, origin: Origin) {
+    this.program = program;
     this.origin = origin;
     this.holders = new Set(origin.resources?.map(({ variable }) => variable));
     for (const argument of program.parameters)
@@ -99,9 +103,22 @@ export class DataFlow {
 
   /** True if the value is a record, or has one inside, with a field that carries such a value. */
   carriesInField(core: Core): boolean {
-    return core.kind === 'record'
-      ? core.fields.some(({ value }) => this.carries(value) || this.carriesInField(value))
-      : partsOfResult(core).some((part) => this.carriesInField(part));
+    const { program } = this;
+    // A read of an endpoint or a task does not give back the record that was written to it.
+    const ofHost = [...program.parametersWith('Endpoint'), ...program.parametersWith('Task')];
+    this.records ??= new DataFlow(program, {
+      decide: (one, records) => {
+        if (
+          one.kind === 'nestedRead' &&
+          ofHost.some((source) => program.symbolsOf(source).has(one.parameter))
+        )
+          return false;
+        return (
+          fieldsSetBy(one).some(([, value]) => this.carries(value) || records.carries(value)) || undefined
+        );
+      },
+    });
+    return this.records.carries(core);
   }
 
   /** A parameter of a procedure may also stand for a local of its caller. */
@@ -147,17 +164,22 @@ export class DataFlow {
 
 type Assignment = readonly [target: Holder, value: Core];
 
+/** The fields of a new record, or those that an EXCEPT changes. */
+export function fieldsSetBy(core: Core): readonly (readonly [name: string, value: Core])[] {
+  if (core.kind === 'record') return core.fields.map(({ name, value }) => [name, value]);
+  if (core.kind !== 'except') return [];
+  return core.updates.flatMap(({ path, value }) => {
+    const last = path.at(-1);
+    return last?.kind === 'string' ? [[last.value, value] as const] : [];
+  });
+}
+
 /** The values that an expression gives to fields, bound names and the parameters of a definition. */
 function assignedIn(
   node: CoreArgument,
   definitions: ReadonlyMap<object, CoreDefinition>,
 ): readonly Assignment[] {
-  if (node.kind === 'record') return node.fields.map(({ name, value }) => [name, value]);
-  if (node.kind === 'except')
-    return node.updates.flatMap(({ path, value }): Assignment[] => {
-      const last = path.at(-1);
-      return last?.kind === 'string' ? [[last.value, value]] : [];
-    });
+  if (node.kind === 'record' || node.kind === 'except') return fieldsSetBy(node);
   if ('bounds' in node)
     return node.bounds.flatMap((bound) => boundSymbols([bound]).map((name): Assignment => [name, bound.set]));
   if ('pattern' in node) return patternSymbols(node.pattern).map((name) => [name, node.set]);

@@ -40,6 +40,22 @@ describe('the ids of calls', () => {
   });
 
   it.each([
+    ['waiting := <<[id |-> c.id]>>', 1],
+    ['waiting := <<[id |-> 0]>>; id := c.id; d: waiting[1].id := id', 1],
+    ['waiting := <<[id |-> 7, caller |-> c.id]>>', 0],
+  ])('are followed into the field id of another record: %s', async (store, count) => {
+    const given = serving(`${store}; e: await Head(waiting).id <= waiting[Len(waiting)].id`);
+    expect(await notesOf('call-id', { ...given, options: { restarts: 1 } })).toHaveLength(count);
+  });
+
+  it('are named if CHOOSE takes the smallest, and a restart may upset their order', async () => {
+    const given = serving(tla`id := CHOOSE one \in {c.id} : TRUE`);
+    const named: unknown = expect.stringContaining('a later call has a larger id');
+    expect(await notesOf('scope', given)).not.toContainEqual(named);
+    expect(await notesOf('scope', { ...given, options: { restarts: 1 } })).toContainEqual(named);
+  });
+
+  it.each([
     'waiting := (c.id :> c.request) @@ waiting; d: n := Cardinality(DOMAIN waiting) + waiting[c.id].id',
     'waiting := Append(waiting, c); d: api := [id |-> Head(waiting).id, reply |-> Len(waiting)]',
     'waiting := <<[id |-> 7, from |-> c]>>; d: n := Head(waiting).id + 1',
@@ -80,6 +96,14 @@ describe('the id of a call as its reply', () => {
       .replace('api := [id |-> c.id, reply |-> c.id]', 'n := n + 1; api := [id |-> c.id, reply |-> n]');
     expect(await notesOf('call-id', { ...given, algorithm })).toHaveLength(1);
     expect(await notesOf('call-id', given)).toEqual([]);
+  });
+
+  it('is doubted if a formula needs it to grow across a restart', async () => {
+    const given = claiming(tla`\A a, b \in AnsweredCalls(calls) : a.id < b.id => a.reply < b.reply`);
+    expect(await notesOf('call-id', given)).toEqual([]);
+    expect(await notesOf('call-id', { ...given, options: { ...given.options, restarts: 1 } })).toHaveLength(
+      1,
+    );
   });
 
   it('may be said to be unique', async () => {

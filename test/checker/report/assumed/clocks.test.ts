@@ -16,10 +16,26 @@ describe('a clock of several nodes', () => {
     'a: net[3 - self] := [until |-> clock + 1];',
     'a: with (now = clock) { due := now + 1 }; b: net[3 - self] := due;',
     'a: call Send(ref net[_], clock);',
+    'a: due := [until |-> clock]; b: net[3 - self] := due;',
+    'a: due := [until |-> 0]; b: due.until := clock; net[3 - self] := <<due>>;',
   ])('is doubted if a time travels: %s', async (code) => {
     expect(await notesOf('clock-skew', sending(code))).toEqual([
       expect.stringContaining('same time from time'),
     ]);
+  });
+
+  it.each([
+    ['box', 1],
+    ['box.count', 0],
+  ])('follows a time to a process without a clock, which sends %s', async (message, count) => {
+    const algorithm = `archetype Stamp(ref clock, ref box) { a: box := [at |-> clock, count |-> 1] }
+      archetype Relay(ref box, ref net[_]) { b: net[3] := ${message} }
+      archetype Sink(ref clock, ref net[_]) variables m; { c: m := <<net[self], clock>> }
+      variables time = NewClock(1), outbox = NewChannel(1), network = NewMailboxes({3});
+      process (P = 1) == instance Stamp(ref time, ref outbox) mapping @1 via Clock mapping @2 via Channel;
+      process (Q = 2) == instance Relay(ref outbox, ref network[_]) mapping @1 via Channel mapping @2[_] via TcpMailbox;
+      process (R = 3) == instance Sink(ref time, ref network[_]) mapping @1 via Clock mapping @2[_] via TcpMailbox;`;
+    expect(await notesOf('clock-skew', { algorithm })).toHaveLength(count);
   });
 
   it.each(['a: net[3 - self] := clock - due;', 'a: net[3 - self] := [isLate |-> clock >= due];'])(
