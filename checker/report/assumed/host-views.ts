@@ -25,7 +25,7 @@ export interface Output {
   readonly arity: number;
 }
 
-/** The endpoints of a program. */
+/** The endpoints or tasks of a program. */
 export interface Answers {
   /** The names of their variables. */
   readonly variables: readonly string[];

@@ -7,6 +7,7 @@ import { isFunctionLike } from '../../../runtime/tla/index.ts';
 import type { ModelStep } from '../../model/index.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
+import { allStepsOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
 
 export function majorityNotes(program: CheckedProgram): readonly Note[] {
@@ -25,13 +26,32 @@ export function majorityNotes(program: CheckedProgram): readonly Note[] {
     const watched = replicas.filter((processes) => processes.some((process) => isWatched(program, process)));
     const mortal = unfair.length > 0 ? unfair : watched.slice(0, 1);
     const hasMajority = 2 * mortal.length < replicas.length;
-    if (hasMajority || !users.some((process) => fair.has(process))) return [];
+    if (!users.some((process) => fair.has(process))) return [];
+    if (hasMajority) return closingNotes(program, variable.name, replicas);
     const names = mortal.flat().map((process) => program.processName(process));
     const text =
       `Assumed: ${variable.name} keeps a majority of its ${replicas.length} replicas, although ${names.join(', ')} may stop for good. ` +
       'Without one, each step that uses it waits. Give it more replicas with fair processes';
     return [note('majority', text)];
   });
+}
+
+/** A host may close its node once its processes have finished. `run` keeps all of its nodes open, so this is no doubt. */
+function closingNotes(
+  program: CheckedProgram,
+  variable: string,
+  replicas: readonly (readonly number[])[],
+): readonly Note[] {
+  const { places } = program.model.parts.population;
+  const mayFinish = (process: number): boolean =>
+    program
+      .bodiesOf(places[process]?.declaration as number)
+      .flatMap(allStepsOf)
+      .some((step) => step.kind === 'jump' && step.target.kind === 'done');
+  const closing = replicas.filter((processes) => processes.every(mayFinish));
+  if (replicas.length < 2 || 2 * closing.length < replicas.length) return [];
+  const text = `Assumed: a node that has finished stays open while others need its replica of ${variable}. A closing one waits only for lingerMilliseconds`;
+  return [note('host', text)];
 }
 
 function isWatched(program: CheckedProgram, process: number): boolean {

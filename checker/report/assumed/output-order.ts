@@ -6,25 +6,31 @@
 import { stepExpressions } from '../../../compiler/internals.ts';
 import type { Core } from '../../../compiler/internals.ts';
 import { bodyOf } from '../../model/plan/plan.ts';
+import type { ProgramParameter } from '../../model/plan/program-plan.ts';
+import { nodesBehind } from '../../model/plan/time-uses.ts';
 import { safetyChecksOf } from '../../search/index.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { outsideSearch } from '../outside-search.ts';
 import { allStepsOf, placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
+import { operatorOf } from './data-flow.ts';
 import { searchHostViews } from './host-views.ts';
-import type { ViewResult } from './host-views.ts';
+import type { Answers, ViewResult } from './host-views.ts';
 import { firstUseOfOrder } from './uses-of-order.ts';
 
 const remedy =
   'Only the writes of one process to one output keep their order. Let one process write them all to one output';
 
 export function outputOrderNotes(program: CheckedProgram): readonly Note[] {
-  const { broken, isComplete } = viewsOfInvariants(program);
+  const { broken, isComplete } = viewsOfInvariants(
+    program,
+    answersOf(program, program.parametersWith('Endpoint')),
+  );
   const remedyForAnswers =
     program.parametersWith('Endpoint').length === 0
       ? ''
-      : '. If an answer must follow an output, let the process that answers write it';
+      : '. If an answer must follow an output, write that with a task, and read its result first';
   if (broken !== undefined)
     return [
       note(
@@ -49,24 +55,68 @@ export function outputOrderNotes(program: CheckedProgram): readonly Note[] {
       `Assumed: the hosts get the outputs in ${variable.name} in the order of their steps, which a formula reads (${placeTextOf(use)}). ${remedy}`,
     );
   }
-  return [...texts].map((text) => note('output-order', text));
+  if (texts.size > 0) return [...texts].map((text) => note('output-order', text));
+  return [...slowConsumerNotes(program), ...unsearchedNotes(program, !isComplete)];
 }
 
-/** Searches only if an invariant reads the writes of several queues, or an output and an endpoint. */
-function viewsOfInvariants(program: CheckedProgram): ViewResult {
+/**
+ * A process hands over its outputs, answers and tasks in order. But an asynchronous consumer may still be busy with an earlier
+ * output. A host with a synchronous one is right, so this is no doubt.
+ */
+function slowConsumerNotes(program: CheckedProgram): readonly Note[] {
+  const { variables } = answersOf(program, [
+    ...program.parametersWith('Endpoint'),
+    ...program.parametersWith('Task'),
+  ]);
+  if (variables.length === 0) return [];
+  const { broken } = viewsOfInvariants(program, { variables, processes: [] });
+  if (broken === undefined) return [];
+  const text = `Assumed: the host handles each output before a later answer or task, or else ${broken} fails. An asynchronous consumer may fall behind. To wait for it, use a task and read its result`;
+  return [note('host', text)];
+}
+
+/** Names a formula on several outputs that the search of views has not decided. It may well hold in every order. */
+function unsearchedNotes(program: CheckedProgram, withInvariants: boolean): readonly Note[] {
+  const { spec, lowered } = program.model;
+  const outputs = program.parametersWith('OutputChannel');
+  if (outputs.length < 2) return [];
+  for (const [position, claim] of spec.bound.added.entries()) {
+    const role = lowered.roles[position]?.role;
+    if (role !== 'property' && role !== 'invariant') continue;
+    const nodes = nodesBehind(spec, [bodyOf(claim)]);
+    if (!withInvariants && !nodes.some((node) => operatorOf(node) === "'")) continue;
+    const symbols = new Set(nodes.flatMap((node) => (node.kind === 'name' ? [node.symbol] : [])));
+    const read = outputs.filter(({ argument }) => argument.kind === 'name' && symbols.has(argument.symbol));
+    const names = [...new Set(read.map(({ variable }) => variable.name))];
+    if (names.length > 1)
+      return [
+        note(
+          'scope',
+          `Assumed: the ${role} that reads ${names.join(' and ')} needs no order between them. ${remedy}`,
+        ),
+      ];
+  }
+  return [];
+}
+
+/** Those of the arguments that an invariant reads. */
+function answersOf(program: CheckedProgram, all: readonly ProgramParameter[]): Answers {
+  const { always } = safetyChecksOf(program.model);
+  const read = all.filter(({ variable }) => always.some(({ reads }) => reads?.has(variable.name) === true));
+  return {
+    variables: read.map(({ variable }) => variable.name),
+    processes: read.flatMap(({ declaration }) => program.processesOf(declaration)),
+  };
+}
+
+/** Searches only if an invariant reads the writes of several queues, or an output and some of the answers. */
+function viewsOfInvariants(program: CheckedProgram, answers: Answers): ViewResult {
   const { model } = program;
   const global = program
     .parametersWith('OutputChannel')
     .filter(({ mapping }) => mapping.variable !== undefined);
   const distinct = [...new Map(global.map((one) => [one.variable, one])).values()];
   const { always } = safetyChecksOf(model);
-  const endpoints = program
-    .parametersWith('Endpoint')
-    .filter(({ variable }) => always.some(({ reads }) => reads?.has(variable.name) === true));
-  const answers = {
-    variables: endpoints.map(({ variable }) => variable.name),
-    processes: endpoints.flatMap(({ declaration }) => program.processesOf(declaration)),
-  };
   const invariants = always.filter(({ reads }) => {
     const read = distinct.filter(({ variable }) => reads?.has(variable.name) ?? true);
     const readsAnswers = answers.variables.some((name) => reads?.has(name) === true);

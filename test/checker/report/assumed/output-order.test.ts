@@ -111,3 +111,31 @@ it.each([
     expect(notes).toHaveLength(count);
   },
 );
+
+it.each([
+  ['Cardinality(AnsweredCalls(calls)) <= Len(lines)', 1],
+  ['Len(Effects(bank)) <= Len(lines)', 1],
+  ['Len(lines) <= Len(Effects(bank)) + 1', 0],
+])('tells the host if %s needs a consumer that keeps up', async (invariant, count) => {
+  const notes = await notesOf('host', {
+    algorithm: `archetype A(ref api, ref out, ref charge) variables c; {
+        take: c := api; out := 1; pay: charge := 1; answer: api := [id |-> c.id, reply |-> charge.ok] }
+      variables calls = NewEndpoint({0}, 1), lines = <<>>, bank = NewTaskWithEffects({Ok(TRUE)});
+      process (P = 1) == instance A(ref calls, ref lines, ref bank)
+        mapping @1 via Endpoint mapping @2 via OutputChannel mapping @3 via Task;`,
+    options: { invariants: [invariant] },
+  });
+  expect(notes).toHaveLength(count);
+});
+
+it.each([
+  [1, { properties: ["[][Len(shipped') <= Len(paid)]_shipped"] }, 1],
+  [1, { properties: ["[][Len(shipped') >= Len(shipped)]_vars"] }, 0],
+  [1, { properties: ['paid # <<>> ~> shipped # <<>>'] }, 0],
+  [1000, { invariants: ['Len(shipped) <= Len(paid)'] }, 1],
+])('names an undecided formula on two outputs, with %i starts and %j', async (starts, options, count) => {
+  const algorithm = tla`archetype A(ref first, ref second) { a: first := 1; b: second := 1; }
+    variables any \in 1..${starts}, paid = <<>>, shipped = <<>>;
+    fair process (P = 1) == instance A(ref paid, ref shipped) mapping paid via OutputChannel mapping shipped via OutputChannel;`;
+  expect(await notesOf('scope', { algorithm, options })).toHaveLength(count);
+});

@@ -132,6 +132,16 @@ describe('the majority of a replicated variable', () => {
     expect(await notesOf('majority', replicas(1, 1, '[](leader < 2)'))).toEqual([]);
   });
 
+  it('is left to the host if the processes of most replicas finish', async () => {
+    const { algorithm, options } = replicas(3, 0, '<>(leader = 1)');
+    const endless = algorithm.replace('v := 1;', 'while (TRUE) { v := 1 }');
+    expect(await notesOf('host', { algorithm, options })).toEqual([
+      expect.stringContaining('lingerMilliseconds'),
+    ]);
+    expect(await notesOf('host', { algorithm: endless, options })).toEqual([]);
+    expect(await notesOf('host', replicas(1, 0))).toEqual([]);
+  });
+
   it('expects the death of a fair process that a detector watches', async () => {
     const { algorithm, options } = replicas(2, 0);
     const watching = algorithm
