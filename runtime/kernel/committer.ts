@@ -22,7 +22,6 @@
 import { toTlaString } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import { copyOf } from './evaluation/activations.ts';
-import { LockWait } from './evaluation/lock-wait.ts';
 import type { Frame, MPCalArchetype } from './archetype.ts';
 import { bindStore } from './setup/binding.ts';
 import { clear } from './clear.ts';
@@ -105,8 +104,8 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
   private locked: readonly Resource[] | undefined = undefined;
   /** True if those locks have blocked another context. */
   private hasRivals = false;
-  /** Set once a lock has blocked the current section. */
-  private lockWait: LockWait | undefined = undefined;
+  /** The mark of the section's first attempt that met a lock, if any did. A lower ticket has waited longer. */
+  private ticket: number | undefined = undefined;
   /** The mark of the current attempt. A resource with this mark is in `touched` already. */
   private touchMark = 0;
   /** A copy of the frame from before the current attempt. It is set if the attempt may have to be undone. */
@@ -197,6 +196,13 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     if (resource.mayVeto || this.screen !== undefined) this.savedFrame ??= copyOf(this.frame);
   }
 
+  /** Gives the section its place among those that wait, if another context has locked the resource. */
+  protected queueFor({ owner }: Resource): void {
+    if (!(owner instanceof Committer)) return;
+    owner.hasRivals = true;
+    this.ticket ??= this.touchMark;
+  }
+
   /**
    * Undoes a blocked attempt. A locked resource has refused the access, and its buffer belongs to its owner. The only
    * effects so far are prints.
@@ -208,18 +214,6 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     }
     clear(this.touched);
     clear(this.effects);
-  }
-
-  /** Queues the section behind the lock of a resource. Returns the resources that it should hold meanwhile. */
-  protected queueFor(resource: Resource): readonly Resource[] {
-    const { owner } = resource;
-    this.lockWait ??= new LockWait();
-    this.lockWait.noteLocked(resource);
-    if (!(owner instanceof Committer)) return [];
-    const isCommitting = owner.locked !== undefined;
-    owner.hasRivals ||= isCommitting;
-    const mayHold = isCommitting || this.lockWait.isOlderThan(owner.lockWait);
-    return mayHold ? this.lockWait.wonAmong(this.touched) : [];
   }
 
   // --- commit ---
@@ -415,14 +409,17 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     else if (outcome !== undefined && !this.isEnded()) this.finishCommit(outcome);
   }
 
-  /** Wakes the sections that have waited for the locks. A vetoed section runs before them, and a committed one after them. */
+  /**
+   * Lets the sections that have waited for the locks run next, the oldest first. In the order of their waking, two workers
+   * could pass the locks to each other for ever. A vetoed section runs before them all, and a committed one after them.
+   */
   private passOn(locked: readonly Resource[]): void {
     for (const resource of locked) resource.wake();
     if (!this.hasRivals) return;
     this.hasRivals = false;
     this.scheduler.sortQueue((runnable) => {
       if (runnable === this) return 0;
-      return runnable instanceof Committer ? runnable.lockWait?.ticket : undefined;
+      return runnable instanceof Committer ? runnable.ticket : undefined;
     });
   }
 
@@ -470,7 +467,7 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     invariant(this.locked === undefined, 'a context holds no lock when it moves to the next label');
     this.vetoes = 0;
     this.vetoesOfChoice = 0;
-    this.lockWait = undefined;
+    this.ticket = undefined;
     this.advanceTo(next);
   }
 

@@ -327,6 +327,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   private postponeInitialValues(): void {
     // A resource's `abort` may throw, and the context must then be parked on nothing.
     const touched = [...this.touched];
+    for (const resource of touched) this.queueFor(resource);
     this.abortTouched();
     this.parkedOn.push(...touched);
     this.park();
@@ -405,13 +406,13 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   }
 
   /**
-   * Treats a lock as a slow access if the branch is fair, or if the section would lose another resource by parking
-   * (evaluation/lock-wait.ts). A context inside a resource must not wait, because that commit may need its answer.
+   * Treats a lock as a slow access, so that a fair branch waits for the other section's commit. A context inside a
+   * resource must not wait, because that commit may need its answer.
    */
   private noteLock(resource: Resource): void {
-    const holds = this.queueFor(resource);
-    if (this.observer === undefined && (holds.length > 0 || this.chooser.wasFair?.() === true))
-      this.delay ??= { resource, work: resource.owner?.evaluation, holds };
+    this.queueFor(resource);
+    if (this.observer === undefined && this.chooser.wasFair?.() === true)
+      this.delay ??= { resource, work: resource.owner?.evaluation };
   }
 
   /**

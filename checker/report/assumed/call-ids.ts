@@ -40,7 +40,7 @@ function orderNotes(
   const { crashes, lowered } = program.model;
   const mayRestart = crashes !== undefined || (lowered.settings?.durable.length ?? 0) > 0;
   const servers = endpoints.flatMap(({ declaration }) => program.processesOf(declaration));
-  const hasSeveralSeries = mayRestart || servers.length > 1;
+  const hasSeveralSeries = mayRestart || endpoints.some((one) => program.usersOf(one).length > 1);
   const inSteps = mayRestart || (servers.length > 1 && uses.leaveTheirProcess()) ? program.expressions : [];
   const inFormulas = hasSeveralSeries && repliesWithId ? program.formulas : [];
   const ordering = [...inSteps, ...inFormulas].find((node) => uses.ordersIds(node));

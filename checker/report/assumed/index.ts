@@ -18,6 +18,7 @@ import { catchUpNotes } from './catching-up.ts';
 import { claimedReadNotes } from './claimed-reads.ts';
 import { clockEndNotes } from './clock-ends.ts';
 import { clockSkewNotes, largeTimeNotes, lateDecisionNotes } from './clocks.ts';
+import { contentionNotes } from './contention.ts';
 import { deciderNotes } from './deciders.ts';
 import { fileContentNotes } from './file-contents.ts';
 import { existingFileNotes, filePathNotes } from './file-paths.ts';
@@ -55,6 +56,7 @@ const rules: readonly Rule[] = [
   heldCallNotes,
   sharedInputNotes,
   majorityNotes,
+  contentionNotes,
   raceNotes,
   clockSkewNotes,
   lateDecisionNotes,

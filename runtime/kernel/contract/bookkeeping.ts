@@ -54,7 +54,7 @@ export abstract class ResourceBookkeeping {
   /** The mark of the last attempt that touched this resource, or 0. An attempt therefore lists it only once. */
   touchMark = 0;
   /**
-   * The attempt that has locked this resource, during an asynchronous commit or a wait for a `Delay`. While it is
+   * The attempt that has locked this resource, during an asynchronous commit or a wait with `Delay.keeps`. While it is
    * set, the accesses of other attempts block, and those attempts neither commit nor abort the resource.
    */
   owner: Attempt | undefined = undefined;

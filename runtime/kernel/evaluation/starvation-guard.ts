@@ -8,7 +8,7 @@
  *
  * So once a label has committed another choice in place of a delayed one, it waits for such an access before it tries
  * the next choice. Three rules keep that wait from starving the other choices in turn:
- * - A wait has a time limit. It doubles until it is long enough only for a fair `either`, `Delay.keeps` or `Delay.holds`.
+ * - A wait has a time limit. It doubles until it is long enough only for a fair `either`, or with `Delay.keeps`.
  * - Work that has outlasted one wait gets no second, so a resource that hangs delays the other choices only once.
  * - If the awaited choice is not taken after all, the label does not wait again for as long as it has just waited. So
  *   vain waits take at most half the time.
@@ -32,8 +32,6 @@ export interface Delay {
    * reading of the clock while it waits, and locks each touched resource for which this returns true.
    */
   readonly keeps?: ((resource: Resource) => boolean) | undefined;
-  /** Kernel only: the resources that the section locks while it waits for another commit. See lock-wait.ts. */
-  readonly holds?: readonly Resource[];
 }
 
 const firstLimitMilliseconds = 100;
@@ -67,7 +65,7 @@ export class StarvationGuard implements Waiter {
   /** The resource that the guard is parked on. It is set exactly while `timer` is. */
   private awaited: Resource | undefined = undefined;
   private timer: Timer | undefined = undefined;
-  /** The resources that are locked for `Delay.keeps` or `Delay.holds`, until `release`. */
+  /** The resources that are locked for `Delay.keeps`, until `release`. */
   private locked: readonly Resource[] = [];
   /** Each gives one clock its earlier reading back. They count only while `keepsTime` is set. */
   private timeRestorers: readonly (() => void)[] = [];
@@ -84,12 +82,11 @@ export class StarvationGuard implements Waiter {
    * @param isFair The attempt has passed a fair `either`, so the limit doubles until it is long enough.
    */
   waitsFor(
-    { resource, work, keeps, holds = [] }: Delay,
+    { resource, work, keeps }: Delay,
     { label, position, isFair }: { label: number; position: number; isFair: boolean },
     touched: readonly Resource[],
   ): boolean {
-    const needsWait = keeps !== undefined || holds.length > 0;
-    const limits = needsWait ? this.limitsOf(label) : this.limitsByLabel[label];
+    const limits = keeps === undefined ? this.limitsByLabel[label] : this.limitsOf(label);
     const now = this.clock.nowMilliseconds();
     const isOverdue = this.overdue.has(resource) && this.overdue.get(resource) === work;
     if (limits === undefined || isOverdue || now < limits.restsUntilMilliseconds) {
@@ -101,7 +98,7 @@ export class StarvationGuard implements Waiter {
     wait.position = position;
     this.keepsTime = keeps !== undefined;
     if (this.keepsTime) this.timeRestorers = touched.flatMap((other) => other.keepTime?.(this.context) ?? []);
-    const mayGrow = isFair || needsWait;
+    const mayGrow = isFair || this.keepsTime;
     const limit = mayGrow ? limits.limitMilliseconds : firstLimitMilliseconds;
     const runOut = (): void => {
       wait.hasRunOut = true;
@@ -110,8 +107,9 @@ export class StarvationGuard implements Waiter {
       if (mayGrow) limits.limitMilliseconds *= 2;
       this.wake();
     };
-    this.locked = (keeps === undefined ? holds : touched.filter(keeps)).filter(
-      (other) => other !== resource && other.owner === undefined && other.toLock() === other,
+    this.locked = touched.filter(
+      (other) =>
+        other !== resource && other.owner === undefined && keeps?.(other) && other.toLock() === other,
     );
     for (const other of this.locked) other.owner = this.context;
     const left = wait.sinceMilliseconds + limit - now;

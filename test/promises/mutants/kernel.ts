@@ -431,6 +431,13 @@ export const kernelMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'lock-waiter-overtaken',
+    promise: 'The steps that wait for the locks of a commit go next, the oldest first.',
+    file: 'runtime/kernel/committer.ts',
+    edit: ['owner.hasRivals = true;', ''],
+    caughtBy: [['runtime/kernel/lock-order.test.ts', 'two workers do not overtake %s for ever']],
+  },
+  {
     name: 'stale-load-kept',
     promise: 'A section reads the last committed content of a file.',
     file: 'runtime/resources/files/file-resource.ts',

@@ -106,6 +106,17 @@ describe('the id of a call as its reply', () => {
     );
   });
 
+  it.each([
+    ['ref calls', 1],
+    ['NewEndpoint({0}, 1)', 0],
+  ])('need not grow if a second server has the same callers: %s', async (endpoint, count) => {
+    const { algorithm, ...rest } = claiming(
+      tla`\A a, b \in AnsweredCalls(calls) : a.id < b.id => a.reply < b.reply`,
+    );
+    const second = `process (Q = 2) == instance A(${endpoint}) mapping @1 via Endpoint;`;
+    expect(await notesOf('call-id', { ...rest, algorithm: algorithm + second })).toHaveLength(count);
+  });
+
   it('may be said to be unique', async () => {
     const unique = 'Cardinality(Tickets) = Cardinality(AnsweredCalls(calls))';
     expect(await notesOf('call-id', claiming(unique))).toEqual([]);

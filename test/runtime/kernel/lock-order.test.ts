@@ -1,0 +1,75 @@
+/** A step that the spec always enables must be taken, although the commits on a slow resource keep locking its variables. */
+import { expect, it } from 'vitest';
+import { Random } from '../../../checker/model/index.ts';
+import { newMPCalContext, withScheduler } from '../../../runtime/kernel/index.ts';
+import type { MPCalArchetype, Resource } from '../../../runtime/kernel/index.ts';
+import { Answering, archetypeOf, BLOCKED, Shared } from './archetypes.ts';
+import { makeWorld } from './world.ts';
+
+/** A loop that adds to some variables and to the slow resource in each step. */
+interface Loop {
+  readonly variables: readonly number[];
+  /** Its initial values read this variable. */
+  readonly startsFrom?: number;
+  /** Its guard is never true. */
+  readonly isBlocked?: boolean;
+}
+
+/** Starts the loops one after the other. Returns for each whether it still commits after a while. */
+async function progressOf(loops: readonly Loop[]): Promise<readonly boolean[]> {
+  const { environment, scheduler } = makeWorld();
+  const shared = Array.from({ length: 4 }, () => new Shared(0));
+  const slow = new Answering();
+  slow.preCommit = () => new Promise((resolve) => environment.clock.setTimer(1, () => resolve(true)));
+  const letCommit = async (count: number): Promise<void> => {
+    for (let commit = 0; commit < count; commit += 1) await environment.advance(1);
+  };
+  const counters: Shared[] = [];
+  for (const { variables, startsFrom, isBlocked } of loops) {
+    const own = new Shared(0);
+    const archetype: MPCalArchetype = {
+      ...archetypeOf('A', {
+        loop: (iface) => {
+          for (const resource of [...variables.map((index) => shared[index] as Resource), slow, own]) {
+            const count = iface.read(resource) as number | undefined;
+            if (count === undefined || !iface.write(resource, count + 1)) return BLOCKED;
+          }
+          return isBlocked === true ? BLOCKED : 0;
+        },
+      }),
+      preAmble: (iface) => {
+        if (startsFrom !== undefined) iface.readNested(shared[startsFrom] as Resource, []);
+      },
+    };
+    counters.push(own);
+    void newMPCalContext(1, archetype, withScheduler(scheduler)).run();
+    await letCommit(1);
+  }
+  await letCommit(2 * loops.length);
+  const before = counters.map(({ value }) => value);
+  await letCommit(loops.length + 1);
+  return counters.map(({ value }, index) => value !== before[index]);
+}
+
+it.each<[string, Loop]>([
+  ['a section that meets their locks in another order', { variables: [1, 0] }],
+  ['an initial value', { variables: [], startsFrom: 0 }],
+])('two workers do not overtake %s for ever', async (_, third) => {
+  expect(await progressOf([{ variables: [0, 1] }, { variables: [0, 1] }, third])).toEqual([true, true, true]);
+});
+
+const first = Number(process.env['SEED'] ?? 1);
+const seeds = Array.from({ length: Number(process.env['COUNT'] ?? 30) }, (_, index) => first + index);
+
+it.each(seeds)(
+  'each enabled one of some random loops commits in each round, with the seed %i',
+  async (seed) => {
+    const random = new Random(seed);
+    const loops = Array.from({ length: 3 + random.below(5) }, () => ({
+      variables: Array.from({ length: random.below(4) }, () => random.below(4)),
+      isBlocked: random.below(5) === 0,
+      ...(random.below(3) === 0 && { startsFrom: random.below(4) }),
+    }));
+    expect(await progressOf(loops), JSON.stringify(loops)).toEqual(loops.map(({ isBlocked }) => !isBlocked));
+  },
+);
