@@ -104,7 +104,10 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
   private locked: readonly Resource[] | undefined = undefined;
   /** True if those locks have blocked another context. */
   private hasRivals = false;
-  /** The mark of the section's first attempt that met a lock, if any did. A lower ticket has waited longer. */
+  /**
+   * The mark of the first attempt that has met a lock since this context last had its turn with locks. A lower ticket has
+   * waited longer. It outlasts a quick commit, since `either { x := 1 } or { skip }` may go round while it waits for x.
+   */
   private ticket: number | undefined = undefined;
   /** The mark of the current attempt. A resource with this mark is in `touched` already. */
   private touchMark = 0;
@@ -411,10 +414,12 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
 
   /**
    * Lets the sections that have waited for the locks run next, the oldest first. In the order of their waking, two workers
-   * could pass the locks to each other for ever. A vetoed section runs before them all, and a committed one after them.
+   * could pass the locks to each other for ever. A vetoed section runs before them all, unless it backs off.
    */
   private passOn(locked: readonly Resource[]): void {
     for (const resource of locked) resource.wake();
+    const retriesAtOnce = this.phase === 'ready';
+    if (!retriesAtOnce) this.ticket = undefined;
     if (!this.hasRivals) return;
     this.hasRivals = false;
     this.scheduler.sortQueue((runnable) => {
@@ -467,7 +472,6 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     invariant(this.locked === undefined, 'a context holds no lock when it moves to the next label');
     this.vetoes = 0;
     this.vetoesOfChoice = 0;
-    this.ticket = undefined;
     this.advanceTo(next);
   }
 

@@ -3,8 +3,12 @@ import { expect, it } from 'vitest';
 import { Random } from '../../../checker/model/index.ts';
 import { newMPCalContext, withScheduler } from '../../../runtime/kernel/index.ts';
 import type { MPCalArchetype, Resource } from '../../../runtime/kernel/index.ts';
-import { Answering, archetypeOf, BLOCKED, Shared } from './archetypes.ts';
+import { Answering, archetypeOf, BLOCKED, DONE, Shared } from './archetypes.ts';
+import type { Body } from './archetypes.ts';
 import { makeWorld } from './world.ts';
+
+/** Longer than any backoff after a veto. */
+const commitMilliseconds = 100;
 
 /** A loop that adds to some variables and to the slow resource in each step. */
 interface Loop {
@@ -13,6 +17,8 @@ interface Loop {
   readonly startsFrom?: number;
   /** Its guard is never true. */
   readonly isBlocked?: boolean;
+  /** Each of its commits is vetoed. */
+  readonly isVetoed?: boolean;
 }
 
 /** Starts the loops one after the other. Returns for each whether it still commits after a while. */
@@ -20,13 +26,19 @@ async function progressOf(loops: readonly Loop[]): Promise<readonly boolean[]> {
   const { environment, scheduler } = makeWorld();
   const shared = Array.from({ length: 4 }, () => new Shared(0));
   const slow = new Answering();
-  slow.preCommit = () => new Promise((resolve) => environment.clock.setTimer(1, () => resolve(true)));
+  slow.preCommit = () =>
+    new Promise((resolve) => environment.clock.setTimer(commitMilliseconds, () => resolve(true)));
   const letCommit = async (count: number): Promise<void> => {
-    for (let commit = 0; commit < count; commit += 1) await environment.advance(1);
+    for (let commit = 0; commit < count; commit += 1) {
+      environment.clock.advance(commitMilliseconds - 1);
+      await environment.runUntilIdle();
+      await environment.advance(1);
+    }
   };
-  const counters: Shared[] = [];
-  for (const { variables, startsFrom, isBlocked } of loops) {
-    const own = new Shared(0);
+  const counters: Answering[] = [];
+  for (const { variables, startsFrom, isBlocked, isVetoed } of loops) {
+    const own = new Answering();
+    own.preCommit = () => isVetoed !== true;
     const archetype: MPCalArchetype = {
       ...archetypeOf('A', {
         loop: (iface) => {
@@ -56,6 +68,30 @@ it.each<[string, Loop]>([
   ['an initial value', { variables: [], startsFrom: 0 }],
 ])('two workers do not overtake %s for ever', async (_, third) => {
   expect(await progressOf([{ variables: [0, 1] }, { variables: [0, 1] }, third])).toEqual([true, true, true]);
+});
+
+it('sections that are always vetoed give up their places', async () => {
+  const vetoed = { variables: [], isVetoed: true };
+  expect(await progressOf([vetoed, vetoed, vetoed, { variables: [] }])).toEqual([false, false, false, true]);
+});
+
+it('a loop that polls keeps its place while it takes its other branch', async () => {
+  const { environment, scheduler } = makeWorld();
+  const slow = new Answering();
+  slow.preCommit = () =>
+    new Promise((resolve) => environment.clock.setTimer(commitMilliseconds, () => resolve(true)));
+  let polls = 0;
+  const work: Body = (iface) => (iface.write(slow, 1) ? 0 : BLOCKED);
+  const poll: Body = (iface) => {
+    if (iface.choose(0, 2) === 0) return iface.write(slow, 2) ? DONE : BLOCKED;
+    environment.clock.advance(1);
+    polls += 1;
+    return polls < 2000 ? 0 : DONE;
+  };
+  for (const loop of [work, work, poll])
+    void newMPCalContext(1, archetypeOf('A', { loop }), withScheduler(scheduler)).run();
+  await environment.runUntilIdle();
+  expect(polls).toBeLessThan(500);
 });
 
 const first = Number(process.env['SEED'] ?? 1);
