@@ -27,7 +27,7 @@ export function majorityNotes(program: CheckedProgram): readonly Note[] {
     const mortal = unfair.length > 0 ? unfair : watched.slice(0, 1);
     const hasMajority = 2 * mortal.length < replicas.length;
     if (!users.some((process) => fair.has(process))) return [];
-    if (hasMajority) return closingNotes(program, variable.name, replicas);
+    if (hasMajority) return closingNotes(program, variable.name, replicas, mortal);
     const names = mortal.flat().map((process) => program.processName(process));
     const text =
       `Assumed: ${variable.name} keeps a majority of its ${replicas.length} replicas, although ${names.join(', ')} may stop for good. ` +
@@ -41,6 +41,7 @@ function closingNotes(
   program: CheckedProgram,
   variable: string,
   replicas: readonly (readonly number[])[],
+  mortal: readonly (readonly number[])[],
 ): readonly Note[] {
   const { places } = program.model.parts.population;
   const mayFinish = (process: number): boolean =>
@@ -48,8 +49,8 @@ function closingNotes(
       .bodiesOf(places[process]?.declaration as number)
       .flatMap(allStepsOf)
       .some((step) => step.kind === 'jump' && step.target.kind === 'done');
-  const closing = replicas.filter((processes) => processes.every(mayFinish));
-  if (replicas.length < 2 || 2 * closing.length < replicas.length) return [];
+  const leaving = replicas.filter((processes) => mortal.includes(processes) || processes.every(mayFinish));
+  if (replicas.length < 2 || 2 * leaving.length < replicas.length) return [];
   const text = `Assumed: a node that has finished stays open while others need its replica of ${variable}. A closing one waits only for lingerMilliseconds`;
   return [note('host', text)];
 }

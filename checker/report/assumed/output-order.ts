@@ -14,7 +14,6 @@ import type { Note } from '../notes.ts';
 import { outsideSearch } from '../outside-search.ts';
 import { allStepsOf, placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { operatorOf } from './data-flow.ts';
 import { searchHostViews } from './host-views.ts';
 import type { Answers, ViewResult } from './host-views.ts';
 import { firstUseOfOrder } from './uses-of-order.ts';
@@ -68,10 +67,15 @@ function slowConsumerNotes(program: CheckedProgram): readonly Note[] {
     ...program.parametersWith('Endpoint'),
     ...program.parametersWith('Task'),
   ]);
-  if (variables.length === 0) return [];
-  const { broken } = viewsOfInvariants(program, { variables, processes: [] });
-  if (broken === undefined) return [];
-  const text = `Assumed: the host handles each output before a later answer or task, or else ${broken} fails. An asynchronous consumer may fall behind. To wait for it, use a task and read its result`;
+  const outputs = program.parametersWith('OutputChannel').map(({ variable }) => variable.name);
+  const onBoth = safetyChecksOf(program.model).always.find(({ reads }) =>
+    [variables, outputs].every((names) => names.some((name) => reads?.has(name))),
+  );
+  if (onBoth === undefined) return [];
+  const { broken, isComplete } = viewsOfInvariants(program, { variables, processes: [] });
+  if (isComplete) return [];
+  const risk = broken === undefined ? `${onBoth.name} may fail` : `${broken} fails`;
+  const text = `Assumed: the host handles each output before a later answer or task, or else ${risk}. An asynchronous consumer may fall behind. To wait for it, use a task and read its result`;
   return [note('host', text)];
 }
 
@@ -84,7 +88,7 @@ function unsearchedNotes(program: CheckedProgram, withInvariants: boolean): read
     const role = lowered.roles[position]?.role;
     if (role !== 'property' && role !== 'invariant') continue;
     const nodes = nodesBehind(spec, [bodyOf(claim)]);
-    if (!withInvariants && !nodes.some((node) => operatorOf(node) === "'")) continue;
+    if (!withInvariants && !nodes.some(({ kind }) => kind === 'action')) continue;
     const symbols = new Set(nodes.flatMap((node) => (node.kind === 'name' ? [node.symbol] : [])));
     const read = outputs.filter(({ argument }) => argument.kind === 'name' && symbols.has(argument.symbol));
     const names = [...new Set(read.map(({ variable }) => variable.name))];

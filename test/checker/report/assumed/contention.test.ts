@@ -20,3 +20,23 @@ it.each([
   );
   expect(await notesOf('contention', { algorithm, options: { invariants: ['x < 2'] } })).toEqual([]);
 });
+
+it.each([
+  ['while (~stop) { total := 1 - total }; count := count + 1', 1],
+  ['while (~stop) { either { total := 1 - total } or { total := in } }', 1],
+  ['while (~stop) { files[self] := "text" }', 1],
+  ['while (~stop) { total := in }', 0],
+  ['while (~stop) { skip }; total := 1', 0],
+])('looks at each way through the workers: %s', async (work, count) => {
+  const worker = (id: string, total: string): string =>
+    `fair process (${id} = "${id}") == instance Worker(ref ${total}, ref stop${id}, ref done, NewInputChannel({1}, 1), ref disk[_])
+      mapping @1 via Replicated mapping @4 via InputChannel mapping @5[_] via FileSystem;`;
+  const algorithm = `archetype Worker(ref total, ref stop, ref count, ref in, ref files[_]) { work: ${work} }
+    archetype Stopper(ref first, ref second) { finish: ${together} }
+    variables x = 0, y = 0, stopA = FALSE, stopB = FALSE, done = 0, disk = NewFiles({"A", "B"});
+    ${worker('A', 'x')} ${worker('B', 'y')}
+    fair process (C = "C") == instance Stopper(ref stopA, ref stopB);`;
+  expect(await notesOf('contention', { algorithm, options: { properties: ['<>stopA'] } })).toHaveLength(
+    count,
+  );
+});

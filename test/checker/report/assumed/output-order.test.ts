@@ -114,6 +114,7 @@ it.each([
 
 it.each([
   ['Cardinality(AnsweredCalls(calls)) <= Len(lines)', 1],
+  ['AnsweredCalls(calls) # {} => lines[1] = 1', 1],
   ['Len(Effects(bank)) <= Len(lines)', 1],
   ['Len(lines) <= Len(Effects(bank)) + 1', 0],
 ])('tells the host if %s needs a consumer that keeps up', async (invariant, count) => {
