@@ -175,9 +175,7 @@ export const postgresMutants: readonly CodeMutant[] = [
     promise: 'After a deadlock, the transactions of the processes take turns.',
     file: `${folder}/committing/gate.ts`,
     edit: ['isShared: now >= this.exclusiveUntil', 'isShared: true'],
-    caughtBy: [
-      [statements, 'two processes stop deadlocking over rows that each section takes in its own order'],
-    ],
+    caughtBy: [[statements, 'a transaction has the gate to itself after a deadlock']],
   },
   {
     name: 'postgres-commit-unsynced',

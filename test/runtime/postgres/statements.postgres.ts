@@ -78,6 +78,18 @@ it('two processes stop deadlocking over rows that each section takes in its own 
   expect(deadlocks).toBeLessThanOrEqual(1);
 });
 
+it('a transaction has the gate to itself after a deadlock', async () => {
+  const modeOfGate = `select mode from pg_locks where locktype = 'advisory' and pid = pg_backend_pid()
+    and objid::bigint = hashtextextended('mpcal-ts: statements', 0) & 4294967295`;
+  const modes: unknown[] = [];
+  const { ask } = await openShop(() => async (sql) => {
+    modes.push((await sql.query(modeOfGate)).rows[0]?.['mode']);
+    if (modes.length === 1) await sql.query(raising('deadlock_detected'));
+  });
+  await ask('a0', 'book');
+  expect(modes).toEqual(['ShareLock', 'ExclusiveLock']);
+});
+
 it('locked rows of our own table hold up only their instances', async () => {
   const { database, accounts, bookAll, ask, sold, warnings } = await openShop(selling, {
     timeoutMilliseconds: 60_000,
@@ -186,7 +198,7 @@ it('each function of a shared transaction has the whole time limit', async () =>
   );
   // After this, the statement is known to be its function's last, so all the others share one flight.
   await ask('a0', 'book');
-  await bookAll(ids.slice(1, 13));
+  await expect(bookAll(ids.slice(1, 13))).resolves.toBeDefined();
   expect(runs).toBe(13);
 });
 
@@ -226,7 +238,7 @@ it('passing trouble is retried, for instances and under a name', async () => {
   };
   const { storage, ask, warnings } = await openShop(troubled, { name: 'shop' });
   const [answer] = await Promise.allSettled([ask('a0', 'book'), storage.write([], [troubled()])]);
-  await storage.write([]);
+  await expect(storage.write([])).resolves.toBeUndefined();
   expect([answer, warnings]).toEqual([{ status: 'fulfilled', value: 0 }, []]);
 });
 
