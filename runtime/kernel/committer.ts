@@ -38,6 +38,7 @@ import type { Outlet } from './contract/outlet.ts';
 import type { DurableParticipant } from './durability/write-batch.ts';
 import type { Attempt, CommitScope, Resource, Verdict } from './resource.ts';
 import type { Run } from './ending/run.ts';
+import { LockTurns } from './scheduling/lock-turns.ts';
 import type { Runnable, Scheduler } from './scheduling/scheduler.ts';
 
 /** The last mark that was given to an attempt. Contexts share resources, so marks are unique in the whole process. */
@@ -102,13 +103,7 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
   protected readonly touched: Resource[] = [];
   /** Set exactly during an asynchronous commit. This context is the `owner` of each of these resources. */
   private locked: readonly Resource[] | undefined = undefined;
-  /** True if those locks have blocked another context. */
-  private hasRivals = false;
-  /**
-   * The mark of the first attempt that has met a lock since this context last had its turn with locks. A lower ticket has
-   * waited longer. It outlasts a quick commit, since `either { x := 1 } or { skip }` may go round while it waits for x.
-   */
-  private ticket: number | undefined = undefined;
+  private lockTurns: LockTurns | undefined = undefined;
   /** The mark of the current attempt. A resource with this mark is in `touched` already. */
   private touchMark = 0;
   /** A copy of the frame from before the current attempt. It is set if the attempt may have to be undone. */
@@ -200,10 +195,14 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
   }
 
   /** Gives the section its place among those that wait, if another context has locked the resource. */
-  protected queueFor({ owner }: Resource): void {
-    if (!(owner instanceof Committer)) return;
-    owner.hasRivals = true;
-    this.ticket ??= this.touchMark;
+  protected queueFor(resource: Resource): void {
+    const { owner } = resource;
+    if (owner instanceof Committer) this.joinLockTurns().waitFor(resource, owner.joinLockTurns());
+  }
+
+  private joinLockTurns(): LockTurns {
+    this.lockTurns ??= new LockTurns(this, () => this.phase === 'ready');
+    return this.lockTurns;
   }
 
   /**
@@ -351,6 +350,7 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     let pending: Promise<void>[] | undefined;
     const observer = this.isStarting ? undefined : this.observer;
     observer?.committing(this, this.touched);
+    this.lockTurns?.committed(this.touched);
     try {
       for (let i = 0; i < this.touched.length; i++) {
         const answer = (this.touched[i] as Resource).commit(this);
@@ -412,20 +412,10 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     else if (outcome !== undefined && !this.isEnded()) this.finishCommit(outcome);
   }
 
-  /**
-   * Lets the sections that have waited for the locks run next, the oldest first. In the order of their waking, two workers
-   * could pass the locks to each other for ever. A vetoed section runs before them all, unless it backs off.
-   */
+  /** Lets the sections that have waited for the locks run, before this context's next section. */
   private passOn(locked: readonly Resource[]): void {
     for (const resource of locked) resource.wake();
-    const retriesAtOnce = this.phase === 'ready';
-    if (!retriesAtOnce) this.ticket = undefined;
-    if (!this.hasRivals) return;
-    this.hasRivals = false;
-    this.scheduler.sortQueue((runnable) => {
-      if (runnable === this) return 0;
-      return runnable instanceof Committer ? runnable.ticket : undefined;
-    });
+    this.lockTurns?.passOn(this.scheduler);
   }
 
   private unlock(locked: readonly Resource[]): void {

@@ -106,13 +106,17 @@ export class Scheduler {
     this.requestSlice();
   }
 
-  /** Kernel only: puts the lowest rank first. The runnables without a rank come last, and keep their order. */
-  sortQueue(rankOf: (runnable: Runnable) => number | undefined): void {
-    const last = Number.MAX_SAFE_INTEGER;
-    this.ready = this.ready
-      .slice(this.head)
-      .sort((one, other) => (rankOf(one) ?? last) - (rankOf(other) ?? last));
-    this.head = 0;
+  /** Kernel only: swaps some queued runnables with each other, so that the lowest rank comes first. */
+  reorder(ranks: ReadonlyMap<Runnable, number>): void {
+    const { ready } = this;
+    // Most of them have just been queued, so a search from the end is short.
+    const positions: number[] = [];
+    for (let position = ready.length - 1; position >= this.head && positions.length < ranks.size; position--)
+      if (ranks.has(ready[position] as Runnable)) positions.push(position);
+    const lastToFirst = positions
+      .map((position) => ready[position] as Runnable)
+      .sort((one, other) => (ranks.get(other) as number) - (ranks.get(one) as number));
+    for (const [index, position] of positions.entries()) ready[position] = lastToFirst[index] as Runnable;
   }
 
   /**

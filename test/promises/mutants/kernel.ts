@@ -432,10 +432,19 @@ export const kernelMutants: readonly CodeMutant[] = [
   },
   {
     name: 'lock-waiter-overtaken',
-    promise: 'The steps that wait for the locks of a commit go next, the oldest first.',
-    file: 'runtime/kernel/committer.ts',
-    edit: ['owner.hasRivals = true;', ''],
+    promise: 'The steps that have waited for the locks of a commit run, the oldest first.',
+    file: 'runtime/kernel/scheduling/lock-turns.ts',
+    edit: ['owner.rivals.add(this);', ''],
     caughtBy: [['runtime/kernel/lock-order.test.ts', 'two workers do not overtake %s for ever']],
+  },
+  {
+    name: 'lock-ticket-kept',
+    promise: 'The steps that have waited for the locks of a commit run, the oldest first.',
+    file: 'runtime/kernel/committer.ts',
+    edit: ['this.lockTurns?.committed(this.touched);', ''],
+    caughtBy: [
+      ['runtime/kernel/lock-order.test.ts', 'quick consumers take turns at what a slow producer makes'],
+    ],
   },
   {
     name: 'stale-load-kept',

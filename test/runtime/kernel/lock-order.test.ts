@@ -1,14 +1,27 @@
 /** A step that the spec always enables must be taken, although the commits on a slow resource keep locking its variables. */
+import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { Random } from '../../../checker/model/index.ts';
 import { newMPCalContext, withScheduler } from '../../../runtime/kernel/index.ts';
-import type { MPCalArchetype, Resource } from '../../../runtime/kernel/index.ts';
+import type { Environment, MPCalArchetype, Resource, Scheduler } from '../../../runtime/kernel/index.ts';
 import { Answering, archetypeOf, BLOCKED, DONE, Shared } from './archetypes.ts';
 import type { Body } from './archetypes.ts';
 import { makeWorld } from './world.ts';
 
 /** Longer than any backoff after a veto. */
 const commitMilliseconds = 100;
+
+function slowResource(environment: Environment): Answering {
+  const slow = new Answering();
+  slow.preCommit = () =>
+    new Promise((resolve) => environment.clock.setTimer(commitMilliseconds, () => resolve(true)));
+  return slow;
+}
+
+function startLoops(scheduler: Scheduler, loops: readonly Body[]): void {
+  for (const loop of loops)
+    void newMPCalContext(1, archetypeOf('A', { loop }), withScheduler(scheduler)).run();
+}
 
 /** A loop that adds to some variables and to the slow resource in each step. */
 interface Loop {
@@ -25,9 +38,7 @@ interface Loop {
 async function progressOf(loops: readonly Loop[]): Promise<readonly boolean[]> {
   const { environment, scheduler } = makeWorld();
   const shared = Array.from({ length: 4 }, () => new Shared(0));
-  const slow = new Answering();
-  slow.preCommit = () =>
-    new Promise((resolve) => environment.clock.setTimer(commitMilliseconds, () => resolve(true)));
+  const slow = slowResource(environment);
   const letCommit = async (count: number): Promise<void> => {
     for (let commit = 0; commit < count; commit += 1) {
       environment.clock.advance(commitMilliseconds - 1);
@@ -77,9 +88,7 @@ it('sections that are always vetoed give up their places', async () => {
 
 it('a loop that polls keeps its place while it takes its other branch', async () => {
   const { environment, scheduler } = makeWorld();
-  const slow = new Answering();
-  slow.preCommit = () =>
-    new Promise((resolve) => environment.clock.setTimer(commitMilliseconds, () => resolve(true)));
+  const slow = slowResource(environment);
   let polls = 0;
   const work: Body = (iface) => (iface.write(slow, 1) ? 0 : BLOCKED);
   const poll: Body = (iface) => {
@@ -88,10 +97,47 @@ it('a loop that polls keeps its place while it takes its other branch', async ()
     polls += 1;
     return polls < 2000 ? 0 : DONE;
   };
-  for (const loop of [work, work, poll])
-    void newMPCalContext(1, archetypeOf('A', { loop }), withScheduler(scheduler)).run();
+  startLoops(scheduler, [work, work, poll]);
   await environment.runUntilIdle();
   expect(polls).toBeLessThan(500);
+});
+
+it('quick consumers take turns at what a slow producer makes', async () => {
+  const { environment, scheduler } = makeWorld();
+  const stock = new Shared(0);
+  const slow = slowResource(environment);
+  const takers: string[] = [];
+  const produce: Body = (iface) => (iface.write(stock, 1) && iface.write(slow, 1) ? 0 : BLOCKED);
+  const consumers = ['a', 'b', 'c'].map((name): Body => (iface) => {
+    if (iface.read(stock) !== 1 || !iface.write(stock, 0)) return BLOCKED;
+    takers.push(name);
+    return 0;
+  });
+  startLoops(scheduler, [produce, ...consumers]);
+  await environment.runUntilIdle();
+  for (let commit = 0; commit < 9; commit += 1) await environment.advance(commitMilliseconds);
+  expect(takers.join('')).toBe('abcabcabc');
+});
+
+it('the waiters do not overtake a section that needs no lock', async () => {
+  const { environment, scheduler } = makeWorld();
+  const slow = slowResource(environment);
+  const order: string[] = [];
+  const named =
+    (name: string, resource: Resource): Body =>
+    (iface) => {
+      if (!iface.write(resource, 1)) return BLOCKED;
+      order.push(name);
+      return DONE;
+    };
+  startLoops(scheduler, [named('owner', slow), named('waiter', slow)]);
+  await environment.runUntilIdle();
+  startLoops(scheduler, [named('stranger', new Shared(0))]);
+  environment.clock.advance(commitMilliseconds);
+  // Lets the commit end while the stranger is still queued.
+  await setImmediate();
+  await environment.runUntilIdle();
+  expect(order).toEqual(['owner', 'stranger', 'waiter']);
 });
 
 const first = Number(process.env['SEED'] ?? 1);

@@ -1,0 +1,58 @@
+/**
+ * Decides who runs after a slow commit. Its locks wake their waiters one resource after the other, and in that order two
+ * workers could pass the locks to each other for ever:
+ *
+ *     A and B wait for x, C waits for y        the commits of A and B lock both, and wake x first
+ *
+ * So a context draws a ticket when it meets a lock, and the rivals of a commit run in the order of their tickets. They only
+ * swap places with each other, so that thousands of them cannot hold up a context that needs no lock.
+ */
+import type { Resource } from '../resource.ts';
+import type { Runnable, Scheduler } from './scheduler.ts';
+
+interface Ticket {
+  /** A lower number has waited longer. */
+  readonly number: number;
+  /** The locks that the context has met since it drew the ticket. */
+  readonly locks: WeakSet<Resource>;
+}
+
+let lastTicketNumber = 0;
+
+/** The part of one context. A context that has never met a lock or a rival needs none. */
+export class LockTurns {
+  private readonly context: Runnable;
+  private readonly isQueued: () => boolean;
+  private ticket: Ticket | undefined = undefined;
+  /** The contexts that the locks of the current commit have blocked. */
+  private readonly rivals = new Set<LockTurns>();
+
+  constructor(context: Runnable, isQueued: () => boolean) {
+    this.context = context;
+    this.isQueued = isQueued;
+  }
+
+  waitFor(lock: Resource, owner: LockTurns): void {
+    owner.rivals.add(this);
+    this.ticket ??= { number: ++lastTicketNumber, locks: new WeakSet() };
+    this.ticket.locks.add(lock);
+  }
+
+  /** The ticket outlasts other commits, since `either { x := 1 } or { skip }` may go round while it waits for x. */
+  committed(touched: readonly Resource[]): void {
+    const { ticket } = this;
+    if (ticket !== undefined && touched.some((resource) => ticket.locks.has(resource)))
+      this.ticket = undefined;
+  }
+
+  /** Call it once the locks have woken their waiters. A vetoed section runs before them all, unless it backs off. */
+  passOn(scheduler: Scheduler): void {
+    const ranks = new Map<Runnable, number>();
+    if (this.isQueued()) ranks.set(this.context, 0);
+    else this.ticket = undefined;
+    for (const { context, isQueued, ticket } of this.rivals)
+      if (ticket !== undefined && isQueued()) ranks.set(context, ticket.number);
+    this.rivals.clear();
+    scheduler.reorder(ranks);
+  }
+}
