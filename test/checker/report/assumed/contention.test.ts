@@ -40,3 +40,32 @@ it.each([
     count,
   );
 });
+
+const write = 'files[self] := "text"';
+const apart = 'first := TRUE; rest: second := TRUE';
+
+it.each([
+  [`while (~stop) { ${write} }`, together, 'contention'],
+  [`while (TRUE) { ${write}; if (stop) { count := 1; goto Done } }`, together, 'contention'],
+  [`while (~stop) { ${write}; k := 1 - k; if (k = 1) { count := 1 } }`, together, 'contention'],
+  [`while (~stop /\\ k < 2) { ${write}; k := k + 1 }`, together, 'scope'],
+  [`while (~stop) { ${write}; stop := TRUE }`, together, 'scope'],
+  [`while (~stop) { ${write} }`, `files["A"] := ""; files["B"] := ""; next: ${apart}`, 'scope'],
+  [`while (~stop) { ${write} }`, apart, 'none'],
+  [`while (~stop) { ${write}; count := 1 }`, together, 'none'],
+  [`if (~stop) { ${write} }`, together, 'none'],
+])('judges workers that only write files: %s beside %s', async (work, ending, expected) => {
+  const algorithm = `archetype Worker(ref stop, ref count, ref files[_]) variables k = 0; { work: ${work} }
+    archetype Stopper(ref first, ref second, ref files[_]) { finish: ${ending} }
+    variables stopA = FALSE, stopB = FALSE, done = 0, disk = NewFiles({"A", "B"});
+    fair process (A = "A") == instance Worker(ref stopA, ref done, ref disk[_]) mapping @3[_] via FileSystem;
+    fair process (B = "B") == instance Worker(ref stopB, ref done, ref disk[_]) mapping @3[_] via FileSystem;
+    fair process (C = "C") == instance Stopper(ref stopA, ref stopB, ref disk[_]) mapping @3[_] via FileSystem;`;
+  for (const kind of ['contention', 'scope'] as const) {
+    const notes = await notesOf(kind, { algorithm, options: { properties: ['<>stopA'] } });
+    expect(
+      notes.some((text) => text.includes('gets its turn')),
+      kind,
+    ).toBe(kind === expected);
+  }
+});
