@@ -103,7 +103,8 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
   protected readonly touched: Resource[] = [];
   /** Set exactly during an asynchronous commit. This context is the `owner` of each of these resources. */
   private locked: readonly Resource[] | undefined = undefined;
-  private lockTurns: LockTurns | undefined = undefined;
+  /** Set once the context has met a lock, or has blocked another with its own. */
+  protected lockTurns: LockTurns | undefined = undefined;
   /** The mark of the current attempt. A resource with this mark is in `touched` already. */
   private touchMark = 0;
   /** A copy of the frame from before the current attempt. It is set if the attempt may have to be undone. */

@@ -512,6 +512,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     }
     invariant(this.phase === 'running' || this.phase === 'new', 'only a running or starting context parks');
     this.phase = 'parked';
+    this.lockTurns?.parked();
     if (Number.isNaN(this.blockedSinceMilliseconds)) this.beginWait();
     for (const resource of this.parkedOn) {
       // A resource may wake the context during `park`.

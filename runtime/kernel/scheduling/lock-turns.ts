@@ -12,14 +12,16 @@ import type { Runnable, Scheduler } from './scheduler.ts';
 
 interface Ticket {
   /** A lower number has waited longer. */
-  readonly number: number;
+  number: number;
+  /** True if the context has committed since it got that number. */
+  hasMovedOn: boolean;
   /** The locks that the context has met since it drew the ticket. */
   readonly locks: WeakSet<Resource>;
 }
 
 let lastTicketNumber = 0;
 
-/** The part of one context. A context that has never met a lock or a rival needs none. */
+/** The ticket and the rivals of one context. */
 export class LockTurns {
   private readonly context: Runnable;
   private readonly isQueued: () => boolean;
@@ -34,15 +36,24 @@ export class LockTurns {
 
   waitFor(lock: Resource, owner: LockTurns): void {
     owner.rivals.add(this);
-    this.ticket ??= { number: ++lastTicketNumber, locks: new WeakSet() };
+    this.ticket ??= { number: ++lastTicketNumber, hasMovedOn: false, locks: new WeakSet() };
     this.ticket.locks.add(lock);
   }
 
-  /** The ticket outlasts other commits, since `either { x := 1 } or { skip }` may go round while it waits for x. */
+  /** A commit on other resources keeps the ticket, since `either { x := 1 } or { skip }` goes round while it waits for x. */
   committed(touched: readonly Resource[]): void {
     const { ticket } = this;
-    if (ticket !== undefined && touched.some((resource) => ticket.locks.has(resource)))
-      this.ticket = undefined;
+    if (ticket === undefined) return;
+    if (touched.some((resource) => ticket.locks.has(resource))) this.ticket = undefined;
+    else ticket.hasMovedOn = true;
+  }
+
+  /** A new wait begins at the back. Otherwise the first worker of a pool would get every job. */
+  parked(): void {
+    const { ticket } = this;
+    if (ticket?.hasMovedOn !== true) return;
+    ticket.number = ++lastTicketNumber;
+    ticket.hasMovedOn = false;
   }
 
   /** Call it once the locks have woken their waiters. A vetoed section runs before them all, unless it backs off. */

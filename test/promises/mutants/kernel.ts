@@ -440,10 +440,22 @@ export const kernelMutants: readonly CodeMutant[] = [
   {
     name: 'lock-ticket-kept',
     promise: 'The steps that have waited for the locks of a commit run, the oldest first.',
-    file: 'runtime/kernel/committer.ts',
-    edit: ['this.lockTurns?.committed(this.touched);', ''],
+    file: 'runtime/kernel/context.ts',
+    edit: ['this.lockTurns?.parked();', ''],
     caughtBy: [
-      ['runtime/kernel/lock-order.test.ts', 'quick consumers take turns at what a slow producer makes'],
+      [
+        'runtime/kernel/lock-order.test.ts',
+        'the workers of a pool take turns, although they look at a locked flag in another branch',
+      ],
+    ],
+  },
+  {
+    name: 'lock-ticket-used-again',
+    promise: 'The steps that have waited for the locks of a commit run, the oldest first.',
+    file: 'runtime/kernel/scheduling/lock-turns.ts',
+    edit: ['this.ticket.locks.add(lock);', ''],
+    caughtBy: [
+      ['runtime/kernel/lock-order.test.ts', 'consumers that poll take turns at what a slow producer makes'],
     ],
   },
   {

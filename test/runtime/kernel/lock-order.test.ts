@@ -102,18 +102,43 @@ it('a loop that polls keeps its place while it takes its other branch', async ()
   expect(polls).toBeLessThan(500);
 });
 
-it('quick consumers take turns at what a slow producer makes', async () => {
+it('consumers that poll take turns at what a slow producer makes', async () => {
   const { environment, scheduler } = makeWorld();
   const stock = new Shared(0);
   const slow = slowResource(environment);
   const takers: string[] = [];
   const produce: Body = (iface) => (iface.write(stock, 1) && iface.write(slow, 1) ? 0 : BLOCKED);
   const consumers = ['a', 'b', 'c'].map((name): Body => (iface) => {
+    if (takers.length === 6) return DONE;
+    environment.clock.advance(1);
+    if (iface.choose(0, 2) === 1) return 0;
     if (iface.read(stock) !== 1 || !iface.write(stock, 0)) return BLOCKED;
     takers.push(name);
     return 0;
   });
   startLoops(scheduler, [produce, ...consumers]);
+  await environment.runUntilIdle();
+  expect(takers.sort().join('')).toBe('aabbcc');
+});
+
+it('the workers of a pool take turns, although they look at a locked flag in another branch', async () => {
+  const { environment, scheduler } = makeWorld();
+  const stop = new Shared(false);
+  const jobs = new Shared(0);
+  const slow = slowResource(environment);
+  const takers: string[] = [];
+  const producer = archetypeOf('A', {
+    make: (iface) => (iface.read(stop) === false && iface.write(slow, 1) ? 1 : BLOCKED),
+    offer: (iface) => (iface.write(jobs, 1) ? 0 : BLOCKED),
+  });
+  const workers = ['a', 'b', 'c'].map((name): Body => (iface) => {
+    if (iface.choose(0, 2) === 0) return iface.read(stop) === true ? DONE : BLOCKED;
+    if (iface.read(jobs) !== 1 || !iface.write(jobs, 0)) return BLOCKED;
+    takers.push(name);
+    return 0;
+  });
+  for (const self of [1, 2]) void newMPCalContext(self, producer, withScheduler(scheduler)).run();
+  startLoops(scheduler, workers);
   await environment.runUntilIdle();
   for (let commit = 0; commit < 9; commit += 1) await environment.advance(commitMilliseconds);
   expect(takers.join('')).toBe('abcabcabc');
