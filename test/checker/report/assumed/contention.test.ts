@@ -51,18 +51,27 @@ it.each([
   [`while (~stop /\\ k < 2) { ${write}; k := k + 1 }`, together, 'scope'],
   [`while (~stop) { ${write}; stop := TRUE }`, together, 'scope'],
   [`while (~stop) { ${write} }`, `files["A"] := ""; files["B"] := ""; next: ${apart}`, 'scope'],
+  [`while (~stop) { ${write} }`, 'files["A"] := ""; second := TRUE; rest: first := TRUE', 'scope'],
+  [`while (TRUE) { await ~stop; ${write} }`, together, 'scope'],
+  ['call Save(ref stop, ref files[_]); again: call Save(ref stop, ref files[_])', together, 'scope'],
+  [`while (~stop) { ${write} }`, 'call Raise(ref first); rest: call Raise(ref second)', 'scope'],
   [`while (~stop) { ${write} }`, apart, 'none'],
   [`while (~stop) { ${write}; count := 1 }`, together, 'none'],
   [`if (~stop) { ${write} }`, together, 'none'],
 ])('judges workers that only write files: %s beside %s', async (work, ending, expected) => {
-  const algorithm = `archetype Worker(ref stop, ref count, ref files[_]) variables k = 0; { work: ${work} }
+  const algorithm = `procedure Save(ref stop, ref files[_]) { save: if (~stop) { ${write} }; return }
+    procedure Raise(ref flag) { raise: flag := TRUE; return }
+    archetype Worker(ref stop, ref count, ref files[_]) variables k = 0; { work: ${work} }
     archetype Stopper(ref first, ref second, ref files[_]) { finish: ${ending} }
     variables stopA = FALSE, stopB = FALSE, done = 0, disk = NewFiles({"A", "B"});
     fair process (A = "A") == instance Worker(ref stopA, ref done, ref disk[_]) mapping @3[_] via FileSystem;
     fair process (B = "B") == instance Worker(ref stopB, ref done, ref disk[_]) mapping @3[_] via FileSystem;
     fair process (C = "C") == instance Stopper(ref stopA, ref stopB, ref disk[_]) mapping @3[_] via FileSystem;`;
   for (const kind of ['contention', 'scope'] as const) {
-    const notes = await notesOf(kind, { algorithm, options: { properties: ['<>stopA'] } });
+    const notes = await notesOf(kind, {
+      algorithm,
+      options: { properties: ['<>stopA'] },
+    });
     expect(
       notes.some((text) => text.includes('gets its turn')),
       kind,
