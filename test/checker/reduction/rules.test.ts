@@ -331,15 +331,13 @@ describe('with restarts', () => {
   });
 
   it('lets a backup come between two steps of a durable archetype', async () => {
-    const body = twoOf('a: o := o + 1; b: either m := 1 or m := 2; c: o := o + 10 * m;');
-    const given = {
-      body,
-      inv: 'out # 31',
-      restarts: 1,
-      durable: ['A'],
-      assumptions: { restarts: { rollback: true, mayCrash: '{1}' } },
-    };
-    expect(await resultOf(given)).toBe('invariant');
+    // The sum lies outside the node. It is 31 only if `a` runs once, and `b` twice.
+    const body = `variables out = 0;
+      archetype A(ref o) variables m = 0; { a: o := o + 1; b: either m := 1 or m := 2; c: o := o + 10 * m; }
+      process (P = 1) == instance A(ref out); process (Outside = 2) { q: out := out; }`;
+    const given = { body, inv: 'out # 31', restarts: 1, durable: ['A'] };
+    expect(await resultOf(given)).toBe('ok');
+    expect(await resultOf({ ...given, assumptions: { restarts: { rollback: true } } })).toBe('invariant');
   });
 
   it('lets a restart see each value of a global in the arguments of an instance', async () => {

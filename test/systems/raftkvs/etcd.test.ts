@@ -216,7 +216,8 @@ describe('the etcd API of one server', () => {
     const reads = Array.from({ length: 120 }, () => read(revision));
     const compare = [{ key: 'old', target: 0, version: 1 }];
     const failure = [...reads, put('old', 'next'), { requestTxn: { success: [read(0), read(present)] } }];
-    expect(await client.call('Txn', { compare, success: [read(revision + 1)], failure })).toMatchObject({
+    const transaction = client.call('Txn', { compare, success: [read(revision + 1)], failure });
+    await expect(transaction).resolves.toMatchObject({
       succeeded: false,
       responses: [
         ...reads.map(() => answer('then', present)),

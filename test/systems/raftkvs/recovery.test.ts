@@ -91,7 +91,8 @@ it.for(Object.entries(remedies).slice(0, sized(2, Infinity)))(
     expect(next.revision).toBeLessThan(fifteenDigits);
     await write(store, 'new');
     expect(await running).toMatchObject({ code: expect.stringMatching(/COMPACTED|WRONG_CLUSTER/u) });
-    await until('the loss of the locks', () => kept.signal.aborted && lost.signal.aborted);
+    const loss = until('the loss of the locks', () => kept.signal.aborted && lost.signal.aborted);
+    await expect(loss).resolves.toBeUndefined();
     // etcd's clients resume through a new connection, whatever the cluster's name.
     for (const first of [3, 4, 6])
       await expect(
