@@ -119,7 +119,7 @@ it('reads at a committed revision that the follower has not applied yet', async 
       await put('old');
       await cluster.settled();
       const request = { ...keys, revision: await put('new'), serializable: true };
-      expect(await read(request)).toMatchObject({ kvs: [{ value: 'new' }] });
+      await expect(read(request)).resolves.toMatchObject({ kvs: [{ value: 'new' }] });
       await expect(read({ ...request, revision: request.revision + 1 })).rejects.toMatchObject(
         etcdRefusal(11, 'mvcc: required revision is a future revision'),
       );
@@ -128,7 +128,7 @@ it('reads at a committed revision that the follower has not applied yet', async 
   // The follower learns of this commit only from the next leader.
   const revision = await put('last');
   await cluster.stopServer(id);
-  expect(await rangeOf({ key: 'k', revision, serializable: true })).toMatchObject({
+  await expect(rangeOf({ key: 'k', revision, serializable: true })).resolves.toMatchObject({
     kvs: [{ value: 'last' }],
   });
 });
