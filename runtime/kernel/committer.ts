@@ -198,7 +198,8 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
   /** Gives the section its place among those that wait, if another context has locked the resource. */
   protected queueFor(resource: Resource): void {
     const { owner } = resource;
-    if (owner instanceof Committer) this.joinLockTurns().waitFor(resource, owner.joinLockTurns());
+    if (owner instanceof Committer)
+      this.joinLockTurns().waitFor(resource, owner.joinLockTurns(), owner.locked ?? []);
   }
 
   private joinLockTurns(): LockTurns {

@@ -411,8 +411,8 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
    */
   private noteLock(resource: Resource): void {
     this.queueFor(resource);
-    if (this.observer === undefined && this.chooser.wasFair?.() === true)
-      this.delay ??= { resource, work: resource.owner?.evaluation };
+    if (this.chooser.wasFair?.() !== true) this.chooser.metLock?.();
+    else if (this.observer === undefined) this.delay ??= { resource, work: resource.owner?.evaluation };
   }
 
   /**

@@ -36,6 +36,8 @@ export interface Chooser {
   committed(): void;
   /** The step has been vetoed again and again, so the next evaluation should prefer other choices. */
   passOver?(): void;
+  /** Another commit's lock has blocked the last attempt, so its choices may be enabled. */
+  metLock?(): void;
   /** True if the last attempt has passed a fair `either`. */
   wasFair?(): boolean;
 }
@@ -92,6 +94,8 @@ export class FairChooser implements Chooser {
   /** The number of choices that the current attempt has made. */
   private depth = 0;
   private revisions = 0;
+  /** The most choices that an attempt of this evaluation had made when a lock blocked it. */
+  private lockedDepth = 0;
 
   constructor(random: () => number) {
     this.random = random;
@@ -101,6 +105,7 @@ export class FairChooser implements Chooser {
     this.label = label;
     this.fixedDepth = 0;
     this.revisions = 0;
+    this.lockedDepth = 0;
   }
 
   beginAttempt(): void {
@@ -141,6 +146,10 @@ export class FairChooser implements Chooser {
     digit.tried += steps;
     digit.chosen = (digit.chosen + steps) % digit.ceiling;
     return digit.chosen;
+  }
+
+  metLock(): void {
+    this.lockedDepth = Math.max(this.lockedDepth, this.depth);
   }
 
   wasFair(): boolean {
@@ -199,6 +208,18 @@ export class FairChooser implements Chooser {
       if (hasWrapped) starts.fill(0, depth);
       else starts[depth] = digit % ceiling;
       carry = hasWrapped || digit === ceiling;
+    }
+    if (this.lockedDepth > 0) this.breakStep();
+  }
+
+  /**
+   * A rotation can fall into step with the commits of others, so that one branch finds its resource locked at each of its
+   * turns. So the digits that led to a lock move on by a random amount. Deeper ones keep their rotation.
+   */
+  private breakStep(): void {
+    for (let depth = 0; depth < Math.min(this.lockedDepth, this.depth); depth += 1) {
+      const { starts, ceiling } = this.digits[depth] as Digit;
+      starts[depth] = ((starts[depth] as number) + Math.floor(this.random() * ceiling)) % ceiling;
     }
   }
 }

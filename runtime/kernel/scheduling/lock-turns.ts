@@ -26,6 +26,8 @@ export class LockTurns {
   private readonly context: Runnable;
   private readonly isQueued: () => boolean;
   private ticket: Ticket | undefined = undefined;
+  /** The resources of the last commit that has blocked this context. */
+  private contested: readonly Resource[] = [];
   /** The contexts that the locks of the current commit have blocked. */
   private readonly rivals = new Set<LockTurns>();
 
@@ -34,17 +36,24 @@ export class LockTurns {
     this.isQueued = isQueued;
   }
 
-  waitFor(lock: Resource, owner: LockTurns): void {
+  waitFor(lock: Resource, owner: LockTurns, locksOfOwner: readonly Resource[]): void {
+    this.contested = locksOfOwner;
     owner.rivals.add(this);
     this.ticket ??= { number: ++lastTicketNumber, hasMovedOn: false, locks: new WeakSet() };
     this.ticket.locks.add(lock);
   }
 
-  /** A commit on other resources keeps the ticket, since `either { x := 1 } or { skip }` goes round while it waits for x. */
+  /**
+   * A commit on other resources keeps the ticket, since `either { x := 1 } or { skip }` goes round while it waits for x. So
+   * does a commit while some contested resources are locked, since another branch may need those.
+   */
   committed(touched: readonly Resource[]): void {
     const { ticket } = this;
     if (ticket === undefined) return;
-    if (touched.some((resource) => ticket.locks.has(resource))) this.ticket = undefined;
+    const hasHadItsTurn =
+      touched.some((resource) => ticket.locks.has(resource)) &&
+      this.contested.every(({ owner }) => owner === undefined);
+    if (hasHadItsTurn) this.ticket = undefined;
     else ticket.hasMovedOn = true;
   }
 

@@ -459,6 +459,30 @@ export const kernelMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'lock-ticket-used-in-part',
+    promise: 'The steps that have waited for the locks of a commit run, the oldest first.',
+    file: 'runtime/kernel/scheduling/lock-turns.ts',
+    edit: ['this.contested = locksOfOwner;', ''],
+    caughtBy: [
+      [
+        'runtime/kernel/lock-order.test.ts',
+        'a loop keeps its place while it uses only some of the locks that it has met',
+      ],
+    ],
+  },
+  {
+    name: 'rotation-in-step-with-locks',
+    promise: 'The same branch does not meet a lock at each of its turns.',
+    file: 'runtime/kernel/evaluation/chooser.ts',
+    edit: ['if (this.lockedDepth > 0) this.breakStep();', ''],
+    caughtBy: [
+      [
+        'runtime/kernel/lock-order.test.ts',
+        'a rotation does not meet a lock at each turn of the same branch',
+      ],
+    ],
+  },
+  {
     name: 'stale-load-kept',
     promise: 'A section reads the last committed content of a file.',
     file: 'runtime/resources/files/file-resource.ts',

@@ -109,7 +109,7 @@ it('consumers that poll take turns at what a slow producer makes', async () => {
   const takers: string[] = [];
   const produce: Body = (iface) => (iface.write(stock, 1) && iface.write(slow, 1) ? 0 : BLOCKED);
   const consumers = ['a', 'b', 'c'].map((name): Body => (iface) => {
-    if (takers.length === 6) return DONE;
+    if (takers.length === 60) return DONE;
     environment.clock.advance(1);
     if (iface.choose(0, 2) === 1) return 0;
     if (iface.read(stock) !== 1 || !iface.write(stock, 0)) return BLOCKED;
@@ -118,7 +118,9 @@ it('consumers that poll take turns at what a slow producer makes', async () => {
   });
   startLoops(scheduler, [produce, ...consumers]);
   await environment.runUntilIdle();
-  expect(takers.sort().join('')).toBe('aabbcc');
+  // A consumer may spend its turn on the other branch, so the shares are only about equal.
+  for (const name of 'abc')
+    expect(takers.filter((taker) => taker === name).length).toBeGreaterThanOrEqual(16);
 });
 
 it('the workers of a pool take turns, although they look at a locked flag in another branch', async () => {
@@ -165,6 +167,41 @@ it('the waiters do not overtake a section that needs no lock', async () => {
   expect(order).toEqual(['owner', 'stranger', 'waiter']);
 });
 
+/**
+ * Runs loops over a plain `either`, and returns the branches that are no longer taken after a while. Each letter of a branch
+ * is a write: to the variable x, y or z, or to the slow resource S.
+ */
+async function starvedBranchesOf(loops: readonly (readonly string[])[]): Promise<readonly string[]> {
+  const { environment, scheduler } = makeWorld();
+  const { clock } = environment;
+  const resources = new Map<string, Resource>([['S', slowResource(environment)]]);
+  for (const name of 'xyz') resources.set(name, new Shared(0));
+  const starved = new Set(
+    loops.flatMap((branches, loop) => branches.map((_, branch) => `${loop}.${branch}`)),
+  );
+  const isOver = (): boolean => starved.size === 0 || clock.nowMilliseconds() > 500 * commitMilliseconds;
+  const bodies = loops.map((branches, loop): Body => (iface) => {
+    if (isOver()) return DONE;
+    clock.advance(1);
+    const branch = iface.choose(0, branches.length);
+    for (const name of branches[branch] as string)
+      if (!iface.write(resources.get(name) as Resource, clock.nowMilliseconds())) return BLOCKED;
+    if (clock.nowMilliseconds() > 20 * commitMilliseconds) starved.delete(`${loop}.${branch}`);
+    return 0;
+  });
+  startLoops(scheduler, bodies);
+  while (!isOver()) await environment.advance(commitMilliseconds);
+  return [...starved];
+}
+
+it('a rotation does not meet a lock at each turn of the same branch', async () => {
+  expect(await starvedBranchesOf([['S', 'S', ''], ['S'], ['S']])).toEqual([]);
+});
+
+it('a loop keeps its place while it uses only some of the locks that it has met', async () => {
+  expect(await starvedBranchesOf([['yS'], ['xyS'], ['zS'], ['zxS', 'zx', 'xy']])).toEqual([]);
+});
+
 const first = Number(process.env['SEED'] ?? 1);
 const seeds = Array.from({ length: Number(process.env['COUNT'] ?? 30) }, (_, index) => first + index);
 
@@ -180,3 +217,13 @@ it.each(seeds)(
     expect(await progressOf(loops), JSON.stringify(loops)).toEqual(loops.map(({ isBlocked }) => !isBlocked));
   },
 );
+
+it.each(seeds)('each branch of some random loops is taken, with the seed %i', async (seed) => {
+  const random = new Random(seed);
+  const branch = (): string =>
+    Array.from({ length: random.below(4) }, () => 'xyzS'.charAt(random.below(4))).join('');
+  const loops = Array.from({ length: 2 + random.below(3) }, () =>
+    Array.from({ length: 1 + random.below(3) }, branch),
+  );
+  expect(await starvedBranchesOf(loops), JSON.stringify(loops)).toEqual([]);
+});
