@@ -144,7 +144,7 @@ export class Acceptor {
     // No peer can take over the session of another by using its name.
     const key = JSON.stringify([name, target, duplex.wire.peer]);
     let known = this.sessions.get(key);
-    if (known !== undefined && (known.session !== session || (link !== '' && known.link !== link))) {
+    if (known !== undefined && !known.isContinuedBy(session, link)) {
       // The late hello of a dead process or an abandoned connection must not end the session of its successor.
       if (duplex.serial < known.serial) return 'superseded';
       known.close('superseded');

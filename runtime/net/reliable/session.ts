@@ -27,9 +27,9 @@ const channelBytes = 1024;
  */
 export class ReliableSession implements Half {
   /** The sender's id for this link. A new link with the same sender and target replaces it. */
-  readonly session: string;
+  private readonly session: string;
   /** Our id for this link. */
-  readonly link: string;
+  private readonly link: string;
   /** An estimate of the memory that the channels take. */
   heldBytes = 0;
   /** The highest `serial` of its connections. */
@@ -66,6 +66,15 @@ export class ReliableSession implements Half {
   /** The sender has said that it will not come back. */
   get isFinished(): boolean {
     return this.finished;
+  }
+
+  /**
+   * True if a hello with these ids belongs to this session. A sender that has missed the welcome gets a new one, because the
+   * link's id tells the time. If it has opened a channel, it did get the welcome, and its hello is only late.
+   */
+  isContinuedBy(session: string, link: string): boolean {
+    if (session !== this.session) return false;
+    return link === '' ? this.channels.size > 0 : link === this.link;
   }
 
   private get wire(): Wire | undefined {

@@ -530,6 +530,18 @@ export const networkMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'stale-welcome-repeated',
+    promise: 'A TCP message that was sent after the restart of its receiver arrives.',
+    file: 'runtime/net/reliable/session.ts',
+    edit: ['this.channels.size > 0', 'true'],
+    caughtBy: [
+      [
+        'runtime/net/lives/receiver-restart.test.ts',
+        'repeats them too if an outage had swallowed the first welcome of the old life',
+      ],
+    ],
+  },
+  {
     name: 'late-hello-wins',
     promise: 'A TCP message from a restarted sender arrives.',
     file: 'runtime/net/acceptor.ts',

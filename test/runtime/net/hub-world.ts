@@ -2,7 +2,7 @@ import { parseAddress } from '../../../runtime/net/address.ts';
 import { Hub } from '../../../runtime/net/hub.ts';
 import type { ChannelOptions, HubOptions } from '../../../runtime/net/hub.ts';
 import type { Inbox, Letter, MessageOrigin, OutgoingChannel } from '../../../runtime/net/mail.ts';
-import type { Transport } from '../../../runtime/net/transport.ts';
+import type { Connection, Transport } from '../../../runtime/net/transport.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { ScriptedNetwork, ScriptedTime } from './scripted-network.ts';
 
@@ -94,15 +94,23 @@ export class HubWorld {
   processTransport(host: string): { readonly transport: Transport; die(address: string): void } {
     const { network } = this;
     let isDead = false;
+    const dialled: Connection[] = [];
     return {
       transport: {
         listen: (address, onConnection) => network.listen(address, onConnection),
-        connect: (address) => network.connect(isDead ? { host: 'grave', port: 1 } : address, host),
+        connect: (address) => {
+          if (isDead) return network.connect({ host: 'grave', port: 1 }, host);
+          const connection = network.connect(address, host);
+          dialled.push(connection);
+          return connection;
+        },
       },
       die(address) {
         isDead = true;
         network.kill(address);
         network.cutAll();
+        // A cut spares the connections that are still being made.
+        for (const connection of dialled) connection.destroy();
       },
     };
   }

@@ -54,6 +54,25 @@ describe('a reliable link whose receiver has restarted unnoticed', () => {
     expect(sender.undelivered).toBe(0);
   });
 
+  it('repeats them too if an outage had swallowed the first welcome of the old life', async () => {
+    const world = new HubWorld();
+    const sender = await world.hub(store);
+    const old = await startWorker(world);
+    const send = (text: string): void => sendText(world.reliable(sender, worker, 2), text);
+    send('first');
+    world.time.run(() => old.hub.counters.framesIn === 1);
+    world.network.block(worker);
+    world.time.advance(60_000);
+    world.network.unblock(worker);
+    world.time.run(() => sender.undelivered === 0);
+    crashUnnoticed(world);
+    const fresh = await startWorker(world);
+    world.time.advance(100);
+    send('second');
+    world.time.advance(10_000);
+    expect([old.texts, fresh.texts]).toEqual([['first'], ['second']]);
+  });
+
   it('loses only what came before the second of two restarts', async () => {
     const { world, send } = await connected();
     let last: Life | undefined;
