@@ -14,7 +14,8 @@ import { corpus } from './corpus.ts';
 import { currentSeed } from './progress.ts';
 import type { Found, Task } from './progress.ts';
 
-const memoryLimitBytes = 512 * 1024 * 1024;
+/** For the whole process, which loads the compiler in both threads. The worker's heap has a lower limit of its own. */
+const memoryLimitBytes = 1024 * 1024 * 1024;
 /** Measured in CPU time, so that a busy machine does not look like a hang. */
 const patienceMilliseconds = 5000;
 const watchMilliseconds = 500;
@@ -75,11 +76,13 @@ function watchedRange(
 ): Promise<Ended> {
   const memory = new SharedArrayBuffer(4);
   const cells = new Int32Array(memory);
-  cells[currentSeed] = first;
+  // Loading the compiler and the corpus is not the time of the first input.
+  const starting = first - 1;
+  cells[currentSeed] = starting;
   const worker = newWorker({ first, end, memory });
   let since = cpuMilliseconds();
-  let watched = first - 1;
-  return new Promise((resolve) => {
+  let watched = starting;
+  return new Promise((resolve, reject) => {
     const finish = (problem: string | undefined): void => {
       clearInterval(watch);
       void worker.terminate().then(() => {
@@ -88,6 +91,7 @@ function watchedRange(
     };
     const watch = setInterval(() => {
       const seed = Atomics.load(cells, currentSeed);
+      if (seed === starting) return;
       if (seed !== watched) since = cpuMilliseconds();
       watched = seed;
       onSeed(seed);
@@ -101,6 +105,7 @@ function watchedRange(
       else onFound(found);
     });
     worker.on('error', (error) => {
+      if (Atomics.load(cells, currentSeed) === starting) reject(error);
       finish(String(error));
     });
   });
