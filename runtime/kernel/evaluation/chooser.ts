@@ -94,8 +94,8 @@ export class FairChooser implements Chooser {
   /** The number of choices that the current attempt has made. */
   private depth = 0;
   private revisions = 0;
-  /** The most choices that an attempt of this evaluation had made when a lock blocked it. */
-  private lockedDepth = 0;
+  /** True if a lock has blocked an attempt of this evaluation. */
+  private hasMetLock = false;
 
   constructor(random: () => number) {
     this.random = random;
@@ -105,7 +105,7 @@ export class FairChooser implements Chooser {
     this.label = label;
     this.fixedDepth = 0;
     this.revisions = 0;
-    this.lockedDepth = 0;
+    this.hasMetLock = false;
   }
 
   beginAttempt(): void {
@@ -149,7 +149,7 @@ export class FairChooser implements Chooser {
   }
 
   metLock(): void {
-    this.lockedDepth = Math.max(this.lockedDepth, this.depth);
+    this.hasMetLock = true;
   }
 
   wasFair(): boolean {
@@ -209,17 +209,21 @@ export class FairChooser implements Chooser {
       else starts[depth] = digit % ceiling;
       carry = hasWrapped || digit === ceiling;
     }
-    if (this.lockedDepth > 0) this.breakStep();
+    if (this.hasMetLock && this.random() >= 0.5) this.stepBack();
   }
 
   /**
-   * A rotation can fall into step with the commits of others, so that one branch finds its resource locked at each of its
-   * turns. So the digits that led to a lock move on by a random amount. Deeper ones keep their rotation.
+   * Sets the counter back to a random one of the alternatives that this evaluation has passed over. A strict rotation can
+   * fall into step with the commits of others, so that one branch finds its resource locked at each of its turns. Going
+   * back skips nothing, so a round through a large set stays short. Deeper digits keep their rotation.
    */
-  private breakStep(): void {
-    for (let depth = 0; depth < Math.min(this.lockedDepth, this.depth); depth += 1) {
-      const { starts, ceiling } = this.digits[depth] as Digit;
-      starts[depth] = ((starts[depth] as number) + Math.floor(this.random() * ceiling)) % ceiling;
+  private stepBack(): void {
+    const deepest = this.digits.findLastIndex(({ tried }, depth) => depth < this.depth && tried > 1);
+    for (let depth = 0; depth <= deepest; depth += 1) {
+      const { starts, chosen, ceiling, tried, branches } = this.digits[depth] as Digit;
+      if (branches !== undefined) return;
+      const steps = Math.ceil(this.random() * (tried - 1));
+      starts[depth] = (chosen - steps + ceiling) % ceiling;
     }
   }
 }

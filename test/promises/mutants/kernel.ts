@@ -472,9 +472,9 @@ export const kernelMutants: readonly CodeMutant[] = [
   },
   {
     name: 'rotation-in-step-with-locks',
-    promise: 'The same branch does not meet a lock at each of its turns.',
+    promise: 'A rotation sometimes goes back to a branch that it has passed over for a lock.',
     file: 'runtime/kernel/evaluation/chooser.ts',
-    edit: ['if (this.lockedDepth > 0) this.breakStep();', ''],
+    edit: ['this.hasMetLock = true;', ''],
     caughtBy: [
       [
         'runtime/kernel/lock-order.test.ts',

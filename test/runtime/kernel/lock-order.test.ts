@@ -202,6 +202,22 @@ it('a loop keeps its place while it uses only some of the locks that it has met'
   expect(await starvedBranchesOf([['yS'], ['xyS'], ['zS'], ['zxS', 'zx', 'xy']])).toEqual([]);
 });
 
+it('a rotation through a large set keeps its place at a locked element', async () => {
+  const { environment, scheduler } = makeWorld();
+  const slow = slowResource(environment);
+  const taken: number[] = [];
+  const sweep: Body = (iface) => {
+    const element = iface.choose(0, 200);
+    if (element === 50 && !iface.write(slow, 2)) return BLOCKED;
+    taken.push(element);
+    return taken.length < 2100 ? 0 : DONE;
+  };
+  startLoops(scheduler, [(iface) => (iface.write(slow, 1) ? DONE : BLOCKED), sweep]);
+  await environment.runUntilIdle();
+  const elements = Array.from({ length: 200 }, (_, element) => element);
+  expect(elements.filter((element) => taken.filter((other) => other === element).length < 10)).toEqual([50]);
+});
+
 const first = Number(process.env['SEED'] ?? 1);
 const seeds = Array.from({ length: Number(process.env['COUNT'] ?? 30) }, (_, index) => first + index);
 
