@@ -28,14 +28,36 @@ export function contentionNotes(program: CheckedProgram): readonly Note[] {
   if (parts.waiting.checksLiveness !== true || placement === undefined) return [];
   const replicated = new Set(program.parametersWith('Replicated').map(({ variable }) => variable));
   if (replicated.size < 2 && program.parametersWith('FileSystem').length === 0) return [];
+  const stepsByNode = placement.nodes
+    .filter(({ length }) => length >= processesOfContention)
+    .map((node) => stepsOn(program, node));
   let possible: Contention | undefined;
-  for (const node of placement.nodes.filter(({ length }) => length >= processesOfContention))
-    for (const contention of contentionsAmong(stepsOn(program, node))) {
+  for (const steps of stepsByNode)
+    for (const contention of contentionsAmong(steps)) {
       if (isLikely(contention)) return [note('contention', textOf(program, contention))];
       possible ??= contention;
     }
-  if (possible === undefined) return [];
-  return [note('scope', `${textOf(program, possible)}, unless one of those loops pauses or ends`)];
+  if (possible !== undefined)
+    return [note('scope', `${textOf(program, possible)}, unless one of those loops pauses or ends`)];
+  for (const steps of stepsByNode) {
+    const [divided] = contentionsAmong(steps.map(withDividedMaps));
+    if (divided !== undefined)
+      return [
+        note('host', `${textOf(program, divided)}, if your host binds each element of a map by itself`),
+      ];
+  }
+  return [];
+}
+
+/** A node makes one resource for a shared map. In one from `newHashMap`, each element has its own lock, as a file does. */
+function withDividedMaps(step: ProcessStep): ProcessStep {
+  const isWhole = (lock: string): boolean => !step.maps.includes(lock);
+  return {
+    ...step,
+    locks: step.locks.filter(isWhole),
+    sureLocks: step.sureLocks.filter(isWhole),
+    files: [...step.files, ...step.maps],
+  };
 }
 
 /** The processes of a declaration have the same steps, so a few stand for all. */

@@ -17,6 +17,8 @@ export interface LockingStep {
   readonly sureLocks: readonly string[];
   /** One entry for each access to a file. Each file has a lock of its own. */
   readonly files: readonly string[];
+  /** One entry for each access to a map among the `locks`, if a host could bind each element by itself. */
+  readonly maps: readonly string[];
   /** Set if it commits slowly in a loop. A busy loop has no sign of a pause, or of an end by its own progress. */
   readonly slowLoop: 'busy' | 'may-rest' | undefined;
   /** All calls of a procedure are taken together, so such a step may have fewer locks. */
@@ -45,6 +47,7 @@ export function lockingStepsOf(program: CheckedProgram, declaration: number): re
           locks: locksOf(around),
           sureLocks: locksOf(stepsAlwaysWith(section.body, access).filter((step) => around.includes(step))),
           files: globalsOf(around, ({ model }) => model === 'FileSystem'),
+          maps: globalsOf(around, isDivisible),
           slowLoop: slowLoopOf(section, access),
           isInProcedure: body.kind === 'procedure',
         };
@@ -149,4 +152,8 @@ function isLockedAsWhole({ model, mapping }: ProgramParameter): boolean {
   if (model === 'Replicated' || model === 'Crdt') return true;
   if (model === 'FileSystem') return false;
   return mapping.isShared === true && (hasBehaviour(model, 'holdsValue') || model === 'Channel');
+}
+
+function isDivisible(parameter: ProgramParameter): boolean {
+  return isLockedAsWhole(parameter) && (parameter.mapping.arity ?? 0) > 0;
 }

@@ -78,3 +78,18 @@ it.each([
     ).toBe(kind === expected);
   }
 });
+
+it.each([
+  ['stop["A"] := TRUE; stop["B"] := TRUE', 1],
+  ['stop["A"] := TRUE; rest: stop["B"] := TRUE', 0],
+])('tells a host that may divide a map of flags about %s', async (ending, count) => {
+  const algorithm = `archetype Worker(ref stop[_], ref files[_]) { work: while (~stop[self]) { ${write} } }
+    archetype Stopper(ref stop[_]) { finish: ${ending} }
+    variables stops = [id \\in {"A", "B"} |-> FALSE], disk = NewFiles({"A", "B"});
+    fair process (W \\in {"A", "B"}) == instance Worker(ref stops[_], ref disk[_])
+      mapping @1[_] via SharedVariable mapping @2[_] via FileSystem;
+    fair process (C = "C") == instance Stopper(ref stops[_]) mapping @1[_] via SharedVariable;`;
+  const spec = { algorithm, options: { properties: ['Termination'] } };
+  expect((await notesOf('host', spec)).filter((text) => text.includes('gets its turn'))).toHaveLength(count);
+  expect(await notesOf('contention', spec)).toEqual([]);
+});
