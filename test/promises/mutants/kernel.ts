@@ -410,7 +410,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'no-rest-after-vain-wait',
     promise: 'Waits in vain take at most half the time.',
     file: 'runtime/kernel/evaluation/starvation-guard.ts',
-    edit: ['if (position !== wait.position) limits.restsUntilMilliseconds = now + waited;', ''],
+    edit: ['if (wasInVain) limits.restsUntilMilliseconds = now + waited;', ''],
     caughtBy: [
       [
         'runtime/kernel/slow-sections.test.ts',
@@ -479,6 +479,18 @@ export const kernelMutants: readonly CodeMutant[] = [
       [
         'runtime/kernel/lock-order.test.ts',
         'a rotation does not meet a lock at each turn of the same branch',
+      ],
+    ],
+  },
+  {
+    name: 'rest-after-earlier-choice',
+    promise: 'A branch of a fair either is not passed over for ever.',
+    file: 'runtime/kernel/evaluation/starvation-guard.ts',
+    edit: ['position > wait.position', 'position !== wait.position'],
+    caughtBy: [
+      [
+        'runtime/kernel/lock-order.test.ts',
+        'a fair branch keeps its turn if an earlier choice takes the lock that it has waited for',
       ],
     ],
   },

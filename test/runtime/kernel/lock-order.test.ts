@@ -11,10 +11,10 @@ import { makeWorld } from './world.ts';
 /** Longer than any backoff after a veto. */
 const commitMilliseconds = 100;
 
-function slowResource(environment: Environment): Answering {
+function slowResource(environment: Environment, milliseconds = commitMilliseconds): Answering {
   const slow = new Answering();
   slow.preCommit = () =>
-    new Promise((resolve) => environment.clock.setTimer(commitMilliseconds, () => resolve(true)));
+    new Promise((resolve) => environment.clock.setTimer(milliseconds, () => resolve(true)));
   return slow;
 }
 
@@ -216,6 +216,26 @@ it('a rotation through a large set keeps its place at a locked element', async (
   await environment.runUntilIdle();
   const elements = Array.from({ length: 200 }, (_, element) => element);
   expect(elements.filter((element) => taken.filter((other) => other === element).length < 10)).toEqual([50]);
+});
+
+it('a fair branch keeps its turn if an earlier choice takes the lock that it has waited for', async () => {
+  const { environment, scheduler } = makeWorld();
+  const shared = new Shared(0);
+  // Shorter than the first limit of a wait.
+  const slow = slowResource(environment, 20);
+  let fairBranches = '';
+  const save: Body = (iface) => (iface.write(shared, 1) && iface.write(slow, 1) ? 0 : BLOCKED);
+  const nested: Body = (iface) => {
+    if (fairBranches.length === 30) return DONE;
+    if (iface.choose(0, 2) === 1) return iface.write(shared, iface.choose(1, 3)) ? 0 : BLOCKED;
+    const branch = iface.choose(2, 2, true);
+    if (branch === 0 && !iface.write(shared, 0)) return BLOCKED;
+    fairBranches += String(branch);
+    return 0;
+  };
+  startLoops(scheduler, [save, nested]);
+  for (let round = 0; round < 300; round += 1) await environment.advance(10);
+  expect(fairBranches.slice(10)).toMatch(/^((01){10}|(10){10})$/u);
 });
 
 const first = Number(process.env['SEED'] ?? 1);
