@@ -15,6 +15,8 @@ const UNFIT_FOR_KEY = /\0|\p{Surrogate}/u;
 
 const LINEAR_SEARCH_LIMIT = 12;
 const MAX_INTERNED_SHAPES = 4096;
+/** A small map on strings is a record too, and one of its keys may be as long as a message. */
+const MAX_INTERNED_CHARACTERS = 1 << 22;
 
 /**
  * The field names of a record, in code point order. Use `equals` to test all names at once: equal shapes are usually
@@ -81,6 +83,8 @@ export class RecordShape {
 }
 
 const shapes = new Map<string, RecordShape>();
+/** The total length of the keys in `shapes`. */
+let internedCharacters = 0;
 
 /** The shape of names that are already distinct and in code point order; not checked. */
 export function shapeOfSorted(names: readonly string[]): RecordShape {
@@ -88,7 +92,11 @@ export function shapeOfSorted(names: readonly string[]): RecordShape {
   const found = shapes.get(key);
   if (found === undefined) {
     // Peers and growing maps create shapes too. Clearing the cache bounds its memory, and only loses some sharing.
-    if (shapes.size >= MAX_INTERNED_SHAPES) shapes.clear();
+    if (shapes.size >= MAX_INTERNED_SHAPES || internedCharacters > MAX_INTERNED_CHARACTERS) {
+      shapes.clear();
+      internedCharacters = 0;
+    }
+    internedCharacters += key.length;
     const shape = new RecordShape(names.slice());
     shapes.set(key, shape);
     return shape;
