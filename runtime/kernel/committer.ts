@@ -69,6 +69,8 @@ type CommitResult = number | ArchetypeError | undefined;
 export abstract class Committer implements Attempt, CommitScope, Runnable {
   abstract readonly self: Value;
   abstract readonly archetype: MPCalArchetype;
+  /** Kernel only: identifies the current evaluation. */
+  abstract readonly evaluation: number;
   protected abstract readonly scheduler: Scheduler;
   protected abstract frame: Frame;
   /**
@@ -195,15 +197,15 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     if (resource.mayVeto || this.screen !== undefined) this.savedFrame ??= copyOf(this.frame);
   }
 
-  /** Gives the section its place among those that wait, if another context has locked the resource. */
-  protected queueFor(resource: Resource): void {
-    const { owner } = resource;
-    if (owner instanceof Committer)
-      this.joinLockTurns().waitFor(resource, owner.joinLockTurns(), owner.locked ?? []);
+  /** Counts another context's lock against these choices. Returns true if the section should now wait for that lock. */
+  protected queueFor({ owner }: Resource, label: number, choices: readonly number[]): boolean {
+    if (!(owner instanceof Committer)) return false;
+    const commit = { turns: owner.joinLockTurns(), evaluation: owner.evaluation };
+    return this.joinLockTurns().lockedOut(label, choices, commit);
   }
 
   private joinLockTurns(): LockTurns {
-    this.lockTurns ??= new LockTurns(this, () => this.phase === 'ready');
+    this.lockTurns ??= new LockTurns(this, this.scheduler, () => this.phase === 'ready');
     return this.lockTurns;
   }
 
@@ -352,7 +354,6 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     let pending: Promise<void>[] | undefined;
     const observer = this.isStarting ? undefined : this.observer;
     observer?.committing(this, this.touched);
-    this.lockTurns?.committed(this.touched);
     try {
       for (let i = 0; i < this.touched.length; i++) {
         const answer = (this.touched[i] as Resource).commit(this);
@@ -417,7 +418,7 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
   /** Lets the sections that have waited for the locks run, before this context's next section. */
   private passOn(locked: readonly Resource[]): void {
     for (const resource of locked) resource.wake();
-    this.lockTurns?.passOn(this.scheduler);
+    this.lockTurns?.passOn();
   }
 
   private unlock(locked: readonly Resource[]): void {

@@ -327,7 +327,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   private postponeInitialValues(): void {
     // A resource's `abort` may throw, and the context must then be parked on nothing.
     const touched = [...this.touched];
-    for (const resource of touched) this.queueFor(resource);
+    for (const resource of touched) this.queueFor(resource, this.label, []);
     this.abortTouched();
     this.parkedOn.push(...touched);
     this.park();
@@ -384,19 +384,22 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     if (section.timed !== undefined) this.forecast = new Forecast(section.timed, this.frame, this.evaluation);
     for (let position = 0; ; position += 1) {
       const next = this.attempt(section);
+      if (this.lockTurns?.hasLockouts(this.label) === true && (next !== BLOCKED || !this.isDelayed()))
+        this.lockTurns.gotThrough(this.label, this.chooser.choices?.() ?? []);
       if (next !== BLOCKED) {
         clear(this.parkedOn);
         this.starvationGuard?.evaluated(this.label, position);
         if (next !== undefined) this.commitAttempt(next);
         return;
       }
+      let insists = false;
       for (const resource of this.touched) {
-        if (resource.owner !== undefined) this.noteLock(resource);
+        if (resource.owner !== undefined) insists ||= this.noteLock(resource);
         if (resource.parkMark !== parkMark) this.parkedOn.push(resource);
         resource.parkMark = parkMark;
       }
       if (this.delay === undefined) this.abortTouched();
-      else if (this.waitsFor(this.delay, position)) return;
+      else if (this.waitsFor(this.delay, position, insists)) return;
       if (!this.chooser.advance()) {
         this.starvationGuard?.evaluated(this.label, undefined);
         this.park();
@@ -407,18 +410,21 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
 
   /**
    * Treats a lock as a slow access, so that a fair branch waits for the other section's commit. A context inside a
-   * resource must not wait, because that commit may need its answer.
+   * resource must not wait, because that commit may need its answer. Returns true if the context insists on its choices,
+   * because they have been locked out for too long. They then count as a fair branch.
    */
-  private noteLock(resource: Resource): void {
-    this.queueFor(resource);
-    if (this.chooser.wasFair?.() !== true) this.chooser.metLock?.();
-    else if (this.observer === undefined) this.delay ??= { resource, work: resource.owner?.evaluation };
+  private noteLock(resource: Resource): boolean {
+    const insists = this.queueFor(resource, this.label, this.chooser.choices?.() ?? []);
+    if (this.observer !== undefined) return false;
+    if (insists || this.chooser.wasFair?.() === true)
+      this.delay ??= { resource, work: resource.owner?.evaluation };
+    return insists;
   }
 
   /**
    * Aborts a delayed attempt. Returns true if the evaluation ends here, to wait for the access before other choices.
    */
-  private waitsFor(delay: Delay, position: number): boolean {
+  private waitsFor(delay: Delay, position: number, insists: boolean): boolean {
     const touched = [...this.touched];
     this.abortTouched();
     if (this.stopRequested) return false;
@@ -426,11 +432,12 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
       this.endBackoff(),
     );
     // The guard may resume the context before it returns, and only a context in this phase can be resumed.
-    const choice = { label: this.label, position, isFair: this.chooser.wasFair?.() === true };
+    const choice = { label: this.label, position, isFair: insists || this.chooser.wasFair?.() === true };
     this.phase = 'backoff';
     const waits = this.starvationGuard.waitsFor(delay, choice, touched);
     if (waits) clear(this.parkedOn);
     else this.phase = 'running';
+    if (waits && insists) this.chooser.repeatChoices?.();
     return waits;
   }
 
@@ -512,7 +519,6 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     }
     invariant(this.phase === 'running' || this.phase === 'new', 'only a running or starting context parks');
     this.phase = 'parked';
-    this.lockTurns?.parked();
     if (Number.isNaN(this.blockedSinceMilliseconds)) this.beginWait();
     for (const resource of this.parkedOn) {
       // A resource may wake the context during `park`.

@@ -36,10 +36,12 @@ export interface Chooser {
   committed(): void;
   /** The step has been vetoed again and again, so the next evaluation should prefer other choices. */
   passOver?(): void;
-  /** Another commit's lock has blocked the last attempt, so its choices may be enabled. */
-  metLock?(): void;
   /** True if the last attempt has passed a fair `either`. */
   wasFair?(): boolean;
+  /** Kernel only: the results of `choose` in the last attempt. */
+  choices?(): readonly number[];
+  /** Kernel only: makes the next evaluation begin with those. A fair `either` keeps its own order. */
+  repeatChoices?(): void;
 }
 
 /** A branch of a fair `either`. It has a counter of its own for the choices that follow it. */
@@ -94,8 +96,6 @@ export class FairChooser implements Chooser {
   /** The number of choices that the current attempt has made. */
   private depth = 0;
   private revisions = 0;
-  /** True if a lock has blocked an attempt of this evaluation. */
-  private hasMetLock = false;
 
   constructor(random: () => number) {
     this.random = random;
@@ -105,7 +105,6 @@ export class FairChooser implements Chooser {
     this.label = label;
     this.fixedDepth = 0;
     this.revisions = 0;
-    this.hasMetLock = false;
   }
 
   beginAttempt(): void {
@@ -148,12 +147,21 @@ export class FairChooser implements Chooser {
     return digit.chosen;
   }
 
-  metLock(): void {
-    this.hasMetLock = true;
-  }
-
   wasFair(): boolean {
     return this.digits.some(({ branches }, depth) => depth < this.depth && branches !== undefined);
+  }
+
+  /** Kernel only: see `Chooser`. */
+  choices(): readonly number[] {
+    return this.digits
+      .slice(0, this.depth)
+      .map(({ chosen, branches }) => branches?.[chosen]?.branch ?? chosen);
+  }
+
+  /** Kernel only: see `Chooser`. */
+  repeatChoices(): void {
+    for (const [depth, { starts, chosen, branches }] of this.digits.slice(0, this.depth).entries())
+      if (branches === undefined) starts[depth] = chosen;
   }
 
   /**
@@ -208,22 +216,6 @@ export class FairChooser implements Chooser {
       if (hasWrapped) starts.fill(0, depth);
       else starts[depth] = digit % ceiling;
       carry = hasWrapped || digit === ceiling;
-    }
-    if (this.hasMetLock && this.random() >= 0.5) this.stepBack();
-  }
-
-  /**
-   * Sets the counter back to a random one of the alternatives that this evaluation has passed over. A strict rotation can
-   * fall into step with the commits of others, so that one branch finds its resource locked at each of its turns. Going
-   * back skips nothing, so a round through a large set stays short. Deeper digits keep their rotation.
-   */
-  private stepBack(): void {
-    const deepest = this.digits.findLastIndex(({ tried }, depth) => depth < this.depth && tried > 1);
-    for (let depth = 0; depth <= deepest; depth += 1) {
-      const { starts, chosen, ceiling, tried, branches } = this.digits[depth] as Digit;
-      if (branches !== undefined) return;
-      const steps = Math.ceil(this.random() * (tried - 1));
-      starts[depth] = (chosen - steps + ceiling) % ceiling;
     }
   }
 }

@@ -10,9 +10,8 @@
  * the next choice. Three rules keep that wait from starving the other choices in turn:
  * - A wait has a time limit. It doubles until it is long enough only for a fair `either`, or with `Delay.keeps`.
  * - Work that has outlasted one wait gets no second, so a resource that hangs delays the other choices only once.
- * - If the awaited choice is passed over after all, the label does not wait again for as long as it has just waited. So
- *   vain waits take at most half the time. If an earlier choice has become possible, the awaited one has not had its
- *   turn yet, and a rest would make it miss that turn.
+ * - If the awaited choice is not taken after all, the label does not wait again for as long as it has just waited. So
+ *   vain waits take at most half the time.
  *
  * A branch without `@fair` can therefore still starve, if its access always takes longer than the first limit.
  */
@@ -155,8 +154,7 @@ export class StarvationGuard implements Waiter {
     const now = this.clock.nowMilliseconds();
     const waited = now - wait.sinceMilliseconds;
     if (!wait.hasRunOut) limits.limitMilliseconds = Math.max(firstLimitMilliseconds, 2 * waited);
-    const wasInVain = position === undefined || position > wait.position;
-    if (wasInVain) limits.restsUntilMilliseconds = now + waited;
+    if (position !== wait.position) limits.restsUntilMilliseconds = now + waited;
   }
 
   private limitsOf(label: number): WaitLimits {

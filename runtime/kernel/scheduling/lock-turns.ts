@@ -1,78 +1,118 @@
 /**
- * Decides who runs after a slow commit. Its locks wake their waiters one resource after the other, and in that order two
- * workers could pass the locks to each other for ever:
+ * Keeps slow commits from starving a section, or one of its branches. A commit's locks wake their waiters one resource after
+ * the other, and in that order two workers could pass the locks to each other for ever:
  *
  *     A and B wait for x, C waits for y        the commits of A and B lock both, and wake x first
  *
- * So a context draws a ticket when it meets a lock, and the rivals of a commit run in the order of their tickets. They only
- * swap places with each other, so that thousands of them cannot hold up a context that needs no lock.
+ * And a loop over `either { x := 1 } or { x := 2 } or { skip }` could spend each of its turns with x on the first branch.
+ *
+ * So a context counts the commits that lock it out, for each way through its choices. After too many in a row, that way is
+ * overdue. Until then nothing changes, since both remedies delay others:
+ * - The context runs before the other rivals of a commit. They only swap places with each other, so that thousands of them
+ *   cannot hold up a context that needs no lock.
+ * - Now and then the context insists on that way: it waits for the lock, although it has other choices. Chance decides when,
+ *   because a fixed period could fall into step with the commits.
  */
-import type { Resource } from '../resource.ts';
 import type { Runnable, Scheduler } from './scheduler.ts';
 
-interface Ticket {
-  /** A lower number has waited longer. */
-  number: number;
-  /** True if the context has committed since it got that number. */
-  hasMovedOn: boolean;
-  /** The locks that the context has met since it drew the ticket. */
-  readonly locks: WeakSet<Resource>;
+const commitsUntilOverdue = 16;
+/** Also the share of the commits during which the other choices are held up. */
+const chanceOfInsisting = 1 / 16;
+
+/** One way through a section that has met a lock at each of its latest tries. */
+interface Lockout {
+  /** A lower ticket has waited longer. */
+  readonly ticket: number;
+  /** The number of commits that have blocked it, and the evaluation of the last one. */
+  commits: number;
+  lastCommit: number;
 }
 
-let lastTicketNumber = 0;
+/** A commit that holds a lock. */
+interface LockOwner {
+  readonly turns: LockTurns;
+  readonly evaluation: number;
+}
 
-/** The ticket and the rivals of one context. */
+/** A context that a commit has blocked. */
+interface Rival {
+  /** A random one of the overdue ways that the commit has blocked. */
+  overdue: Lockout | undefined;
+  overdueCount: number;
+}
+
+let lastTicket = 0;
+
+/** The lockouts and the rivals of one context. */
 export class LockTurns {
   private readonly context: Runnable;
+  private readonly scheduler: Scheduler;
   private readonly isQueued: () => boolean;
-  private ticket: Ticket | undefined = undefined;
-  /** The resources of the last commit that has blocked this context. */
-  private contested: readonly Resource[] = [];
+  /** For each label, by the choices that lead to the lock. */
+  private readonly lockouts: Map<string, Lockout>[] = [];
+  private insistsOn: Lockout | undefined = undefined;
+  /** Drawn after each slow commit, so that a way which stays overdue cannot keep its context in front. */
+  private ticketOfLastTurn = 0;
   /** The contexts that the locks of the current commit have blocked. */
-  private readonly rivals = new Set<LockTurns>();
+  private readonly rivals = new Map<LockTurns, Rival>();
 
-  constructor(context: Runnable, isQueued: () => boolean) {
+  constructor(context: Runnable, scheduler: Scheduler, isQueued: () => boolean) {
     this.context = context;
+    this.scheduler = scheduler;
     this.isQueued = isQueued;
   }
 
-  waitFor(lock: Resource, owner: LockTurns, locksOfOwner: readonly Resource[]): void {
-    this.contested = locksOfOwner;
-    owner.rivals.add(this);
-    this.ticket ??= { number: ++lastTicketNumber, hasMovedOn: false, locks: new WeakSet() };
-    this.ticket.locks.add(lock);
+  /** Notes that a lock has blocked an attempt. Returns true if the context should wait for it before other choices. */
+  lockedOut(label: number, choices: readonly number[], owner: LockOwner): boolean {
+    const lockouts = (this.lockouts[label] ??= new Map());
+    const way = choices.join();
+    const lockout = lockouts.get(way) ?? { ticket: ++lastTicket, commits: 0, lastCommit: 0 };
+    if (lockout.lastCommit === owner.evaluation) return false;
+    lockouts.set(way, lockout);
+    lockout.lastCommit = owner.evaluation;
+    lockout.commits += 1;
+    owner.turns.addRival(this, lockout);
+    if (this.insistsOn !== lockout) return false;
+    this.insistsOn = undefined;
+    return true;
   }
 
-  /**
-   * A commit on other resources keeps the ticket, since `either { x := 1 } or { skip }` goes round while it waits for x. So
-   * does a commit while some contested resources are locked, since another branch may need those.
-   */
-  committed(touched: readonly Resource[]): void {
-    const { ticket } = this;
-    if (ticket === undefined) return;
-    const hasHadItsTurn =
-      touched.some((resource) => ticket.locks.has(resource)) &&
-      this.contested.every(({ owner }) => owner === undefined);
-    if (hasHadItsTurn) this.ticket = undefined;
-    else ticket.hasMovedOn = true;
+  hasLockouts(label: number): boolean {
+    return (this.lockouts[label]?.size ?? 0) > 0;
   }
 
-  /** A new wait begins at the back. Otherwise the first worker of a pool would get every job. */
-  parked(): void {
-    const { ticket } = this;
-    if (ticket?.hasMovedOn !== true) return;
-    ticket.number = ++lastTicketNumber;
-    ticket.hasMovedOn = false;
+  /** Notes that an attempt has met no lock, neither after these choices nor between them. */
+  gotThrough(label: number, choices: readonly number[]): void {
+    for (let length = 0; length <= choices.length; length += 1)
+      this.lockouts[label]?.delete(choices.slice(0, length).join());
   }
 
   /** Call it once the locks have woken their waiters. A vetoed section runs before them all, unless it backs off. */
-  passOn(scheduler: Scheduler): void {
+  passOn(): void {
+    this.ticketOfLastTurn = ++lastTicket;
     const ranks = new Map<Runnable, number>();
     if (this.isQueued()) ranks.set(this.context, 0);
-    else this.ticket = undefined;
-    for (const { context, isQueued, ticket } of this.rivals)
-      if (ticket !== undefined && isQueued()) ranks.set(context, ticket.number);
+    let hasOverdueRival = false;
+    for (const [rival, { overdue }] of this.rivals) {
+      if (rival.isQueued())
+        ranks.set(rival.context, Math.max(overdue?.ticket ?? lastTicket, rival.ticketOfLastTurn));
+      if (overdue === undefined) continue;
+      hasOverdueRival = true;
+      if (this.happens(chanceOfInsisting)) rival.insistsOn = overdue;
+    }
     this.rivals.clear();
-    scheduler.reorder(ranks);
+    if (hasOverdueRival) this.scheduler.reorder(ranks);
+  }
+
+  private addRival(turns: LockTurns, lockout: Lockout): void {
+    const rival = this.rivals.get(turns) ?? { overdue: undefined, overdueCount: 0 };
+    this.rivals.set(turns, rival);
+    if (lockout.commits < commitsUntilOverdue) return;
+    rival.overdueCount += 1;
+    if (this.happens(1 / rival.overdueCount)) rival.overdue = lockout;
+  }
+
+  private happens(chance: number): boolean {
+    return this.scheduler.environment.random() < chance;
   }
 }

@@ -106,7 +106,7 @@ export class Scheduler {
     this.requestSlice();
   }
 
-  /** Kernel only: swaps some queued runnables with each other, so that the lowest rank comes first. */
+  /** Kernel only: swaps some queued runnables with each other, so that the lowest rank comes first. Ties keep their order. */
   reorder(ranks: ReadonlyMap<Runnable, number>): void {
     const { ready } = this;
     // Most of them have just been queued, so a search from the end is short.

@@ -410,7 +410,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'no-rest-after-vain-wait',
     promise: 'Waits in vain take at most half the time.',
     file: 'runtime/kernel/evaluation/starvation-guard.ts',
-    edit: ['if (wasInVain) limits.restsUntilMilliseconds = now + waited;', ''],
+    edit: ['if (position !== wait.position) limits.restsUntilMilliseconds = now + waited;', ''],
     caughtBy: [
       [
         'runtime/kernel/slow-sections.test.ts',
@@ -432,67 +432,55 @@ export const kernelMutants: readonly CodeMutant[] = [
   },
   {
     name: 'lock-waiter-overtaken',
-    promise: 'The steps that have waited for the locks of a commit run, the oldest first.',
+    promise: 'A step that 16 commits in a row have locked out goes before the other waiters.',
     file: 'runtime/kernel/scheduling/lock-turns.ts',
-    edit: ['owner.rivals.add(this);', ''],
+    edit: ['hasOverdueRival = true;', ''],
     caughtBy: [['runtime/kernel/lock-order.test.ts', 'two workers do not overtake %s for ever']],
   },
   {
-    name: 'lock-ticket-kept',
-    promise: 'The steps that have waited for the locks of a commit run, the oldest first.',
+    name: 'lockout-kept',
+    promise: 'A step that 16 commits in a row have locked out goes before the other waiters.',
+    file: 'runtime/kernel/scheduling/lock-turns.ts',
+    edit: ['length <= choices.length', 'length < choices.length'],
+    caughtBy: [
+      [
+        'runtime/kernel/lock-order.test.ts',
+        'the waiters keep the order in which the locks wake them, until one is overdue',
+      ],
+    ],
+  },
+  {
+    name: 'overdue-for-ever-in-front',
+    promise: 'A step that 16 commits in a row have locked out goes before the other waiters.',
+    file: 'runtime/kernel/scheduling/lock-turns.ts',
+    edit: ['this.ticketOfLastTurn = ++lastTicket;', ''],
+    caughtBy: [
+      [
+        'runtime/kernel/lock-order.test.ts',
+        'loops with a branch that is always locked out do not stay in front',
+      ],
+    ],
+  },
+  {
+    name: 'overdue-branch-never-awaited',
+    promise: 'Slow commits do not starve a branch.',
+    file: 'runtime/kernel/scheduling/lock-turns.ts',
+    edit: ['rival.insistsOn = overdue;', 'rival.insistsOn = undefined;'],
+    caughtBy: [['runtime/kernel/locked-branches.test.ts', 'a branch does not starve if %s']],
+  },
+  {
+    name: 'overdue-branch-not-repeated',
+    promise: 'Slow commits do not starve a branch.',
     file: 'runtime/kernel/context.ts',
-    edit: ['this.lockTurns?.parked();', ''],
-    caughtBy: [
-      [
-        'runtime/kernel/lock-order.test.ts',
-        'the workers of a pool take turns, although they look at a locked flag in another branch',
-      ],
-    ],
+    edit: ['if (waits && insists) this.chooser.repeatChoices?.();', ''],
+    caughtBy: [['runtime/kernel/locked-branches.test.ts', 'a branch does not starve if %s']],
   },
   {
-    name: 'lock-ticket-used-again',
-    promise: 'The steps that have waited for the locks of a commit run, the oldest first.',
+    name: 'overdue-branch-always-awaited',
+    promise: 'An overdue branch holds up the others during one commit in 16.',
     file: 'runtime/kernel/scheduling/lock-turns.ts',
-    edit: ['this.ticket.locks.add(lock);', ''],
-    caughtBy: [
-      ['runtime/kernel/lock-order.test.ts', 'consumers that poll take turns at what a slow producer makes'],
-    ],
-  },
-  {
-    name: 'lock-ticket-used-in-part',
-    promise: 'The steps that have waited for the locks of a commit run, the oldest first.',
-    file: 'runtime/kernel/scheduling/lock-turns.ts',
-    edit: ['this.contested = locksOfOwner;', ''],
-    caughtBy: [
-      [
-        'runtime/kernel/lock-order.test.ts',
-        'a loop keeps its place while it uses only some of the locks that it has met',
-      ],
-    ],
-  },
-  {
-    name: 'rotation-in-step-with-locks',
-    promise: 'A rotation sometimes goes back to a branch that it has passed over for a lock.',
-    file: 'runtime/kernel/evaluation/chooser.ts',
-    edit: ['this.hasMetLock = true;', ''],
-    caughtBy: [
-      [
-        'runtime/kernel/lock-order.test.ts',
-        'a rotation does not meet a lock at each turn of the same branch',
-      ],
-    ],
-  },
-  {
-    name: 'rest-after-earlier-choice',
-    promise: 'A branch of a fair either is not passed over for ever.',
-    file: 'runtime/kernel/evaluation/starvation-guard.ts',
-    edit: ['position > wait.position', 'position !== wait.position'],
-    caughtBy: [
-      [
-        'runtime/kernel/lock-order.test.ts',
-        'a fair branch keeps its turn if an earlier choice takes the lock that it has waited for',
-      ],
-    ],
+    edit: ['chanceOfInsisting = 1 / 16', 'chanceOfInsisting = 1'],
+    caughtBy: [['runtime/kernel/locked-branches.test.ts', 'a loop that %s spends little time on waiting']],
   },
   {
     name: 'stale-load-kept',

@@ -3,20 +3,13 @@ import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { Random } from '../../../checker/model/index.ts';
 import { newMPCalContext, withScheduler } from '../../../runtime/kernel/index.ts';
-import type { Environment, MPCalArchetype, Resource, Scheduler } from '../../../runtime/kernel/index.ts';
+import type { MPCalArchetype, Resource, Scheduler } from '../../../runtime/kernel/index.ts';
 import { Answering, archetypeOf, BLOCKED, DONE, Shared } from './archetypes.ts';
 import type { Body } from './archetypes.ts';
+import { commitMilliseconds, slowResource } from './slow-resource.ts';
 import { makeWorld } from './world.ts';
 
-/** Longer than any backoff after a veto. */
-const commitMilliseconds = 100;
-
-function slowResource(environment: Environment, milliseconds = commitMilliseconds): Answering {
-  const slow = new Answering();
-  slow.preCommit = () =>
-    new Promise((resolve) => environment.clock.setTimer(milliseconds, () => resolve(true)));
-  return slow;
-}
+const commitsUntilOverdue = 16;
 
 function startLoops(scheduler: Scheduler, loops: readonly Body[]): void {
   for (const loop of loops)
@@ -68,9 +61,10 @@ async function progressOf(loops: readonly Loop[]): Promise<readonly boolean[]> {
     void newMPCalContext(1, archetype, withScheduler(scheduler)).run();
     await letCommit(1);
   }
-  await letCommit(2 * loops.length);
+  const longestWait = commitsUntilOverdue + loops.length;
+  await letCommit(longestWait);
   const before = counters.map(({ value }) => value);
-  await letCommit(loops.length + 1);
+  await letCommit(longestWait + 1);
   return counters.map(({ value }, index) => value !== before[index]);
 }
 
@@ -79,6 +73,24 @@ it.each<[string, Loop]>([
   ['an initial value', { variables: [], startsFrom: 0 }],
 ])('two workers do not overtake %s for ever', async (_, third) => {
   expect(await progressOf([{ variables: [0, 1] }, { variables: [0, 1] }, third])).toEqual([true, true, true]);
+});
+
+it('the waiters keep the order in which the locks wake them, until one is overdue', async () => {
+  const { environment, scheduler } = makeWorld();
+  const shared = new Shared(0);
+  const slow = slowResource(environment);
+  let order = '';
+  const loop =
+    (name: string, resources: readonly Resource[]): Body =>
+    (iface) => {
+      if (!resources.every((resource) => iface.write(resource, 1))) return BLOCKED;
+      order += name;
+      return 0;
+    };
+  startLoops(scheduler, [loop('a', [shared, slow]), loop('b', [shared, slow]), loop('c', [slow])]);
+  await environment.runUntilIdle();
+  while (order.length < 34) await environment.advance(commitMilliseconds);
+  expect(order).toBe(`${'ab'.repeat(commitsUntilOverdue / 2)}c`.repeat(2));
 });
 
 it('sections that are always vetoed give up their places', async () => {
@@ -102,25 +114,26 @@ it('a loop that polls keeps its place while it takes its other branch', async ()
   expect(polls).toBeLessThan(500);
 });
 
-it('consumers that poll take turns at what a slow producer makes', async () => {
+it('loops with a branch that is always locked out do not stay in front', async () => {
   const { environment, scheduler } = makeWorld();
-  const stock = new Shared(0);
+  const stuck = slowResource(environment, 1000 * commitMilliseconds);
   const slow = slowResource(environment);
-  const takers: string[] = [];
-  const produce: Body = (iface) => (iface.write(stock, 1) && iface.write(slow, 1) ? 0 : BLOCKED);
-  const consumers = ['a', 'b', 'c'].map((name): Body => (iface) => {
-    if (takers.length === 60) return DONE;
-    environment.clock.advance(1);
-    if (iface.choose(0, 2) === 1) return 0;
-    if (iface.read(stock) !== 1 || !iface.write(stock, 0)) return BLOCKED;
-    takers.push(name);
-    return 0;
-  });
-  startLoops(scheduler, [produce, ...consumers]);
-  await environment.runUntilIdle();
-  // A consumer may spend its turn on the other branch, so the shares are only about equal.
-  for (const name of 'abc')
-    expect(takers.filter((taker) => taker === name).length).toBeGreaterThanOrEqual(16);
+  let hasRun = false;
+  const hang: Body = (iface) => (iface.write(stuck, 1) ? DONE : BLOCKED);
+  const work: Body = (iface) => {
+    const resources = iface.choose(0, 2) === 0 ? [slow, stuck] : [slow];
+    return resources.every((resource) => iface.write(resource, 1)) ? 0 : BLOCKED;
+  };
+  const late: Body = (iface) => {
+    hasRun = iface.write(slow, 2);
+    return hasRun ? DONE : BLOCKED;
+  };
+  startLoops(scheduler, [hang, work, work]);
+  for (let commit = 0; commit < 100; commit += 1) await environment.advance(commitMilliseconds);
+  startLoops(scheduler, [late]);
+  for (let commit = 0; commit < commitsUntilOverdue + 3; commit += 1)
+    await environment.advance(commitMilliseconds);
+  expect(hasRun).toBe(true);
 });
 
 it('the workers of a pool take turns, although they look at a locked flag in another branch', async () => {
@@ -167,41 +180,6 @@ it('the waiters do not overtake a section that needs no lock', async () => {
   expect(order).toEqual(['owner', 'stranger', 'waiter']);
 });
 
-/**
- * Runs loops over a plain `either`, and returns the branches that are no longer taken after a while. Each letter of a branch
- * is a write: to the variable x, y or z, or to the slow resource S.
- */
-async function starvedBranchesOf(loops: readonly (readonly string[])[]): Promise<readonly string[]> {
-  const { environment, scheduler } = makeWorld();
-  const { clock } = environment;
-  const resources = new Map<string, Resource>([['S', slowResource(environment)]]);
-  for (const name of 'xyz') resources.set(name, new Shared(0));
-  const starved = new Set(
-    loops.flatMap((branches, loop) => branches.map((_, branch) => `${loop}.${branch}`)),
-  );
-  const isOver = (): boolean => starved.size === 0 || clock.nowMilliseconds() > 500 * commitMilliseconds;
-  const bodies = loops.map((branches, loop): Body => (iface) => {
-    if (isOver()) return DONE;
-    clock.advance(1);
-    const branch = iface.choose(0, branches.length);
-    for (const name of branches[branch] as string)
-      if (!iface.write(resources.get(name) as Resource, clock.nowMilliseconds())) return BLOCKED;
-    if (clock.nowMilliseconds() > 20 * commitMilliseconds) starved.delete(`${loop}.${branch}`);
-    return 0;
-  });
-  startLoops(scheduler, bodies);
-  while (!isOver()) await environment.advance(commitMilliseconds);
-  return [...starved];
-}
-
-it('a rotation does not meet a lock at each turn of the same branch', async () => {
-  expect(await starvedBranchesOf([['S', 'S', ''], ['S'], ['S']])).toEqual([]);
-});
-
-it('a loop keeps its place while it uses only some of the locks that it has met', async () => {
-  expect(await starvedBranchesOf([['yS'], ['xyS'], ['zS'], ['zxS', 'zx', 'xy']])).toEqual([]);
-});
-
 it('a rotation through a large set keeps its place at a locked element', async () => {
   const { environment, scheduler } = makeWorld();
   const slow = slowResource(environment);
@@ -242,7 +220,7 @@ const first = Number(process.env['SEED'] ?? 1);
 const seeds = Array.from({ length: Number(process.env['COUNT'] ?? 30) }, (_, index) => first + index);
 
 it.each(seeds)(
-  'each enabled one of some random loops commits in each round, with the seed %i',
+  'each enabled one of some random loops commits soon after it is overdue, with the seed %i',
   async (seed) => {
     const random = new Random(seed);
     const loops = Array.from({ length: 3 + random.below(5) }, () => ({
@@ -253,13 +231,3 @@ it.each(seeds)(
     expect(await progressOf(loops), JSON.stringify(loops)).toEqual(loops.map(({ isBlocked }) => !isBlocked));
   },
 );
-
-it.each(seeds)('each branch of some random loops is taken, with the seed %i', async (seed) => {
-  const random = new Random(seed);
-  const branch = (): string =>
-    Array.from({ length: random.below(4) }, () => 'xyzS'.charAt(random.below(4))).join('');
-  const loops = Array.from({ length: 2 + random.below(3) }, () =>
-    Array.from({ length: 1 + random.below(3) }, branch),
-  );
-  expect(await starvedBranchesOf(loops), JSON.stringify(loops)).toEqual([]);
-});
