@@ -7,6 +7,7 @@ import type { HubContext } from './hub-context.ts';
 import { introductionText, readIntroduction } from './wire/introduction.ts';
 import type { Introduction } from './wire/introduction.ts';
 import { frameKinds, newLinkId, readHello } from './wire/protocol.ts';
+import type { Hello } from './wire/protocol.ts';
 import { RelaxedSession } from './relaxed/session.ts';
 import { ReliableSession } from './reliable/session.ts';
 import type { Connection } from './transport.ts';
@@ -140,7 +141,8 @@ export class Acceptor {
   /** The first frame of a reliable sender. */
   private onHello(duplex: Duplex, reader: ByteReader): DropCause | undefined {
     if (reader.integer() !== frameKinds.hello) return 'malformed';
-    const { name, target, session, link } = readHello(reader);
+    const hello = readHello(reader);
+    const { name, target, session, link } = hello;
     // No peer can take over the session of another by using its name.
     const key = JSON.stringify([name, target, duplex.wire.peer]);
     let known = this.sessions.get(key);
@@ -152,7 +154,7 @@ export class Acceptor {
     }
     this.forget(key);
     if (known === undefined && !this.makeRoomForSession()) return 'tooMany';
-    known ??= this.newSession(key, session);
+    known ??= this.newSession(key, hello);
     this.sessions.set(key, known);
     duplex.wire.clearDeadline();
     known.resume(duplex);
@@ -162,10 +164,10 @@ export class Acceptor {
     return undefined;
   }
 
-  private newSession(key: string, session: string): ReliableSession {
+  private newSession(key: string, hello: Hello): ReliableSession {
     const { environment, lives, peers } = this.context;
     const link = introductionText(newLinkId(environment, lives.ownLife), peers.own);
-    return new ReliableSession(this.context, session, link, (disconnected) =>
+    return new ReliableSession(this.context, hello, link, (disconnected) =>
       this.noteDisconnected(key, disconnected),
     );
   }

@@ -9,6 +9,7 @@ import { isNotice, takeNotice } from '../lives/notices.ts';
 import type { MessageOrigin } from '../mail.ts';
 import type { Deliverer, MailboxSlot } from '../mailbox-slot.ts';
 import { buildWelcome, frameKinds, idLimitBytes, readId } from '../wire/protocol.ts';
+import type { Hello } from '../wire/protocol.ts';
 import type { NetTimer } from '../transport.ts';
 import type { Wire } from '../wire/wire.ts';
 
@@ -30,6 +31,8 @@ export class ReliableSession implements Half {
   private readonly session: string;
   /** Our id for this link. */
   private readonly link: string;
+  /** The id that the sender used before our welcome: that of our last life, or an empty one. */
+  private readonly formerLink: string;
   /** An estimate of the memory that the channels take. */
   heldBytes = 0;
   /** The highest `serial` of its connections. */
@@ -53,12 +56,13 @@ export class ReliableSession implements Half {
   /** @param disconnected Called when the connection ends, unless this session dropped it. */
   constructor(
     context: HubContext,
-    session: string,
+    hello: Hello,
     link: string,
     disconnected: (session: ReliableSession) => void,
   ) {
     this.context = context;
-    this.session = session;
+    this.session = hello.session;
+    this.formerLink = hello.link;
     this.link = link;
     this.disconnected = disconnected;
   }
@@ -74,7 +78,8 @@ export class ReliableSession implements Half {
    */
   isContinuedBy(session: string, link: string): boolean {
     if (session !== this.session) return false;
-    return link === '' ? this.channels.size > 0 : link === this.link;
+    const isFromBeforeWelcome = link === '' || link === this.formerLink;
+    return isFromBeforeWelcome ? this.channels.size > 0 : link === this.link;
   }
 
   private get wire(): Wire | undefined {

@@ -530,6 +530,13 @@ export const networkMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'late-hello-ends-session',
+    promise: 'A TCP message that was sent after the restart of its receiver arrives.',
+    file: 'runtime/net/reliable/session.ts',
+    edit: [' || link === this.formerLink', ''],
+    caughtBy: [['runtime/net/hub.test.ts', 'keeps a session in use at a late hello with the link id %j']],
+  },
+  {
     name: 'stale-welcome-repeated',
     promise: 'A TCP message that was sent after the restart of its receiver arrives.',
     file: 'runtime/net/reliable/session.ts',

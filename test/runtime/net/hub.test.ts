@@ -301,6 +301,23 @@ describe('a hub', () => {
     expect(b.counters.droppedConnections.superseded).toBe(0);
   });
 
+  it.each(['', 'of the last life'])(
+    'keeps a session in use at a late hello with the link id %j',
+    async (link) => {
+      const world = new HubWorld();
+      const { inbox } = await served(world);
+      const greeting = frame((builder) =>
+        buildHello(builder, { name: 'sender', session: 's', target: B, link }),
+      );
+      stranger(world, preamble(1), greeting, opened, data(1, 'one'));
+      world.time.advance(500);
+      // Only the same session knows the channel, and expects the second message.
+      stranger(world, preamble(1), greeting, data(2, 'two'));
+      world.time.advance(500);
+      expect(inbox.texts).toEqual(['one', 'two']);
+    },
+  );
+
   it('keeps the session of a disconnected sender while others come and go', async () => {
     const world = new HubWorld();
     const { b, inbox } = await served(world);
