@@ -7,6 +7,7 @@
  * The model always enables `end`, and the program never finds both flags free. The kernel could hold one flag while it waits
  * for the other, but a commit without a majority would then stall steps that have nothing to do with it.
  */
+import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import type { CheckedProgram } from './checked-program.ts';
@@ -22,31 +23,56 @@ type Contention = readonly [step: ProcessStep, first: ProcessStep, second: Proce
 
 const processesOfContention = 3;
 
-/** Busy loops are a doubt. Others are only named, because many right specs have them. */
 export function contentionNotes(program: CheckedProgram): readonly Note[] {
   const { parts, placement } = program.model;
-  if (parts.waiting.checksLiveness !== true || placement === undefined) return [];
+  if (parts.waiting.checksLiveness !== true) return [];
+  const found = ofBuiltInResources(program, placement?.nodes ?? []) ?? ofHostResources(program);
+  return found === undefined ? [] : [found];
+}
+
+/** Busy loops are a doubt. Others are only named, because many right specs have them. */
+function ofBuiltInResources(
+  program: CheckedProgram,
+  nodes: readonly (readonly number[])[],
+): Note | undefined {
   const replicated = new Set(program.parametersWith('Replicated').map(({ variable }) => variable));
-  if (replicated.size < 2 && program.parametersWith('FileSystem').length === 0) return [];
-  const stepsByNode = placement.nodes
+  if (replicated.size < 2 && program.parametersWith('FileSystem').length === 0) return undefined;
+  const stepsByNode = nodes
     .filter(({ length }) => length >= processesOfContention)
-    .map((node) => stepsOn(program, node));
+    .map((node) => stepsOn(program, node, []));
   let possible: Contention | undefined;
   for (const steps of stepsByNode)
     for (const contention of contentionsAmong(steps)) {
-      if (isLikely(contention)) return [note('contention', textOf(program, contention))];
+      if (isLikely(contention)) return note('contention', textOf(program, contention));
       possible ??= contention;
     }
   if (possible !== undefined)
-    return [note('scope', `${textOf(program, possible)}, unless one of those loops pauses or ends`)];
-  for (const steps of stepsByNode) {
+    return note('scope', `${textOf(program, possible)}, unless one of those loops pauses or ends`);
+  for (const steps of stepsByNode.filter((all) => all.some(({ maps }) => maps.length > 0))) {
     const [divided] = contentionsAmong(steps.map(withDividedMaps));
     if (divided !== undefined)
-      return [
-        note('host', `${textOf(program, divided)}, if your host binds each element of a map by itself`),
-      ];
+      return note('host', `${textOf(program, divided)}, if your host binds each element of a map by itself`);
   }
-  return [];
+  return undefined;
+}
+
+/** Behind a user's macro, the host may bind a nested archetype or any other resource, and share it among any processes. */
+function ofHostResources(program: CheckedProgram): Note | undefined {
+  const processes = program.model.spec.layout.declarations.flatMap(({ instance }, declaration) =>
+    instance === undefined ? [] : program.processesOf(declaration),
+  );
+  if (processes.length < processesOfContention) return undefined;
+  const ofHost = program.parameters.filter(({ model }) => model === undefined);
+  if (ofHost.length === 0) return undefined;
+  for (const contention of contentionsAmong(stepsOn(program, processes, ofHost).map(withDividedMaps))) {
+    const [, ...rivals] = contention;
+    if (rivals.some(({ slowLoop }) => slowLoop === 'by-host'))
+      return note(
+        'host',
+        `${textOf(program, contention)}, if your host runs them on one node with resources that commit slowly, such as nested archetypes`,
+      );
+  }
+  return undefined;
 }
 
 /** A node makes one resource for a shared map. In one from `newHashMap`, each element has its own lock, as a file does. */
@@ -61,11 +87,15 @@ function withDividedMaps(step: ProcessStep): ProcessStep {
 }
 
 /** The processes of a declaration have the same steps, so a few stand for all. */
-function stepsOn(program: CheckedProgram, node: readonly number[]): readonly ProcessStep[] {
+function stepsOn(
+  program: CheckedProgram,
+  node: readonly number[],
+  ofHost: readonly ProgramParameter[],
+): readonly ProcessStep[] {
   return program.model.spec.layout.declarations.flatMap((_, declaration) => {
     const processes = program.processesOf(declaration).filter((process) => node.includes(process));
     if (processes.length === 0) return [];
-    const steps = lockingStepsOf(program, declaration);
+    const steps = lockingStepsOf(program, declaration, ofHost);
     return processes
       .slice(0, processesOfContention)
       .flatMap((process) => steps.map((step) => ({ ...step, process })));

@@ -19,15 +19,27 @@ export interface LockingStep {
   readonly files: readonly string[];
   /** One entry for each access to a map among the `locks`, if a host could bind each element by itself. */
   readonly maps: readonly string[];
-  /** Set if it commits slowly in a loop. A busy loop has no sign of a pause, or of an end by its own progress. */
-  readonly slowLoop: 'busy' | 'may-rest' | undefined;
+  /**
+   * Set if it commits slowly in a loop. A busy loop has no sign of a pause, or of an end by its own progress. With `by-host`,
+   * it is slow only if the host's resource is.
+   */
+  readonly slowLoop: 'busy' | 'may-rest' | 'by-host' | undefined;
   /** All calls of a procedure are taken together, so such a step may have fewer locks. */
   readonly isInProcedure: boolean;
 }
 
-/** Of the steps that differ only in their names, it returns the first. */
-export function lockingStepsOf(program: CheckedProgram, declaration: number): readonly LockingStep[] {
-  const slowLoopOf = slowLoopsOf(program, declaration);
+/**
+ * Of the steps that differ only in their names, it returns the first.
+ * @param ofHost Arguments whose unknown resources should count as slow, and as locks.
+ */
+export function lockingStepsOf(
+  program: CheckedProgram,
+  declaration: number,
+  ofHost: readonly ProgramParameter[],
+): readonly LockingStep[] {
+  const slowLoopOf = slowLoopsOf(program, declaration, ofHost);
+  const isLock = (one: ProgramParameter): boolean =>
+    ofHost.includes(one) ? !isMailboxLike(program, one) : isLockedAsWhole(one);
   const globalsOf = (
     steps: readonly Step[],
     isWanted: (one: ProgramParameter) => boolean,
@@ -36,7 +48,7 @@ export function lockingStepsOf(program: CheckedProgram, declaration: number): re
       .filter(isWanted)
       .flatMap(({ mapping }) => mapping.variable ?? []);
   const locksOf = (steps: readonly Step[]): readonly string[] =>
-    [...new Set(globalsOf(steps, isLockedAsWhole))].sort();
+    [...new Set(globalsOf(steps, isLock))].sort();
 
   const distinct = new Map<string, LockingStep>();
   for (const body of program.bodiesOf(declaration))
@@ -47,7 +59,7 @@ export function lockingStepsOf(program: CheckedProgram, declaration: number): re
           locks: locksOf(around),
           sureLocks: locksOf(stepsAlwaysWith(section.body, access).filter((step) => around.includes(step))),
           files: globalsOf(around, ({ model }) => model === 'FileSystem'),
-          maps: globalsOf(around, isDivisible),
+          maps: globalsOf(around, (one) => isLock(one) && isIndexed(one)),
           slowLoop: slowLoopOf(section, access),
           isInProcedure: body.kind === 'procedure',
         };
@@ -61,6 +73,7 @@ export function lockingStepsOf(program: CheckedProgram, declaration: number): re
 function slowLoopsOf(
   program: CheckedProgram,
   declaration: number,
+  ofHost: readonly ProgramParameter[],
 ): (section: Section, access: Step) => LockingStep['slowLoop'] {
   const bodies = program.bodiesOf(declaration);
   const flow = new ControlFlow(bodies);
@@ -69,6 +82,10 @@ function slowLoopsOf(
     program
       .writtenBy([access], declaration)
       .some(({ model }) => model === 'Replicated' || model === 'FileSystem');
+  const isOfHost = (access: Step): boolean =>
+    [...program.readBy([access], declaration), ...program.writtenBy([access], declaration)].some((one) =>
+      ofHost.includes(one),
+    );
   // A return may lead to every caller, so two calls in a row look like a loop.
   const mayRest = (steps: readonly Step[]): boolean =>
     stepsWithin(steps).some(({ kind }) => kind === 'await' || kind === 'return') ||
@@ -88,7 +105,9 @@ function slowLoopsOf(
 
   return (section, access) => {
     const rest = stepsAfter(section.body, access);
-    if (!isSlow(access) || !flow.reachedFrom(rest).includes(section)) return undefined;
+    const mayBeSlow = isSlow(access) || isOfHost(access);
+    if (!mayBeSlow || !flow.reachedFrom(rest).includes(section)) return undefined;
+    if (!isSlow(access)) return 'by-host';
     const repeatsAtOnce =
       !mayRest(stepsAround(section, access)) &&
       flow.reachedFrom(rest, (one) => restless.has(one)).includes(section);
@@ -154,6 +173,12 @@ function isLockedAsWhole({ model, mapping }: ProgramParameter): boolean {
   return mapping.isShared === true && (hasBehaviour(model, 'holdsValue') || model === 'Channel');
 }
 
-function isDivisible(parameter: ProgramParameter): boolean {
-  return isLockedAsWhole(parameter) && (parameter.mapping.arity ?? 0) > 0;
+/** True if a read takes something out of an element. Each process has its own end of such a network. */
+function isMailboxLike({ model }: CheckedProgram, parameter: ProgramParameter): boolean {
+  const macro = model.spec.layout.mappingMacros.find(({ name }) => name === parameter.mapping.macro);
+  return isIndexed(parameter) && stepsWithin(macro?.read ?? []).some(({ kind }) => kind === 'setMapped');
+}
+
+function isIndexed({ mapping }: ProgramParameter): boolean {
+  return (mapping.arity ?? 0) > 0;
 }

@@ -93,3 +93,33 @@ it.each([
   expect((await notesOf('host', spec)).filter((text) => text.includes('gets its turn'))).toHaveLength(count);
   expect(await notesOf('contention', spec)).toEqual([]);
 });
+
+it.each([
+  ['needs the flags of two loops', together, 'y', 1],
+  ['needs both of their resources', `left := right; next: ${apart}`, 'y', 1],
+  ['takes the flags in separate steps', apart, 'y', 0],
+  ['has rivals with the same resource', together, 'x', 0],
+])('tells a host with resources of its own about a step that %s', async (_, ending, second, count) => {
+  const algorithm = `mapping macro Stock { read { yield $variable } write { yield $value } }
+    archetype Worker(ref total, ref stop) { work: while (~stop) { total := 1 - total } }
+    archetype Stopper(ref first, ref second, ref left, ref right) { finish: ${ending} }
+    variables x = 0, y = 0, stopA = FALSE, stopB = FALSE;
+    fair process (A = 1) == instance Worker(ref x, ref stopA) mapping @1 via Stock;
+    fair process (B = 2) == instance Worker(ref ${second}, ref stopB) mapping @1 via Stock;
+    fair process (C = 3) == instance Stopper(ref stopA, ref stopB, ref x, ref y)
+      mapping @3 via Stock mapping @4 via Stock;`;
+  const spec = { algorithm, options: { properties: ['Termination'] } };
+  expect((await notesOf('host', spec)).filter((text) => text.includes('gets its turn'))).toHaveLength(count);
+  expect(await notesOf('contention', spec)).toEqual([]);
+});
+
+it('says nothing about processes that share only a network of their own', async () => {
+  const algorithm = `mapping macro Link {
+      read { await $variable > 0; $variable := $variable - 1; yield 1 }
+      write { yield $variable + $value }
+    }
+    archetype Member(ref net[_]) { pass: while (TRUE) { net[(self + 1) % 3] := net[self] } }
+    variables network = [id \\in 0..2 |-> IF id = 0 THEN 1 ELSE 0];
+    fair process (M \\in 0..2) == instance Member(ref network[_]) mapping @1[_] via Link;`;
+  expect(await notesOf('host', { algorithm, options: { properties: ['<>(network[2] = 1)'] } })).toEqual([]);
+});
