@@ -146,9 +146,9 @@ export class Acceptor {
     // No peer can take over the session of another by using its name.
     const key = JSON.stringify([name, target, duplex.wire.peer]);
     let known = this.sessions.get(key);
+    // The late hello of a dead process or an abandoned connection must not disturb the session of its successor.
+    if (known !== undefined && link !== known.link && duplex.serial < known.serial) return 'superseded';
     if (known !== undefined && !known.isContinuedBy(session, link)) {
-      // The late hello of a dead process or an abandoned connection must not end the session of its successor.
-      if (duplex.serial < known.serial) return 'superseded';
       known.close('superseded');
       known = undefined;
     }

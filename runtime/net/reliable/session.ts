@@ -30,7 +30,7 @@ export class ReliableSession implements Half {
   /** The sender's id for this link. A new link with the same sender and target replaces it. */
   private readonly session: string;
   /** Our id for this link. */
-  private readonly link: string;
+  readonly link: string;
   /** The id that the sender used before our welcome: that of our last life, or an empty one. */
   private readonly formerLink: string;
   /** An estimate of the memory that the channels take. */

@@ -318,6 +318,16 @@ describe('a hub', () => {
     },
   );
 
+  it('keeps the connection in use if such a hello comes on an older one', async () => {
+    const world = new HubWorld();
+    await served(world);
+    const late = stranger(world, preamble(1), ...Array.from(hello, (byte) => Uint8Array.of(byte)));
+    world.time.advance(100);
+    const live = stranger(world, preamble(1), hello, opened);
+    world.time.run(() => late.closed || live.closed);
+    expect([late.closed, live.closed]).toEqual([true, false]);
+  });
+
   it('keeps the session of a disconnected sender while others come and go', async () => {
     const world = new HubWorld();
     const { b, inbox } = await served(world);
