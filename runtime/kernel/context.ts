@@ -394,7 +394,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
       }
       let insists = false;
       for (const resource of this.touched) {
-        if (resource.owner !== undefined) insists ||= this.noteLock(resource);
+        if (resource.owner !== undefined && this.noteLock(resource)) insists = true;
         if (resource.parkMark !== parkMark) this.parkedOn.push(resource);
         resource.parkMark = parkMark;
       }

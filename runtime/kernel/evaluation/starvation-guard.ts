@@ -95,6 +95,8 @@ export class StarvationGuard implements Waiter {
     }
     const wait = (this.wait ??= { sinceMilliseconds: now, position, hasRunOut: false });
     if (wait.hasRunOut) return false;
+    // This wait has been past that choice. Waiting for its lock again would need the locks of all choices free at once.
+    if (position < wait.position && resource.owner !== undefined) return false;
     wait.position = position;
     this.keepsTime = keeps !== undefined;
     if (this.keepsTime) this.timeRestorers = touched.flatMap((other) => other.keepTime?.(this.context) ?? []);

@@ -26,6 +26,8 @@ interface Lockout {
   /** The number of commits that have blocked it, and the evaluation of the last one. */
   commits: number;
   lastCommit: number;
+  /** True if the context waits for the next commit that blocks this way. */
+  insists: boolean;
 }
 
 /** A commit that holds a lock. */
@@ -50,7 +52,6 @@ export class LockTurns {
   private readonly isQueued: () => boolean;
   /** For each label, by the choices that lead to the lock. */
   private readonly lockouts: Map<string, Lockout>[] = [];
-  private insistsOn: Lockout | undefined = undefined;
   /** Drawn after each slow commit, so that a way which stays overdue cannot keep its context in front. */
   private ticketOfLastTurn = 0;
   /** The contexts that the locks of the current commit have blocked. */
@@ -66,15 +67,15 @@ export class LockTurns {
   lockedOut(label: number, choices: readonly number[], owner: LockOwner): boolean {
     const lockouts = (this.lockouts[label] ??= new Map());
     const way = choices.join();
-    const lockout = lockouts.get(way) ?? { ticket: ++lastTicket, commits: 0, lastCommit: 0 };
+    const lockout = lockouts.get(way) ?? { ticket: ++lastTicket, commits: 0, lastCommit: 0, insists: false };
     if (lockout.lastCommit === owner.evaluation) return false;
     lockouts.set(way, lockout);
     lockout.lastCommit = owner.evaluation;
     lockout.commits += 1;
     owner.turns.addRival(this, lockout);
-    if (this.insistsOn !== lockout) return false;
-    this.insistsOn = undefined;
-    return true;
+    const { insists } = lockout;
+    lockout.insists = false;
+    return insists;
   }
 
   hasLockouts(label: number): boolean {
@@ -98,7 +99,7 @@ export class LockTurns {
         ranks.set(rival.context, Math.max(overdue?.ticket ?? lastTicket, rival.ticketOfLastTurn));
       if (overdue === undefined) continue;
       hasOverdueRival = true;
-      if (this.happens(chanceOfInsisting)) rival.insistsOn = overdue;
+      if (this.happens(chanceOfInsisting)) overdue.insists = true;
     }
     this.rivals.clear();
     if (hasOverdueRival) this.scheduler.reorder(ranks);

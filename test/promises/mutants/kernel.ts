@@ -438,6 +438,18 @@ export const kernelMutants: readonly CodeMutant[] = [
     caughtBy: [['runtime/kernel/lock-order.test.ts', 'two workers do not overtake %s for ever']],
   },
   {
+    name: 'false-branch-awaited-again',
+    promise: 'A branch of a fair either is not passed over for ever.',
+    file: 'runtime/kernel/evaluation/starvation-guard.ts',
+    edit: ['position < wait.position &&', 'position < 0 &&'],
+    caughtBy: [
+      [
+        'runtime/kernel/locked-branches.test.ts',
+        'a fair branch is reached behind false ones, whose locks are never free together',
+      ],
+    ],
+  },
+  {
     name: 'lockout-kept',
     promise: 'A step that 16 commits in a row have locked out goes before the other waiters.',
     file: 'runtime/kernel/scheduling/lock-turns.ts',
@@ -465,7 +477,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'overdue-branch-never-awaited',
     promise: 'Slow commits do not starve a branch.',
     file: 'runtime/kernel/scheduling/lock-turns.ts',
-    edit: ['rival.insistsOn = overdue;', 'rival.insistsOn = undefined;'],
+    edit: ['overdue.insists = true;', 'overdue.insists = false;'],
     caughtBy: [['runtime/kernel/locked-branches.test.ts', 'a branch does not starve if %s']],
   },
   {

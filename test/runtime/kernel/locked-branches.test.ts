@@ -8,13 +8,13 @@ import type { Body } from './archetypes.ts';
 import { slowResource } from './slow-resource.ts';
 import { makeWorld } from './world.ts';
 
-/** An `either`, or a write for each letter: to the variable x, y or z, or to a slow resource. */
+/** An `either`, or a write for each letter: to the variable x, y or z, or to a slow resource. `!` is a false guard. */
 type Statement = string | { readonly branches: readonly Statement[]; readonly isFair: boolean };
 /** The bodies of the labels of an endless loop. */
 type Loop = readonly Statement[];
 
 /** The commits on L outlast the first limit of a wait. */
-const millisecondsOfCommits = { S: 20, T: 31, L: 250 };
+const millisecondsOfCommits = { S: 20, T: 31, U: 43, L: 250 };
 const warmUpMilliseconds = 1000;
 
 const either = (...branches: Statement[]): Statement => ({ branches, isFair: false });
@@ -22,7 +22,7 @@ const fair = (...branches: Statement[]): Statement => ({ branches, isFair: true 
 
 /** A way is named by the numbers of its loop, its label and its branches, as in `1.0.2`. */
 function waysThrough(statement: Statement, name: string): readonly string[] {
-  if (typeof statement === 'string') return [name];
+  if (typeof statement === 'string') return statement.includes('!') ? [] : [name];
   return statement.branches.flatMap((branch, number) => waysThrough(branch, `${name}.${number}`));
 }
 
@@ -53,7 +53,8 @@ async function countsOf(
       if (isOver()) return DONE;
       clock.advance(1);
       for (const name of statement)
-        if (!iface.write(resources.get(name) as Resource, clock.nowMilliseconds())) return BLOCKED;
+        if (name === '!' || !iface.write(resources.get(name) as Resource, clock.nowMilliseconds()))
+          return BLOCKED;
       if (clock.nowMilliseconds() > warmUpMilliseconds) counts.set(way, (counts.get(way) ?? 0) + 1);
       return next;
     };
@@ -100,6 +101,19 @@ it.each<[string, readonly Loop[]]>([
   expect(rounds * attemptsOfRound).toBeGreaterThan(0.75 * milliseconds);
 });
 
+it('a fair branch is reached behind false ones, whose locks are never free together', async () => {
+  const counts = await countsOf([[fair('x!', 'y!', 'z!', 'L', '')], ['xS'], ['yT'], ['zU']], 21_000);
+  // A round has one commit on L, and at most six waits.
+  expect(counts.get('0.0.3')).toBeGreaterThan(40);
+});
+
+it('a branch does not starve if a large set makes each of its ways rare', async () => {
+  const sweep = either(...Array.from({ length: 200 }, () => either('xT', 'T')));
+  const hasRun = (counts: ReadonlyMap<string, number>): boolean => counts.size > 220;
+  // The other ways are those through `T`, and the rival's.
+  expect(hasRun(await countsOf([[sweep], ['xS']], 300_000, hasRun))).toBe(true);
+});
+
 const first = Number(process.env['SEED'] ?? 1);
 const seeds = Array.from({ length: Number(process.env['COUNT'] ?? 30) }, (_, index) => first + index);
 
@@ -112,5 +126,13 @@ it.each(seeds)('each way through some random loops is taken, with the seed %i', 
       ? some(0, 3, () => 'xyzS'.charAt(random.below(4))).join('')
       : { branches: some(2, 3, () => statement(depth - 1)), isFair: random.below(4) === 0 };
   const loops = [['xS'], ...some(1, 3, () => some(1, 2, () => statement(2)))];
+  expect(await starvedWaysOf(loops), JSON.stringify(loops)).toEqual([]);
+});
+
+it.each(seeds)('branches get their turns beside independent workers, with the seed %i', async (seed) => {
+  const random = new Random(seed);
+  const look = (): string => 'xyz'.charAt(random.below(3)) + (random.below(3) === 0 ? '' : '!');
+  const branches = ['', ...Array.from({ length: 2 + random.below(5) }, look)];
+  const loops = [[{ branches, isFair: random.below(2) === 0 }], ['xS'], ['yT'], ['zU']];
   expect(await starvedWaysOf(loops), JSON.stringify(loops)).toEqual([]);
 });
