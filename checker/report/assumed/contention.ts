@@ -66,11 +66,12 @@ function ofHostResources(program: CheckedProgram): Note | undefined {
   if (ofHost.length === 0) return undefined;
   for (const contention of contentionsAmong(stepsOn(program, processes, ofHost).map(withDividedMaps))) {
     const [, ...rivals] = contention;
-    if (rivals.some(({ slowLoop }) => slowLoop === 'by-host'))
-      return note(
-        'host',
-        `${textOf(program, contention)}, if your host runs them on one node with resources that commit slowly, such as nested archetypes`,
-      );
+    if (!rivals.some(({ slowLoop }) => slowLoop === 'by-host')) continue;
+    const [step, first, second] = namesOf(program, contention);
+    return note(
+      'host',
+      `Assumed: the resources behind your macros commit synchronously, unlike nested archetypes. Otherwise ${first} and ${second} may keep variables locked, so that ${step} never gets its turn`,
+    );
   }
   return undefined;
 }
@@ -134,9 +135,11 @@ function isLikely([step, ...rivals]: Contention): boolean {
   );
 }
 
+function namesOf(program: CheckedProgram, contention: Contention): readonly string[] {
+  return contention.map(({ name, process }) => `${name} of ${program.processName(process)}`);
+}
+
 function textOf(program: CheckedProgram, contention: Contention): string {
-  const [step, first, second] = contention.map(
-    ({ name, process }) => `${name} of ${program.processName(process)}`,
-  );
+  const [step, first, second] = namesOf(program, contention);
   return `Assumed: ${step} gets its turn, although ${first} and ${second} keep locking its variables in slow commits. Let it use their variables in separate steps`;
 }

@@ -38,13 +38,23 @@ export function lockingStepsOf(
   ofHost: readonly ProgramParameter[],
 ): readonly LockingStep[] {
   const slowLoopOf = slowLoopsOf(program, declaration, ofHost);
-  const isLock = (one: ProgramParameter): boolean =>
-    ofHost.includes(one) ? !isMailboxLike(program, one) : isLockedAsWhole(one);
+  const locksOfHost = new Set(ofHost.filter((one) => !isMailboxLike(program, one)));
+  const isLock = (one: ProgramParameter): boolean => locksOfHost.has(one) || isLockedAsWhole(one);
+  const targets = new Map<Step, readonly ProgramParameter[]>();
+  const targetsOf = (step: Step): readonly ProgramParameter[] => {
+    const known = targets.get(step) ?? [
+      ...program.readBy([step], declaration),
+      ...program.writtenBy([step], declaration),
+    ];
+    targets.set(step, known);
+    return known;
+  };
   const globalsOf = (
     steps: readonly Step[],
     isWanted: (one: ProgramParameter) => boolean,
   ): readonly string[] =>
-    [...program.readBy(steps, declaration), ...program.writtenBy(steps, declaration)]
+    steps
+      .flatMap(targetsOf)
       .filter(isWanted)
       .flatMap(({ mapping }) => mapping.variable ?? []);
   const locksOf = (steps: readonly Step[]): readonly string[] =>
@@ -59,7 +69,7 @@ export function lockingStepsOf(
           locks: locksOf(around),
           sureLocks: locksOf(stepsAlwaysWith(section.body, access).filter((step) => around.includes(step))),
           files: globalsOf(around, ({ model }) => model === 'FileSystem'),
-          maps: globalsOf(around, (one) => isLock(one) && isIndexed(one)),
+          maps: globalsOf(withOwnElementsOnce(around), (one) => isLock(one) && isIndexed(one)),
           slowLoop: slowLoopOf(section, access),
           isInProcedure: body.kind === 'procedure',
         };
@@ -162,6 +172,18 @@ function mayEndByItself(loop: readonly Section[], flow: ControlFlow): boolean {
   );
 }
 
+/** `count[self] := count[self] + 1` has two accesses, but needs one lock. */
+function withOwnElementsOnce(steps: readonly Step[]): readonly Step[] {
+  const seen = new Set<object>();
+  return steps.filter((step) => {
+    if (step.kind !== 'read' && step.kind !== 'write') return true;
+    if (!step.indices.every((index) => index.kind === 'name' && index.symbol.kind === 'self')) return true;
+    const isFirst = !seen.has(step.parameter);
+    seen.add(step.parameter);
+    return isFirst;
+  });
+}
+
 function isAccess({ kind }: Step): boolean {
   return kind === 'read' || kind === 'write';
 }
@@ -173,10 +195,11 @@ function isLockedAsWhole({ model, mapping }: ProgramParameter): boolean {
   return mapping.isShared === true && (hasBehaviour(model, 'holdsValue') || model === 'Channel');
 }
 
-/** True if a read takes something out of an element. Each process has its own end of such a network. */
+/** True if a read may wait for something, and takes it out of an element. Each process has its own end of such a network. */
 function isMailboxLike({ model }: CheckedProgram, parameter: ProgramParameter): boolean {
   const macro = model.spec.layout.mappingMacros.find(({ name }) => name === parameter.mapping.macro);
-  return isIndexed(parameter) && stepsWithin(macro?.read ?? []).some(({ kind }) => kind === 'setMapped');
+  const kinds = new Set(stepsWithin(macro?.read ?? []).map(({ kind }) => kind));
+  return isIndexed(parameter) && kinds.has('setMapped') && (kinds.has('await') || kinds.has('choose'));
 }
 
 function isIndexed({ mapping }: ProgramParameter): boolean {

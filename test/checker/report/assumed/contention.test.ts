@@ -123,3 +123,17 @@ it('says nothing about processes that share only a network of their own', async 
     fair process (M \\in 0..2) == instance Member(ref network[_]) mapping @1[_] via Link;`;
   expect(await notesOf('host', { algorithm, options: { properties: ['<>(network[2] = 1)'] } })).toEqual([]);
 });
+
+it.each([
+  ['yield $variable', 'm[self] := 1 - m[self]', 0],
+  ['yield $variable', 'm[self] := 1 - m[1]', 1],
+  ['$variable := 1 - $variable; yield $variable', 'm[self] := m[1]', 1],
+])('counts the elements of a map of the host with the read %s in %s', async (read, work, count) => {
+  const algorithm = `mapping macro Cell { read { ${read} } write { yield $value } }
+    archetype Member(ref m[_]) { work: while (TRUE) { ${work} } }
+    variables cells = [id \\in 0..2 |-> 0];
+    fair process (M \\in 0..2) == instance Member(ref cells[_]) mapping @1[_] via Cell;`;
+  expect(await notesOf('host', { algorithm, options: { properties: ['<>(cells[1] = 1)'] } })).toHaveLength(
+    count,
+  );
+});
