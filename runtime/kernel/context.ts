@@ -392,6 +392,8 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
         if (next !== undefined) this.commitAttempt(next);
         return;
       }
+      if (this.starvationGuard?.isWaiting === true && !this.isDelayed() && this.chooser.choices !== undefined)
+        this.starvationGuard.refute(this.chooser.choices());
       let insists = false;
       for (const resource of this.touched) {
         if (resource.owner !== undefined && this.noteLock(resource)) insists = true;
@@ -432,7 +434,12 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
       this.endBackoff(),
     );
     // The guard may resume the context before it returns, and only a context in this phase can be resumed.
-    const choice = { label: this.label, position, isFair: insists || this.chooser.wasFair?.() === true };
+    const choice = {
+      label: this.label,
+      position,
+      choices: this.chooser.choices?.() ?? [],
+      isFair: insists || this.chooser.wasFair?.() === true,
+    };
     this.phase = 'backoff';
     const waits = this.starvationGuard.waitsFor(delay, choice, touched);
     if (waits) clear(this.parkedOn);

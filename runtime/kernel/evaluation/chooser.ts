@@ -44,6 +44,11 @@ export interface Chooser {
   repeatChoices?(): void;
 }
 
+/** A way through a section is named by its choices. For the choices 1 and 0, this returns `''`, `'1'` and `'1,0'`. */
+export function waysAlong(choices: readonly number[]): readonly string[] {
+  return Array.from({ length: choices.length + 1 }, (_, length) => choices.slice(0, length).join());
+}
+
 /** A branch of a fair `either`. It has a counter of its own for the choices that follow it. */
 interface FairBranch {
   readonly branch: number;

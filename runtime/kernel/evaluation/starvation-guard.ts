@@ -19,6 +19,7 @@ import { setLongTimer } from '../../timers.ts';
 import type { Clock, Timer } from '../environment.ts';
 import type { Waiter } from '../contract/bookkeeping.ts';
 import type { Attempt, Resource } from '../resource.ts';
+import { waysAlong } from './chooser.ts';
 
 /** Says that an access is blocked only until some work ends, so its choice may be enabled. */
 export interface Delay {
@@ -32,6 +33,15 @@ export interface Delay {
    * reading of the clock while it waits, and locks each touched resource for which this returns true.
    */
   readonly keeps?: ((resource: Resource) => boolean) | undefined;
+}
+
+interface DelayedAttempt {
+  readonly label: number;
+  /** Its number within the evaluation. */
+  readonly position: number;
+  readonly choices: readonly number[];
+  /** The attempt has passed a fair `either`, so the limit doubles until it is long enough. */
+  readonly isFair: boolean;
 }
 
 const firstLimitMilliseconds = 100;
@@ -60,6 +70,11 @@ export class StarvationGuard implements Waiter {
    * evaluation, of the attempt that was last waited for.
    */
   private wait: { readonly sinceMilliseconds: number; position: number; hasRunOut: boolean } | undefined;
+  /**
+   * The ways on which the current wait has found only false guards. It does not wait for their locks again, since it would
+   * then reach a later branch only if the locks of all earlier ones were free at once.
+   */
+  private readonly refuted = new Set<string>();
   /** True if this evaluation has gone on to other choices after a delayed attempt. */
   private hasPassedOver = false;
   /** The resource that the guard is parked on. It is set exactly while `timer` is. */
@@ -79,11 +94,10 @@ export class StarvationGuard implements Waiter {
   /**
    * Called after a delayed attempt has aborted. Returns true if the evaluation must end there. The guard then calls
    * `resume` when the work has ended or the time is up, which may be before it returns.
-   * @param isFair The attempt has passed a fair `either`, so the limit doubles until it is long enough.
    */
   waitsFor(
     { resource, work, keeps }: Delay,
-    { label, position, isFair }: { label: number; position: number; isFair: boolean },
+    { label, position, choices, isFair }: DelayedAttempt,
     touched: readonly Resource[],
   ): boolean {
     const limits = keeps === undefined ? this.limitsByLabel[label] : this.limitsOf(label);
@@ -95,8 +109,8 @@ export class StarvationGuard implements Waiter {
     }
     const wait = (this.wait ??= { sinceMilliseconds: now, position, hasRunOut: false });
     if (wait.hasRunOut) return false;
-    // This wait has been past that choice. Waiting for its lock again would need the locks of all choices free at once.
-    if (position < wait.position && resource.owner !== undefined) return false;
+    if (resource.owner !== undefined && this.refuted.has(choices.join())) return false;
+    for (const way of waysAlong(choices)) this.refuted.delete(way);
     wait.position = position;
     this.keepsTime = keeps !== undefined;
     if (this.keepsTime) this.timeRestorers = touched.flatMap((other) => other.keepTime?.(this.context) ?? []);
@@ -122,6 +136,15 @@ export class StarvationGuard implements Waiter {
       resource.park(this);
     }
     return true;
+  }
+
+  get isWaiting(): boolean {
+    return this.wait !== undefined;
+  }
+
+  /** Called during a wait, for an attempt that has blocked without a lock or a delay. */
+  refute(choices: readonly number[]): void {
+    for (const way of waysAlong(choices)) this.refuted.add(way);
   }
 
   wake(): void {
@@ -152,6 +175,7 @@ export class StarvationGuard implements Waiter {
     if (this.hasPassedOver && position !== undefined) this.limitsOf(label);
     if (wait === undefined) return;
     this.wait = undefined;
+    this.refuted.clear();
     const limits = this.limitsOf(label);
     const now = this.clock.nowMilliseconds();
     const waited = now - wait.sinceMilliseconds;

@@ -13,6 +13,7 @@
  * - Now and then the context insists on that way: it waits for the lock, although it has other choices. Chance decides when,
  *   because a fixed period could fall into step with the commits.
  */
+import { waysAlong } from '../evaluation/chooser.ts';
 import type { Runnable, Scheduler } from './scheduler.ts';
 
 const commitsUntilOverdue = 16;
@@ -84,8 +85,7 @@ export class LockTurns {
 
   /** Notes that an attempt has met no lock, neither after these choices nor between them. */
   gotThrough(label: number, choices: readonly number[]): void {
-    for (let length = 0; length <= choices.length; length += 1)
-      this.lockouts[label]?.delete(choices.slice(0, length).join());
+    for (const way of waysAlong(choices)) this.lockouts[label]?.delete(way);
   }
 
   /** Call it once the locks have woken their waiters. A vetoed section runs before them all, unless it backs off. */

@@ -441,7 +441,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'false-branch-awaited-again',
     promise: 'A branch of a fair either is not passed over for ever.',
     file: 'runtime/kernel/evaluation/starvation-guard.ts',
-    edit: ['position < wait.position &&', 'position < 0 &&'],
+    edit: ['this.refuted.add(way)', 'this.refuted.has(way)'],
     caughtBy: [
       [
         'runtime/kernel/locked-branches.test.ts',
@@ -450,10 +450,19 @@ export const kernelMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'partly-false-branch-not-awaited',
+    promise: 'A branch of a fair either is not passed over for ever.',
+    file: 'runtime/kernel/evaluation/starvation-guard.ts',
+    edit: ['this.refuted.delete(way)', 'this.refuted.has(way)'],
+    caughtBy: [
+      ['runtime/kernel/lock-order.test.ts', 'a fair branch keeps its turn if only its first ways are false'],
+    ],
+  },
+  {
     name: 'lockout-kept',
     promise: 'A step that 16 commits in a row have locked out goes before the other waiters.',
     file: 'runtime/kernel/scheduling/lock-turns.ts',
-    edit: ['length <= choices.length', 'length < choices.length'],
+    edit: ['this.lockouts[label]?.delete(way)', 'this.lockouts[label]?.has(way)'],
     caughtBy: [
       [
         'runtime/kernel/lock-order.test.ts',

@@ -3,7 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { Random } from '../../../checker/model/index.ts';
 import { newMPCalContext, withScheduler } from '../../../runtime/kernel/index.ts';
-import type { MPCalArchetype, Resource, Scheduler } from '../../../runtime/kernel/index.ts';
+import type { Attempt, MPCalArchetype, Resource, Scheduler } from '../../../runtime/kernel/index.ts';
 import { Answering, archetypeOf, BLOCKED, DONE, Shared } from './archetypes.ts';
 import type { Body } from './archetypes.ts';
 import { commitMilliseconds, slowResource } from './slow-resource.ts';
@@ -214,6 +214,41 @@ it('a fair branch keeps its turn if an earlier choice takes the lock that it has
   startLoops(scheduler, [save, nested]);
   for (let round = 0; round < 300; round += 1) await environment.advance(10);
   expect(fairBranches.slice(10)).toMatch(/^((01){10}|(10){10})$/u);
+});
+
+it('a fair branch keeps its turn if only its first ways are false', async () => {
+  const { environment, scheduler } = makeWorld();
+  const wanted = new Shared(0);
+  const slow = slowResource(environment, 20);
+  const pause = slowResource(environment, 55);
+  let isLoaded = false;
+  const readValue = (attempt: Attempt): number | undefined => {
+    if (isLoaded) return 0;
+    const work = environment.clock.setTimer(5, () => {
+      isLoaded = true;
+      file.wake();
+    });
+    attempt.delay = { resource: file, work };
+    return undefined;
+  };
+  const file: Resource = new Shared(0);
+  Object.assign(file, { readValue });
+  let branches = '';
+  const save: Body = (iface) => (iface.write(wanted, 1) && iface.write(slow, 1) ? 0 : BLOCKED);
+  const scan: Body = (iface) => {
+    if (branches.length === 30) return DONE;
+    const branch = iface.choose(0, 2, true);
+    const finds = (): boolean =>
+      iface.read(wanted) !== undefined && iface.choose(1, 3) === 2 && iface.read(file) !== undefined;
+    if (branch === 0 && !finds()) return BLOCKED;
+    iface.write(pause, 1);
+    isLoaded = false;
+    branches += String(branch);
+    return 0;
+  };
+  startLoops(scheduler, [save, scan]);
+  for (let round = 0; round < 1000; round += 1) await environment.advance(5);
+  expect(branches.slice(10)).toMatch(/^((01){10}|(10){10})$/u);
 });
 
 const first = Number(process.env['SEED'] ?? 1);
