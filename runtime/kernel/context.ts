@@ -385,15 +385,19 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     for (let position = 0; ; position += 1) {
       const next = this.attempt(section);
       if (this.lockTurns?.hasLockouts(this.label) === true && (next !== BLOCKED || !this.isDelayed()))
-        this.lockTurns.gotThrough(this.label, this.chooser.choices?.() ?? []);
+        this.lockTurns.gotThrough(this.label, this.chooser.choicesOfLastAttempt?.() ?? []);
       if (next !== BLOCKED) {
         clear(this.parkedOn);
         this.starvationGuard?.evaluated(this.label, position);
         if (next !== undefined) this.commitAttempt(next);
         return;
       }
-      if (this.starvationGuard?.isWaiting === true && !this.isDelayed() && this.chooser.choices !== undefined)
-        this.starvationGuard.refute(this.chooser.choices());
+      if (
+        this.starvationGuard?.isWaiting === true &&
+        !this.isDelayed() &&
+        this.chooser.choicesOfLastAttempt !== undefined
+      )
+        this.starvationGuard.refute(this.chooser.choicesOfLastAttempt());
       let insists = false;
       for (const resource of this.touched) {
         if (resource.owner !== undefined && this.noteLock(resource)) insists = true;
@@ -416,7 +420,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
    * because they have been locked out for too long. They then count as a fair branch.
    */
   private noteLock(resource: Resource): boolean {
-    const insists = this.queueFor(resource, this.label, this.chooser.choices?.() ?? []);
+    const insists = this.queueFor(resource, this.label, this.chooser.choicesOfLastAttempt?.() ?? []);
     if (this.observer !== undefined) return false;
     if (insists || this.chooser.wasFair?.() === true)
       this.delay ??= { resource, work: resource.owner?.evaluation };
@@ -437,7 +441,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     const choice = {
       label: this.label,
       position,
-      choices: this.chooser.choices?.() ?? [],
+      choices: this.chooser.choicesOfLastAttempt?.() ?? [],
       isFair: insists || this.chooser.wasFair?.() === true,
     };
     this.phase = 'backoff';

@@ -39,7 +39,7 @@ export interface Chooser {
   /** True if the last attempt has passed a fair `either`. */
   wasFair?(): boolean;
   /** Kernel only: the results of `choose` in the last attempt. */
-  choices?(): readonly number[];
+  choicesOfLastAttempt?(): readonly number[];
   /** Kernel only: makes the next evaluation begin with those. A fair `either` keeps its own order. */
   repeatChoices?(): void;
 }
@@ -157,7 +157,7 @@ export class FairChooser implements Chooser {
   }
 
   /** Kernel only: see `Chooser`. */
-  choices(): readonly number[] {
+  choicesOfLastAttempt(): readonly number[] {
     return this.digits
       .slice(0, this.depth)
       .map(({ chosen, branches }) => branches?.[chosen]?.branch ?? chosen);
