@@ -16,7 +16,7 @@
 import { waysAlong } from '../evaluation/chooser.ts';
 import type { Runnable, Scheduler } from './scheduler.ts';
 
-const commitsUntilOverdue = 16;
+export const commitsUntilOverdue = 16;
 /** Also the share of the commits during which the other choices are held up. */
 const chanceOfInsisting = 1 / 16;
 

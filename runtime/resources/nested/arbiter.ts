@@ -36,6 +36,8 @@ export class Arbiter implements Party {
   private isDeciding = false;
   private hasVoted = false;
   private readonly waiting = new Set<Section>();
+  /** The sections that have met the lock of another one's commit. */
+  private readonly lockedOut = new Set<Section>();
   private work: Promise<unknown> = Promise.resolve();
   /** Answers from before this moment have expired. */
   private expiry = 0;
@@ -80,6 +82,30 @@ export class Arbiter implements Party {
     if (this.reader === undefined) return true;
     this.claim(section);
     return this.turnAway(section);
+  }
+
+  /** Called instead of `admits` while the resource is locked. */
+  lockOut(section: Section): void {
+    section.join(this);
+    section.delayed();
+    this.lockedOut.add(section);
+  }
+
+  /**
+   * Reserves the resource for the oldest overdue section that was locked out, before a quicker one locks it again.
+   * Otherwise two loops whose commits on `x` and on `y` overlap would starve `x := 1; y := 1`.
+   */
+  unlocked(): void {
+    let oldest: Section | undefined;
+    for (const section of this.lockedOut) {
+      this.lockedOut.delete(section);
+      section.lockouts += 1;
+      if (section.rankAt(this) < (oldest?.rankAt(this) ?? Infinity) && section.needsReservation)
+        oldest = section;
+    }
+    if (oldest === undefined || this.holder !== undefined) return;
+    this.claim(oldest);
+    this.startLease();
   }
 
   /** The answer, if it was given while the section ran and has not expired. */
@@ -168,8 +194,13 @@ export class Arbiter implements Party {
     return this.waiting.has(section);
   }
 
+  locksOut(section: Section): boolean {
+    return this.lockedOut.has(section);
+  }
+
   letGo(section: Section): void {
     this.waiting.delete(section);
+    this.lockedOut.delete(section);
     if (this.holder !== section || this.isDeciding) return;
     this.holder = undefined;
     this.lease?.cancel();
@@ -212,7 +243,7 @@ export class Arbiter implements Party {
   }
 
   private isTakenFrom(section: Section): boolean {
-    return this.isDeciding || (this.holder !== undefined && this.holder.rank < section.rank);
+    return this.isDeciding || (this.holder !== undefined && this.holder.rankAt(this) < section.rankAt(this));
   }
 
   private mustRestart(section: Section): boolean {
@@ -230,6 +261,7 @@ export class Arbiter implements Party {
   }
 
   private turnAway(section: Section): false {
+    section.delayed();
     this.waiting.add(section);
     return false;
   }

@@ -55,7 +55,7 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
   private readonly inner: InnerArchetypes;
   private readonly arbiter: Arbiter;
   /** Stands for all attempts that no context makes, such as those of `inspect`. */
-  private readonly outsider = new Section(Infinity);
+  private readonly outsider = new Section();
   /** The section of the running attempt, its accesses, and the answer to the last one. */
   private section = this.outsider;
   private accesses: Access[] = [];
@@ -91,6 +91,21 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
   /** Says where each nested archetype stands, and what it waits for. */
   inspect(): Inspection[] {
     return this.inner.contexts.map((context) => context.inspect());
+  }
+
+  override read(attempt: Attempt): Value | undefined {
+    this.noteLockout(attempt);
+    return super.read(attempt);
+  }
+
+  override write(attempt: Attempt, value: Value): boolean {
+    this.noteLockout(attempt);
+    return super.write(attempt, value);
+  }
+
+  override wake(): void {
+    if (this.owner === undefined) this.arbiter.unlocked();
+    super.wake();
   }
 
   override doubtsReads(): boolean {
@@ -195,6 +210,12 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
     }
     await this.inner.close();
     if (this.doubt !== undefined) throw this.doubt;
+  }
+
+  private noteLockout(attempt: Attempt): void {
+    if (this.owner === undefined || this.owner === attempt) return;
+    const section = Section.behind(attempt);
+    if (section !== undefined) this.arbiter.lockOut(section);
   }
 
   private admits(attempt: Attempt): boolean {

@@ -1,9 +1,12 @@
 import type { Attempt } from '../../kernel/resource.ts';
+import { commitsUntilOverdue } from '../../kernel/scheduling/lock-turns.ts';
 
 /** A nested resource, as the sections that use it see it. */
 export interface Party {
   /** The section is blocked until this resource has an answer, or is free. */
   isAwaitedBy(section: Section): boolean;
+  /** The section is blocked until another one's commit unlocks this resource. */
+  locksOut(section: Section): boolean;
   /** Aborts the section's transaction, if it has one. */
   letGo(section: Section): void;
 }
@@ -24,16 +27,20 @@ const sections = new WeakMap<object, Section>();
 /**
  * One section of one context, from its first access to a nested resource until it commits. It spans many attempts.
  * Transactions belong to it, so they end with it, and those of several resources stay open together.
+ *
+ * While it waits for one resource, it keeps each of the others for one *lease*. Two rules let every section commit:
+ * - A wait that outlasts a lease and then ends makes the lease longer. So the oldest section gets all its answers in the end.
+ * - As long as such a wait goes on, the section gives way at its other resources. So a resource that hangs holds up no other.
  */
 export class Section {
   readonly began = nextMoment();
-  /** A section takes a resource from one with a higher rank, and waits for one with a lower. So no waits form a cycle. */
-  rank: number;
   /** The resources' verdicts on the accesses of the attempt that wants to commit. */
   replays: Promise<boolean>[] = [];
   /** The commits that failed since the last lease ended, because an answer had changed. */
   surprises = 0;
   refusals = 0;
+  /** The commits of others whose locks it has waited for. */
+  lockouts = 0;
   /** The time at which it first blocked on an answer. */
   blockedSinceMilliseconds: number | undefined = undefined;
   /** It writes another value at each attempt, such as the time, and then reads. */
@@ -41,17 +48,28 @@ export class Section {
   private readonly parties = new Set<Party>();
   private leaseMilliseconds = firstLeaseMilliseconds;
   private restarts = 0;
+  private readonly context: Attempt | undefined;
+  /** The context's last evaluation that had to wait for a nested resource. */
+  private delayedEvaluation: number | undefined = undefined;
+  private rank: number;
+  /** The resources for which it has waited longer than a lease, and still waits. They may never answer. */
+  private readonly stalled = new Set<Party>();
+  /** Its rank at the other resources, if it has given them up because of a stalled one. */
+  private rankWhileStalled: number | undefined = undefined;
+  /** The number of waits that have outlasted a lease and ended, including those for the processor. */
+  private lapses = 0;
 
-  /** @param rank Infinity makes it give way to all others, always. */
-  constructor(rank?: number) {
-    this.rank = rank ?? this.began;
+  /** A section without a context gives way to all others, always. */
+  constructor(context?: Attempt) {
+    this.context = context;
+    this.rank = context === undefined ? Infinity : this.began;
   }
 
   /** Undefined if the attempt is no context's, and so cannot say when its section ends. */
   static of(attempt: Attempt): Section | undefined {
     const known = sections.get(attempt);
     if (known !== undefined || attempt.afterSection === undefined) return known;
-    const section = new Section();
+    const section = new Section(attempt);
     sections.set(attempt, section);
     attempt.afterSection(() => {
       sections.delete(attempt);
@@ -60,22 +78,43 @@ export class Section {
     return section;
   }
 
-  /** The section of a context that parks. */
+  /** The section of a context, if it has reached a nested resource. */
   static behind(waiter: object): Section | undefined {
     return sections.get(waiter);
   }
 
   /** The time for which a transaction stays open while the section does not use it. */
   get lease(): number {
-    return this.leaseMilliseconds;
+    return this.leaseMilliseconds + this.lapses * firstLeaseMilliseconds;
   }
 
   get mayRestart(): boolean {
     return this.restarts < mostRestarts;
   }
 
+  /** True if it is overdue, and has nothing left to wait for. */
+  get needsReservation(): boolean {
+    return this.isOverdue() && this.wasJustDelayed() && this.expected().length === 0;
+  }
+
+  /** A section takes a resource from one with a higher rank, and waits for one with a lower. */
+  rankAt(party: Party): number {
+    return this.stalled.has(party) ? this.rank : (this.rankWhileStalled ?? this.rank);
+  }
+
+  /** Called whenever an attempt reaches the resource. */
   join(party: Party): void {
     this.parties.add(party);
+    for (const late of this.stalled) {
+      if (this.waitsFor(late)) continue;
+      this.stalled.delete(late);
+      this.lapses += 1;
+    }
+    if (this.stalled.size === 0) this.rankWhileStalled = undefined;
+  }
+
+  delayed(): void {
+    this.delayedEvaluation = this.context?.evaluation;
   }
 
   restarted(): void {
@@ -85,7 +124,15 @@ export class Section {
   /** All choices have blocked. The transactions end, unless the section is likely to continue them. */
   parked(): void {
     // Answers that differ each time must be kept while the section waits for a slow read, such as of a file.
-    if (!this.isWaiting() && this.surprises < 2) this.letGo();
+    if (this.surprises >= 2) return;
+    const expected = this.expected();
+    if (expected.some((party) => this.isOverdue() || party.isAwaitedBy(this))) return;
+    if (expected.length === 0 && this.stalled.size === 0) {
+      this.letGo();
+      return;
+    }
+    if (expected.length === 0) this.rankWhileStalled = nextMoment();
+    for (const party of this.parties) if (!this.waitsFor(party)) party.letGo(this);
   }
 
   /** Sooner or later, a lease outlasts whatever the section waits for. */
@@ -96,18 +143,39 @@ export class Section {
   leaseEnded(party: Party): void {
     if (this.surprises > 0) this.lengthenLease();
     this.surprises = 0;
-    if (this.isWaiting()) party.letGo(this);
+    const expected = this.expected();
+    for (const late of expected) this.stalled.add(late);
+    if (expected.length === 0 && this.wasJustDelayed()) this.lapses += 1;
+    if (this.stalled.size > 0 || this.wasJustDelayed()) party.letGo(this);
     else this.letGo();
-  }
-
-  private isWaiting(): boolean {
-    for (const party of this.parties) if (party.isAwaitedBy(this)) return true;
-    return false;
   }
 
   /** Ends the transactions, and goes behind all other sections. */
   letGo(): void {
     this.rank = Math.max(this.rank, nextMoment());
+    this.stalled.clear();
+    this.rankWhileStalled = undefined;
+    this.lapses = 0;
+    this.lockouts = 0;
     for (const party of this.parties) party.letGo(this);
+  }
+
+  /** An overdue section keeps each resource while it waits for the next, since they may never be unlocked all at once. */
+  private isOverdue(): boolean {
+    return this.lockouts >= commitsUntilOverdue;
+  }
+
+  /** Stays true after the answer has come, while the context waits for the processor. */
+  private wasJustDelayed(): boolean {
+    return this.delayedEvaluation !== undefined && this.delayedEvaluation === this.context?.evaluation;
+  }
+
+  /** The resources that it waits for, apart from the stalled ones. */
+  private expected(): readonly Party[] {
+    return [...this.parties].filter((party) => this.waitsFor(party) && !this.stalled.has(party));
+  }
+
+  private waitsFor(party: Party): boolean {
+    return party.isAwaitedBy(this) || party.locksOut(this);
   }
 }

@@ -17,12 +17,48 @@ export const nestedMutants: readonly CodeMutant[] = [
     name: 'nested-youngest-first',
     promise: 'The section that has waited longest gets the transaction first.',
     file: 'runtime/resources/nested/arbiter.ts',
-    edit: ['this.holder.rank < section.rank', 'this.holder.rank > section.rank'],
+    edit: ['this.holder.rankAt(this) <', 'this.holder.rankAt(this) >'],
     caughtBy: [
       [
         'runtime/resources/nested/guarantees.test.ts',
         'gets the transaction after those that have waited longer',
       ],
+    ],
+  },
+  {
+    name: 'nested-lease-stays-short',
+    promise: 'A step commits, however slowly its nested archetypes answer.',
+    file: 'runtime/resources/nested/section.ts',
+    edit: ['this.stalled.delete(late);\n      this.lapses += 1;', 'this.stalled.delete(late);'],
+    caughtBy: [
+      ['runtime/resources/nested/progress.test.ts', 'a step commits beside busy rivals, although %s'],
+    ],
+  },
+  {
+    name: 'nested-lease-ends-in-queue',
+    promise: 'A step commits, however long it waits for the processor.',
+    file: 'runtime/resources/nested/section.ts',
+    edit: ['this.stalled.size > 0 || this.wasJustDelayed()', 'this.stalled.size > 0'],
+    caughtBy: [
+      ['runtime/resources/nested/progress.test.ts', 'a step commits beside busy rivals, although %s'],
+    ],
+  },
+  {
+    name: 'nested-reserves-nothing',
+    promise: 'Overlapping commits on nested archetypes starve no step.',
+    file: 'runtime/resources/nested/arbiter.ts',
+    edit: ['section.lockouts += 1;', ''],
+    caughtBy: [
+      ['runtime/resources/nested/progress.test.ts', 'a step commits beside busy rivals, although %s'],
+    ],
+  },
+  {
+    name: 'nested-stalled-keeps-rank',
+    promise: 'A step that gets no answer gives way at its other nested archetypes.',
+    file: 'runtime/resources/nested/section.ts',
+    edit: ['(this.rankWhileStalled ?? this.rank)', 'this.rank'],
+    caughtBy: [
+      ['runtime/resources/nested/progress.test.ts', 'a step commits beside busy rivals, although %s'],
     ],
   },
   {
