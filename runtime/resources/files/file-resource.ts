@@ -20,7 +20,7 @@ export class FileResource extends Resource implements Outlet {
   private readonly path: string;
   private readonly files: FileAccess;
   private readonly recovery: Recovery;
-  /** The content read from disk. Cached until a section that read it ends, or the file changes. */
+  /** The content read from disk. Cached until the sections that read it have ended, or the file changes. */
   private content: string | undefined = undefined;
   private loading: Promise<unknown> | undefined = undefined;
   /** Since the load began, the file was written, or all sections that wanted it have ended. */
@@ -29,6 +29,11 @@ export class FileResource extends Resource implements Outlet {
   private loadFailure: ResourceError | undefined = undefined;
   /** The contexts whose current section has read the file, or waits for it. */
   private readonly readers = new Set<Attempt>();
+  /**
+   * Set once a section has committed with `content`. Later sections must load the file again, but these readers keep it.
+   * Otherwise busy readers would starve a section that needs several files.
+   */
+  private remainingReaders: Set<Attempt> | undefined = undefined;
   private stopWatching: (() => void) | undefined = undefined;
   /** The content written by the current section. */
   private written: string | undefined = undefined;
@@ -60,7 +65,8 @@ export class FileResource extends Resource implements Outlet {
   override commit(scope: CommitScope): void {
     this.sections += 1;
     const { written, staged } = this;
-    this.forget();
+    if (written === undefined && this.readers.size > 1) this.remainingReaders ??= new Set(this.readers);
+    else this.forget();
     if (written === undefined || staged === undefined) return;
     this.written = undefined;
     this.staged = undefined;
@@ -114,7 +120,8 @@ export class FileResource extends Resource implements Outlet {
       attempt.delay = { resource: this, work: this.recovery };
       return undefined;
     }
-    const known = this.written ?? this.unpublished ?? this.content;
+    const cached = this.remainingReaders?.has(attempt) === false ? undefined : this.content;
+    const known = this.written ?? this.unpublished ?? cached;
     this.forgetAfter(attempt);
     if (known !== undefined) return known;
     const failure = this.loadFailure;
@@ -182,7 +189,11 @@ export class FileResource extends Resource implements Outlet {
     return this.files
       .read(this.path)
       .then(
-        (content) => this.isLoadStale || (this.content = content),
+        (content) => {
+          if (this.isLoadStale) return;
+          this.content = content;
+          this.remainingReaders = undefined;
+        },
         (error: unknown) => this.isLoadStale || (this.loadFailure = fileError(this.path, 'read', error)),
       )
       .finally(() => {
@@ -198,12 +209,13 @@ export class FileResource extends Resource implements Outlet {
     this.readers.add(attempt);
     attempt.afterSection(() => {
       this.readers.delete(attempt);
+      this.remainingReaders?.delete(attempt);
       if (this.stopWatching === undefined && this.readers.size === 0) this.forget();
     });
   }
 
   private forget(): void {
-    this.content = this.loadFailure = undefined;
+    this.content = this.loadFailure = this.remainingReaders = undefined;
     this.isLoadStale = true;
     this.stopWatching?.();
     this.stopWatching = undefined;

@@ -522,6 +522,18 @@ export const resourcesMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'file-reader-loses-content',
+    promise: 'Busy readers of files do not starve a step that reads several.',
+    file: 'runtime/resources/files/file-resource.ts',
+    edit: ['this.readers.size > 1', 'false'],
+    caughtBy: [
+      [
+        'runtime/resources/files/readers.test.ts',
+        'a step reads several files beside busy readers, with the seed %i',
+      ],
+    ],
+  },
+  {
     name: 'file-stale-between-writes',
     promise: 'A section reads the last committed write to a file.',
     file: 'runtime/resources/files/file-resource.ts',

@@ -1,0 +1,77 @@
+/** Several archetypes read the same files. The commit of one must take neither the content nor the watch from another. */
+import { tmpdir } from 'node:os';
+import { expect, it } from 'vitest';
+import { Random } from '../../../../checker/model/index.ts';
+import * as rt from '../../../../runtime/index.ts';
+import { archetypeOf, BLOCKED, DONE } from '../../kernel/archetypes.ts';
+import type { Body } from '../../kernel/archetypes.ts';
+import { makeWorld } from '../../kernel/world.ts';
+
+/** Files in manual time. They all have the content `disk.text`. */
+function setUp(millisecondsOfRead: (path: string) => number = () => 1) {
+  const { environment, scheduler } = makeWorld();
+  const disk = { text: 'old', watchers: new Set<() => void>() };
+  const files = rt.newFileSystem(tmpdir(), {
+    read: (path) => {
+      const { text } = disk;
+      return new Promise((resolve) =>
+        environment.clock.setTimer(millisecondsOfRead(path), () => resolve(text)),
+      );
+    },
+    stage: () => Promise.reject(new Error('These files are only read.')),
+    watch: (_, changed) => {
+      disk.watchers.add(changed);
+      return () => void disk.watchers.delete(changed);
+    },
+  });
+  const start = (body: Body): rt.MPCalContext => {
+    const context = rt.newMPCalContext(1, archetypeOf('A', { body }), rt.withScheduler(scheduler));
+    void context.run();
+    return context;
+  };
+  const pass = async (milliseconds: number): Promise<void> => {
+    for (let left = milliseconds; left > 0; left -= 1) await environment.advance(1);
+  };
+  const readOnce = async (): Promise<rt.Value | undefined> => {
+    let seen: rt.Value | undefined;
+    start((iface) => ((seen = iface.readAt(files, 'a')) === undefined ? BLOCKED : DONE));
+    await pass(5);
+    return seen;
+  };
+  const startWaiter = async (): Promise<rt.MPCalContext> => {
+    const waiter = start((iface) => (iface.readAt(files, 'a') === 'go' ? DONE : BLOCKED));
+    await pass(5);
+    return waiter;
+  };
+  return { disk, files, start, pass, readOnce, startWaiter };
+}
+
+it("a step that awaits another program's change wakes, although a second step has read the file since", async () => {
+  const { disk, pass, readOnce, startWaiter } = setUp();
+  const waiter = await startWaiter();
+  expect(await readOnce()).toBe('old');
+  disk.text = 'go';
+  for (const changed of [...disk.watchers]) changed();
+  await pass(5);
+  expect([waiter.currentLabel, disk.watchers.size]).toEqual([undefined, 0]);
+});
+
+it('the next step reads the disk again, although a waiting step still has the content', async () => {
+  const { disk, readOnce, startWaiter } = setUp();
+  await startWaiter();
+  await readOnce();
+  disk.text = 'new';
+  expect(await readOnce()).toBe('new');
+});
+
+it.each([1, 2, 3, 4, 5])('a step reads several files beside busy readers, with the seed %i', async (seed) => {
+  const random = new Random(seed);
+  const { files, start, pass } = setUp(() => 1 + random.below(9));
+  const paths = [...'abcd'];
+  for (const path of paths) start((iface) => (iface.readAt(files, path) === undefined ? BLOCKED : 0));
+  const reader = start((iface) =>
+    paths.every((path) => iface.readAt(files, path) === 'old') ? DONE : BLOCKED,
+  );
+  await pass(50);
+  expect(reader.currentLabel).toBeUndefined();
+});
