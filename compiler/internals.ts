@@ -32,4 +32,5 @@ export type { Claim } from '../catalogue/resource-models.ts';
 export { isOfLibrary } from './resolve/index.ts';
 export { Bindings } from './emit/system/bindings.ts';
 export type { BoundParameter } from './emit/system/bindings.ts';
+export { isSelf } from './emit/system/computable.ts';
 export { withinStack } from './recovery/depth.ts';

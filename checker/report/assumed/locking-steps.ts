@@ -1,5 +1,5 @@
 /** Finds the locks that the steps of a process need, and the loops that hold locks during slow commits. */
-import { coreNodes, hasBehaviour, stepsWithin } from '../../../compiler/internals.ts';
+import { coreNodes, hasBehaviour, isSelf, stepsWithin } from '../../../compiler/internals.ts';
 import type { Core, Section, Step } from '../../../compiler/internals.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { isTimer } from '../../model/plan/timer-uses.ts';
@@ -37,7 +37,6 @@ export function lockingStepsOf(
   declaration: number,
   ofHost: readonly ProgramParameter[],
 ): readonly LockingStep[] {
-  const slowLoopOf = slowLoopsOf(program, declaration, ofHost);
   const locksOfHost = new Set(ofHost.filter((one) => !isMailboxLike(program, one)));
   const isLock = (one: ProgramParameter): boolean => locksOfHost.has(one) || isLockedAsWhole(one);
   const targets = new Map<Step, readonly ProgramParameter[]>();
@@ -49,6 +48,8 @@ export function lockingStepsOf(
     targets.set(step, known);
     return known;
   };
+  const isOfHost = (access: Step): boolean => targetsOf(access).some((one) => ofHost.includes(one));
+  const slowLoopOf = slowLoopsOf(program, declaration, isOfHost);
   const globalsOf = (
     steps: readonly Step[],
     isWanted: (one: ProgramParameter) => boolean,
@@ -83,7 +84,7 @@ export function lockingStepsOf(
 function slowLoopsOf(
   program: CheckedProgram,
   declaration: number,
-  ofHost: readonly ProgramParameter[],
+  isOfHost: (access: Step) => boolean,
 ): (section: Section, access: Step) => LockingStep['slowLoop'] {
   const bodies = program.bodiesOf(declaration);
   const flow = new ControlFlow(bodies);
@@ -92,10 +93,6 @@ function slowLoopsOf(
     program
       .writtenBy([access], declaration)
       .some(({ model }) => model === 'Replicated' || model === 'FileSystem');
-  const isOfHost = (access: Step): boolean =>
-    [...program.readBy([access], declaration), ...program.writtenBy([access], declaration)].some((one) =>
-      ofHost.includes(one),
-    );
   // A return may lead to every caller, so two calls in a row look like a loop.
   const mayRest = (steps: readonly Step[]): boolean =>
     stepsWithin(steps).some(({ kind }) => kind === 'await' || kind === 'return') ||
@@ -177,7 +174,7 @@ function withOwnElementsOnce(steps: readonly Step[]): readonly Step[] {
   const seen = new Set<object>();
   return steps.filter((step) => {
     if (step.kind !== 'read' && step.kind !== 'write') return true;
-    if (!step.indices.every((index) => index.kind === 'name' && index.symbol.kind === 'self')) return true;
+    if (!step.indices.every(isSelf)) return true;
     const isFirst = !seen.has(step.parameter);
     seen.add(step.parameter);
     return isFirst;

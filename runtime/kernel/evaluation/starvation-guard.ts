@@ -64,7 +64,7 @@ export class StarvationGuard implements Waiter {
   /** A label without an entry has never passed over a delayed choice, and does not wait. */
   private readonly limitsByLabel: WaitLimits[] = [];
   /** For each resource, the work that has outlasted a wait. */
-  private readonly overdue = new WeakMap<Resource, unknown>();
+  private readonly stalled = new WeakMap<Resource, unknown>();
   /**
    * The current wait, which may span several evaluations of one section. `position` is the number, within its
    * evaluation, of the attempt that was last waited for.
@@ -102,8 +102,8 @@ export class StarvationGuard implements Waiter {
   ): boolean {
     const limits = keeps === undefined ? this.limitsByLabel[label] : this.limitsOf(label);
     const now = this.clock.nowMilliseconds();
-    const isOverdue = this.overdue.has(resource) && this.overdue.get(resource) === work;
-    if (limits === undefined || isOverdue || now < limits.restsUntilMilliseconds) {
+    const isStalled = this.stalled.has(resource) && this.stalled.get(resource) === work;
+    if (limits === undefined || isStalled || now < limits.restsUntilMilliseconds) {
       this.hasPassedOver = true;
       return false;
     }
@@ -119,7 +119,7 @@ export class StarvationGuard implements Waiter {
     const runOut = (): void => {
       wait.hasRunOut = true;
       this.keepsTime = false;
-      this.overdue.set(resource, work);
+      this.stalled.set(resource, work);
       if (mayGrow) limits.limitMilliseconds *= 2;
       this.wake();
     };

@@ -91,18 +91,23 @@ export class LockTurns {
   /** Call it once the locks have woken their waiters. A vetoed section runs before them all, unless it backs off. */
   passOn(): void {
     this.ticketOfLastTurn = ++lastTicket;
-    const ranks = new Map<Runnable, number>();
-    if (this.isQueued()) ranks.set(this.context, 0);
     let hasOverdueRival = false;
-    for (const [rival, { overdue }] of this.rivals) {
-      if (rival.isQueued())
-        ranks.set(rival.context, Math.max(overdue?.ticket ?? lastTicket, rival.ticketOfLastTurn));
+    for (const { overdue } of this.rivals.values()) {
       if (overdue === undefined) continue;
       hasOverdueRival = true;
       if (this.happens(chanceOfInsisting)) overdue.insists = true;
     }
+    if (hasOverdueRival) this.scheduler.reorder(this.ranksOfQueued());
     this.rivals.clear();
-    if (hasOverdueRival) this.scheduler.reorder(ranks);
+  }
+
+  private ranksOfQueued(): ReadonlyMap<Runnable, number> {
+    const ranks = new Map<Runnable, number>();
+    if (this.isQueued()) ranks.set(this.context, 0);
+    for (const [rival, { overdue }] of this.rivals)
+      if (rival.isQueued())
+        ranks.set(rival.context, Math.max(overdue?.ticket ?? lastTicket, rival.ticketOfLastTurn));
+    return ranks;
   }
 
   private addRival(turns: LockTurns, lockout: Lockout): void {

@@ -401,7 +401,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'patience-with-the-silent',
     promise: 'An answer that never comes delays other branches only once.',
     file: 'runtime/kernel/evaluation/starvation-guard.ts',
-    edit: ['this.overdue.set(resource, work);', ''],
+    edit: ['this.stalled.set(resource, work);', ''],
     caughtBy: [
       ['runtime/kernel/slow-sections.test.ts', 'delays the others only once if its answer never comes'],
     ],
