@@ -92,9 +92,9 @@ function escapeOf(write: Entry, seenMilliseconds: number, ledger: Ledger): Compl
   };
 }
 
-function sightingsOf({ trial, writes }: Ledger): readonly Sighting[] {
+function sightingsOf({ trial, variable, writes }: Ledger): readonly Sighting[] {
   const written = new Set(writes.map(({ value }) => value));
-  return trial.outside.sightings.filter(({ value }) => written.has(value));
+  return trial.outside.sightings.filter(({ name, value }) => name === variable.name && written.has(value));
 }
 
 /** Undefined for a long message, of which the log has only a checksum. */

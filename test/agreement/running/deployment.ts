@@ -43,7 +43,7 @@ function moduleOf(system: System, outside: Outside): object {
       if (variable.kind !== 'Task') return [];
       const options =
         system.isStressed && kinds.Task.stressedOptions?.(variable.variant, system.stress as Stress);
-      return [[name, { work: outside.work, ...options }]];
+      return [[name, { work: (input: number) => outside.work(variable, input), ...options }]];
     });
     return [`A${process.id}`, { params: Object.fromEntries(params) }];
   });

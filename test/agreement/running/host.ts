@@ -11,7 +11,6 @@ import type { World } from '../../../simulation/index.ts';
 import { currentTenant } from '../../../simulation/tenant.ts';
 import { processOf } from '../grammar/system.ts';
 import type { System, Variable } from '../grammar/system.ts';
-import { placeOf } from './outside.ts';
 import type { Outside } from './outside.ts';
 import type { Pace } from './pace.ts';
 import type { Factory, Program } from './program.ts';
@@ -206,6 +205,6 @@ export class Host {
     const options = wiring.optionsOf(plan, this.planned);
     if (stream !== 'output') return options;
     const variable = system.variables.find((one) => one.name === name) as Variable;
-    return { ...options, consumer: outside.consumerOf(placeOf(variable, self)) };
+    return { ...options, consumer: outside.consumerOf(variable, self) };
   }
 }

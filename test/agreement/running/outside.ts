@@ -17,6 +17,8 @@ const nested = programOf('nested', readFileSync(new URL('nested.tla', import.met
 const slowTaskMilliseconds = 700;
 
 export interface Sighting {
+  /** The name of the variable. A step that a crash has undone may have written the same stamp to another. */
+  readonly name: string;
   readonly value: number;
   readonly milliseconds: number;
 }
@@ -40,23 +42,24 @@ export class Outside {
   }
 
   /** Any function can throw, whatever its model lists. It gives a stamp back, so that a result shows its task. */
-  readonly work = async (input: number): Promise<number> => {
+  async work(variable: Variable, input: number): Promise<number> {
     const { world } = this;
-    this.see(input);
+    this.see(variable, input);
     await world.sleep(this.areTasksSlow ? slowTaskMilliseconds : 200 * world.random() ** 2);
     if (world.random() < this.failureChance) throw new Error('refused');
     return isStamp(input) ? input : 1;
-  };
+  }
 
   /** Some consumers are slow. Later outputs queue up behind theirs, where a crash loses them. */
-  consumerOf(place: string): (value: rt.Plain) => Promise<void> | undefined {
+  consumerOf(variable: Variable, self: number): (value: rt.Plain) => Promise<void> | undefined {
     const { world, outputs } = this;
+    const place = placeOf(variable, self);
     const taken = outputs.get(place) ?? [];
     const isSlow = world.random() < 0.5;
     outputs.set(place, taken);
     return (value) => {
       taken.push(value);
-      this.see(value);
+      this.see(variable, value);
       return isSlow && taken.length <= 4 ? world.sleep(400 * world.random()) : undefined;
     };
   }
@@ -76,8 +79,8 @@ export class Outside {
     };
   }
 
-  private see(value: unknown): void {
-    if (isStamp(value)) this.sightings.push({ value, milliseconds: logMilliseconds() });
+  private see({ name }: Variable, value: unknown): void {
+    if (isStamp(value)) this.sightings.push({ name, value, milliseconds: logMilliseconds() });
   }
 
   private newNested(node: rt.SystemNode, { variant }: Variable): rt.Resource {
