@@ -1,10 +1,13 @@
 import { isUtf8 } from 'node:buffer';
 import { randomUUID } from 'node:crypto';
-import { closeSync, fsyncSync, openSync, renameSync, watch } from 'node:fs';
+import { closeSync, fsyncSync, openSync, renameSync } from 'node:fs';
+import type { Stats } from 'node:fs';
 import { lstat, mkdir, open, readFile, realpath, rm } from 'node:fs/promises';
+import type { FileHandle } from 'node:fs/promises';
 import { basename, dirname, join, relative, sep } from 'node:path';
 import { reasonOf } from '../../kernel/errors.ts';
 import { ResourceError } from '../errors.ts';
+import { watchFile } from './file-watch.ts';
 
 /** A file's new content, synced to a temporary file next to it. */
 export interface StagedFile {
@@ -64,15 +67,16 @@ export function nodeFileAccess(root: string): FileAccess {
     async stage(path, content) {
       const directory = dirname(path);
       const levels = await makeDirectories(directory);
+      const replaced = await lstat(path).catch(() => undefined);
       // Publishing would fail after the commit, and again at each start.
-      if ((await lstat(path).catch(() => undefined))?.isDirectory() === true)
-        throw new Error('it is a directory');
+      if (replaced?.isDirectory() === true) throw new Error('it is a directory');
       const name = [...basename(path)].slice(0, temporaryNameCharacters).join('');
       const temporary = join(directory, `.${name}.${randomUUID()}.tmp`);
       const discard = (): Promise<void> => rm(temporary, { force: true });
       try {
         const file = await open(temporary, 'wx');
         try {
+          if (replaced?.isFile() === true) await copyPermissions(replaced, file);
           await file.writeFile(content, 'utf8');
           await file.sync();
         } finally {
@@ -94,9 +98,7 @@ export function nodeFileAccess(root: string): FileAccess {
 
     watch(path, changed, failed) {
       try {
-        const watcher = watch(path, { persistent: false }, changed);
-        watcher.on('error', failed);
-        return () => watcher.close();
+        return watchFile(root, path, changed, failed);
       } catch (error) {
         if (isSystemError(error, 'ENOENT')) changed();
         else failed(error);
@@ -104,6 +106,12 @@ export function nodeFileAccess(root: string): FileAccess {
       }
     },
   };
+}
+
+/** Under another owner or group, the same permissions could lock out the file's readers. */
+async function copyPermissions(from: Stats, to: FileHandle): Promise<void> {
+  const { uid, gid, mode } = await to.stat();
+  if (uid === from.uid && gid === from.gid && mode !== from.mode) await to.chmod(from.mode & 0o777);
 }
 
 function isSystemError(error: unknown, code: string): boolean {

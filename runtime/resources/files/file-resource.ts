@@ -29,11 +29,8 @@ export class FileResource extends Resource implements Outlet {
   private loadFailure: ResourceError | undefined = undefined;
   /** The contexts whose current section has read the file, or waits for it. */
   private readonly readers = new Set<Attempt>();
-  /**
-   * Set once a section has committed with `content`. Later sections must load the file again, but these readers keep it.
-   * Otherwise busy readers would starve a section that needs several files.
-   */
-  private remainingReaders: Set<Attempt> | undefined = undefined;
+  /** Those that have come after `content`. They load the file again, since another program may have changed it. */
+  private readonly lateReaders = new Set<Attempt>();
   private stopWatching: (() => void) | undefined = undefined;
   /** The content written by the current section. */
   private written: string | undefined = undefined;
@@ -65,8 +62,8 @@ export class FileResource extends Resource implements Outlet {
   override commit(scope: CommitScope): void {
     this.sections += 1;
     const { written, staged } = this;
-    if (written === undefined && this.readers.size > 1) this.remainingReaders ??= new Set(this.readers);
-    else this.forget();
+    // Other readers keep the content. Otherwise busy ones would starve a section that needs several files.
+    if (written !== undefined || this.readers.size === 0) this.forget();
     if (written === undefined || staged === undefined) return;
     this.written = undefined;
     this.staged = undefined;
@@ -83,7 +80,6 @@ export class FileResource extends Resource implements Outlet {
       this.discard(staged);
       this.forget();
       this.endPublishing();
-      this.wake();
     };
     if (scope.releaseFirst === undefined) scope.release(publish, lost);
     else scope.releaseFirst(publish, lost);
@@ -120,9 +116,9 @@ export class FileResource extends Resource implements Outlet {
       attempt.delay = { resource: this, work: this.recovery };
       return undefined;
     }
-    const cached = this.remainingReaders?.has(attempt) === false ? undefined : this.content;
-    const known = this.written ?? this.unpublished ?? cached;
-    this.forgetAfter(attempt);
+    this.addReader(attempt);
+    const known =
+      this.written ?? this.unpublished ?? (this.lateReaders.has(attempt) ? undefined : this.content);
     if (known !== undefined) return known;
     const failure = this.loadFailure;
     if (failure !== undefined) {
@@ -153,6 +149,8 @@ export class FileResource extends Resource implements Outlet {
 
   protected override onParked(): void {
     if (this.content === undefined || this.stopWatching !== undefined || this.closed) return;
+    // The watch would take our own write for another program's, and drop the content that the readers have just got.
+    if (this.unpublished !== undefined) return;
     const changed = (): void => {
       this.forget();
       this.wake();
@@ -192,7 +190,7 @@ export class FileResource extends Resource implements Outlet {
         (content) => {
           if (this.isLoadStale) return;
           this.content = content;
-          this.remainingReaders = undefined;
+          this.lateReaders.clear();
         },
         (error: unknown) => this.isLoadStale || (this.loadFailure = fileError(this.path, 'read', error)),
       )
@@ -203,19 +201,21 @@ export class FileResource extends Resource implements Outlet {
       .catch(() => undefined);
   }
 
-  /** A section that takes another branch never parks, so nothing would notice a change of the file. */
-  private forgetAfter(attempt: Attempt): void {
+  /** The content and the watch last only as long as the sections that want them. */
+  private addReader(attempt: Attempt): void {
     if (attempt.afterSection === undefined || this.readers.has(attempt)) return;
     this.readers.add(attempt);
+    if (this.content !== undefined) this.lateReaders.add(attempt);
     attempt.afterSection(() => {
       this.readers.delete(attempt);
-      this.remainingReaders?.delete(attempt);
-      if (this.stopWatching === undefined && this.readers.size === 0) this.forget();
+      this.lateReaders.delete(attempt);
+      if (this.readers.size === 0) this.forget();
     });
   }
 
   private forget(): void {
-    this.content = this.loadFailure = this.remainingReaders = undefined;
+    this.content = this.loadFailure = undefined;
+    this.lateReaders.clear();
     this.isLoadStale = true;
     this.stopWatching?.();
     this.stopWatching = undefined;
@@ -239,7 +239,6 @@ export class FileResource extends Resource implements Outlet {
       onPublished?.();
     } catch (error) {
       this.broken.fail(fileError(this.path, 'written', error));
-      this.wake();
     }
     this.endPublishing();
   }
@@ -247,6 +246,8 @@ export class FileResource extends Resource implements Outlet {
   private endPublishing(): void {
     this.publishing -= 1;
     if (this.publishing === 0) this.unpublished = undefined;
+    // A reader that has parked meanwhile has no watch yet.
+    this.wake();
   }
 
   /** A leftover temporary file only wastes space, so errors are ignored. */

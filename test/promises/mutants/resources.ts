@@ -525,7 +525,7 @@ export const resourcesMutants: readonly CodeMutant[] = [
     name: 'file-reader-loses-content',
     promise: 'Busy readers of files do not starve a step that reads several.',
     file: 'runtime/resources/files/file-resource.ts',
-    edit: ['this.readers.size > 1', 'false'],
+    edit: ['written !== undefined || this.readers.size === 0', 'true'],
     caughtBy: [
       [
         'runtime/resources/files/readers.test.ts',

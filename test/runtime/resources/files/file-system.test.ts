@@ -1,4 +1,15 @@
-import { mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import {
+  chmod,
+  mkdir,
+  mkdtemp,
+  readdir,
+  readFile,
+  rename,
+  rm,
+  stat,
+  symlink,
+  writeFile,
+} from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -144,6 +155,42 @@ describe('a file system', () => {
     await writeFile(join(root, 'a'), 'go');
     await until(() => parked.woken);
     expect(await read('a')).toBe('go');
+  });
+
+  it.each([
+    ['v1/a', 'v1'],
+    ['link/a', 'link'],
+    ['link/a', 'v1'],
+    ['alias', 'alias'],
+    ['alias', 'link'],
+  ])('reports a change of %s when %s is moved away', async (path, moved) => {
+    await write('v1/a', 'no');
+    await symlink('v1', join(root, 'link'));
+    await symlink('link/a', join(root, 'alias'));
+    let changes = 0;
+    const stop = nodeFileAccess(root).watch(
+      join(root, path),
+      () => (changes += 1),
+      () => undefined,
+    );
+    expect(changes).toBe(0);
+    await rename(join(root, moved), join(root, 'old'));
+    await until(() => changes > 0).finally(stop);
+  });
+
+  it('wakes a reader that has parked before the sync of a write, so that it watches the file', async () => {
+    harness.domain.durable({ collect: () => undefined });
+    await write('a', 'no');
+    const parked = await parkedOn('a');
+    await harness.domain.sync();
+    expect(parked.woken).toBe(true);
+  });
+
+  it.each([0o600, 0o775])('keeps the permissions %i of a file that it replaces', async (mode) => {
+    await write('a', 'one');
+    await chmod(join(root, 'a'), mode);
+    await write('a', 'two');
+    expect((await stat(join(root, 'a'))).mode & 0o777).toBe(mode);
   });
 
   it('wakes a section when the file was changed between being read and being watched', async () => {

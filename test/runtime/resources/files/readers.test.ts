@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { expect, it } from 'vitest';
 import { Random } from '../../../../checker/model/index.ts';
 import * as rt from '../../../../runtime/index.ts';
-import { archetypeOf, BLOCKED, DONE } from '../../kernel/archetypes.ts';
+import { archetypeOf, BLOCKED, DONE, Shared } from '../../kernel/archetypes.ts';
 import type { Body } from '../../kernel/archetypes.ts';
 import { makeWorld } from '../../kernel/world.ts';
 
@@ -18,7 +18,8 @@ function setUp(millisecondsOfRead: (path: string) => number = () => 1) {
         environment.clock.setTimer(millisecondsOfRead(path), () => resolve(text)),
       );
     },
-    stage: () => Promise.reject(new Error('These files are only read.')),
+    stage: (_, text) =>
+      Promise.resolve({ publish: () => void (disk.text = text), discard: () => Promise.resolve() }),
     watch: (_, changed) => {
       disk.watchers.add(changed);
       return () => void disk.watchers.delete(changed);
@@ -43,7 +44,13 @@ function setUp(millisecondsOfRead: (path: string) => number = () => 1) {
     await pass(5);
     return waiter;
   };
-  return { disk, files, start, pass, readOnce, startWaiter };
+  /** Writes the file `a` in a loop. Each write is published only after the slow commit of a second resource. */
+  const startWriter = (): void => {
+    const commit = () => new Promise<void>((resolve) => environment.clock.setTimer(10, resolve));
+    const slow = Object.assign(new Shared(0), { commit });
+    start((iface) => (iface.writeAt(files, 'a', `${disk.text}+`) && iface.write(slow, 1) ? 0 : BLOCKED));
+  };
+  return { startWriter, disk, files, start, pass, readOnce, startWaiter };
 }
 
 it("a step that awaits another program's change wakes, although a second step has read the file since", async () => {
@@ -59,9 +66,24 @@ it("a step that awaits another program's change wakes, although a second step ha
 it('the next step reads the disk again, although a waiting step still has the content', async () => {
   const { disk, readOnce, startWaiter } = setUp();
   await startWaiter();
-  await readOnce();
   disk.text = 'new';
   expect(await readOnce()).toBe('new');
+});
+
+it('the watch ends with the last waiting step', async () => {
+  const { disk, startWaiter } = setUp();
+  const waiter = await startWaiter();
+  expect(disk.watchers.size).toBe(1);
+  await waiter.stop();
+  expect(disk.watchers.size).toBe(0);
+});
+
+it('a step reads a file beside a busy writer whose commits are slow', async () => {
+  const { files, start, pass, startWriter } = setUp();
+  startWriter();
+  const reader = start((iface) => (iface.readAt(files, 'a') === undefined ? BLOCKED : DONE));
+  await pass(500);
+  expect(reader.currentLabel).toBeUndefined();
 });
 
 it.each([1, 2, 3, 4, 5])('a step reads several files beside busy readers, with the seed %i', async (seed) => {

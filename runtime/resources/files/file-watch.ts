@@ -1,0 +1,48 @@
+/**
+ * Watches a path, and not only the file that it leads to now. The system's watch follows that file, so it stays silent when a
+ * deployment points the link `current` in `current/flags.txt` at another folder.
+ */
+import { lstatSync, readlinkSync, realpathSync, watch } from 'node:fs';
+import type { FSWatcher } from 'node:fs';
+import { basename, dirname, join, resolve, sep } from 'node:path';
+
+/** Returns a function that stops watching. Throws if the file cannot be watched. */
+export function watchFile(
+  root: string,
+  path: string,
+  changed: () => void,
+  failed: (error: unknown) => void,
+): () => void {
+  const watchers: FSWatcher[] = [];
+  const stop = (): void => watchers.forEach((watcher) => watcher.close());
+  try {
+    for (const entry of entriesOnWayTo(path, realpathSync(root))) {
+      const onEvent = (event: string, name: string | null): void => {
+        if (event === 'rename' && name === basename(entry)) changed();
+      };
+      watchers.push(watch(dirname(entry), { persistent: false }, onEvent).on('error', failed));
+    }
+    watchers.push(watch(path, { persistent: false }, changed).on('error', failed));
+  } catch (error) {
+    stop();
+    throw error;
+  }
+  return stop;
+}
+
+/** The folders and symbolic links inside the root through which the path leads. */
+function entriesOnWayTo(path: string, realRoot: string): readonly string[] {
+  const entries = new Set<string>();
+  // Iterating over a Set also visits the elements added on the way.
+  const paths = new Set([path]);
+  for (const one of paths) {
+    const folder = realpathSync(dirname(one));
+    if (!join(folder, sep).startsWith(join(realRoot, sep))) continue;
+    const entry = join(folder, basename(one));
+    const stats = lstatSync(entry);
+    if (!stats.isFile()) entries.add(entry);
+    if (stats.isSymbolicLink()) paths.add(resolve(folder, readlinkSync(entry)));
+    paths.add(dirname(one));
+  }
+  return [...entries];
+}
