@@ -393,6 +393,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
         return;
       }
       if (
+        this.lockTurns !== undefined &&
         this.starvationGuard?.isWaiting === true &&
         !this.isDelayed() &&
         this.chooser.choicesOfLastAttempt !== undefined

@@ -75,6 +75,8 @@ export class StarvationGuard implements Waiter {
    * then reach a later branch only if the locks of all earlier ones were free at once.
    */
   private readonly refuted = new Set<string>();
+  /** Of the finished waits of the current section. Infinity if one has run out. */
+  private longestWaitMilliseconds: number | undefined = undefined;
   /** True if this evaluation has gone on to other choices after a delayed attempt. */
   private hasPassedOver = false;
   /** The resource that the guard is parked on. It is set exactly while `timer` is. */
@@ -110,6 +112,7 @@ export class StarvationGuard implements Waiter {
     const wait = (this.wait ??= { sinceMilliseconds: now, position, hasRunOut: false });
     if (wait.hasRunOut) return false;
     if (resource.owner !== undefined && this.refuted.has(choices.join())) return false;
+    // A false attempt has also refuted each beginning of its way. This one shows that they have another continuation.
     for (const way of waysAlong(choices)) this.refuted.delete(way);
     wait.position = position;
     this.keepsTime = keeps !== undefined;
@@ -179,8 +182,20 @@ export class StarvationGuard implements Waiter {
     const limits = this.limitsOf(label);
     const now = this.clock.nowMilliseconds();
     const waited = now - wait.sinceMilliseconds;
-    if (!wait.hasRunOut) limits.limitMilliseconds = Math.max(firstLimitMilliseconds, 2 * waited);
+    this.adaptAfterSection(limits, wait.hasRunOut ? Infinity : waited);
     if (position !== wait.position) limits.restsUntilMilliseconds = now + waited;
+  }
+
+  /** A vetoed section waits again. If its short first wait set the limit, a long second one would run out each time. */
+  private adaptAfterSection(limits: WaitLimits, waitedMilliseconds: number): void {
+    const isFirst = this.longestWaitMilliseconds === undefined;
+    this.longestWaitMilliseconds = Math.max(this.longestWaitMilliseconds ?? 0, waitedMilliseconds);
+    if (!isFirst) return;
+    this.context.afterSection?.(() => {
+      const longest = this.longestWaitMilliseconds as number;
+      this.longestWaitMilliseconds = undefined;
+      if (longest < Infinity) limits.limitMilliseconds = Math.max(firstLimitMilliseconds, 2 * longest);
+    });
   }
 
   private limitsOf(label: number): WaitLimits {

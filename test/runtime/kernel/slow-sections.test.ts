@@ -107,6 +107,38 @@ describe('a section', () => {
     expect([run.outcome, n.owner]).toEqual(['done', undefined]);
   });
 
+  it('takes a fair branch that waits briefly, is vetoed, and then waits long', async () => {
+    const { startBody, sleep, pass } = setUp();
+    let isVetoed = false;
+    let access: { isDone: boolean } | undefined;
+    const preCommit = (): boolean => {
+      access = undefined;
+      isVetoed = !isVetoed;
+      return !isVetoed;
+    };
+    const slow = Object.assign(new Shared(0), { preCommit });
+    const other = Object.assign(new Shared(0), { preCommit: () => sleep(5).then(() => true) });
+    const run = startBody((iface) => {
+      if (iface.choose(0, 2, true) === 0) {
+        isVetoed = false;
+        access = undefined;
+        return iface.write(other, 1) ? 0 : BLOCKED;
+      }
+      if (access === undefined) {
+        const started: { isDone: boolean } = (access = { isDone: false });
+        void sleep(isVetoed ? 300 : 20).then(() => {
+          started.isDone = true;
+          slow.wake();
+        });
+      }
+      if (access.isDone) return iface.write(slow, 1) ? DONE : BLOCKED;
+      (iface as rt.MPCalContext).delay = { resource: slow, work: access };
+      return BLOCKED;
+    });
+    await pass(2_000);
+    expect(run.outcome).toBe('done');
+  });
+
   it('reads back the time although a second one tries the same', async () => {
     const { environment, start, pass, slowRegister } = setUp();
     const params = { from: rt.newClock({ environment }), x: slowRegister(20) };
