@@ -38,6 +38,7 @@ const doubts = {
   'file-content': 'a file gets a value that is no string',
   backlog: 'a sender may block at a full mailbox',
   'no-reader': 'a message goes to a mailbox that no process reads',
+  'no-answer': 'a nested archetype may leave a request unanswered',
   'task-error': 'a task may fail with another error',
   'untyped-input': 'an input has no type',
 } as const;

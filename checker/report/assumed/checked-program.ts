@@ -125,12 +125,13 @@ export class CheckedProgram {
     return isMapped || isClaimed ? this.parameters.filter(({ model }) => model === resource) : [];
   }
 
-  /** True if some instance maps a variable via a macro of the module Resources. */
-  get hasBuiltInMacros(): boolean {
+  /** The macros of the module Resources via which some instance maps a variable. */
+  get builtInMacros(): readonly string[] {
     const { declarations, mappingMacros } = this.model.spec.layout;
     return mappingMacros
       .filter(({ span }) => isOfLibrary(span.source))
-      .some(({ name }) => declarations.some(({ instance }) => instance?.mappings.includes(name)));
+      .map(({ name }) => name)
+      .filter((name) => declarations.some(({ instance }) => instance?.mappings.includes(name)));
   }
 
   /** The value of an argument's variable in the first initial state. Undefined if there is no such state. */

@@ -22,7 +22,11 @@ export interface Vertex {
  * Gives no states for a spec whose steps have effects.
  * @param slot The variable of interest, if there is one. States that differ in it stay apart, even if a VIEW hides it.
  */
-export function firstStates(model: ExecutableModel, slot?: number): readonly Vertex[] {
+export function firstStates(
+  model: ExecutableModel,
+  slot?: number,
+  mostStates = MOST_STATES,
+): readonly Vertex[] {
   const vertices = new Map<string, Vertex>();
   const pending: (readonly [State, Vertex])[] = [];
 
@@ -50,10 +54,10 @@ export function firstStates(model: ExecutableModel, slot?: number): readonly Ver
   const search = (): void => {
     const starts: State[] = [];
     model.initialStates((state) => {
-      if (starts.length < MOST_STATES) starts.push(state.slice());
+      if (starts.length < mostStates) starts.push(state.slice());
     });
     for (const state of starts) vertexOf(state);
-    for (let count = 0; count < MOST_STATES && pending.length > 0; count += 1)
+    for (let count = 0; count < mostStates && pending.length > 0; count += 1)
       expand(...(pending.pop() as readonly [State, Vertex]));
   };
 
@@ -67,15 +71,15 @@ export function firstStates(model: ExecutableModel, slot?: number): readonly Ver
 }
 
 /**
- * The most items, such as messages in a queue, that wait in a state from which no later step takes one away.
+ * The states from which no later step takes away an item, such as a message in a queue.
  * @param counts The items in each state. A missing state has none.
  * @param isFinal Judges a state whose successors are unknown. Unless it is final, a later step may take an item.
  */
-export function mostStranded(
+export function strandedIn(
   vertices: readonly Vertex[],
   counts: ReadonlyMap<Vertex, number>,
   isFinal: (vertex: Vertex) => boolean,
-): number {
+): readonly Vertex[] {
   const countIn = (vertex: Vertex): number => counts.get(vertex) ?? 0;
   const mayShrink = new Set(
     vertices.filter(
@@ -84,8 +88,17 @@ export function mostStranded(
   );
   // Iterating over a Set also visits the elements added on the way.
   for (const { predecessors } of mayShrink) for (const vertex of predecessors) mayShrink.add(vertex);
-  return vertices.reduce(
-    (most, vertex) => (mayShrink.has(vertex) ? most : Math.max(most, countIn(vertex))),
+  return vertices.filter((vertex) => !mayShrink.has(vertex));
+}
+
+/** The most items that wait in one of those states. */
+export function mostStranded(
+  vertices: readonly Vertex[],
+  counts: ReadonlyMap<Vertex, number>,
+  isFinal: (vertex: Vertex) => boolean,
+): number {
+  return strandedIn(vertices, counts, isFinal).reduce(
+    (most, vertex) => Math.max(most, counts.get(vertex) ?? 0),
     0,
   );
 }

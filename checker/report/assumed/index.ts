@@ -28,6 +28,7 @@ import { lateStartNotes, sharedTaskNotes } from './late-starts.ts';
 import { majorityNotes } from './majorities.ts';
 import { mixedIdNotes } from './mixed-ids.ts';
 import { obstacleNotes } from './obstacles.ts';
+import { openRequestNotes } from './open-requests.ts';
 import { outputOrderNotes } from './output-order.ts';
 import { powerNotes } from './powers.ts';
 import { raceNotes } from './races.ts';
@@ -54,6 +55,7 @@ const rules: readonly Rule[] = [
   forcedTimerNotes,
   steadyLoadNotes,
   heldCallNotes,
+  openRequestNotes,
   sharedInputNotes,
   majorityNotes,
   contentionNotes,
