@@ -99,7 +99,7 @@ export class Arbiter implements Party {
     let oldest: Section | undefined;
     for (const section of this.lockedOut) {
       this.lockedOut.delete(section);
-      section.lockouts += 1;
+      section.countLockout();
       if (section.rankAt(this) < (oldest?.rankAt(this) ?? Infinity) && section.needsReservation)
         oldest = section;
     }
@@ -194,7 +194,7 @@ export class Arbiter implements Party {
     return this.waiting.has(section);
   }
 
-  locksOut(section: Section): boolean {
+  isLockedFor(section: Section): boolean {
     return this.lockedOut.has(section);
   }
 

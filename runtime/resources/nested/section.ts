@@ -6,9 +6,17 @@ export interface Party {
   /** The section is blocked until this resource has an answer, or is free. */
   isAwaitedBy(section: Section): boolean;
   /** The section is blocked until another one's commit unlocks this resource. */
-  locksOut(section: Section): boolean;
+  isLockedFor(section: Section): boolean;
   /** Aborts the section's transaction, if it has one. */
   letGo(section: Section): void;
+}
+
+/** The counts of what has kept a section from getting all its answers at once. They entitle it to hold up others. */
+interface Setbacks {
+  /** The waits that have outlasted a lease and ended, including those for the processor. Each lengthens the lease. */
+  lapses: number;
+  /** The commits of others whose locks it has waited for. */
+  lockouts: number;
 }
 
 const firstLeaseMilliseconds = 100;
@@ -30,7 +38,7 @@ const sections = new WeakMap<object, Section>();
  *
  * While it waits for one resource, it keeps each of the others for one *lease*. Two rules let every section commit:
  * - A wait that outlasts a lease and then ends makes the lease longer. So the oldest section gets all its answers in the end.
- * - As long as such a wait goes on, the section gives way at its other resources. So a resource that hangs holds up no other.
+ * - As long as such a wait goes on, the section gives way at its other resources. So a read that hangs stops no other user.
  */
 export class Section {
   readonly began = nextMoment();
@@ -39,8 +47,6 @@ export class Section {
   /** The commits that failed since the last lease ended, because an answer had changed. */
   surprises = 0;
   refusals = 0;
-  /** The commits of others whose locks it has waited for. */
-  lockouts = 0;
   /** The time at which it first blocked on an answer. */
   blockedSinceMilliseconds: number | undefined = undefined;
   /** It writes another value at each attempt, such as the time, and then reads. */
@@ -52,12 +58,14 @@ export class Section {
   /** The context's last evaluation that had to wait for a nested resource. */
   private delayedEvaluation: number | undefined = undefined;
   private rank: number;
-  /** The resources for which it has waited longer than a lease, and still waits. They may never answer. */
-  private readonly stalled = new Set<Party>();
+  /**
+   * The resources for which it has waited longer than a lease, and still waits. They may never answer, so the section gets
+   * the setbacks that it had then only when they do.
+   */
+  private readonly stalled = new Map<Party, Setbacks>();
   /** Its rank at the other resources, if it has given them up because of a stalled one. */
   private rankWhileStalled: number | undefined = undefined;
-  /** The number of waits that have outlasted a lease and ended, including those for the processor. */
-  private lapses = 0;
+  private setbacks: Setbacks = { lapses: 0, lockouts: 0 };
 
   /** A section without a context gives way to all others, always. */
   constructor(context?: Attempt) {
@@ -85,7 +93,7 @@ export class Section {
 
   /** The time for which a transaction stays open while the section does not use it. */
   get lease(): number {
-    return this.leaseMilliseconds + this.lapses * firstLeaseMilliseconds;
+    return this.leaseMilliseconds + this.setbacks.lapses * firstLeaseMilliseconds;
   }
 
   get mayRestart(): boolean {
@@ -97,20 +105,29 @@ export class Section {
     return this.isOverdue() && this.wasJustDelayed() && this.expected().length === 0;
   }
 
-  /** A section takes a resource from one with a higher rank, and waits for one with a lower. */
+  /**
+   * A section takes a resource from one with a higher rank, and waits for one with a lower. So waits can form a cycle only
+   * through a stalled section, and the end of a lease breaks that.
+   */
   rankAt(party: Party): number {
     return this.stalled.has(party) ? this.rank : (this.rankWhileStalled ?? this.rank);
   }
 
-  /** Called whenever an attempt reaches the resource. */
+  /** Called whenever an attempt reaches the resource. That is also the time to notice the end of a stall. */
   join(party: Party): void {
+    const { stalled, setbacks } = this;
     this.parties.add(party);
-    for (const late of this.stalled) {
+    for (const [late, earlier] of stalled) {
       if (this.waitsFor(late)) continue;
-      this.stalled.delete(late);
-      this.lapses += 1;
+      stalled.delete(late);
+      setbacks.lapses = Math.max(setbacks.lapses, earlier.lapses) + 1;
+      setbacks.lockouts = Math.max(setbacks.lockouts, earlier.lockouts);
     }
-    if (this.stalled.size === 0) this.rankWhileStalled = undefined;
+    if (stalled.size === 0) this.rankWhileStalled = undefined;
+  }
+
+  countLockout(): void {
+    this.setbacks.lockouts += 1;
   }
 
   delayed(): void {
@@ -121,18 +138,28 @@ export class Section {
     this.restarts += 1;
   }
 
-  /** All choices have blocked. The transactions end, unless the section is likely to continue them. */
+  /**
+   * All choices have blocked. The transactions end, unless the section is likely to continue them:
+   *
+   *     it waits for                                     its other transactions    its rank
+   *     an answer or its turn                            stay                      stays
+   *     a lock, after a slow answer or many lockouts     stay                      stays
+   *     any other lock                                   end                       stays
+   *     only stalled resources                           end                       is the last, until they answer
+   *     no nested resource                               end                       is the last
+   */
   parked(): void {
     // Answers that differ each time must be kept while the section waits for a slow read, such as of a file.
     if (this.surprises >= 2) return;
     const expected = this.expected();
-    if (expected.some((party) => this.isOverdue() || party.isAwaitedBy(this))) return;
-    if (expected.length === 0 && this.stalled.size === 0) {
-      this.letGo();
-      return;
-    }
-    if (expected.length === 0) this.rankWhileStalled = nextMoment();
-    for (const party of this.parties) if (!this.waitsFor(party)) party.letGo(this);
+    if (expected.some((party) => party.isAwaitedBy(this))) return;
+    if (expected.length > 0) {
+      if (this.setbacks.lapses === 0 && !this.isOverdue()) this.endOtherTransactions();
+    } else if (this.stalled.size > 0) {
+      this.rankWhileStalled = nextMoment();
+      this.setbacks = { lapses: 0, lockouts: 0 };
+      this.endOtherTransactions();
+    } else this.letGo();
   }
 
   /** Sooner or later, a lease outlasts whatever the section waits for. */
@@ -144,8 +171,8 @@ export class Section {
     if (this.surprises > 0) this.lengthenLease();
     this.surprises = 0;
     const expected = this.expected();
-    for (const late of expected) this.stalled.add(late);
-    if (expected.length === 0 && this.wasJustDelayed()) this.lapses += 1;
+    for (const late of expected) this.stalled.set(late, { ...this.setbacks });
+    if (expected.length === 0 && this.wasJustDelayed()) this.setbacks.lapses += 1;
     if (this.stalled.size > 0 || this.wasJustDelayed()) party.letGo(this);
     else this.letGo();
   }
@@ -155,14 +182,17 @@ export class Section {
     this.rank = Math.max(this.rank, nextMoment());
     this.stalled.clear();
     this.rankWhileStalled = undefined;
-    this.lapses = 0;
-    this.lockouts = 0;
+    this.setbacks = { lapses: 0, lockouts: 0 };
     for (const party of this.parties) party.letGo(this);
+  }
+
+  private endOtherTransactions(): void {
+    for (const party of this.parties) if (!this.waitsFor(party)) party.letGo(this);
   }
 
   /** An overdue section keeps each resource while it waits for the next, since they may never be unlocked all at once. */
   private isOverdue(): boolean {
-    return this.lockouts >= commitsUntilOverdue;
+    return this.setbacks.lockouts >= commitsUntilOverdue;
   }
 
   /** Stays true after the answer has come, while the context waits for the processor. */
@@ -176,6 +206,6 @@ export class Section {
   }
 
   private waitsFor(party: Party): boolean {
-    return party.isAwaitedBy(this) || party.locksOut(this);
+    return party.isAwaitedBy(this) || party.isLockedFor(this);
   }
 }

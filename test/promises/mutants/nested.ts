@@ -29,7 +29,7 @@ export const nestedMutants: readonly CodeMutant[] = [
     name: 'nested-lease-stays-short',
     promise: 'A step commits, however slowly its nested archetypes answer.',
     file: 'runtime/resources/nested/section.ts',
-    edit: ['this.stalled.delete(late);\n      this.lapses += 1;', 'this.stalled.delete(late);'],
+    edit: ['earlier.lapses) + 1', 'earlier.lapses)'],
     caughtBy: [
       ['runtime/resources/nested/progress.test.ts', 'a step commits beside busy rivals, although %s'],
     ],
@@ -47,7 +47,7 @@ export const nestedMutants: readonly CodeMutant[] = [
     name: 'nested-reserves-nothing',
     promise: 'Overlapping commits on nested archetypes starve no step.',
     file: 'runtime/resources/nested/arbiter.ts',
-    edit: ['section.lockouts += 1;', ''],
+    edit: ['section.countLockout();', ''],
     caughtBy: [
       ['runtime/resources/nested/progress.test.ts', 'a step commits beside busy rivals, although %s'],
     ],
@@ -60,6 +60,13 @@ export const nestedMutants: readonly CodeMutant[] = [
     caughtBy: [
       ['runtime/resources/nested/progress.test.ts', 'a step commits beside busy rivals, although %s'],
     ],
+  },
+  {
+    name: 'nested-refused-request-unseen',
+    promise: 'A request that a nested archetype never answers doubts the verdict.',
+    file: 'checker/report/assumed/open-requests.ts',
+    edit: ["users.get('arrived') ?? ", ''],
+    caughtBy: [['checker/report/assumed/open-requests.test.ts', 'a nested archetype that %s is doubted']],
   },
   {
     name: 'nested-votes-early',

@@ -135,6 +135,24 @@ it.each([5, 150])(
   },
 );
 
+it("a step keeps a slow answer while a rival's commit locks its other resource", async () => {
+  const scene = {
+    readMilliseconds: { x: 0, y: 2000 },
+    otherMilliseconds: 10,
+    loops: ['xyy', 'X'],
+    computingMilliseconds: 1,
+  };
+  const [times = []] = await commitsOf(scene, 30_000);
+  // Its two reads take four seconds.
+  expect(times.length).toBeGreaterThanOrEqual(6);
+});
+
+it('a step that never gets its last answer does not keep its first resource through each slow read', async () => {
+  const scene = { readMilliseconds: { x: 0, y: 1000 }, loops: ['xyh', 'X', 'Y'], computingMilliseconds: 5 };
+  const [, times = []] = await commitsOf(scene, 90_000);
+  expect(times.filter((time) => time > 60_000).length).toBeGreaterThan(100);
+});
+
 const first = Number(process.env['SEED'] ?? 1);
 const seeds = Array.from({ length: Number(process.env['COUNT'] ?? 30) }, (_, index) => first + index);
 
