@@ -2,8 +2,7 @@
  * Watches a path, and not only the file that it leads to now. The system's watch follows that file, so it stays silent when a
  * deployment points the link `current` in `current/flags.txt` at another folder.
  */
-import { lstatSync, readlinkSync, realpathSync, watch } from 'node:fs';
-import type { FSWatcher } from 'node:fs';
+import { existsSync, lstatSync, readlinkSync, realpathSync, watch } from 'node:fs';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 
 /** Returns a function that stops watching. Throws if the file cannot be watched. */
@@ -13,21 +12,19 @@ export function watchFile(
   changed: () => void,
   failed: (error: unknown) => void,
 ): () => void {
-  const watchers: FSWatcher[] = [];
-  const stop = (): void => watchers.forEach((watcher) => watcher.close());
+  const watchers = [watch(path, { persistent: false }, changed).on('error', failed)];
   try {
     for (const entry of entriesOnWayTo(path, realpathSync(root))) {
       const onEvent = (event: string, name: string | null): void => {
-        if (event === 'rename' && name === basename(entry)) changed();
+        // Between `mv current old` and `mv new current`, a woken step would fail on the missing file.
+        if (event === 'rename' && name === basename(entry) && existsSync(path)) changed();
       };
       watchers.push(watch(dirname(entry), { persistent: false }, onEvent).on('error', failed));
     }
-    watchers.push(watch(path, { persistent: false }, changed).on('error', failed));
-  } catch (error) {
-    stop();
-    throw error;
+  } catch {
+    // A program may read a file without the right to watch its folders. The watch on the file must then do.
   }
-  return stop;
+  return () => watchers.forEach((watcher) => watcher.close());
 }
 
 /** The folders and symbolic links inside the root through which the path leads. */

@@ -163,7 +163,7 @@ describe('a file system', () => {
     ['link/a', 'v1'],
     ['alias', 'alias'],
     ['alias', 'link'],
-  ])('reports a change of %s when %s is moved away', async (path, moved) => {
+  ])('reports a change of %s when %s is replaced, but not while it is missing', async (path, moved) => {
     await write('v1/a', 'no');
     await symlink('v1', join(root, 'link'));
     await symlink('link/a', join(root, 'alias'));
@@ -173,8 +173,11 @@ describe('a file system', () => {
       () => (changes += 1),
       () => undefined,
     );
-    expect(changes).toBe(0);
     await rename(join(root, moved), join(root, 'old'));
+    // This I/O gives the watch time to report the move.
+    await write('other', '');
+    expect(changes).toBe(0);
+    await rename(join(root, 'old'), join(root, moved));
     await until(() => changes > 0).finally(stop);
   });
 
