@@ -21,14 +21,16 @@ export interface Vertex {
 /**
  * Gives no states for a spec whose steps have effects.
  * @param slot The variable of interest, if there is one. States that differ in it stay apart, even if a VIEW hides it.
+ * @param mostGenerated Replaces the usual limit. The search ends once it has generated so many states, equal ones included.
  */
 export function firstStates(
   model: ExecutableModel,
   slot?: number,
-  mostStates = MOST_STATES,
+  mostGenerated?: number,
 ): readonly Vertex[] {
   const vertices = new Map<string, Vertex>();
   const pending: (readonly [State, Vertex])[] = [];
+  let generated = 0;
 
   const vertexOf = (state: State): Vertex => {
     const values = model.valuesOf(state).slice();
@@ -45,19 +47,23 @@ export function firstStates(
   const expand = (state: State, vertex: Vertex): void => {
     const states: State[] = [];
     model.successors(state, (next) => states.push(next.slice()));
+    generated += states.length;
     const inside = states.filter((next) => isInsideConstraints(model, state, next));
     const successors = inside.map(vertexOf);
     for (const successor of successors) successor.predecessors.push(vertex);
     if (inside.length === states.length) vertex.successors = successors;
   };
 
+  const mayGoOn = (expanded: number): boolean =>
+    mostGenerated === undefined ? expanded < MOST_STATES : generated < mostGenerated;
+
   const search = (): void => {
     const starts: State[] = [];
     model.initialStates((state) => {
-      if (starts.length < mostStates) starts.push(state.slice());
+      if (starts.length < MOST_STATES) starts.push(state.slice());
     });
     for (const state of starts) vertexOf(state);
-    for (let count = 0; count < mostStates && pending.length > 0; count += 1)
+    for (let count = 0; mayGoOn(count) && pending.length > 0; count += 1)
       expand(...(pending.pop() as readonly [State, Vertex]));
   };
 

@@ -6,7 +6,7 @@
  *
  * The model has that deadlock too. But such a spec is checked without deadlocks, because its archetype ends up idle.
  */
-import { grouped } from '../../../compiler/internals.ts';
+import { hasBehaviour } from '../../../compiler/internals.ts';
 import { fieldOf, TlaRecord, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { elementsOf } from '../../model/machine/callers.ts';
@@ -38,8 +38,9 @@ function noteOn(program: CheckedProgram, reader: ProgramParameter): Note | undef
   const counts = new Map(vertices.map((vertex) => [vertex, busyIn(vertex).length]));
   const stranded = strandedIn(vertices, counts, () => false).flatMap(busyIn);
   if (stranded.length === 0) {
-    const text = `Only ${grouped(MOST_STATES)} states were searched for a request to ${reader.name} that never gets an answer`;
-    return vertices.length > MOST_STATES ? note('scope', text) : undefined;
+    const text = `Only some states were searched for a request to ${reader.name} that never gets an answer`;
+    const isWhole = vertices.length > 0 && vertices.every(({ successors }) => successors !== undefined);
+    return isWhole ? undefined : note('scope', text);
   }
   const request = openRequestOf(stranded.at(-1) as TlaRecord);
   const subject = request === undefined ? 'A request' : `The request ${toTlaString(request)}`;
@@ -74,11 +75,20 @@ function partsOf(value: Value): readonly Value[] {
 }
 
 /** True if only a further request could end the wait of the archetype. */
-function isSelfContained({ parameters }: CheckedProgram, reader: ProgramParameter): boolean {
-  return parameters.every(
-    (one) =>
-      one === reader ||
-      one.declaration !== reader.declaration ||
-      (one.variable === reader.variable && one.mapping.uses === 'w'),
+function isSelfContained(program: CheckedProgram, reader: ProgramParameter): boolean {
+  const hasPlainProcesses = program.model.spec.layout.declarations.some(
+    ({ instance }) => instance === undefined,
+  );
+  const mayEndWait = (one: ProgramParameter): boolean => {
+    const isRead = one.mapping.uses.includes('r');
+    if (one.variable === reader.variable) return isRead;
+    const isVariable = one.mapping.macro === undefined || hasBehaviour(one.model, 'holdsValue');
+    if (!isVariable) return one.model !== 'OutputChannel';
+    return (
+      isRead && (hasPlainProcesses || one.mapping.isOwnElement === true || program.usersOf(one).length > 1)
+    );
+  };
+  return !program.parameters.some(
+    (one) => one.declaration === reader.declaration && one !== reader && mayEndWait(one),
   );
 }
