@@ -80,7 +80,9 @@ function hasSharedTask(system: System): boolean {
 
 /** So would one whose twins read in their initial values a variable that they share. */
 function hasLateTwin(system: System): boolean {
-  const shared = system.variables.filter(({ kind }) => kind === 'Persistent' || kind === 'SharedVariable');
+  const shared = system.variables.filter(({ kind }) =>
+    ['Persistent', 'SharedVariable', 'Nested'].includes(kind),
+  );
   const readsAtStart = ({ hasTwin, initial }: Process): boolean =>
     hasTwin === true && shared.some(({ name }) => mentions({ sections: [], initial }, name));
   return system.isStressed === true && system.processes.some(readsAtStart);

@@ -37,13 +37,17 @@ export function deploymentOf(system: System, program: Program, rounds: number, o
 
 /** The functions that a user's module would export. */
 function moduleOf(system: System, outside: Outside): object {
+  // Processes that share a task must pass the same function.
+  const works = new Map(
+    system.variables.map((one) => [one.name, (input: number) => outside.work(one, input)]),
+  );
   const archetypes = system.processes.map((process) => {
     const params = parametersOf(system, process).flatMap(({ name, variable }): [string, unknown][] => {
       if (isHandMade(variable)) return [[name, outside.makerOf(variable)]];
       if (variable.kind !== 'Task') return [];
       const options =
         system.isStressed && kinds.Task.stressedOptions?.(variable.variant, system.stress as Stress);
-      return [[name, { work: (input: number) => outside.work(variable, input), ...options }]];
+      return [[name, { work: works.get(variable.name), ...options }]];
     });
     return [`A${process.id}`, { params: Object.fromEntries(params) }];
   });

@@ -181,7 +181,7 @@ describe('a section', () => {
       await pass(10);
       if (isWritten) startBody((iface) => (iface.writeAt(files, 'f', 'new') ? DONE : BLOCKED));
       else text = 'new';
-      await pass(50);
+      await pass(10);
       startBody((iface) => ((seen = iface.readAt(files, 'f')) === undefined ? BLOCKED : DONE));
       await pass(100);
       expect(seen).toBe('new');
