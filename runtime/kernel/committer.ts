@@ -22,6 +22,7 @@
 import { toTlaString } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import { copyOf } from './evaluation/activations.ts';
+import type { Delay } from './evaluation/starvation-guard.ts';
 import type { Frame, MPCalArchetype } from './archetype.ts';
 import { bindStore } from './setup/binding.ts';
 import { clear } from './clear.ts';
@@ -202,6 +203,30 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     if (!(owner instanceof Committer)) return false;
     const commit = { turns: owner.joinLockTurns(), evaluation: owner.evaluation };
     return this.joinLockTurns().lockedOut(label, choices, commit);
+  }
+
+  /**
+   * Returns true if a blocked attempt has precedence, and only a lock or a slow access is in its way. The lock's owner
+   * then gives way.
+   */
+  protected usesPrecedence(delay: Delay | undefined, choices: readonly number[]): boolean {
+    const precedence = this.lockTurns?.precedence;
+    if (precedence === undefined) return false;
+    const locked = this.touched.findLast(({ owner }) => owner !== undefined);
+    const owner = locked?.owner;
+    const obstacle = locked === undefined ? delay : { resource: locked, work: owner?.evaluation };
+    if (obstacle === undefined || !precedence.meets(obstacle, choices)) return false;
+    if (owner instanceof Committer && owner.phase === 'committing')
+      owner.joinLockTurns().giveWayTo(precedence);
+    return true;
+  }
+
+  /** Returns true if the evaluation must wait, because another context has precedence. */
+  protected pausesForPrecedence(turns: LockTurns): boolean {
+    turns.precedence?.beginEvaluation();
+    if (!turns.pauses(() => this.endBackoff())) return false;
+    this.phase = 'backoff';
+    return true;
   }
 
   private joinLockTurns(): LockTurns {

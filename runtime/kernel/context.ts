@@ -55,6 +55,7 @@ import type { Waiter } from './contract/bookkeeping.ts';
 import type { Supervisor } from './contract/supervisor.ts';
 import type { Resource } from './resource.ts';
 import { Run } from './ending/run.ts';
+import type { LockTurns } from './scheduling/lock-turns.ts';
 import { Scheduler } from './scheduling/scheduler.ts';
 import { blockedRead } from './dry-runs/dry-run.ts';
 
@@ -314,6 +315,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
       failure = new ArchetypeError(`${this.archetype.name} (initial values)`, this.self, cause);
     }
     this.hasInitialReads = this.touched.length > 0;
+    this.lockTurns?.precedence?.end();
     this.excuseDeciders();
     if (failure === undefined) this.commitAttempt(this.label);
     else this.failAttempt(failure);
@@ -328,6 +330,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     // A resource's `abort` may throw, and the context must then be parked on nothing.
     const touched = [...this.touched];
     for (const resource of touched) this.queueFor(resource, this.label, []);
+    this.usesPrecedence(this.delay, []);
     this.abortTouched();
     this.parkedOn.push(...touched);
     this.park();
@@ -340,6 +343,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     this.starvationGuard?.release();
     this.endWait();
     this.phase = 'ended';
+    this.lockTurns?.precedence?.end();
     this.owned.giveUp();
     this.endSection();
     if (error === undefined) this.underWay?.finish();
@@ -361,6 +365,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
       this.end(undefined);
       return;
     }
+    if (this.lockTurns !== undefined && this.pausesForPrecedence(this.lockTurns)) return;
     this.phase = 'running';
     try {
       if (this.isStarting) this.computeInitialValues();
@@ -389,6 +394,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
       if (next !== BLOCKED) {
         clear(this.parkedOn);
         this.starvationGuard?.evaluated(this.label, position);
+        this.lockTurns?.precedence?.end();
         if (next !== undefined) this.commitAttempt(next);
         return;
       }
@@ -405,10 +411,12 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
         if (resource.parkMark !== parkMark) this.parkedOn.push(resource);
         resource.parkMark = parkMark;
       }
+      if (this.lockTurns !== undefined && this.waitsWithPrecedence(this.lockTurns)) return;
       if (this.delay === undefined) this.abortTouched();
       else if (this.waitsFor(this.delay, position, insists)) return;
       if (!this.chooser.advance()) {
         this.starvationGuard?.evaluated(this.label, undefined);
+        this.lockTurns?.precedence?.parked();
         this.park();
         return;
       }
@@ -426,6 +434,20 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     if (insists || this.chooser.wasFair?.() === true)
       this.delay ??= { resource, work: resource.owner?.evaluation };
     return insists;
+  }
+
+  /** Returns true if a blocked attempt has precedence. It is then aborted, and no other choice is tried before it. */
+  private waitsWithPrecedence({ precedence }: LockTurns): boolean {
+    if (precedence === undefined || precedence.isOver) return false;
+    if (!this.usesPrecedence(this.delay, this.chooser.choicesOfLastAttempt?.() ?? [])) return false;
+    // A context inside a resource must stay free to answer. And only the guard can serve `Delay.keeps`.
+    if (this.observer !== undefined || this.delay?.keeps !== undefined || this.stopRequested) return false;
+    this.abortTouched();
+    clear(this.parkedOn);
+    this.chooser.repeatChoices?.();
+    this.phase = 'backoff';
+    precedence.awaitObstacle(() => this.endBackoff());
+    return true;
   }
 
   /**

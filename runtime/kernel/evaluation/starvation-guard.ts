@@ -44,7 +44,7 @@ interface DelayedAttempt {
   readonly isFair: boolean;
 }
 
-const firstLimitMilliseconds = 100;
+export const firstLimitMilliseconds = 100;
 
 /** The limits on the waits of one label. */
 interface WaitLimits {

@@ -12,8 +12,12 @@
  *   cannot hold up a context that needs no lock.
  * - Now and then the context insists on that way: it waits for the lock, although it has other choices. Chance decides when,
  *   because a fixed period could fall into step with the commits.
+ *
+ * A way that is still locked out long after its turn was due is *starving*. When its context insists, it gets a `Precedence`.
  */
 import { waysAlong } from '../evaluation/chooser.ts';
+import { Precedence } from './precedence.ts';
+import type { StarvingWay } from './precedence.ts';
 import type { Runnable, Scheduler } from './scheduler.ts';
 
 export const commitsUntilOverdue = 16;
@@ -21,7 +25,7 @@ export const commitsUntilOverdue = 16;
 const chanceOfInsisting = 1 / 16;
 
 /** One way through a section that has met a lock at each of its latest tries. */
-interface Lockout {
+interface Lockout extends StarvingWay {
   /** A lower ticket has waited longer. */
   readonly ticket: number;
   /** The number of commits that have blocked it, and the evaluation of the last one. */
@@ -29,6 +33,7 @@ interface Lockout {
   lastCommit: number;
   /** True if the context waits for the next commit that blocks this way. */
   insists: boolean;
+  isStarving: boolean;
 }
 
 /** A commit that holds a lock. */
@@ -46,8 +51,22 @@ interface Rival {
 
 let lastTicket = 0;
 
+function newLockout(choices: readonly number[]): Lockout {
+  return {
+    choices,
+    ticket: ++lastTicket,
+    commits: 0,
+    lastCommit: 0,
+    lapses: 0,
+    insists: false,
+    isStarving: false,
+  };
+}
+
 /** The lockouts and the rivals of one context. */
 export class LockTurns {
+  /** The context's latest precedence, which may be over. */
+  precedence: Precedence | undefined = undefined;
   private readonly context: Runnable;
   private readonly scheduler: Scheduler;
   private readonly isQueued: () => boolean;
@@ -57,6 +76,8 @@ export class LockTurns {
   private ticketOfLastTurn = 0;
   /** The contexts that the locks of the current commit have blocked. */
   private readonly rivals = new Map<LockTurns, Rival>();
+  /** The precedences that this context's commits have blocked, each with the labels of those commits. */
+  private readonly blockedPrecedences = new Map<Precedence, Set<string | undefined>>();
 
   constructor(context: Runnable, scheduler: Scheduler, isQueued: () => boolean) {
     this.context = context;
@@ -68,7 +89,7 @@ export class LockTurns {
   lockedOut(label: number, choices: readonly number[], owner: LockOwner): boolean {
     const lockouts = (this.lockouts[label] ??= new Map());
     const way = choices.join();
-    const lockout = lockouts.get(way) ?? { ticket: ++lastTicket, commits: 0, lastCommit: 0, insists: false };
+    const lockout = lockouts.get(way) ?? newLockout(choices);
     if (lockout.lastCommit === owner.evaluation) return false;
     lockouts.set(way, lockout);
     lockout.lastCommit = owner.evaluation;
@@ -76,7 +97,26 @@ export class LockTurns {
     owner.turns.addRival(this, lockout);
     const { insists } = lockout;
     lockout.insists = false;
+    if (insists && lockout.isStarving) this.takePrecedence(lockout);
     return insists;
+  }
+
+  /** Called during a commit. The context will not run its label again until the precedence is over. */
+  giveWayTo(precedence: Precedence): void {
+    const { blockedPrecedences } = this;
+    const labels = blockedPrecedences.get(precedence) ?? new Set();
+    if (labels.size === 0) precedence.onEnd(() => blockedPrecedences.delete(precedence));
+    blockedPrecedences.set(precedence, labels.add(this.context.currentLabel));
+  }
+
+  /** Returns true if the context must pause at its label. It then gets a call of `resume`. */
+  pauses(resume: () => void): boolean {
+    for (const [precedence, labels] of this.blockedPrecedences) {
+      if (!labels.has(this.context.currentLabel)) continue;
+      precedence.onEnd(resume);
+      return true;
+    }
+    return false;
   }
 
   hasLockouts(label: number): boolean {
@@ -96,9 +136,17 @@ export class LockTurns {
       if (overdue === undefined) continue;
       hasOverdueRival = true;
       if (this.happens(chanceOfInsisting)) overdue.insists = true;
+      // In a queue for one lock, an overdue way waits for each rival only once.
+      overdue.isStarving = overdue.commits > 2 * (commitsUntilOverdue + this.rivals.size);
     }
     if (hasOverdueRival) this.scheduler.reorder(this.ranksOfQueued());
     this.rivals.clear();
+  }
+
+  private takePrecedence(way: StarvingWay): void {
+    const { clock } = this.scheduler.environment;
+    if (this.precedence === undefined || clock.nowMilliseconds() >= this.precedence.restsUntilMilliseconds)
+      this.precedence = new Precedence(way, clock);
   }
 
   private ranksOfQueued(): ReadonlyMap<Runnable, number> {

@@ -121,11 +121,13 @@ it.each(seeds)('each way through some random loops is taken, with the seed %i', 
   const random = new Random(seed);
   const some = <T>(least: number, most: number, make: () => T): T[] =>
     Array.from({ length: least + random.below(most - least + 1) }, make);
+  const letters = seed % 2 === 0 ? 'xyzS' : 'xxyyzzSTUL';
+  const workers = seed % 2 === 0 ? [['xS']] : [['xS'], ['yT'], ['zU']];
   const statement = (depth: number): Statement =>
     depth === 0 || random.below(3) === 0
-      ? some(0, 3, () => 'xyzS'.charAt(random.below(4))).join('')
+      ? some(0, 3, () => letters.charAt(random.below(letters.length))).join('')
       : { branches: some(2, 3, () => statement(depth - 1)), isFair: random.below(4) === 0 };
-  const loops = [['xS'], ...some(1, 3, () => some(1, 2, () => statement(2)))];
+  const loops = [...workers, ...some(1, 3, () => some(1, 2, () => statement(2)))];
   expect(await starvedWaysOf(loops), JSON.stringify(loops)).toEqual([]);
 });
 

@@ -14,7 +14,7 @@ interface Scene {
   readonly otherMilliseconds?: number;
   /**
    * The steps of endless loops. A small letter reads that register, and a capital writes it. The register `h` never
-   * answers a read, `!` is a false guard, and `|` separates branches.
+   * answers a read, `v` and `w` are shared variables, `!` is a false guard, and `|` separates branches.
    */
   readonly loops: readonly string[];
   /** The time for which each step of one more loop keeps the processor. */
@@ -59,6 +59,7 @@ async function commitsOf(
     Object.entries(readMilliseconds).map(([name, time]) => [name, newRegister(time)]),
   );
   registers.set('h', newRegister(Infinity));
+  for (const name of 'vw') registers.set(name, rt.newLocalSharedVariable(0));
   const start = (body: Body): rt.MPCalContext => {
     const archetype = archetypeOf('A', { loop: (iface, frame) => (isOver() ? DONE : body(iface, frame)) });
     const context = rt.newMPCalContext(0, archetype, rt.withScheduler(scheduler));
@@ -162,7 +163,7 @@ it.each(seeds)('each of some random loops commits, with the seed %i', async (see
   const some = <T>(least: number, most: number, make: () => T): T[] =>
     Array.from({ length: least + random.below(most - least + 1) }, make);
   const delay = (): number => oneOf(0, 40, 300);
-  const branch = (): string => some(1, oneOf(1, 4), () => oneOf(...'xxxyyzXXYYZh!')).join('');
+  const branch = (): string => some(1, oneOf(1, 4), () => oneOf(...'xxxyyzXXYYZVVWh!')).join('');
   const scene = {
     readMilliseconds: { x: delay(), y: delay(), z: delay() },
     otherMilliseconds: oneOf(0, 0, 50, 250),
