@@ -27,7 +27,6 @@ const doubts = {
   'strong-fairness': 'the runtime gives no strong fairness',
   'forced-timer': 'a timer that keeps being restarted may never expire',
   majority: 'a replicated variable may lose its majority',
-  contention: 'a step may never find its variables unlocked',
   'output-order': 'the outputs of several processes may come in another order',
   'late-start': 'a process may start later than in the model',
   race: 'an attempt may always miss its deadline',

@@ -15,7 +15,6 @@ const excusedBy: Readonly<Partial<Record<NoteKind, readonly Symptom[]>>> = {
   'two-deciders': ['failure'],
   'strong-fairness': ['no progress'],
   majority: ['no progress'],
-  contention: ['no progress'],
   suspicion: ['no progress'],
   race: ['no progress'],
   backlog: ['no progress'],

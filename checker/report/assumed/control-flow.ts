@@ -96,7 +96,7 @@ export function stepsAfter(steps: readonly Step[], target: Step): readonly Step[
 }
 
 /** True if each way through the statements ends in a jump, a call or a return. */
-export function alwaysLeaves(steps: readonly Step[]): boolean {
+function alwaysLeaves(steps: readonly Step[]): boolean {
   return steps.some((step) => {
     const blocks = blocksOf(step);
     return blocks.length > 0 ? blocks.every(alwaysLeaves) : endsSection(step);

@@ -18,7 +18,6 @@ import { catchUpNotes } from './catching-up.ts';
 import { claimedReadNotes } from './claimed-reads.ts';
 import { clockEndNotes } from './clock-ends.ts';
 import { clockSkewNotes, largeTimeNotes, lateDecisionNotes } from './clocks.ts';
-import { contentionNotes } from './contention.ts';
 import { deciderNotes } from './deciders.ts';
 import { fileContentNotes } from './file-contents.ts';
 import { existingFileNotes, filePathNotes } from './file-paths.ts';
@@ -58,7 +57,6 @@ const rules: readonly Rule[] = [
   openRequestNotes,
   sharedInputNotes,
   majorityNotes,
-  contentionNotes,
   raceNotes,
   clockSkewNotes,
   lateDecisionNotes,

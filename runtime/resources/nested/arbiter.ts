@@ -91,21 +91,8 @@ export class Arbiter implements Party {
     this.lockedOut.add(section);
   }
 
-  /**
-   * Reserves the resource for the oldest overdue section that was locked out, before a quicker one locks it again.
-   * Otherwise two loops whose commits on `x` and on `y` overlap would starve `x := 1; y := 1`.
-   */
   unlocked(): void {
-    let oldest: Section | undefined;
-    for (const section of this.lockedOut) {
-      this.lockedOut.delete(section);
-      section.countLockout();
-      if (section.rankAt(this) < (oldest?.rankAt(this) ?? Infinity) && section.needsReservation)
-        oldest = section;
-    }
-    if (oldest === undefined || this.holder !== undefined) return;
-    this.claim(oldest);
-    this.startLease();
+    this.lockedOut.clear();
   }
 
   /** The answer, if it was given while the section ran and has not expired. */
@@ -270,8 +257,16 @@ export class Arbiter implements Party {
     const { holder } = this;
     if (holder === undefined || this.isDeciding || this.reader !== undefined) return;
     this.lease?.cancel();
-    if (this.inner.ending.failure === undefined)
-      this.lease = setLongTimer(this.clock, holder.lease, () => holder.leaseEnded(this));
+    if (this.inner.ending.failure === undefined) this.awaitEndOfLease(holder, 0);
+  }
+
+  /** A lease can grow while it runs, because a section notices the end of a stall only at its next attempt. */
+  private awaitEndOfLease(holder: Section, usedMilliseconds: number): void {
+    const { lease } = holder;
+    if (lease <= usedMilliseconds) return holder.leaseEnded(this);
+    this.lease = setLongTimer(this.clock, lease - usedMilliseconds, () =>
+      this.awaitEndOfLease(holder, lease),
+    );
   }
 
   private expire(): void {

@@ -1,5 +1,4 @@
 import type { Attempt } from '../../kernel/resource.ts';
-import { commitsUntilOverdue } from '../../kernel/scheduling/lock-turns.ts';
 
 /** A nested resource, as the sections that use it see it. */
 export interface Party {
@@ -9,14 +8,6 @@ export interface Party {
   isLockedFor(section: Section): boolean;
   /** Aborts the section's transaction, if it has one. */
   letGo(section: Section): void;
-}
-
-/** The counts of what has kept a section from getting all its answers at once. They entitle it to hold up others. */
-interface Setbacks {
-  /** The waits that have outlasted a lease and ended, including those for the processor. Each lengthens the lease. */
-  lapses: number;
-  /** The commits of others whose locks it has waited for. */
-  lockouts: number;
 }
 
 const firstLeaseMilliseconds = 100;
@@ -60,12 +51,13 @@ export class Section {
   private rank: number;
   /**
    * The resources for which it has waited longer than a lease, and still waits. They may never answer, so the section gets
-   * the setbacks that it had then only when they do.
+   * the lapses that it had then only when they do.
    */
-  private readonly stalled = new Map<Party, Setbacks>();
+  private readonly stalled = new Map<Party, number>();
   /** Its rank at the other resources, if it has given them up because of a stalled one. */
   private rankWhileStalled: number | undefined = undefined;
-  private setbacks: Setbacks = { lapses: 0, lockouts: 0 };
+  /** The waits that have outlasted a lease and ended, including those for the processor. Each lengthens the lease. */
+  private lapses = 0;
 
   /** A section without a context gives way to all others, always. */
   constructor(context?: Attempt) {
@@ -93,16 +85,11 @@ export class Section {
 
   /** The time for which a transaction stays open while the section does not use it. */
   get lease(): number {
-    return this.leaseMilliseconds + this.setbacks.lapses * firstLeaseMilliseconds;
+    return this.leaseMilliseconds + this.lapses * firstLeaseMilliseconds;
   }
 
   get mayRestart(): boolean {
     return this.restarts < mostRestarts;
-  }
-
-  /** True if it is overdue, and has nothing left to wait for. */
-  get needsReservation(): boolean {
-    return this.isOverdue() && this.wasJustDelayed() && this.expected().length === 0;
   }
 
   /**
@@ -115,19 +102,14 @@ export class Section {
 
   /** Called whenever an attempt reaches the resource. That is also the time to notice the end of a stall. */
   join(party: Party): void {
-    const { stalled, setbacks } = this;
+    const { stalled } = this;
     this.parties.add(party);
     for (const [late, earlier] of stalled) {
       if (this.waitsFor(late)) continue;
       stalled.delete(late);
-      setbacks.lapses = Math.max(setbacks.lapses, earlier.lapses) + 1;
-      setbacks.lockouts = Math.max(setbacks.lockouts, earlier.lockouts);
+      this.lapses = Math.max(this.lapses, earlier) + 1;
     }
     if (stalled.size === 0) this.rankWhileStalled = undefined;
-  }
-
-  countLockout(): void {
-    this.setbacks.lockouts += 1;
   }
 
   delayed(): void {
@@ -143,7 +125,7 @@ export class Section {
    *
    *     it waits for                                     its other transactions    its rank
    *     an answer or its turn                            stay                      stays
-   *     a lock, after a slow answer or many lockouts     stay                      stays
+   *     a lock, after a slow answer                      stay                      stays
    *     any other lock                                   end                       stays
    *     only stalled resources                           end                       is the last, until they answer
    *     no nested resource                               end                       is the last
@@ -154,10 +136,10 @@ export class Section {
     const expected = this.expected();
     if (expected.some((party) => party.isAwaitedBy(this))) return;
     if (expected.length > 0) {
-      if (this.setbacks.lapses === 0 && !this.isOverdue()) this.endOtherTransactions();
+      if (this.lapses === 0) this.endOtherTransactions();
     } else if (this.stalled.size > 0) {
       this.rankWhileStalled = nextMoment();
-      this.setbacks = { lapses: 0, lockouts: 0 };
+      this.lapses = 0;
       this.endOtherTransactions();
     } else this.letGo();
   }
@@ -171,8 +153,8 @@ export class Section {
     if (this.surprises > 0) this.lengthenLease();
     this.surprises = 0;
     const expected = this.expected();
-    for (const late of expected) this.stalled.set(late, { ...this.setbacks });
-    if (expected.length === 0 && this.wasJustDelayed()) this.setbacks.lapses += 1;
+    for (const late of expected) this.stalled.set(late, this.lapses);
+    if (expected.length === 0 && this.wasJustDelayed()) this.lapses += 1;
     if (this.stalled.size > 0 || this.wasJustDelayed()) party.letGo(this);
     else this.letGo();
   }
@@ -182,17 +164,12 @@ export class Section {
     this.rank = Math.max(this.rank, nextMoment());
     this.stalled.clear();
     this.rankWhileStalled = undefined;
-    this.setbacks = { lapses: 0, lockouts: 0 };
+    this.lapses = 0;
     for (const party of this.parties) party.letGo(this);
   }
 
   private endOtherTransactions(): void {
     for (const party of this.parties) if (!this.waitsFor(party)) party.letGo(this);
-  }
-
-  /** An overdue section keeps each resource while it waits for the next, since they may never be unlocked all at once. */
-  private isOverdue(): boolean {
-    return this.setbacks.lockouts >= commitsUntilOverdue;
   }
 
   /** Stays true after the answer has come, while the context waits for the processor. */

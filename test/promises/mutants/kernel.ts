@@ -504,6 +504,64 @@ export const kernelMutants: readonly CodeMutant[] = [
     caughtBy: [['runtime/kernel/locked-branches.test.ts', 'a loop that %s spends little time on waiting']],
   },
   {
+    name: 'nobody-gives-way',
+    promise: 'Overlapping slow commits starve no step.',
+    file: 'runtime/kernel/scheduling/lock-turns.ts',
+    edit: ['labels.add(this.context.currentLabel)', 'labels'],
+    caughtBy: [['runtime/kernel/precedence.test.ts', 'a step runs between %s that overlap']],
+  },
+  {
+    name: 'precedence-keeps-first-limit',
+    promise: 'Overlapping slow commits starve no step.',
+    file: 'runtime/kernel/scheduling/precedence.ts',
+    edit: ['this.way.lapses += 1;', ''],
+    caughtBy: [['runtime/kernel/precedence.test.ts', 'a step runs between %s that overlap']],
+  },
+  {
+    name: 'start-without-precedence',
+    promise: 'Overlapping slow commits starve no step.',
+    file: 'runtime/kernel/context.ts',
+    edit: ['this.usesPrecedence(this.delay, []);', ''],
+    caughtBy: [['runtime/kernel/precedence.test.ts', 'initial values are read between commits that overlap']],
+  },
+  {
+    name: 'precedence-outlasts-false-guard',
+    promise: 'The pause ends when the step has had its turn.',
+    file: 'runtime/kernel/context.ts',
+    edit: ['this.lockTurns?.precedence?.parked();', ''],
+    caughtBy: [
+      ['runtime/kernel/precedence.test.ts', 'a step whose guard is false lets the loops go on at once'],
+    ],
+  },
+  {
+    name: 'precedence-awaits-hung-commit',
+    promise: 'A commit that hangs causes only one pause.',
+    file: 'runtime/kernel/scheduling/precedence.ts',
+    edit: ['late.work === obstacle.work', 'late === obstacle'],
+    caughtBy: [
+      [
+        'runtime/kernel/precedence.test.ts',
+        'a commit that hangs causes one pause, however many steps wait for it',
+      ],
+    ],
+  },
+  {
+    name: 'precedence-pauses-all-labels',
+    promise: 'Only the labels that block a step give way to it.',
+    file: 'runtime/kernel/scheduling/lock-turns.ts',
+    edit: ['!labels.has(this.context.currentLabel)', 'labels.size === 0'],
+    caughtBy: [['runtime/kernel/precedence.test.ts', 'a loop that gives way still runs its other labels']],
+  },
+  {
+    name: 'precedence-without-rest',
+    promise: 'A process has precedence for at most a quarter of the time.',
+    file: 'runtime/kernel/scheduling/precedence.ts',
+    edit: ['restFactor = 3', 'restFactor = 0'],
+    caughtBy: [
+      ['runtime/kernel/precedence.test.ts', 'a context has precedence for at most a quarter of the time'],
+    ],
+  },
+  {
     name: 'stale-load-kept',
     promise: 'A section reads the last committed content of a file.',
     file: 'runtime/resources/files/file-resource.ts',

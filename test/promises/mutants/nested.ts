@@ -29,7 +29,7 @@ export const nestedMutants: readonly CodeMutant[] = [
     name: 'nested-lease-stays-short',
     promise: 'A step commits, however slowly its nested archetypes answer.',
     file: 'runtime/resources/nested/section.ts',
-    edit: ['earlier.lapses) + 1', 'earlier.lapses)'],
+    edit: ['earlier) + 1', 'earlier)'],
     caughtBy: [
       ['runtime/resources/nested/progress.test.ts', 'a step commits beside busy rivals, although %s'],
     ],
@@ -44,10 +44,10 @@ export const nestedMutants: readonly CodeMutant[] = [
     ],
   },
   {
-    name: 'nested-reserves-nothing',
-    promise: 'Overlapping commits on nested archetypes starve no step.',
+    name: 'nested-lease-keeps-first-length',
+    promise: 'A step gets the answers of several slow nested archetypes in the end.',
     file: 'runtime/resources/nested/arbiter.ts',
-    edit: ['section.countLockout();', ''],
+    edit: ['lease <= usedMilliseconds', 'usedMilliseconds > 0'],
     caughtBy: [
       ['runtime/resources/nested/progress.test.ts', 'a step commits beside busy rivals, although %s'],
     ],

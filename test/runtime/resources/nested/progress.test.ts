@@ -114,6 +114,15 @@ it.each<[string, Scene]>([
     { readMilliseconds: { x: 40, y: 40, z: 0 }, loops: ['Y', 'XYxx', 'xZ', 'Yxy'], computingMilliseconds: 5 },
   ],
   [
+    'a variable is locked again during each of its reads',
+    {
+      readMilliseconds: { x: 40, y: 300 },
+      otherMilliseconds: 20,
+      loops: ['XV', 'Y', 'yVy'],
+      computingMilliseconds: 1,
+    },
+  ],
+  [
     'its other branch never gets an answer',
     { readMilliseconds: { x: 300, y: 300 }, loops: ['h|xy', 'X', 'Y'], computingMilliseconds: 5 },
   ],

@@ -1,0 +1,141 @@
+/** A step must run although slow commits on its variables overlap, and must not stall their loops in turn. */
+import { expect, it } from 'vitest';
+import { newMPCalContext, withScheduler } from '../../../runtime/kernel/index.ts';
+import type { MPCalArchetype, MPCalContext, Resource } from '../../../runtime/kernel/index.ts';
+import { archetypeOf, BLOCKED, DONE, Shared } from './archetypes.ts';
+import type { Body } from './archetypes.ts';
+import { slowResource } from './slow-resource.ts';
+import { makeWorld } from './world.ts';
+
+const writing =
+  (resources: readonly Resource[], next: number): Body =>
+  (iface) =>
+    resources.every((resource) => iface.write(resource, 1)) ? next : BLOCKED;
+
+/** Two shared variables, and the contexts that compete for them. */
+class Scene {
+  readonly x = new Shared(0);
+  readonly y = new Shared(0);
+  private readonly world = makeWorld();
+
+  start(archetype: MPCalArchetype): MPCalContext {
+    const context = newMPCalContext(1, archetype, withScheduler(this.world.scheduler));
+    void context.run();
+    return context;
+  }
+
+  slow(milliseconds: number): Resource {
+    return slowResource(this.world.environment, milliseconds);
+  }
+
+  /** Starts a loop through the bodies. Returns the times of its commits, which grow as the scene runs. */
+  loop(...bodies: readonly Body[]): readonly number[] {
+    const labels = Object.fromEntries(bodies.map((body, label) => [`l${label}`, body]));
+    const context = this.start(archetypeOf('A', labels));
+    const times: number[] = [];
+    const noteCommit = (): void => {
+      times.push(this.world.environment.clock.nowMilliseconds());
+      context.afterSection(noteCommit);
+    };
+    context.afterSection(noteCommit);
+    return times;
+  }
+
+  worker(variable: Resource, milliseconds: number): readonly number[] {
+    return this.loop(writing([variable, this.slow(milliseconds)], 0));
+  }
+
+  /** A loop that either writes both variables, or rests for a millisecond. */
+  poller(): void {
+    const branches = [writing([this.x, this.y], 0), writing([this.slow(1)], 0)];
+    this.loop((iface, frame) => (branches[iface.choose(0, 2)] as Body)(iface, frame));
+  }
+
+  /** Starts a worker for each variable. Their commits end at even and at odd times, so never together. */
+  async startWorkers(evenMilliseconds: number): Promise<readonly number[]> {
+    const times = this.worker(this.x, evenMilliseconds);
+    await this.run(1);
+    this.worker(this.y, evenMilliseconds);
+    return times;
+  }
+
+  async run(milliseconds: number, isEnough: () => boolean = () => false): Promise<void> {
+    const { environment } = this.world;
+    await environment.runUntilIdle();
+    for (let time = 0; time < milliseconds && !isEnough(); time += 1) await environment.advance(1);
+  }
+
+  async finishes(archetype: MPCalArchetype, milliseconds: number): Promise<boolean> {
+    await this.run(0);
+    const context = this.start(archetype);
+    const isDone = (): boolean => context.currentLabel === undefined;
+    await this.run(milliseconds, isDone);
+    return isDone();
+  }
+}
+
+const stopperOf = ({ x, y }: Scene): MPCalArchetype => archetypeOf('A', { stop: writing([x, y], DONE) });
+const gapsOf = (times: readonly number[]): readonly number[] =>
+  times.slice(1).map((time, index) => time - (times[index] as number));
+
+it.each([
+  ['short commits', 20, 1],
+  ['commits that outlast the first limit', 300, 1],
+  ['the commits of two pools', 20, 12],
+])('a step runs between %s that overlap', async (_, milliseconds, workers) => {
+  const scene = new Scene();
+  for (let worker = 0; worker < workers; worker += 1) await scene.startWorkers(milliseconds);
+  expect(await scene.finishes(stopperOf(scene), 200 * milliseconds)).toBe(true);
+});
+
+it('initial values are read between commits that overlap', async () => {
+  const scene = new Scene();
+  await scene.startWorkers(20);
+  const archetype: MPCalArchetype = {
+    ...archetypeOf('A', { stop: () => DONE }),
+    preAmble: (iface) => [scene.x, scene.y].forEach((variable) => iface.readNested(variable, [])),
+  };
+  expect(await scene.finishes(archetype, 4000)).toBe(true);
+});
+
+it('a step whose guard is false lets the loops go on at once', async () => {
+  const scene = new Scene();
+  const times = await scene.startWorkers(20);
+  scene.loop(writing([scene.x, scene.y], BLOCKED));
+  await scene.run(5000);
+  expect(Math.max(...gapsOf(times))).toBeLessThanOrEqual(40);
+});
+
+it('a commit that hangs causes one pause, however many steps wait for it', async () => {
+  const scene = new Scene();
+  const times = scene.worker(scene.x, 10);
+  scene.worker(scene.y, Infinity);
+  for (let poller = 0; poller < 5; poller += 1) scene.poller();
+  await scene.run(10_000);
+  const pauses = gapsOf(times).filter((gap) => gap > 10);
+  expect(pauses).toHaveLength(1);
+  expect(pauses[0]).toBeLessThanOrEqual(200);
+});
+
+it('a loop that gives way still runs its other labels', async () => {
+  const scene = new Scene();
+  const times = scene.loop(writing([scene.x, scene.slow(10)], 1), () => 0);
+  scene.worker(scene.y, Infinity);
+  scene.poller();
+  await scene.run(2000);
+  const gaps = gapsOf(times);
+  expect(Math.max(...gaps)).toBeGreaterThan(50);
+  expect(new Set(gaps.filter((_, index) => index % 2 === 0))).toEqual(new Set([0]));
+});
+
+it('a context has precedence for at most a quarter of the time', async () => {
+  const scene = new Scene();
+  const times = scene.worker(scene.x, 1);
+  scene.worker(scene.y, 90);
+  // Each way that starves could ask for precedence.
+  const rest = writing([scene.slow(1)], 0);
+  const look = writing([scene.x, scene.y], 0);
+  scene.loop((iface, frame) => (iface.choose(0, 20) === 0 ? rest : look)(iface, frame));
+  await scene.run(10_000);
+  expect(times.length).toBeGreaterThan(7400);
+});
