@@ -62,9 +62,9 @@ export class Precedence implements Waiter {
   meets(obstacle: Delay, choices: readonly number[]): boolean {
     if (this.isOver || !isOnWay(choices, this.way)) return false;
     const late = stalled.get(obstacle.resource);
-    if (late !== undefined && late.work === obstacle.work) return false;
-    this.obstacle = obstacle;
-    return true;
+    if (late !== undefined && late.work === obstacle.work) this.end();
+    else this.obstacle = obstacle;
+    return !this.isOver;
   }
 
   /** Calls `resume` when the obstacle may be gone, or the precedence is over. That may be before it returns. */

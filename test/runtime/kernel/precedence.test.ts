@@ -80,7 +80,7 @@ const gapsOf = (times: readonly number[]): readonly number[] =>
 
 it.each([
   ['short commits', 20, 1],
-  ['commits that outlast the first limit', 300, 1],
+  ['long commits', 300, 1],
   ['the commits of two pools', 20, 12],
 ])('a step runs between %s that overlap', async (_, milliseconds, workers) => {
   const scene = new Scene();
@@ -120,11 +120,12 @@ it('a commit that hangs causes one pause, however many steps wait for it', async
 it('a loop that gives way still runs its other labels', async () => {
   const scene = new Scene();
   const times = scene.loop(writing([scene.x, scene.slow(10)], 1), () => 0);
-  scene.worker(scene.y, Infinity);
-  scene.poller();
-  await scene.run(2000);
+  await scene.run(1);
+  scene.worker(scene.y, 10);
+  scene.loop(writing([scene.x, scene.y], BLOCKED));
+  await scene.run(5000);
   const gaps = gapsOf(times);
-  expect(Math.max(...gaps)).toBeGreaterThan(50);
+  expect(Math.max(...gaps)).toBeGreaterThan(10);
   expect(new Set(gaps.filter((_, index) => index % 2 === 0))).toEqual(new Set([0]));
 });
 
