@@ -119,13 +119,12 @@ it('a commit that hangs causes one pause, however many steps wait for it', async
 
 it('a loop that gives way still runs its other labels', async () => {
   const scene = new Scene();
-  const times = scene.loop(writing([scene.x, scene.slow(10)], 1), () => 0);
-  await scene.run(1);
-  scene.worker(scene.y, 10);
+  const times = scene.loop(writing([scene.x, scene.slow(47)], 1), () => 0);
+  scene.worker(scene.y, 53);
   scene.loop(writing([scene.x, scene.y], BLOCKED));
-  await scene.run(5000);
+  await scene.run(10_000);
   const gaps = gapsOf(times);
-  expect(Math.max(...gaps)).toBeGreaterThan(10);
+  expect(Math.max(...gaps)).toBeGreaterThan(47);
   expect(new Set(gaps.filter((_, index) => index % 2 === 0))).toEqual(new Set([0]));
 });
 
