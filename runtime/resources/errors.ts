@@ -50,7 +50,7 @@ export type ResourceErrorCode =
   | 'INSTANCE_VERSION'
   /** An invalid option. */
   | 'RESOURCE_BAD_OPTION'
-  /** A file could not be read or written, or lies outside the directory the resource may use. */
+  /** A file could not be read, written or watched, or lies outside the directory the resource may use. */
   | 'RESOURCE_FILE'
   /** The data on disk differs from what was written. */
   | 'STORAGE_CORRUPT'

@@ -6,6 +6,7 @@ import { lstat, mkdir, open, readFile, realpath, rm } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { basename, dirname, join, relative, sep } from 'node:path';
 import { reasonOf } from '../../kernel/errors.ts';
+import { nodeEnvironment } from '../../kernel/node-environment.ts';
 import { ResourceError } from '../errors.ts';
 import { watchFile } from './file-watch.ts';
 
@@ -35,6 +36,8 @@ const temporaryNameCharacters = 48;
  * not point outside it.
  */
 export function nodeFileAccess(root: string): FileAccess {
+  let hasWarned = false;
+
   async function requireInside(path: string): Promise<void> {
     const [realRoot, real] = await Promise.all([realpath(root), realpath(path)]);
     if (real === realRoot || real.startsWith(realRoot + sep)) return;
@@ -97,8 +100,14 @@ export function nodeFileAccess(root: string): FileAccess {
     },
 
     watch(path, changed, failed) {
+      const missesFolder = (cause: unknown): void => {
+        if (hasWarned) return;
+        hasWarned = true;
+        const message = `a step that waits for ${path} may not notice if a folder on that path is replaced: ${reasonOf(cause)}. Let the program list those folders, or raise the system's limit on watches.`;
+        nodeEnvironment().warn?.(new ResourceError('RESOURCE_FILE', message, { cause }));
+      };
       try {
-        return watchFile(root, path, changed, failed);
+        return watchFile(root, path, { changed, failed, missesFolder });
       } catch (error) {
         if (isSystemError(error, 'ENOENT')) changed();
         else failed(error);

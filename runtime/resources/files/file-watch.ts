@@ -5,12 +5,18 @@
 import { existsSync, lstatSync, readlinkSync, realpathSync, watch } from 'node:fs';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 
+interface FileListeners {
+  readonly changed: () => void;
+  readonly failed: (error: unknown) => void;
+  /** A folder on the path cannot be watched. The watch on the file must then do. */
+  readonly missesFolder: (error: unknown) => void;
+}
+
 /** Returns a function that stops watching. Throws if the file cannot be watched. */
 export function watchFile(
   root: string,
   path: string,
-  changed: () => void,
-  failed: (error: unknown) => void,
+  { changed, failed, missesFolder }: FileListeners,
 ): () => void {
   const watchers = [watch(path, { persistent: false }, changed).on('error', failed)];
   try {
@@ -21,8 +27,8 @@ export function watchFile(
       };
       watchers.push(watch(dirname(entry), { persistent: false }, onEvent).on('error', failed));
     }
-  } catch {
-    // A program may read a file without the right to watch its folders. The watch on the file must then do.
+  } catch (error) {
+    missesFolder(error);
   }
   return () => watchers.forEach((watcher) => watcher.close());
 }
