@@ -40,6 +40,8 @@ import type { DurableParticipant } from './durability/write-batch.ts';
 import type { Attempt, CommitScope, Resource, Verdict } from './resource.ts';
 import type { Run } from './ending/run.ts';
 import { LockTurns } from './scheduling/lock-turns.ts';
+import type { BlockingCommit, Precedence } from './scheduling/precedence.ts';
+import type { Reservation } from './scheduling/reservations.ts';
 import type { Runnable, Scheduler } from './scheduling/scheduler.ts';
 
 /** The last mark that was given to an attempt. Contexts share resources, so marks are unique in the whole process. */
@@ -205,28 +207,34 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     return this.joinLockTurns().lockedOut(label, choices, commit);
   }
 
-  /**
-   * Returns true if a blocked attempt has precedence, and only a lock or a slow access is in its way. The lock's owner
-   * then gives way.
-   */
-  protected usesPrecedence(delay: Delay | undefined, choices: readonly number[]): boolean {
-    const precedence = this.lockTurns?.precedence;
-    if (precedence === undefined) return false;
-    const locked = this.touched.findLast(({ owner }) => owner !== undefined);
-    const owner = locked?.owner;
-    const obstacle = locked === undefined ? delay : { resource: locked, work: owner?.evaluation };
-    if (obstacle === undefined || !precedence.meets(obstacle, choices)) return false;
-    if (owner instanceof Committer && owner.phase === 'committing')
-      owner.joinLockTurns().giveWayTo(precedence);
-    return true;
+  /** Tells the precedence of the lock or the slow access that has blocked the attempt. */
+  protected meetObstacle(precedence: Precedence, delay: Delay | undefined): void {
+    const resource = this.touched.findLast(({ owner }) => owner !== undefined);
+    const owner = resource?.owner;
+    const obstacle = resource === undefined ? delay : { resource, work: owner?.evaluation };
+    if (obstacle !== undefined)
+      precedence.meet(obstacle, owner instanceof Committer ? owner.asBlockingCommit() : undefined);
   }
 
-  /** Returns true if the evaluation must wait, because another context has precedence. */
-  protected pausesForPrecedence(turns: LockTurns): boolean {
-    turns.precedence?.beginEvaluation();
-    if (!turns.pauses(() => this.endBackoff())) return false;
+  private asBlockingCommit(): BlockingCommit | undefined {
+    if (this.phase !== 'committing') return undefined;
+    const { currentLabel: label, scheduler, observer } = this;
+    return { label, reservations: scheduler.reservations, isNested: observer !== undefined };
+  }
+
+  /** The reservation that holds back a finished attempt, if any. Two contexts with precedence never wait for each other. */
+  protected reservationAgainstAttempt(): Reservation | undefined {
+    if (this.savedFrame === undefined || this.stopRequested || this.lockTurns?.precedence?.isOver === false)
+      return undefined;
+    return this.scheduler.reservations.against(this.currentLabel, this.touched);
+  }
+
+  /** Undoes a finished attempt, and runs the section again once the reservation is lifted. */
+  protected giveWayTo(reservation: Reservation): void {
+    this.abortTouched();
+    Object.assign(this.frame, this.savedFrame);
     this.phase = 'backoff';
-    return true;
+    reservation.resumers.push(() => this.endBackoff());
   }
 
   private joinLockTurns(): LockTurns {

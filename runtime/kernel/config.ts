@@ -32,6 +32,8 @@ export interface StepObserver {
   committing(context: Attempt, touched: readonly Resource[]): void;
   /** Called once each resource has committed, or has begun to. */
   committed(): void;
+  /** True if the commit of `user` has locked the resource, and so needs answers from its archetypes. */
+  serves?(user: Attempt): boolean;
 }
 
 /** The combined configuration of a context. */

@@ -55,7 +55,7 @@ import type { Waiter } from './contract/bookkeeping.ts';
 import type { Supervisor } from './contract/supervisor.ts';
 import type { Resource } from './resource.ts';
 import { Run } from './ending/run.ts';
-import type { LockTurns } from './scheduling/lock-turns.ts';
+import type { Precedence } from './scheduling/precedence.ts';
 import { Scheduler } from './scheduling/scheduler.ts';
 import { blockedRead } from './dry-runs/dry-run.ts';
 
@@ -104,6 +104,8 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   delay: Delay | undefined = undefined;
   /** Kernel only: true if a read has blocked the current attempt, and not a condition. */
   hasBlockedRead = false;
+  /** Kernel only: true if a lock or a slow access has blocked some attempt of the latest evaluation. */
+  hasDelayedAttempt = false;
   /** Node only: set if the context is one of a node's instances. */
   supervisor: Supervisor | undefined = undefined;
   /** Launcher only: set it before `run` to refuse the inputs that the archetype would fail on. */
@@ -315,7 +317,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
       failure = new ArchetypeError(`${this.archetype.name} (initial values)`, this.self, cause);
     }
     this.hasInitialReads = this.touched.length > 0;
-    this.lockTurns?.precedence?.end();
+    this.lockTurns?.sectionGotThrough(this.label);
     this.excuseDeciders();
     if (failure === undefined) this.commitAttempt(this.label);
     else this.failAttempt(failure);
@@ -330,7 +332,8 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     // A resource's `abort` may throw, and the context must then be parked on nothing.
     const touched = [...this.touched];
     for (const resource of touched) this.queueFor(resource, this.label, []);
-    this.usesPrecedence(this.delay, []);
+    const precedence = this.lockTurns?.precedence;
+    if (precedence?.isOver === false) this.meetObstacle(precedence, this.delay);
     this.abortTouched();
     this.parkedOn.push(...touched);
     this.park();
@@ -365,7 +368,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
       this.end(undefined);
       return;
     }
-    if (this.lockTurns !== undefined && this.pausesForPrecedence(this.lockTurns)) return;
+    this.lockTurns?.precedence?.beginEvaluation();
     this.phase = 'running';
     try {
       if (this.isStarting) this.computeInitialValues();
@@ -387,40 +390,62 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     if (this.starvationGuard?.keepsTime !== true) this.evaluation = parkMark;
     this.starvationGuard?.release();
     if (section.timed !== undefined) this.forecast = new Forecast(section.timed, this.frame, this.evaluation);
+    this.hasDelayedAttempt = false;
     for (let position = 0; ; position += 1) {
       const next = this.attempt(section);
-      if (this.lockTurns?.hasLockouts(this.label) === true && (next !== BLOCKED || !this.isDelayed()))
-        this.lockTurns.gotThrough(this.label, this.chooser.choicesOfLastAttempt?.() ?? []);
-      if (next !== BLOCKED) {
-        clear(this.parkedOn);
-        this.starvationGuard?.evaluated(this.label, position);
-        this.lockTurns?.precedence?.end();
-        if (next !== undefined) this.commitAttempt(next);
-        return;
-      }
-      if (
-        this.lockTurns !== undefined &&
-        this.starvationGuard?.isWaiting === true &&
-        !this.isDelayed() &&
-        this.chooser.choicesOfLastAttempt !== undefined
-      )
-        this.starvationGuard.refute(this.chooser.choicesOfLastAttempt());
+      if (next !== BLOCKED) return this.finishEvaluation(next, position);
+      if (this.lockTurns !== undefined && !this.isDelayed()) this.noteFalseGuard();
       let insists = false;
       for (const resource of this.touched) {
         if (resource.owner !== undefined && this.noteLock(resource)) insists = true;
         if (resource.parkMark !== parkMark) this.parkedOn.push(resource);
         resource.parkMark = parkMark;
       }
-      if (this.lockTurns !== undefined && this.waitsWithPrecedence(this.lockTurns)) return;
+      this.hasDelayedAttempt ||= this.delay !== undefined;
+      const precedence = this.lockTurns?.precedence;
+      if (precedence?.isOver === false && this.isDelayed() && precedence.covers(this.choicesOfAttempt())) {
+        this.meetObstacle(precedence, this.delay);
+        if (this.mayAwaitObstacle(precedence)) return this.awaitObstacle(precedence);
+      }
       if (this.delay === undefined) this.abortTouched();
       else if (this.waitsFor(this.delay, position, insists)) return;
-      if (!this.chooser.advance()) {
-        this.starvationGuard?.evaluated(this.label, undefined);
-        this.lockTurns?.precedence?.parked();
-        this.park();
-        return;
-      }
+      if (!this.chooser.advance()) return this.blockSection();
     }
+  }
+
+  /** @param next The result of `attempt`. */
+  private finishEvaluation(next: number | undefined, position: number): void {
+    clear(this.parkedOn);
+    this.starvationGuard?.evaluated(this.label, position);
+    const reservation =
+      this.scheduler.reservations.isEmpty || next === undefined
+        ? undefined
+        : this.reservationAgainstAttempt();
+    if (reservation !== undefined) return this.giveWayTo(reservation);
+    if (this.lockTurns?.hasLockouts(this.label) === true)
+      this.lockTurns.gotThrough(this.label, this.choicesOfAttempt());
+    this.lockTurns?.sectionGotThrough(this.label);
+    if (next !== undefined) this.commitAttempt(next);
+  }
+
+  /** Ends an evaluation in which all choices have blocked. */
+  private blockSection(): void {
+    this.starvationGuard?.evaluated(this.label, undefined);
+    if (this.hasDelayedAttempt) this.lockTurns?.precedence?.parked();
+    else this.lockTurns?.sectionGotThrough(this.label);
+    this.park();
+  }
+
+  /** Notes that an attempt has blocked without a lock or a slow access. */
+  private noteFalseGuard(): void {
+    if (this.chooser.choicesOfLastAttempt === undefined) return;
+    if (this.lockTurns?.hasLockouts(this.label) === true)
+      this.lockTurns.gotThrough(this.label, this.choicesOfAttempt());
+    if (this.starvationGuard?.isWaiting === true) this.starvationGuard.refute(this.choicesOfAttempt());
+  }
+
+  private choicesOfAttempt(): readonly number[] {
+    return this.chooser.choicesOfLastAttempt?.() ?? [];
   }
 
   /**
@@ -429,25 +454,28 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
    * because they have been locked out for too long. They then count as a fair branch.
    */
   private noteLock(resource: Resource): boolean {
-    const insists = this.queueFor(resource, this.label, this.chooser.choicesOfLastAttempt?.() ?? []);
+    this.hasDelayedAttempt = true;
+    const insists = this.queueFor(resource, this.label, this.choicesOfAttempt());
     if (this.observer !== undefined) return false;
     if (insists || this.chooser.wasFair?.() === true)
       this.delay ??= { resource, work: resource.owner?.evaluation };
     return insists;
   }
 
-  /** Returns true if a blocked attempt has precedence. It is then aborted, and no other choice is tried before it. */
-  private waitsWithPrecedence({ precedence }: LockTurns): boolean {
-    if (precedence === undefined || precedence.isOver) return false;
-    if (!this.usesPrecedence(this.delay, this.chooser.choicesOfLastAttempt?.() ?? [])) return false;
-    // A context inside a resource must stay free to answer. And only the guard can serve `Delay.keeps`.
-    if (this.observer !== undefined || this.delay?.keeps !== undefined || this.stopRequested) return false;
+  /** True if an attempt with precedence should wait for its obstacle, because other choices could take its turn. */
+  private mayAwaitObstacle({ isOver, way }: Precedence): boolean {
+    if (isOver || way.choices.length === 0 || this.stopRequested) return false;
+    // Only the starvation guard can keep a time.
+    if (this.delay?.keeps !== undefined) return false;
+    return !this.touched.some(({ owner }) => owner !== undefined && this.observer?.serves?.(owner) === true);
+  }
+
+  private awaitObstacle(precedence: Precedence): void {
     this.abortTouched();
     clear(this.parkedOn);
     this.chooser.repeatChoices?.();
     this.phase = 'backoff';
     precedence.awaitObstacle(() => this.endBackoff());
-    return true;
   }
 
   /**
@@ -464,7 +492,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     const choice = {
       label: this.label,
       position,
-      choices: this.chooser.choicesOfLastAttempt?.() ?? [],
+      choices: this.choicesOfAttempt(),
       isFair: insists || this.chooser.wasFair?.() === true,
     };
     this.phase = 'backoff';
@@ -480,7 +508,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
    * body threw or its input was refused. The committer has then taken over the attempt already.
    */
   protected attempt(section: MPCalCriticalSection): number | undefined {
-    this.beginAttempt(this.savesFrame);
+    this.beginAttempt(this.savesFrame || !this.scheduler.reservations.isEmpty);
     this.nextFrame = undefined;
     this.delay = undefined;
     this.hasBlockedRead = false;

@@ -34,6 +34,8 @@ export interface AttemptBookkeeping {
   readonly evaluation?: number;
   /** True if a read has blocked the attempt, and not a condition. */
   readonly hasBlockedRead?: boolean;
+  /** True if a lock or a slow access has blocked some attempt of the latest evaluation. */
+  readonly hasDelayedAttempt?: boolean;
   /** Notes that the step reads, without a touch, a value that the next program may set differently. */
   noteSetting?(): void;
 }
@@ -176,7 +178,7 @@ export abstract class ResourceBookkeeping {
     return this as unknown as Resource;
   }
 
-  // --- only clocks have these ---
+  // --- only clocks have these, except that a replicated variable keeps its value in the same way ---
 
   /** Returns a function that gives the section its present time again, if that is still sound. See `Delay.keeps`. */
   keepTime?(attempt: Attempt): () => void;

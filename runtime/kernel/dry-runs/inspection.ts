@@ -60,7 +60,7 @@ export interface Inspection extends InspectedFrame {
  * - `running`: it is evaluating a section, or committing it synchronously.
  * - `parked`: all choices have blocked, and it waits for a resource's `wake()`.
  * - `committing`: it holds locks, and waits for an asynchronous vote or commit.
- * - `backoff`: it pauses after repeated vetoes, or waits for a slow access.
+ * - `backoff`: it pauses after repeated vetoes or for another's precedence, or waits for a slow access or a lock.
  * - `ended`: it has finished, stopped or failed. Its output may still be pending.
  */
 export type Phase = 'new' | 'ready' | 'running' | 'parked' | 'committing' | 'backoff' | 'ended';

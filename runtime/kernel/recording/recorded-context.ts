@@ -19,6 +19,7 @@ import { boundValue, durableResources, shortName } from '../setup/binding.ts';
 import type { ContextSettings } from '../config.ts';
 import { MPCalContext } from '../context.ts';
 import { FairChooser } from '../evaluation/chooser.ts';
+import type { Reservation } from '../scheduling/reservations.ts';
 import type { Decider } from '../contract/decider.ts';
 import type { StateHome } from '../durable-state/keeper.ts';
 import { stampOf } from '../durable-state/stored-state.ts';
@@ -240,6 +241,11 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
   protected override retry(): void {
     if (!this.isStarting) this.recorder.abort();
     super.retry();
+  }
+
+  protected override giveWayTo(reservation: Reservation): void {
+    this.recorder.abort();
+    super.giveWayTo(reservation);
   }
 
   protected override decide(decider: Decider): Promise<boolean> {

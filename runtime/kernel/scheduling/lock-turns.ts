@@ -14,6 +14,9 @@
  *   because a fixed period could fall into step with the commits.
  *
  * A way that is still locked out long after its turn was due is *starving*. When its context insists, it gets a `Precedence`.
+ *
+ * The way without choices stands for the whole section. A section may always be enabled, although each of its branches is false
+ * now and then.
  */
 import { waysAlong } from '../evaluation/chooser.ts';
 import { Precedence } from './precedence.ts';
@@ -33,7 +36,6 @@ interface Lockout extends StarvingWay {
   lastCommit: number;
   /** True if the context waits for the next commit that blocks this way. */
   insists: boolean;
-  isStarving: boolean;
 }
 
 /** A commit that holds a lock. */
@@ -57,10 +59,15 @@ function newLockout(choices: readonly number[]): Lockout {
     ticket: ++lastTicket,
     commits: 0,
     lastCommit: 0,
-    lapses: 0,
+    timeouts: 0,
     insists: false,
-    isStarving: false,
+    rivalCount: 1,
   };
+}
+
+/** In a queue for one lock, an overdue way waits once for each rival. Twice as long means that going first does not help. */
+function isStarving({ commits, rivalCount }: Lockout): boolean {
+  return commits > commitsUntilOverdue + 2 * rivalCount;
 }
 
 /** The lockouts and the rivals of one context. */
@@ -76,8 +83,6 @@ export class LockTurns {
   private ticketOfLastTurn = 0;
   /** The contexts that the locks of the current commit have blocked. */
   private readonly rivals = new Map<LockTurns, Rival>();
-  /** The precedences that this context's commits have blocked, each with the labels of those commits. */
-  private readonly blockedPrecedences = new Map<Precedence, Set<string | undefined>>();
 
   constructor(context: Runnable, scheduler: Scheduler, isQueued: () => boolean) {
     this.context = context;
@@ -87,36 +92,8 @@ export class LockTurns {
 
   /** Notes that a lock has blocked an attempt. Returns true if the context should wait for it before other choices. */
   lockedOut(label: number, choices: readonly number[], owner: LockOwner): boolean {
-    const lockouts = (this.lockouts[label] ??= new Map());
-    const way = choices.join();
-    const lockout = lockouts.get(way) ?? newLockout(choices);
-    if (lockout.lastCommit === owner.evaluation) return false;
-    lockouts.set(way, lockout);
-    lockout.lastCommit = owner.evaluation;
-    lockout.commits += 1;
-    owner.turns.addRival(this, lockout);
-    const { insists } = lockout;
-    lockout.insists = false;
-    if (insists && lockout.isStarving) this.takePrecedence(lockout);
-    return insists;
-  }
-
-  /** Called during a commit. The context will not run its label again until the precedence is over. */
-  giveWayTo(precedence: Precedence): void {
-    const { blockedPrecedences } = this;
-    const labels = blockedPrecedences.get(precedence) ?? new Set();
-    if (labels.size === 0) precedence.onEnd(() => blockedPrecedences.delete(precedence));
-    blockedPrecedences.set(precedence, labels.add(this.context.currentLabel));
-  }
-
-  /** Returns true if the context must pause at its label. It then gets a call of `resume`. */
-  pauses(resume: () => void): boolean {
-    for (const [precedence, labels] of this.blockedPrecedences) {
-      if (!labels.has(this.context.currentLabel)) continue;
-      precedence.onEnd(resume);
-      return true;
-    }
-    return false;
+    this.count(label, [], owner);
+    return choices.length > 0 && this.count(label, choices, owner);
   }
 
   hasLockouts(label: number): boolean {
@@ -125,7 +102,13 @@ export class LockTurns {
 
   /** Notes that an attempt has met no lock, neither after these choices nor between them. */
   gotThrough(label: number, choices: readonly number[]): void {
-    for (const way of waysAlong(choices)) this.lockouts[label]?.delete(way);
+    for (const way of waysAlong(choices).slice(1)) this.lockouts[label]?.delete(way);
+  }
+
+  /** Notes that an attempt has reached its end, or that all have blocked without a lock or a slow access. */
+  sectionGotThrough(label: number): void {
+    this.lockouts[label]?.delete('');
+    this.precedence?.end();
   }
 
   /** Call it once the locks have woken their waiters. A vetoed section runs before them all, unless it backs off. */
@@ -136,11 +119,26 @@ export class LockTurns {
       if (overdue === undefined) continue;
       hasOverdueRival = true;
       if (this.happens(chanceOfInsisting)) overdue.insists = true;
-      // In a queue for one lock, an overdue way waits for each rival only once.
-      overdue.isStarving = overdue.commits > 2 * (commitsUntilOverdue + this.rivals.size);
+      overdue.rivalCount = this.rivals.size;
     }
     if (hasOverdueRival) this.scheduler.reorder(this.ranksOfQueued());
     this.rivals.clear();
+  }
+
+  /** Returns true if the context insists on the way. */
+  private count(label: number, choices: readonly number[], owner: LockOwner): boolean {
+    const lockouts = (this.lockouts[label] ??= new Map());
+    const way = choices.join();
+    const lockout = lockouts.get(way) ?? newLockout(choices);
+    if (lockout.lastCommit === owner.evaluation) return false;
+    lockouts.set(way, lockout);
+    lockout.lastCommit = owner.evaluation;
+    lockout.commits += 1;
+    owner.turns.addRival(this, lockout);
+    const { insists } = lockout;
+    lockout.insists = false;
+    if (insists && isStarving(lockout)) this.takePrecedence(lockout);
+    return insists;
   }
 
   private takePrecedence(way: StarvingWay): void {

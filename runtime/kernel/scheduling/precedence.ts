@@ -4,13 +4,13 @@
  *     a: while (~stopA) { x := x + 1 }      b: while (~stopB) { y := y + 1 }      end: stopA := TRUE; stopB := TRUE
  *
  * Going first at each lock does not help `end`, since the other flag is locked then. So a way that starves gets *precedence*:
- * each context whose commit blocks it pauses before it runs that label again. Here `a` pauses, the commit of `b` ends, and
- * `end` runs. Precedence locks nothing, so all other steps go on, including those that the commits need.
+ * it reserves each lock that it meets, against the label whose commit holds it. Here `a` pauses before its next commit, the
+ * commit of `b` ends, and `end` runs. A reservation is no lock, so the steps at all other labels go on.
  *
  * A commit may hang, for example without a majority. Three rules protect the paused contexts:
  * - Precedence has a time limit, which doubles for its way whenever it runs out.
  * - It ends at once at work that has outlasted an earlier precedence. So a commit that hangs causes only one pause.
- * - A context has precedence for at most a quarter of the time.
+ * - Its context then rests, so that all the rivals of a commit together have precedence for about a quarter of the time.
  */
 import { setLongTimer } from '../../timers.ts';
 import type { Waiter } from '../contract/bookkeeping.ts';
@@ -18,31 +18,46 @@ import type { Clock, Timer } from '../environment.ts';
 import { firstLimitMilliseconds } from '../evaluation/starvation-guard.ts';
 import type { Delay } from '../evaluation/starvation-guard.ts';
 import type { Resource } from '../resource.ts';
+import type { Reservation, Reservations } from './reservations.ts';
 
-/** The rest after a precedence, as a multiple of its duration. */
+/** The rest after a precedence, as a multiple of its duration, for each rival. */
 const restFactor = 3;
 
 /** For each resource, the work that has outlasted a precedence of any context. */
-const stalled = new WeakMap<Resource, Delay>();
+const outlasting = new WeakMap<Resource, Delay>();
 
 /** A way through a section that locks keep blocking. */
 export interface StarvingWay {
+  /** Empty for the section as a whole. */
   readonly choices: readonly number[];
+  /** The number of contexts that one of the latest commits has blocked, including its own. */
+  rivalCount: number;
   /** The number of its precedences that have run out. */
-  lapses: number;
+  timeouts: number;
+}
+
+/** A slow commit whose lock has blocked the way. */
+export interface BlockingCommit {
+  readonly label: string | undefined;
+  /** Those of its scheduler. */
+  readonly reservations: Reservations;
+  /** Its context runs inside a resource, so other commits and reads may need that context's next step. */
+  readonly isNested: boolean;
 }
 
 /** One period in which a way has precedence. It begins with the constructor. */
 export class Precedence implements Waiter {
+  readonly way: StarvingWay;
   /** The time before which its context gets no other. */
   restsUntilMilliseconds = Infinity;
   isOver = false;
-  /** The lock or the slow access that has blocked the way in the latest evaluation. */
-  private obstacle: Delay | undefined = undefined;
-  /** Set exactly while this is parked on the obstacle. */
+  /** The locks and the slow accesses that have blocked the way in the latest evaluation. */
+  private obstacles: Delay[] = [];
+  /** True if some obstacle of that evaluation was not the commit of a nested context. */
+  private mayNeedNested = false;
+  /** Set exactly while this is parked on the last obstacle. */
   private resumeOwnContext: (() => void) | undefined = undefined;
-  private readonly endListeners: (() => void)[] = [];
-  private readonly way: StarvingWay;
+  private readonly reserved = new Map<Reservation, BlockingCommit>();
   private readonly clock: Clock;
   private readonly sinceMilliseconds: number;
   private readonly timer: Timer;
@@ -51,43 +66,47 @@ export class Precedence implements Waiter {
     this.way = way;
     this.clock = clock;
     this.sinceMilliseconds = clock.nowMilliseconds();
-    this.timer = setLongTimer(clock, firstLimitMilliseconds * 2 ** way.lapses, () => this.runOut());
+    this.timer = setLongTimer(clock, firstLimitMilliseconds * 2 ** way.timeouts, () => this.runOut());
   }
 
   beginEvaluation(): void {
-    this.obstacle = undefined;
+    this.obstacles = [];
+    this.mayNeedNested = false;
   }
 
-  /** Notes what has delayed an attempt. Returns true if the attempt is on the way, and the obstacle is worth a wait. */
-  meets(obstacle: Delay, choices: readonly number[]): boolean {
-    if (this.isOver || !isOnWay(choices, this.way)) return false;
-    const late = stalled.get(obstacle.resource);
-    if (late !== undefined && late.work === obstacle.work) this.end();
-    else this.obstacle = obstacle;
-    return !this.isOver;
+  /** True if an attempt with these choices has precedence. It may block before the way's last choice, or make more. */
+  covers(choices: readonly number[]): boolean {
+    return !this.isOver && this.way.choices.every((choice, depth) => choice === (choices[depth] ?? choice));
   }
 
-  /** Calls `resume` when the obstacle may be gone, or the precedence is over. That may be before it returns. */
+  /** Notes what has delayed such an attempt. That may end the precedence. */
+  meet(obstacle: Delay, commit: BlockingCommit | undefined): void {
+    const late = outlasting.get(obstacle.resource);
+    if (late !== undefined && late.work === obstacle.work) return this.end();
+    this.obstacles.push(obstacle);
+    // The obstacle may need an answer from a nested context. So those pause only while no other obstacle is left.
+    this.mayNeedNested ||= commit?.isNested !== true;
+    if (commit !== undefined) this.reserve(obstacle.resource, commit);
+    if (this.mayNeedNested) this.lift(({ isNested }) => isNested);
+  }
+
+  /** Calls `resume` when the last obstacle may be gone, or the precedence is over. That may be before it returns. */
   awaitObstacle(resume: () => void): void {
     this.resumeOwnContext = resume;
-    this.obstacle?.resource.park(this);
+    this.obstacles.at(-1)?.resource.park(this);
   }
 
   wake(): void {
     const resume = this.resumeOwnContext;
     if (resume === undefined) return;
     this.resumeOwnContext = undefined;
-    this.obstacle?.resource.unpark(this);
+    this.obstacles.at(-1)?.resource.unpark(this);
     resume();
   }
 
   /** All choices have blocked. Without an obstacle, no pause of others can help the way. */
   parked(): void {
-    if (this.obstacle === undefined) this.end();
-  }
-
-  onEnd(listener: () => void): void {
-    this.endListeners.push(listener);
+    if (this.obstacles.length === 0) this.end();
   }
 
   end(): void {
@@ -95,19 +114,32 @@ export class Precedence implements Waiter {
     this.isOver = true;
     this.timer.cancel();
     const now = this.clock.nowMilliseconds();
-    this.restsUntilMilliseconds = now + restFactor * (now - this.sinceMilliseconds);
+    this.restsUntilMilliseconds = now + restFactor * this.way.rivalCount * (now - this.sinceMilliseconds);
     this.wake();
-    for (const listener of this.endListeners.splice(0)) listener();
+    this.lift(() => true);
+  }
+
+  private reserve(resource: Resource, commit: BlockingCommit): void {
+    const { label, reservations } = commit;
+    for (const [known, earlier] of this.reserved)
+      if (known.resource === resource && known.label === label && earlier.reservations === reservations)
+        return;
+    const reservation = { resource, label, resumers: [] };
+    this.reserved.set(reservation, commit);
+    reservations.add(reservation);
+  }
+
+  private lift(isSelected: (commit: BlockingCommit) => boolean): void {
+    for (const [reservation, commit] of this.reserved) {
+      if (!isSelected(commit)) continue;
+      this.reserved.delete(reservation);
+      commit.reservations.lift(reservation);
+    }
   }
 
   private runOut(): void {
-    this.way.lapses += 1;
-    if (this.obstacle !== undefined) stalled.set(this.obstacle.resource, this.obstacle);
+    this.way.timeouts += 1;
+    for (const obstacle of this.obstacles) outlasting.set(obstacle.resource, obstacle);
     this.end();
   }
-}
-
-/** An attempt may block before the last choice of the way, or make further ones. */
-function isOnWay(choices: readonly number[], way: StarvingWay): boolean {
-  return way.choices.every((choice, depth) => depth >= choices.length || choice === choices[depth]);
 }

@@ -22,6 +22,7 @@ import type { Environment } from '../environment.ts';
 import { EvaluationWarnings } from '../evaluation/evaluation-warnings.ts';
 import { invariant } from '../invariant.ts';
 import { checkContextOptions } from '../setup/options.ts';
+import { Reservations } from './reservations.ts';
 
 export const schedulerRules: Rules<SchedulerOptions> = { sliceMilliseconds: true, sectionsPerTurn: true };
 
@@ -60,6 +61,8 @@ const overtimeMilliseconds = 4;
  */
 export class Scheduler {
   readonly environment: Environment;
+  /** Kernel only. */
+  readonly reservations = new Reservations();
   private readonly warnings: EvaluationWarnings;
   private readonly sliceMilliseconds: number;
   /** The queue of runnables, from `head` on. Each is in it at most once. `head` is a valid index unless it is empty. */

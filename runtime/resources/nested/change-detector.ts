@@ -8,6 +8,7 @@ import { AnswerChannel, RequestChannel } from './protocol.ts';
  * is *certain* if one of them has used a variable for the answers so far, and another archetype has changed it since.
  */
 export class ChangeDetector implements StepObserver {
+  private readonly outer: Resource;
   private readonly requests: RequestChannel;
   private readonly onChange: (isCertain: boolean) => void;
   private readonly watched = new Map<Resource, Waiter & { readonly users: Set<Attempt> }>();
@@ -15,7 +16,9 @@ export class ChangeDetector implements StepObserver {
   /** The nested context whose resources are committing. */
   private writer: Attempt | undefined = undefined;
 
-  constructor(requests: RequestChannel, onChange: (isCertain: boolean) => void) {
+  /** @param outer The resource that the archetypes implement. */
+  constructor(outer: Resource, requests: RequestChannel, onChange: (isCertain: boolean) => void) {
+    this.outer = outer;
     this.requests = requests;
     this.onChange = onChange;
   }
@@ -31,6 +34,10 @@ export class ChangeDetector implements StepObserver {
   committed(): void {
     this.writer = undefined;
     this.onChange(false);
+  }
+
+  serves(user: Attempt): boolean {
+    return this.outer.owner === user;
   }
 
   mayNeed(resource: Resource): boolean {

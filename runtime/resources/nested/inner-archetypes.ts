@@ -26,12 +26,13 @@ export class InnerArchetypes {
   private unreported: Error | undefined = undefined;
 
   constructor(
+    outer: Resource,
     factory: NestedFactory,
     scheduler: Scheduler | undefined,
     onChange: (isCertain: boolean) => void,
   ) {
     const answers = new AnswerChannel(this.requests);
-    this.changes = new ChangeDetector(this.requests, onChange);
+    this.changes = new ChangeDetector(outer, this.requests, onChange);
     const created = createNested({ scheduler, observer: this.changes }, () =>
       factory(this.requests, answers),
     );

@@ -77,7 +77,7 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
     checkResourceOptions('a nested archetype', options, optionRules);
     this.options = options;
     this.clock = (options.scheduler?.environment ?? nodeEnvironment()).clock;
-    this.inner = new InnerArchetypes(factory, options.scheduler, (isCertain) =>
+    this.inner = new InnerArchetypes(this, factory, options.scheduler, (isCertain) =>
       this.arbiter.changed(isCertain),
     );
     this.arbiter = new Arbiter(this.inner, this.clock, () => this.wake());

@@ -1,7 +1,13 @@
 /** A step must run although slow commits on its variables overlap, and must not stall their loops in turn. */
 import { expect, it } from 'vitest';
-import { newMPCalContext, withScheduler } from '../../../runtime/kernel/index.ts';
-import type { MPCalArchetype, MPCalContext, Resource } from '../../../runtime/kernel/index.ts';
+import {
+  fieldOf,
+  newMPCalContext,
+  newNestedArchetype,
+  toValue,
+  withScheduler,
+} from '../../../runtime/index.ts';
+import type { MPCalArchetype, MPCalContext, Resource } from '../../../runtime/index.ts';
 import { archetypeOf, BLOCKED, DONE, Shared } from './archetypes.ts';
 import type { Body } from './archetypes.ts';
 import { slowResource } from './slow-resource.ts';
@@ -26,6 +32,14 @@ class Scene {
 
   slow(milliseconds: number): Resource {
     return slowResource(this.world.environment, milliseconds);
+  }
+
+  nested(loopOf: (requests: Resource, answers: Resource) => Body): Resource {
+    const { scheduler } = this.world;
+    return newNestedArchetype(
+      (requests, answers) => newMPCalContext(1, archetypeOf('AInner', { loop: loopOf(requests, answers) })),
+      { scheduler },
+    );
   }
 
   /** Starts a loop through the bodies. Returns the times of its commits, which grow as the scene runs. */
@@ -88,6 +102,75 @@ it.each([
   expect(await scene.finishes(stopperOf(scene), 200 * milliseconds)).toBe(true);
 });
 
+it('a step runs although each commit comes from a new context', async () => {
+  const scene = new Scene();
+  for (const variable of [scene.x, scene.y]) {
+    const job = archetypeOf('AJob', { work: writing([variable, scene.slow(20)], DONE) });
+    const startJob = (): void => scene.start(job).afterSection(startJob);
+    startJob();
+    await scene.run(1);
+  }
+  expect(await scene.finishes(stopperOf(scene), 4000)).toBe(true);
+});
+
+it('a step runs although its enabled branch keeps changing', async () => {
+  const scene = new Scene();
+  const times = await scene.startWorkers(20);
+  const write = writing([scene.x, scene.y], DONE);
+  const stop: Body = (iface, frame) =>
+    iface.choose(0, 2) === times.length % 2 ? write(iface, frame) : BLOCKED;
+  expect(await scene.finishes(archetypeOf('AStopper', { stop }), 4000)).toBe(true);
+});
+
+it('a step that gives way leaves its variables unchanged', async () => {
+  const scene = new Scene();
+  const write = writing([scene.x, scene.slow(47)], 0);
+  const seen: number[] = [];
+  const times = scene.loop((iface, frame) => {
+    if (write(iface, frame) === BLOCKED) return BLOCKED;
+    seen.push((frame['counter'] as number)++);
+    return 0;
+  });
+  scene.worker(scene.y, 53);
+  scene.loop(writing([scene.x, scene.y], BLOCKED));
+  await scene.run(10_000);
+  expect(seen.length).toBeGreaterThan(times.length + 1);
+  expect(seen.at(-1)).toBe(times.length);
+});
+
+it('a nested archetype does not pause while the awaited commit needs its answer', async () => {
+  const scene = new Scene();
+  const own = new Shared(0);
+  const save = writing([own, scene.slow(10)], 0);
+  const nested = scene.nested((requests, answers) => (iface, frame) => {
+    const request = iface.read(requests);
+    if (request === undefined || save(iface, frame) === BLOCKED) return BLOCKED;
+    const tpe = (fieldOf(request, 'tpe') as string).replace('req', 'ack');
+    return iface.write(answers, toValue({ tpe })) ? 0 : BLOCKED;
+  });
+  const times = scene.loop(writing([scene.x, nested], 0));
+  scene.worker(scene.y, 47);
+  scene.loop(writing([own, scene.x, scene.y], BLOCKED));
+  await scene.run(10_000);
+  expect(times.length).toBeGreaterThan(200);
+  expect(Math.max(...gapsOf(times))).toBeLessThan(100);
+});
+
+it('a branch inside a nested archetype runs between commits that overlap', async () => {
+  const scene = new Scene();
+  await scene.startWorkers(20);
+  const rest = writing([scene.slow(5)], 0);
+  let hasRun = false;
+  scene.nested(() => (iface, frame) => {
+    if (iface.choose(0, 2, true) === 0) return rest(iface, frame);
+    const next = writing([scene.x, scene.y], 0)(iface, frame);
+    hasRun ||= next !== BLOCKED;
+    return next;
+  });
+  await scene.run(10_000, () => hasRun);
+  expect(hasRun).toBe(true);
+});
+
 it('initial values are read between commits that overlap', async () => {
   const scene = new Scene();
   await scene.startWorkers(20);
@@ -119,7 +202,7 @@ it('a commit that hangs causes one pause, however many steps wait for it', async
 
 it('a loop that gives way still runs its other labels', async () => {
   const scene = new Scene();
-  const times = scene.loop(writing([scene.x, scene.slow(47)], 1), () => 0);
+  const times = scene.loop(writing([scene.x, scene.slow(47)], 1), writing([scene.x], 0));
   scene.worker(scene.y, 53);
   scene.loop(writing([scene.x, scene.y], BLOCKED));
   await scene.run(10_000);
