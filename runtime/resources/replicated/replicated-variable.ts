@@ -66,7 +66,14 @@ interface Request {
   readonly problem: Error | undefined;
 }
 
+/** The value that one evaluation reads, whatever the replica has learned since. */
+interface KeptValue {
+  readonly evaluation: number | undefined;
+  readonly value: Value;
+}
+
 const warningMilliseconds = 5_000;
+const lostTurnsBeforeWarning = 10;
 /** A context that is told to stop waits this many timeouts for its decision. */
 const timeoutsBeforeWithdrawal = 10;
 
@@ -84,6 +91,8 @@ export class ReplicatedVariable<T = Plain> extends Decider {
   private readonly replica: Replica;
   private readonly hasDisk: boolean;
   private learned: Value;
+  /** Set by `keepTime`, until another evaluation uses the variable. */
+  private kept: KeptValue | undefined = undefined;
   private request: Request | undefined = undefined;
   /** Takes the outcome of the request that the replica has. */
   private answer: ((outcome: Value) => void) | undefined = undefined;
@@ -91,6 +100,10 @@ export class ReplicatedVariable<T = Plain> extends Decider {
   private readonly timers: Timer[] = [];
   /** The replica keeps its turn for a vetoed section. */
   private holdsTurn = false;
+  /** The vetoes in a row that came although the replica had kept its turn, because that turn had timed out. */
+  private lostTurns = 0;
+  /** The context of the section that was decided last. */
+  private lastDecided: Attempt | undefined = undefined;
   /** The contexts that have used the variable. */
   private readonly users = new Set<Attempt>();
   /** The peers that have been reported for another history. */
@@ -151,6 +164,17 @@ export class ReplicatedVariable<T = Plain> extends Decider {
     return super.write(attempt, value);
   }
 
+  /**
+   * Kernel only: a lock does not stop other nodes, so the section keeps its value instead. It can then finish, be vetoed,
+   * and run again during the replica's turn.
+   */
+  override keepTime({ evaluation }: Attempt): () => void {
+    const kept = { evaluation, value: this.kept?.value ?? this.learned };
+    return () => {
+      if (this.owner === undefined || this.owner.evaluation === evaluation) this.kept = kept;
+    };
+  }
+
   override preCommit(): boolean {
     const read = this.load();
     const value = this.readValue();
@@ -167,7 +191,10 @@ export class ReplicatedVariable<T = Plain> extends Decider {
     const outcome = await new Promise<Value>((resolve) => (this.answer = resolve));
     this.answer = undefined;
     for (const timer of this.timers.splice(0)) timer.cancel();
+    this.lostTurns = this.holdsTurn && outcome === 'vetoed' ? this.lostTurns + 1 : 0;
+    if (this.lostTurns === lostTurnsBeforeWarning) this.warnOfLostTurns();
     this.holdsTurn = outcome === 'vetoed';
+    this.lastDecided = this.owner;
     if (outcome === 'committed' && problem !== undefined) throw problem;
     if (outcome !== 'unknown') return outcome === 'committed';
     if (this.failure !== undefined) throw this.failure;
@@ -197,7 +224,7 @@ export class ReplicatedVariable<T = Plain> extends Decider {
 
   protected override load(): Value {
     this.requireOpen();
-    return this.learned;
+    return this.kept?.value ?? this.learned;
   }
 
   protected override writeValue(value: Value): boolean {
@@ -209,7 +236,14 @@ export class ReplicatedVariable<T = Plain> extends Decider {
   protected override store(): void {}
 
   protected override onParked(): void {
+    if (this.kept !== undefined && this.kept.value !== this.learned && this.owner === undefined) {
+      // The section may have blocked only because of the old value.
+      this.kept = undefined;
+      return this.wake();
+    }
     if (!this.holdsTurn || this.owner !== undefined) return;
+    // The new value may need a new slow read. Without the turn, it would be stale again by the end of each such read.
+    if (this.lastDecided?.hasDelayedAttempt === true) return;
     // The vetoed section has run again and blocked, so other replicas can have the turn.
     this.holdsTurn = false;
     this.replica.command({ type: 'withdraw' });
@@ -273,6 +307,7 @@ export class ReplicatedVariable<T = Plain> extends Decider {
   }
 
   private noteUser(attempt: Attempt): void {
+    if (this.owner === undefined && this.kept?.evaluation !== attempt.evaluation) this.kept = undefined;
     if (this.users.has(attempt)) return;
     for (const user of this.users) if (user.currentLabel === undefined) this.users.delete(user);
     this.users.add(attempt);
@@ -288,6 +323,14 @@ export class ReplicatedVariable<T = Plain> extends Decider {
     this.warn(
       'MAJORITY_MISSING',
       `a section has waited ${warningMilliseconds / 1000} s to commit to ${name}. It needs a majority of the replicas ${toTlaString(replicas)} that can reach each other and have not lost their data together.`,
+    );
+  }
+
+  private warnOfLostTurns(): void {
+    const { name, timeoutMilliseconds } = this.settings;
+    this.warn(
+      'REPLICA_OVERTAKEN',
+      `other nodes have changed ${name} ${lostTurnsBeforeWarning} times in a row while ${this.owner?.currentLabel ?? 'a step'} ran again. They wait only ${timeoutMilliseconds} ms for it. Raise timeoutMilliseconds on all nodes, or use slow resources in a separate step.`,
     );
   }
 

@@ -506,29 +506,29 @@ export const kernelMutants: readonly CodeMutant[] = [
   {
     name: 'nobody-gives-way',
     promise: 'Overlapping slow commits starve no step.',
-    file: 'runtime/kernel/scheduling/lock-turns.ts',
-    edit: ['labels.add(this.context.currentLabel)', 'labels'],
+    file: 'runtime/kernel/scheduling/precedence.ts',
+    edit: ['reservations.add(reservation);', ''],
     caughtBy: [['runtime/kernel/precedence.test.ts', 'a step runs between %s that overlap']],
   },
   {
     name: 'precedence-keeps-first-limit',
     promise: 'Overlapping slow commits starve no step.',
     file: 'runtime/kernel/scheduling/precedence.ts',
-    edit: ['this.way.lapses += 1;', ''],
+    edit: ['this.way.timeouts += 1;', ''],
     caughtBy: [['runtime/kernel/precedence.test.ts', 'a step runs between %s that overlap']],
   },
   {
     name: 'start-without-precedence',
     promise: 'Overlapping slow commits starve no step.',
     file: 'runtime/kernel/context.ts',
-    edit: ['this.usesPrecedence(this.delay, []);', ''],
+    edit: ['if (precedence?.isOver === false) this.meetObstacle(precedence, this.delay);', ''],
     caughtBy: [['runtime/kernel/precedence.test.ts', 'initial values are read between commits that overlap']],
   },
   {
     name: 'precedence-outlasts-false-guard',
     promise: 'The pause ends when the step has had its turn.',
     file: 'runtime/kernel/context.ts',
-    edit: ['this.lockTurns?.precedence?.parked();', ''],
+    edit: ['else this.lockTurns?.sectionGotThrough(this.label);', ''],
     caughtBy: [
       ['runtime/kernel/precedence.test.ts', 'a step whose guard is false lets the loops go on at once'],
     ],
@@ -548,8 +548,8 @@ export const kernelMutants: readonly CodeMutant[] = [
   {
     name: 'precedence-pauses-all-labels',
     promise: 'Only the labels that block a step give way to it.',
-    file: 'runtime/kernel/scheduling/lock-turns.ts',
-    edit: ['!labels.has(this.context.currentLabel)', 'labels.size === 0'],
+    file: 'runtime/kernel/scheduling/reservations.ts',
+    edit: ['reservation.label === label', 'true'],
     caughtBy: [['runtime/kernel/precedence.test.ts', 'a loop that gives way still runs its other labels']],
   },
   {
@@ -559,6 +559,70 @@ export const kernelMutants: readonly CodeMutant[] = [
     edit: ['restFactor = 3', 'restFactor = 0'],
     caughtBy: [
       ['runtime/kernel/precedence.test.ts', 'a context has precedence for at most a quarter of the time'],
+    ],
+  },
+  {
+    name: 'section-lockout-lost',
+    promise: 'Overlapping slow commits starve no step.',
+    file: 'runtime/kernel/scheduling/lock-turns.ts',
+    edit: ['waysAlong(choices).slice(1)', 'waysAlong(choices)'],
+    caughtBy: [
+      ['runtime/kernel/precedence.test.ts', 'a step runs although its enabled branch keeps changing'],
+    ],
+  },
+  {
+    name: 'giving-way-keeps-variables',
+    promise: 'A step that does not commit leaves no trace.',
+    file: 'runtime/kernel/committer.ts',
+    edit: ['Object.assign(this.frame, this.savedFrame);\n    this.phase', 'this.phase'],
+    caughtBy: [['runtime/kernel/precedence.test.ts', 'a step that gives way leaves its variables unchanged']],
+  },
+  {
+    name: 'needed-archetype-paused',
+    promise: 'Precedence does not hold up the commit that it waits for.',
+    file: 'runtime/kernel/scheduling/precedence.ts',
+    edit: ['({ isNested }) => isNested', '() => false'],
+    caughtBy: [
+      [
+        'runtime/kernel/precedence.test.ts',
+        'a nested archetype does not pause while the awaited commit needs its answer',
+      ],
+    ],
+  },
+  {
+    name: 'precedence-never-waits',
+    promise: 'A branch of a fair either is not passed over for ever.',
+    file: 'runtime/kernel/context.ts',
+    edit: ['way.choices.length === 0', 'way.choices.length >= 0'],
+    caughtBy: [
+      [
+        'runtime/kernel/precedence.test.ts',
+        'a branch inside a nested archetype runs between commits that overlap',
+      ],
+    ],
+  },
+  {
+    name: 'turn-lost-during-slow-read',
+    promise: 'Nodes take turns at a replicated variable.',
+    file: 'runtime/resources/replicated/replicated-variable.ts',
+    edit: ['if (this.lastDecided?.hasDelayedAttempt === true) return;', ''],
+    caughtBy: [
+      [
+        'runtime/resources/replicated/slow-steps.test.ts',
+        'a replica keeps its turn while the vetoed step waits for a slow read',
+      ],
+    ],
+  },
+  {
+    name: 'replica-keeps-no-value',
+    promise: 'Nodes take turns at a replicated variable.',
+    file: 'runtime/resources/replicated/replicated-variable.ts',
+    edit: ['this.kept = kept;', 'this.kept = undefined;'],
+    caughtBy: [
+      [
+        'runtime/resources/replicated/slow-steps.test.ts',
+        'a replica keeps its turn while the vetoed step waits for a slow read',
+      ],
     ],
   },
   {
