@@ -200,11 +200,11 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     if (resource.mayVeto || this.screen !== undefined) this.savedFrame ??= copyOf(this.frame);
   }
 
-  /** Counts another context's lock against these choices. Returns true if the section should now wait for that lock. */
-  protected queueFor({ owner }: Resource, label: number, choices: readonly number[]): boolean {
-    if (!(owner instanceof Committer)) return false;
+  /** Counts another context's lock against these choices. That may give them precedence. */
+  protected queueFor({ owner }: Resource, label: number, choices: readonly number[]): void {
+    if (!(owner instanceof Committer)) return;
     const commit = { turns: owner.joinLockTurns(), evaluation: owner.evaluation };
-    return this.joinLockTurns().lockedOut(label, choices, commit);
+    this.joinLockTurns().lockedOut(label, choices, commit);
   }
 
   /** Tells the precedence of the lock or the slow access that has blocked the attempt. */

@@ -104,8 +104,8 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   delay: Delay | undefined = undefined;
   /** Kernel only: true if a read has blocked the current attempt, and not a condition. */
   hasBlockedRead = false;
-  /** Kernel only: true if a lock or a slow access has blocked some attempt of the latest evaluation. */
-  hasDelayedAttempt = false;
+  /** True if a lock or a slow access has blocked some attempt of the current evaluation. */
+  private hasDelayedAttempt = false;
   /** Node only: set if the context is one of a node's instances. */
   supervisor: Supervisor | undefined = undefined;
   /** Launcher only: set it before `run` to refuse the inputs that the archetype would fail on. */
@@ -395,9 +395,8 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
       const next = this.attempt(section);
       if (next !== BLOCKED) return this.finishEvaluation(next, position);
       if (this.lockTurns !== undefined && !this.isDelayed()) this.noteFalseGuard();
-      let insists = false;
       for (const resource of this.touched) {
-        if (resource.owner !== undefined && this.noteLock(resource)) insists = true;
+        if (resource.owner !== undefined) this.noteLock(resource);
         if (resource.parkMark !== parkMark) this.parkedOn.push(resource);
         resource.parkMark = parkMark;
       }
@@ -408,7 +407,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
         if (this.mayAwaitObstacle(precedence)) return this.awaitObstacle(precedence);
       }
       if (this.delay === undefined) this.abortTouched();
-      else if (this.waitsFor(this.delay, position, insists)) return;
+      else if (this.waitsFor(this.delay, position)) return;
       if (!this.chooser.advance()) return this.blockSection();
     }
   }
@@ -450,16 +449,13 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
 
   /**
    * Treats a lock as a slow access, so that a fair branch waits for the other section's commit. A context inside a
-   * resource must not wait, because that commit may need its answer. Returns true if the context insists on its choices,
-   * because they have been locked out for too long. They then count as a fair branch.
+   * resource must not wait, because that commit may need its answer.
    */
-  private noteLock(resource: Resource): boolean {
+  private noteLock(resource: Resource): void {
     this.hasDelayedAttempt = true;
-    const insists = this.queueFor(resource, this.label, this.choicesOfAttempt());
-    if (this.observer !== undefined) return false;
-    if (insists || this.chooser.wasFair?.() === true)
+    this.queueFor(resource, this.label, this.choicesOfAttempt());
+    if (this.observer === undefined && this.chooser.wasFair?.() === true)
       this.delay ??= { resource, work: resource.owner?.evaluation };
-    return insists;
   }
 
   /** True if an attempt with precedence should wait for its obstacle, because other choices could take its turn. */
@@ -481,7 +477,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   /**
    * Aborts a delayed attempt. Returns true if the evaluation ends here, to wait for the access before other choices.
    */
-  private waitsFor(delay: Delay, position: number, insists: boolean): boolean {
+  private waitsFor(delay: Delay, position: number): boolean {
     const touched = [...this.touched];
     this.abortTouched();
     if (this.stopRequested) return false;
@@ -493,13 +489,12 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
       label: this.label,
       position,
       choices: this.choicesOfAttempt(),
-      isFair: insists || this.chooser.wasFair?.() === true,
+      isFair: this.chooser.wasFair?.() === true,
     };
     this.phase = 'backoff';
     const waits = this.starvationGuard.waitsFor(delay, choice, touched);
     if (waits) clear(this.parkedOn);
     else this.phase = 'running';
-    if (waits && insists) this.chooser.repeatChoices?.();
     return waits;
   }
 

@@ -34,8 +34,6 @@ export interface AttemptBookkeeping {
   readonly evaluation?: number;
   /** True if a read has blocked the attempt, and not a condition. */
   readonly hasBlockedRead?: boolean;
-  /** True if a lock or a slow access has blocked some attempt of the latest evaluation. */
-  readonly hasDelayedAttempt?: boolean;
   /** Notes that the step reads, without a touch, a value that the next program may set differently. */
   noteSetting?(): void;
 }

@@ -10,10 +10,8 @@
  * overdue. Until then nothing changes, since both remedies delay others:
  * - The context runs before the other rivals of a commit. They only swap places with each other, so that thousands of them
  *   cannot hold up a context that needs no lock.
- * - Now and then the context insists on that way: it waits for the lock, although it has other choices. Chance decides when,
- *   because a fixed period could fall into step with the commits.
- *
- * A way that is still locked out long after its turn was due is *starving*. When its context insists, it gets a `Precedence`.
+ * - If that does not help, the way is *starving*. Now and then the context insists on it, and gets a `Precedence`. Chance
+ *   decides when, because a fixed period could fall into step with the commits.
  *
  * The way without choices stands for the whole section. A section may always be enabled, although each of its branches is false
  * now and then.
@@ -34,7 +32,7 @@ interface Lockout extends StarvingWay {
   /** The number of commits that have blocked it, and the evaluation of the last one. */
   commits: number;
   lastCommit: number;
-  /** True if the context waits for the next commit that blocks this way. */
+  /** True if the way asks for precedence at the next commit that blocks it. */
   insists: boolean;
 }
 
@@ -90,10 +88,10 @@ export class LockTurns {
     this.isQueued = isQueued;
   }
 
-  /** Notes that a lock has blocked an attempt. Returns true if the context should wait for it before other choices. */
-  lockedOut(label: number, choices: readonly number[], owner: LockOwner): boolean {
+  /** Notes that a lock has blocked an attempt. */
+  lockedOut(label: number, choices: readonly number[], owner: LockOwner): void {
     this.count(label, [], owner);
-    return choices.length > 0 && this.count(label, choices, owner);
+    if (choices.length > 0) this.count(label, choices, owner);
   }
 
   hasLockouts(label: number): boolean {
@@ -125,20 +123,17 @@ export class LockTurns {
     this.rivals.clear();
   }
 
-  /** Returns true if the context insists on the way. */
-  private count(label: number, choices: readonly number[], owner: LockOwner): boolean {
+  private count(label: number, choices: readonly number[], owner: LockOwner): void {
     const lockouts = (this.lockouts[label] ??= new Map());
     const way = choices.join();
     const lockout = lockouts.get(way) ?? newLockout(choices);
-    if (lockout.lastCommit === owner.evaluation) return false;
+    if (lockout.lastCommit === owner.evaluation) return;
     lockouts.set(way, lockout);
     lockout.lastCommit = owner.evaluation;
     lockout.commits += 1;
     owner.turns.addRival(this, lockout);
-    const { insists } = lockout;
+    if (lockout.insists && isStarving(lockout)) this.takePrecedence(lockout);
     lockout.insists = false;
-    if (insists && isStarving(lockout)) this.takePrecedence(lockout);
-    return insists;
   }
 
   private takePrecedence(way: StarvingWay): void {

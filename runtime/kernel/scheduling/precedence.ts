@@ -5,7 +5,8 @@
  *
  * Going first at each lock does not help `end`, since the other flag is locked then. So a way that starves gets *precedence*:
  * it reserves each lock that it meets, against the label whose commit holds it. Here `a` pauses before its next commit, the
- * commit of `b` ends, and `end` runs. A reservation is no lock, so the steps at all other labels go on.
+ * commit of `b` ends, and `end` runs. A reservation is no lock, so the steps at all other labels go on. If the way is
+ * one of several, its context waits for each lock instead of taking another.
  *
  * A commit may hang, for example without a majority. Three rules protect the paused contexts:
  * - Precedence has a time limit, which doubles for its way whenever it runs out.

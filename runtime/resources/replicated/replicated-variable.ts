@@ -73,7 +73,7 @@ interface KeptValue {
 }
 
 const warningMilliseconds = 5_000;
-const lostTurnsBeforeWarning = 10;
+const lostTurnsBeforeWarning = 5;
 /** A context that is told to stop waits this many timeouts for its decision. */
 const timeoutsBeforeWithdrawal = 10;
 
@@ -104,6 +104,8 @@ export class ReplicatedVariable<T = Plain> extends Decider {
   private lostTurns = 0;
   /** The context of the section that was decided last. */
   private lastDecided: Attempt | undefined = undefined;
+  /** Its latest evaluation in which an attempt used the variable, and then had to wait for a slow read. */
+  private delayedEvaluation = NaN;
   /** The contexts that have used the variable. */
   private readonly users = new Set<Attempt>();
   /** The peers that have been reported for another history. */
@@ -215,6 +217,13 @@ export class ReplicatedVariable<T = Plain> extends Decider {
     this.abort();
   }
 
+  override abort(): void {
+    super.abort();
+    const { delay, evaluation = NaN } = this.lastDecided ?? {};
+    // A lock is no reason to keep the turn. Its commit may take long, and has nothing to do with the other nodes.
+    if (delay !== undefined && delay.resource.owner === undefined) this.delayedEvaluation = evaluation;
+  }
+
   /** Stays as long as running archetypes of other nodes need this replica for a majority, up to `lingerMilliseconds`. */
   override close(): Promise<void> {
     this.closing ??= this.leave();
@@ -243,7 +252,7 @@ export class ReplicatedVariable<T = Plain> extends Decider {
     }
     if (!this.holdsTurn || this.owner !== undefined) return;
     // The new value may need a new slow read. Without the turn, it would be stale again by the end of each such read.
-    if (this.lastDecided?.hasDelayedAttempt === true) return;
+    if (this.lastDecided?.evaluation === this.delayedEvaluation) return;
     // The vetoed section has run again and blocked, so other replicas can have the turn.
     this.holdsTurn = false;
     this.replica.command({ type: 'withdraw' });

@@ -462,7 +462,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'lockout-kept',
     promise: 'A step that 16 commits in a row have locked out goes before the other waiters.',
     file: 'runtime/kernel/scheduling/lock-turns.ts',
-    edit: ['this.lockouts[label]?.delete(way)', 'this.lockouts[label]?.has(way)'],
+    edit: ["this.lockouts[label]?.delete('');", ''],
     caughtBy: [
       [
         'runtime/kernel/lock-order.test.ts',
@@ -493,7 +493,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'overdue-branch-not-repeated',
     promise: 'Slow commits do not starve a branch.',
     file: 'runtime/kernel/context.ts',
-    edit: ['if (waits && insists) this.chooser.repeatChoices?.();', ''],
+    edit: ['this.chooser.repeatChoices?.();', ''],
     caughtBy: [['runtime/kernel/locked-branches.test.ts', 'a branch does not starve if %s']],
   },
   {
@@ -605,7 +605,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'turn-lost-during-slow-read',
     promise: 'Nodes take turns at a replicated variable.',
     file: 'runtime/resources/replicated/replicated-variable.ts',
-    edit: ['if (this.lastDecided?.hasDelayedAttempt === true) return;', ''],
+    edit: ['if (this.lastDecided?.evaluation === this.delayedEvaluation) return;', ''],
     caughtBy: [
       [
         'runtime/resources/replicated/slow-steps.test.ts',

@@ -39,9 +39,7 @@ export const nestedMutants: readonly CodeMutant[] = [
     promise: 'A step commits, however long it waits for the processor.',
     file: 'runtime/resources/nested/section.ts',
     edit: ['this.stalled.size > 0 || this.wasJustDelayed()', 'this.stalled.size > 0'],
-    caughtBy: [
-      ['runtime/resources/nested/progress.test.ts', 'a step commits beside busy rivals, although %s'],
-    ],
+    caughtBy: [['runtime/resources/nested/progress.test.ts', 'a step commits often, although %s']],
   },
   {
     name: 'nested-lease-keeps-first-length',
@@ -57,9 +55,7 @@ export const nestedMutants: readonly CodeMutant[] = [
     promise: 'A step that gets no answer gives way at its other nested archetypes.',
     file: 'runtime/resources/nested/section.ts',
     edit: ['(this.rankWhileStalled ?? this.rank)', 'this.rank'],
-    caughtBy: [
-      ['runtime/resources/nested/progress.test.ts', 'a step commits beside busy rivals, although %s'],
-    ],
+    caughtBy: [['runtime/resources/nested/progress.test.ts', 'a step commits often, although %s']],
   },
   {
     name: 'nested-refused-request-unseen',

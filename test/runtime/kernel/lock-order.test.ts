@@ -130,10 +130,13 @@ it('loops with a branch that is always locked out do not stay in front', async (
   };
   startLoops(scheduler, [hang, work, work]);
   for (let commit = 0; commit < 100; commit += 1) await environment.advance(commitMilliseconds);
-  startLoops(scheduler, [late]);
-  for (let commit = 0; commit < commitsUntilOverdue + 3; commit += 1)
-    await environment.advance(commitMilliseconds);
-  expect(hasRun).toBe(true);
+  for (let round = 0; round < 10; round += 1) {
+    hasRun = false;
+    startLoops(scheduler, [late]);
+    for (let commit = 0; commit < commitsUntilOverdue + 3; commit += 1)
+      await environment.advance(commitMilliseconds);
+    expect(hasRun).toBe(true);
+  }
 });
 
 it('the workers of a pool take turns, although they look at a locked flag in another branch', async () => {

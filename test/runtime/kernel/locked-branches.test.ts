@@ -98,13 +98,13 @@ it.each<[string, readonly Loop[]]>([
   const milliseconds = 20_000;
   const attemptsOfRound = waysThrough(loops[0]?.[0] as Statement, '').length;
   const rounds = (await countsOf(loops, warmUpMilliseconds + milliseconds)).get('0.0.0') ?? 0;
-  expect(rounds * attemptsOfRound).toBeGreaterThan(0.75 * milliseconds);
+  expect(rounds * attemptsOfRound).toBeGreaterThan(0.85 * milliseconds);
 });
 
 it('a fair branch is reached behind false ones, whose locks are never free together', async () => {
   const counts = await countsOf([[fair('x!', 'y!', 'z!', 'L', '')], ['xS'], ['yT'], ['zU']], 21_000);
-  // A round has one commit on L, and at most six waits.
-  expect(counts.get('0.0.3')).toBeGreaterThan(40);
+  // A round has one commit on L, and a few short waits.
+  expect(counts.get('0.0.3')).toBeGreaterThan(55);
 });
 
 it('a branch does not starve if a large set makes each of its ways rare', async () => {

@@ -94,17 +94,13 @@ async function commitsOf(
   return commits;
 }
 
-async function starvedLoopsOf(scene: Scene): Promise<readonly string[]> {
-  const isEnough = (times: readonly number[]): boolean => times.length >= 3;
-  const commits = await commitsOf(scene, 100_000 * scene.computingMilliseconds, isEnough);
+async function starvedLoopsOf(scene: Scene, leastCommits = 3, turns = 100_000): Promise<readonly string[]> {
+  const isEnough = (times: readonly number[]): boolean => times.length >= leastCommits;
+  const commits = await commitsOf(scene, turns * scene.computingMilliseconds, isEnough);
   return scene.loops.filter((loop, index) => canCommit(loop) && !isEnough(commits[index] ?? []));
 }
 
 it.each<[string, Scene]>([
-  [
-    'it waits long for the processor',
-    { readMilliseconds: { x: 0 }, loops: ['xxxx', 'x'], computingMilliseconds: 150 },
-  ],
   [
     'each of its two resources answers slowly',
     { readMilliseconds: { x: 300, y: 300 }, loops: ['xy', 'X', 'Y'], computingMilliseconds: 5 },
@@ -126,12 +122,22 @@ it.each<[string, Scene]>([
     'its other branch never gets an answer',
     { readMilliseconds: { x: 300, y: 300 }, loops: ['h|xy', 'X', 'Y'], computingMilliseconds: 5 },
   ],
+])('a step commits beside busy rivals, although %s', async (_, scene) => {
+  expect(await starvedLoopsOf(scene)).toEqual([]);
+});
+
+// The kernel's precedence alone would let these steps commit too, but far more rarely.
+it.each<[string, Scene]>([
+  [
+    'it waits long for the processor',
+    { readMilliseconds: { x: 0 }, loops: ['xxxx', 'x'], computingMilliseconds: 150 },
+  ],
   [
     'an older step never gets an answer from another resource',
     { readMilliseconds: { x: 300, y: 300 }, loops: ['Y', 'Xyh', 'X', 'YX', 'x'], computingMilliseconds: 5 },
   ],
-])('a step commits beside busy rivals, although %s', async (_, scene) => {
-  expect(await starvedLoopsOf(scene)).toEqual([]);
+])('a step commits often, although %s', async (_, scene) => {
+  expect(await starvedLoopsOf(scene, 12, 10_000)).toEqual([]);
 });
 
 it.each([5, 150])(

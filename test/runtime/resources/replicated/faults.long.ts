@@ -1,10 +1,11 @@
-import { openNode } from 'mpcal-ts/runtime';
-import type { ReplicationOptions } from 'mpcal-ts/runtime';
+import { ensureArchetypeRefParam, newMPCalContext, openNode } from 'mpcal-ts/runtime';
+import type { ReplicationOptions, Resource } from 'mpcal-ts/runtime';
 import { History, simulate } from 'mpcal-ts/testing';
 import type { SimulatedNode, SimulationOptions, World } from 'mpcal-ts/testing';
 import { describe, expect, it } from 'vitest';
 import { check } from '../../../../checker/index.ts';
 import { campaign, failureOf } from '../../../simulation/hosts.ts';
+import { archetypeOf, BLOCKED, DONE, Shared } from '../../kernel/archetypes.ts';
 import { add, factoryOf, pathOf, updating } from './fixtures.ts';
 import type { Update } from './fixtures.ts';
 
@@ -111,6 +112,35 @@ describe('a proposer', () => {
       await Promise.all(
         [a, b, c].map((replica) => update(replica, lock).then(() => update(replica, () => 0))),
       );
+      expect(world.nowMilliseconds - start).toBeLessThan(1000);
+    }));
+
+  it('whose section meets a lock after a veto passes its turn on at once', () =>
+    scripted({ timeoutMilliseconds: 10_000 }, async (world, a, b, c) => {
+      const stop = new Shared(false);
+      stop.owner = { self: 0, touch: () => undefined };
+      const lock = archetypeOf(
+        'ALock',
+        {
+          acquire: (iface, frame) => {
+            const x = frame['x'] as Resource;
+            if (iface.read(x) === 0) return iface.write(x, 1) ? DONE : BLOCKED;
+            return iface.read(frame['stop'] as Resource) === true ? DONE : BLOCKED;
+          },
+        },
+        { refs: ['x', 'stop'] },
+      );
+      const acquire = (replica: Replica) =>
+        replica.call(({ x }) =>
+          newMPCalContext(
+            0,
+            lock,
+            ensureArchetypeRefParam('x', x),
+            ensureArchetypeRefParam('stop', stop),
+          ).run(),
+        );
+      const start = world.nowMilliseconds;
+      await Promise.all([a, b, c].map((replica) => acquire(replica).then(() => update(replica, () => 0))));
       expect(world.nowMilliseconds - start).toBeLessThan(1000);
     }));
 

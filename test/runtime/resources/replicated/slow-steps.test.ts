@@ -10,15 +10,20 @@ function slowMap(milliseconds: number): rt.Resource {
   const map = new Shared(0);
   const loaded = new Set<rt.Value>();
   let work: unknown;
+  let isAnswerUnused = false;
   map.readAt = (attempt, index) => {
     attempt.touch(map);
-    if (loaded.has(index)) return 0;
+    if (loaded.has(index)) {
+      isAnswerUnused = false;
+      return 0;
+    }
     work ??= rt.nodeEnvironment().clock.setTimer(milliseconds, () => {
       work = undefined;
       loaded.add(index);
+      isAnswerUnused = true;
       map.wake();
     });
-    attempt.delay = { resource: map, work, keeps: () => true };
+    attempt.delay = { resource: map, work, keeps: isAnswerUnused ? () => true : undefined };
     return undefined;
   };
   return map;
