@@ -209,7 +209,7 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
 
   /** Tells the precedence of the lock or the slow access that has blocked the attempt. */
   protected meetObstacle(precedence: Precedence, delay: Delay | undefined): void {
-    const resource = this.touched.findLast(({ owner }) => owner !== undefined);
+    const resource = precedence.lateLock() ?? this.touched.findLast(({ owner }) => owner !== undefined);
     const owner = resource?.owner;
     const obstacle = resource === undefined ? delay : { resource, work: owner?.evaluation };
     if (obstacle !== undefined)

@@ -459,11 +459,11 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   }
 
   /** True if an attempt with precedence should wait for its obstacle, because other choices could take its turn. */
-  private mayAwaitObstacle({ isOver, way }: Precedence): boolean {
+  private mayAwaitObstacle({ isOver, way, lastObstacle }: Precedence): boolean {
     if (isOver || way.choices.length === 0 || this.stopRequested) return false;
     // Only the starvation guard can keep a time.
     if (this.delay?.keeps !== undefined) return false;
-    return !this.touched.some(({ owner }) => owner !== undefined && this.observer?.serves?.(owner) === true);
+    return lastObstacle?.owner === undefined || this.observer?.serves?.(lastObstacle.owner) !== true;
   }
 
   private awaitObstacle(precedence: Precedence): void {

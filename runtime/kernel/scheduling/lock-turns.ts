@@ -21,7 +21,7 @@ import { Precedence } from './precedence.ts';
 import type { StarvingWay } from './precedence.ts';
 import type { Runnable, Scheduler } from './scheduler.ts';
 
-export const commitsUntilOverdue = 16;
+const commitsUntilOverdue = 16;
 /** Also the share of the commits during which the other choices are held up. */
 const chanceOfInsisting = 1 / 16;
 
@@ -49,6 +49,7 @@ interface Rival {
   overdueCount: number;
 }
 
+const noLocks: StarvingWay['lateLocks'] = new Map();
 let lastTicket = 0;
 
 function newLockout(choices: readonly number[]): Lockout {
@@ -58,6 +59,7 @@ function newLockout(choices: readonly number[]): Lockout {
     commits: 0,
     lastCommit: 0,
     timeouts: 0,
+    lateLocks: noLocks,
     insists: false,
     rivalCount: 1,
   };

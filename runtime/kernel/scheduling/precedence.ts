@@ -8,8 +8,10 @@
  * commit of `b` ends, and `end` runs. A reservation is no lock, so the steps at all other labels go on. If the way is
  * one of several, its context waits for each lock instead of taking another.
  *
- * A commit may hang, for example without a majority. Three rules protect the paused contexts:
+ * A commit may hang, for example without a majority. Or it may need a step that has paused. Four rules protect the paused
+ * contexts:
  * - Precedence has a time limit, which doubles for its way whenever it runs out.
+ * - The next one first awaits the locks at which it ran out, and only then reserves the others.
  * - It ends at once at work that has outlasted an earlier precedence. So a commit that hangs causes only one pause.
  * - Its context then rests, so that all the rivals of a commit together have precedence for about a quarter of the time.
  */
@@ -27,6 +29,11 @@ const restFactor = 3;
 /** For each resource, the work that has outlasted a precedence of any context. */
 const outlasting = new WeakMap<Resource, Delay>();
 
+function hasOutlasted({ resource, work }: Delay): boolean {
+  const late = outlasting.get(resource);
+  return late !== undefined && late.work === work;
+}
+
 /** A way through a section that locks keep blocking. */
 export interface StarvingWay {
   /** Empty for the section as a whole. */
@@ -35,6 +42,8 @@ export interface StarvingWay {
   rivalCount: number;
   /** The number of its precedences that have run out. */
   timeouts: number;
+  /** The locks for which they were waiting then, the latest first. */
+  lateLocks: ReadonlyMap<Resource, BlockingCommit>;
 }
 
 /** A slow commit whose lock has blocked the way. */
@@ -70,6 +79,10 @@ export class Precedence implements Waiter {
     this.timer = setLongTimer(clock, firstLimitMilliseconds * 2 ** way.timeouts, () => this.runOut());
   }
 
+  get lastObstacle(): Resource | undefined {
+    return this.obstacles.at(-1)?.resource;
+  }
+
   beginEvaluation(): void {
     this.obstacles = [];
     this.mayNeedNested = false;
@@ -80,13 +93,24 @@ export class Precedence implements Waiter {
     return !this.isOver && this.way.choices.every((choice, depth) => choice === (choices[depth] ?? choice));
   }
 
+  /** A locked resource that counts as the obstacle of such an attempt, even if the attempt has not reached it. */
+  lateLock(): Resource | undefined {
+    return [...this.way.lateLocks.keys()].find(
+      (resource) =>
+        resource.owner !== undefined && !hasOutlasted({ resource, work: resource.owner.evaluation }),
+    );
+  }
+
   /** Notes what has delayed such an attempt. That may end the precedence. */
   meet(obstacle: Delay, commit: BlockingCommit | undefined): void {
-    const late = outlasting.get(obstacle.resource);
-    if (late !== undefined && late.work === obstacle.work) return this.end();
+    if (hasOutlasted(obstacle)) return this.end();
     this.obstacles.push(obstacle);
     // The obstacle may need an answer from a nested context. So those pause only while no other obstacle is left.
     this.mayNeedNested ||= commit?.isNested !== true;
+    for (const [resource, earlier] of this.way.lateLocks) {
+      if (resource === obstacle.resource) break;
+      this.reserve(resource, earlier);
+    }
     if (commit !== undefined) this.reserve(obstacle.resource, commit);
     if (this.mayNeedNested) this.lift(({ isNested }) => isNested);
   }
@@ -94,14 +118,14 @@ export class Precedence implements Waiter {
   /** Calls `resume` when the last obstacle may be gone, or the precedence is over. That may be before it returns. */
   awaitObstacle(resume: () => void): void {
     this.resumeOwnContext = resume;
-    this.obstacles.at(-1)?.resource.park(this);
+    this.lastObstacle?.park(this);
   }
 
   wake(): void {
     const resume = this.resumeOwnContext;
     if (resume === undefined) return;
     this.resumeOwnContext = undefined;
-    this.obstacles.at(-1)?.resource.unpark(this);
+    this.lastObstacle?.unpark(this);
     resume();
   }
 
@@ -140,6 +164,10 @@ export class Precedence implements Waiter {
 
   private runOut(): void {
     this.way.timeouts += 1;
+    const awaited = [...this.reserved]
+      .filter(([{ resource }]) => this.obstacles.some((obstacle) => obstacle.resource === resource))
+      .map(([{ resource }, commit]) => [resource, commit] as const);
+    this.way.lateLocks = new Map([...awaited, ...this.way.lateLocks]);
     for (const obstacle of this.obstacles) outlasting.set(obstacle.resource, obstacle);
     this.end();
   }

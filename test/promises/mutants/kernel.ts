@@ -537,7 +537,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'precedence-awaits-hung-commit',
     promise: 'A commit that hangs causes only one pause.',
     file: 'runtime/kernel/scheduling/precedence.ts',
-    edit: ['late.work === obstacle.work', 'late === obstacle'],
+    edit: ['late.work === work', 'late === work'],
     caughtBy: [
       [
         'runtime/kernel/precedence.test.ts',
@@ -623,6 +623,27 @@ export const kernelMutants: readonly CodeMutant[] = [
         'runtime/resources/replicated/slow-steps.test.ts',
         'a replica keeps its turn while the vetoed step waits for a slow read',
       ],
+    ],
+  },
+  {
+    name: 'late-lock-not-reserved',
+    promise: 'Precedence does not hold up the commit that it waits for.',
+    file: 'runtime/kernel/scheduling/precedence.ts',
+    edit: ['this.reserve(resource, earlier);', ''],
+    caughtBy: [
+      [
+        'runtime/kernel/precedence.test.ts',
+        'the pauses do not grow if one commit needs the steps of the other loop',
+      ],
+    ],
+  },
+  {
+    name: 'late-lock-forgotten',
+    promise: 'The next precedence waits for the slowest commit before other loops pause.',
+    file: 'runtime/kernel/committer.ts',
+    edit: ['precedence.lateLock() ?? ', ''],
+    caughtBy: [
+      ['runtime/kernel/precedence.test.ts', 'a quick loop does not pause for the whole of a long commit'],
     ],
   },
   {

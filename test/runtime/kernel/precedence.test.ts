@@ -65,11 +65,11 @@ class Scene {
     this.loop((iface, frame) => (branches[iface.choose(0, 2)] as Body)(iface, frame));
   }
 
-  /** Starts a worker for each variable. Their commits end at even and at odd times, so never together. */
-  async startWorkers(evenMilliseconds: number): Promise<readonly number[]> {
-    const times = this.worker(this.x, evenMilliseconds);
-    await this.run(1);
-    this.worker(this.y, evenMilliseconds);
+  /** Starts a worker for each variable. Each commit of one ends in the middle of the other's. */
+  async startWorkers(milliseconds: number): Promise<readonly number[]> {
+    const times = this.worker(this.x, milliseconds);
+    await this.run(milliseconds / 2);
+    this.worker(this.y, milliseconds);
     return times;
   }
 
@@ -154,6 +154,34 @@ it('a nested archetype does not pause while the awaited commit needs its answer'
   await scene.run(10_000);
   expect(times.length).toBeGreaterThan(200);
   expect(Math.max(...gapsOf(times))).toBeLessThan(100);
+});
+
+it('the pauses do not grow if one commit needs the steps of the other loop', async () => {
+  const scene = new Scene();
+  const server = scene.start(archetypeOf('AServer', { serve: writing([scene.x, scene.slow(10)], 0) }));
+  const served = (): Promise<void> => new Promise((resolve) => server.afterSection(resolve));
+  const service = scene.slow(3);
+  const delay = service.preCommit.bind(service);
+  service.preCommit = (attempt) =>
+    served()
+      .then(served)
+      .then(served)
+      .then(() => delay(attempt));
+  const times = scene.loop(writing([scene.y, service], 0));
+  const third = new Shared(0);
+  scene.worker(third, 47);
+  scene.loop(writing([scene.x, scene.y, third], BLOCKED));
+  await scene.run(30_000);
+  expect(Math.max(...gapsOf([...times, 30_000]))).toBeLessThan(300);
+});
+
+it('a quick loop does not pause for the whole of a long commit', async () => {
+  const scene = new Scene();
+  const times = scene.worker(scene.x, 7);
+  scene.worker(scene.y, 500);
+  scene.poller();
+  await scene.run(15_000);
+  expect(Math.max(...gapsOf(times))).toBeLessThan(120);
 });
 
 it('a branch inside a nested archetype runs between commits that overlap', async () => {
