@@ -515,7 +515,9 @@ export const kernelMutants: readonly CodeMutant[] = [
     promise: 'Overlapping slow commits starve no step.',
     file: 'runtime/kernel/scheduling/precedence.ts',
     edit: ['this.way.timeouts += 1;', ''],
-    caughtBy: [['runtime/kernel/precedence.test.ts', 'a step runs between %s that overlap']],
+    caughtBy: [
+      ['runtime/resources/nested/progress.test.ts', 'a step commits beside busy rivals, although %s'],
+    ],
   },
   {
     name: 'start-without-precedence',
