@@ -136,6 +136,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   private nextFrame: Frame | undefined = undefined;
   /** The listeners of `afterSection`. Undefined if there are none. */
   private sectionListeners: (() => void)[] | undefined = undefined;
+  private tryingListeners: (() => void)[] | undefined = undefined;
 
   /** Launcher only: the resources that a failed section had touched. Undefined if its body did not throw. */
   declare touchedByFailure?: readonly Resource[];
@@ -431,7 +432,10 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   private blockSection(): void {
     this.starvationGuard?.evaluated(this.label, undefined);
     if (this.hasDelayedAttempt) this.lockTurns?.precedence?.parked();
-    else this.lockTurns?.sectionGotThrough(this.label);
+    else {
+      this.lockTurns?.sectionGotThrough(this.label);
+      this.endTrying();
+    }
     this.park();
   }
 
@@ -643,7 +647,15 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     this.label = next;
   }
 
+  private endTrying(): void {
+    const listeners = this.tryingListeners;
+    if (listeners === undefined) return;
+    this.tryingListeners = undefined;
+    for (const listener of listeners) listener();
+  }
+
   private endSection(): void {
+    this.endTrying();
     const listeners = this.sectionListeners;
     if (listeners === undefined) return;
     this.sectionListeners = undefined;
@@ -654,6 +666,10 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
 
   afterSection(listener: () => void): void {
     (this.sectionListeners ??= []).push(listener);
+  }
+
+  afterTrying(listener: () => void): void {
+    (this.tryingListeners ??= []).push(listener);
   }
 
   noteSetting(): void {

@@ -84,6 +84,7 @@ export class Precedence implements Waiter {
   }
 
   beginEvaluation(): void {
+    if (this.isOver) return;
     this.obstacles = [];
     this.mayNeedNested = false;
   }

@@ -5,6 +5,7 @@ import type { Attempt, CommitScope, Verdict } from '../../kernel/resource.ts';
 import { isString } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { closedError, ResourceError } from '../errors.ts';
+import { AwaitedFiles } from './awaited-files.ts';
 import { fileError } from './file-access.ts';
 import type { FileAccess, StagedFile } from './file-access.ts';
 import type { Recovery } from './recovery.ts';
@@ -119,13 +120,18 @@ export class FileResource extends Resource implements Outlet {
     this.addReader(attempt);
     const known =
       this.written ?? this.unpublished ?? (this.lateReaders.has(attempt) ? undefined : this.content);
-    if (known !== undefined) return known;
+    if (known !== undefined) {
+      AwaitedFiles.noteAnswer(attempt, this);
+      return known;
+    }
     const failure = this.loadFailure;
     if (failure !== undefined) {
       this.loadFailure = undefined;
       throw failure;
     }
-    attempt.delay = { resource: this, work: (this.loading ??= this.load()) };
+    // A load needs no other resource, so the section may keep all of them.
+    const keeps = AwaitedFiles.noteWait(attempt, this).keepChanging ? () => true : undefined;
+    attempt.delay = { resource: this, work: (this.loading ??= this.load()), keeps };
     return undefined;
   }
 

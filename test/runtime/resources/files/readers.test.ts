@@ -50,7 +50,7 @@ function setUp(millisecondsOfRead: (path: string) => number = () => 1) {
     const slow = Object.assign(new Shared(0), { commit });
     start((iface) => (iface.writeAt(files, 'a', `${disk.text}+`) && iface.write(slow, 1) ? 0 : BLOCKED));
   };
-  return { startWriter, disk, files, start, pass, readOnce, startWaiter };
+  return { environment, startWriter, disk, files, start, pass, readOnce, startWaiter };
 }
 
 it("a step that awaits another program's change wakes, although a second step has read the file since", async () => {
@@ -96,4 +96,40 @@ it.each([1, 2, 3, 4, 5])('a step reads several files beside busy readers, with t
   );
   await pass(50);
   expect(reader.currentLabel).toBeUndefined();
+});
+
+/** A variable that a loop raises each millisecond. */
+function startCounter({ start, environment }: ReturnType<typeof setUp>): rt.LocalSharedVariable {
+  const counter = rt.newLocalSharedVariable(0);
+  const tick = rt.newElectionTimer(1, 0, environment);
+  start((iface) => {
+    const count = iface.read(tick) === true ? iface.read(counter) : undefined;
+    return count !== undefined && iface.write(counter, (count as number) + 1) ? 0 : BLOCKED;
+  });
+  return counter;
+}
+
+it.each([5, 300])(
+  'a step reads a file whose path changes during each load of %i ms',
+  async (milliseconds) => {
+    const world = setUp(() => milliseconds);
+    const counter = startCounter(world);
+    const reader = world.start((iface) =>
+      iface.readAt(world.files, String(iface.read(counter))) === undefined ? BLOCKED : DONE,
+    );
+    await world.pass(10 * milliseconds);
+    expect(reader.currentLabel).toBeUndefined();
+  },
+);
+
+it('a step that reads many files, one after another, holds up nobody', async () => {
+  const world = setUp(() => 5);
+  const counter = startCounter(world);
+  const reader = world.start((iface) => {
+    iface.read(counter);
+    return [...'abcdefghij'].every((path) => iface.readAt(world.files, path) !== undefined) ? DONE : BLOCKED;
+  });
+  await world.pass(60);
+  expect(reader.currentLabel).toBeUndefined();
+  expect(counter.value).toBeGreaterThanOrEqual(59);
 });
