@@ -17,7 +17,7 @@ import type {
 /** Metadata shared by the archetypes of replication. */
 export const mpcalModule: MPCalModule = {
   name: 'replication',
-  digest: 'd1220885',
+  digest: '3116d5d6',
   constantNames: [
     'Replicas',
     'Sections',
@@ -290,13 +290,13 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         readonly ['write']
       ]>],
       FiveReplicas: [fiveReplicas, [], schema.tuple(
-        schema.tuple(schema.oneOf('write')),
+        schema.tuple(schema.oneOf('slow write')),
         schema.tuple(schema.oneOf('write'), schema.oneOf('read')),
         schema.tuple(),
         schema.tuple(schema.oneOf('read'), schema.oneOf('write')),
         schema.tuple(schema.oneOf('write'), schema.oneOf('write'))
       ) as Schema<readonly [
-        readonly ['write'],
+        readonly ['slow write'],
         readonly ['write', 'read'],
         readonly [],
         readonly ['read', 'write'],
@@ -307,6 +307,11 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         schema.tuple(),
         schema.tuple(schema.oneOf('write'))
       ) as Schema<readonly [readonly ['write'], readonly [], readonly ['write']]>],
+      SlowWriter: [slowWriter, [], schema.tuple(
+        schema.tuple(schema.oneOf('slow write')),
+        schema.tuple(),
+        schema.tuple(schema.oneOf('write'))
+      ) as Schema<readonly [readonly ['slow write'], readonly [], readonly ['write']]>],
       WriterAndReader: [writerAndReader, [], schema.tuple(
         schema.tuple(schema.oneOf('read')),
         schema.tuple(),
@@ -346,7 +351,7 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
 // -------- the compiled spec --------
 
 const line$ = {
-  Ballot: 14, IsBelow: 16, Entry: 20, Vote: 22, Later: 23, State: 27, Blank: 31, Message: 37, Successor: 45, IsAuthor: 49, Authors: 50, Counts: 53, IsMajority: 54, HasQuorum: 55, Leads: 57, HasProposed: 58, HasTurn: 60, Wants: 66, LongestWaiting: 67, Founded: 78, NoQueues: 81, Stopped: 82, HasCommand: 83, Learn: 172, Promise_: 180, Propose: 192, Receive: 200, NoteStatus: 228, Obey: 237, TimeOut: 255, Advance: 268, Send: 312, serve: 335, disks: 370, world: 371, Replica: 376, Death: 385, Equal: 396, Disk_Restart: 405, Network_Restart: 410, Host_Restart: 413, IsPrefix: 423,
+  Ballot: 14, IsBelow: 16, Entry: 20, Vote: 22, Later: 23, State: 27, Blank: 31, Message: 37, Successor: 45, IsAuthor: 49, Authors: 50, Counts: 53, IsMajority: 54, HasQuorum: 55, Leads: 57, HasProposed: 58, HasTurn: 60, Wants: 66, LongestWaiting: 67, Founded: 78, NoQueues: 81, Stopped: 82, HasCommand: 83, Learn: 173, Promise_: 181, Propose: 193, Receive: 201, NoteStatus: 229, Obey: 238, TimeOut: 256, Advance: 269, Send: 318, serve: 341, disks: 376, world: 377, Replica: 382, Death: 391, Equal: 402, Disk_Restart: 412, Network_Restart: 417, Host_Restart: 420, IsPrefix: 430,
 };
 
 const literal$4232 = recordMaker(['round', 'life'])([0, 0]);
@@ -371,14 +376,15 @@ const literal$2aef = recordMaker(['type'])(['retrying']);
 const literal$8c8f = makeTuple(emptyTuple, emptyTuple, makeTuple('write'));
 const literal$93b0 = makeTuple(emptyTuple, emptyTuple, makeTuple('write', 'write'));
 const literal$6b5e = makeTuple(emptyTuple, makeTuple('write'));
-const literal$1e91 = makeTuple(
-  makeTuple('write'),
+const literal$cb2b = makeTuple(
+  makeTuple('slow write'),
   makeTuple('write', 'read'),
   emptyTuple,
   makeTuple('read', 'write'),
   makeTuple('write', 'write')
 );
 const literal$1b10 = makeTuple(makeTuple('write'), emptyTuple, makeTuple('write'));
+const literal$ed67 = makeTuple(makeTuple('slow write'), emptyTuple, makeTuple('write'));
 const literal$b337 = makeTuple(makeTuple('read'), emptyTuple, makeTuple('write'));
 const shape$dbb2 = recordShape(['from', 'type']);
 const record$4b2e = (type_: Value, from_: Value): Value => makeRecord(shape$dbb2, [from_, type_]);
@@ -864,12 +870,17 @@ export function twoReplicas(_iface: ArchetypeInterface): Value {
 
 /** FiveReplicas, replication.tla */
 export function fiveReplicas(_iface: ArchetypeInterface): Value {
-  return literal$1e91;
+  return literal$cb2b;
 }
 
 /** TwoWriters, replication.tla */
 export function twoWriters(_iface: ArchetypeInterface): Value {
   return literal$1b10;
+}
+
+/** SlowWriter, replication.tla */
+export function slowWriter(_iface: ArchetypeInterface): Value {
+  return literal$ed67;
 }
 
 /** WriterAndReader, replication.tla */
@@ -1689,8 +1700,46 @@ function AReplica_serve(iface: ArchetypeInterface, frame: AReplicaFrame): number
             'version',
             $Advance_3001
           );
+        } else if (lessThan(
+          fieldOf(fieldOf(s, 'promised', $Advance_0430$2), 'round', $Advance_9209),
+          fieldOf(request, 'round', $Advance_2ef0),
+          $Advance_fd98
+        )) {
+          // if (s.promised.round < request.round)
+          // s.promised := ballot  (macro Promise)
+          s = except(
+            s,
+            'promised',
+            () => record$d6eb(
+              /* round: */ fieldOf(request, 'round', $Advance_2ef0$2),
+              /* life: */ fieldOf(s, 'life', $Advance_e0ec$3)
+            ),
+            $Promise__0430
+          );
+          // backers := {}
+          backers = emptySet;
+          // best := NoVote
+          best = noVote(iface);
+          // claims := {c \in claims : c.life # s.promised.life}
+          const s_2 = s;
+          const claims_2 = claims;
+          claims = setFilter(
+            claims_2,
+            (c) => notEquals(
+              fieldOf(c, 'life', $Promise__9441),
+              fieldOf(fieldOf(s_2, 'promised', $Promise__0430$2), 'life', $Promise__8957),
+              $Promise__d7a3
+            ),
+            $Promise__b5c9
+          );
+          // timer := "restart"  (macro Advance)
+          if (!iface.write(frame.timer, 'restart')) return BLOCKED;
+          // audience := Replicas  (macro AskAll)
+          audience = replicas(iface);
+          // asks := TRUE
+          asks = true;
         } else {
-          // request := Retrying
+          // request := Retrying  (macro Advance)
           request = retrying(iface);
           // host := [type |-> "vetoed"]
           if (!iface.write(frame.host, literal$9dbe)) return BLOCKED;
@@ -2215,6 +2264,12 @@ const $Advance_31a6 = site('replication.tla', line$.Advance + 32, 38, 'request.v
 const $Advance_d81e$4 = site('replication.tla', line$.Advance + 33, 23, 's.vote');
 const $Advance_7424$2 = site('replication.tla', line$.Advance + 33, 23, 's.vote.entry');
 const $Advance_3001 = site('replication.tla', line$.Advance + 33, 23, 's.vote.entry.version');
+const $Advance_0430$2 = site('replication.tla', line$.Advance + 34, 20, 's.promised');
+const $Advance_9209 = site('replication.tla', line$.Advance + 34, 20, 's.promised.round');
+const $Advance_2ef0 = site('replication.tla', line$.Advance + 34, 39, 'request.round');
+const $Advance_fd98 = site('replication.tla', line$.Advance + 34, 20, 's.promised.round < request.round');
+const $Advance_2ef0$2 = site('replication.tla', line$.Advance + 36, 30, 'request.round');
+const $Advance_e0ec$3 = site('replication.tla', line$.Advance + 36, 54, 's.life');
 const $Propose_0430 = site('replication.tla', line$.Propose + 1, 27, 's.promised');
 const $Propose_d81e = site('replication.tla', line$.Propose + 1, 5, 's.vote');
 const $Send_6fde = site('replication.tla', line$.Send + 1, 20, 'audience \\ {self}');

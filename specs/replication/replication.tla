@@ -133,6 +133,7 @@ HasCommand(now, id) ==
         } else if (own.next <= Len(Sections[self])) {
           $variable.hosts[self] := [own EXCEPT !.isOpen = TRUE, !.read = own.value, !.floor = $variable.committed];
           yield [type |-> "commit", read |-> own.value,
+                 round |-> IF Sections[self][own.next] = "slow write" THEN 2 ELSE 0,
                  value |-> IF Sections[self][own.next] = "read" THEN own.value
                            ELSE Append(own.value, <<self, own.next>>)];
         } else {
@@ -299,6 +300,11 @@ HasCommand(now, id) ==
         if (IsSame(request.read, s.entry.value)) {
           Propose(Successor(s, self, request.value));
           proposed := s.vote.entry.version;
+        } else if (s.promised.round < request.round) {
+          \* Timers run longer in a higher round, so this gives a slow section the time that it needs.
+          Promise([round |-> request.round, life |-> s.life]);
+          timer := "restart";
+          AskAll();
         } else {
           \* The replica keeps its turn while the section runs again.
           request := Retrying;
@@ -397,8 +403,9 @@ Equal(a, b) == a = b
 OneWriter == <<<<>>, <<>>, <<"write">>>>
 WritesTwice == <<<<>>, <<>>, <<"write", "write">>>>
 TwoReplicas == <<<<>>, <<"write">>>>
-FiveReplicas == <<<<"write">>, <<"write", "read">>, <<>>, <<"read", "write">>, <<"write", "write">>>>
+FiveReplicas == <<<<"slow write">>, <<"write", "read">>, <<>>, <<"read", "write">>, <<"write", "write">>>>
 TwoWriters == <<<<"write">>, <<>>, <<"write">>>>
+SlowWriter == <<<<"slow write">>, <<>>, <<"write">>>>
 WriterAndReader == <<<<"read">>, <<>>, <<"write">>>>
 
 \* A disk is lost only after every replica has heard of its life.

@@ -38,6 +38,7 @@ export const checkedModels: readonly CheckedModel[] = [
   { system: 'replication', config: 'LIVE_restart.cfg', result: 'ok', mayRestart: true, isQuick: false },
   { system: 'replication', config: 'LIVE_founding.cfg', result: 'ok', isQuick: false },
   { system: 'replication', config: 'LIVE_closing.cfg', result: 'ok', isQuick: false },
+  { system: 'replication', config: 'LIVE_slow.cfg', result: 'ok', isQuick: false },
   { system: 'handover', config: 'MC.cfg', result: 'ok', isQuick: false },
   { system: 'handover', config: 'MC_versions.cfg', result: 'ok', isQuick: false },
   { system: 'handover', config: 'MC_specs.cfg', result: 'ok', isQuick: false },

@@ -31,7 +31,6 @@ import { openRequestNotes } from './open-requests.ts';
 import { outputOrderNotes } from './output-order.ts';
 import { powerNotes } from './powers.ts';
 import { raceNotes } from './races.ts';
-import { replicaTurnNotes } from './replica-turns.ts';
 import { readerNotes } from './readers.ts';
 import { sharedBufferNotes } from './shared-buffers.ts';
 import { sharedInputNotes } from './shared-input.ts';
@@ -58,7 +57,6 @@ const rules: readonly Rule[] = [
   openRequestNotes,
   sharedInputNotes,
   majorityNotes,
-  replicaTurnNotes,
   raceNotes,
   clockSkewNotes,
   lateDecisionNotes,

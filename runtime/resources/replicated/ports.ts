@@ -5,6 +5,8 @@ import type { Attempt, CommitScope } from '../../kernel/resource.ts';
 import { encodeValue } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { TimerResource } from '../channels/timer-resource.ts';
+import { valuesIn } from './disk.ts';
+import { extraMillisecondsIn } from './turns.ts';
 
 /**
  * Passes accesses on to other resources. The context does not own those, so it does not keep the hub and the store from
@@ -63,15 +65,17 @@ export class Backoff extends TimerResource {
   private readonly firstMilliseconds: number;
   private sizes: readonly { readonly value: Value; readonly bytes: number }[] = [];
   private stretch = 1;
+  private extraMilliseconds = 0;
 
   constructor(timeoutMilliseconds: number, environment: Environment) {
     super(timeoutMilliseconds, timeoutMilliseconds, environment);
     this.firstMilliseconds = timeoutMilliseconds;
   }
 
-  /** From the next restart on, the timeout includes the time to send and store these values. */
-  allowFor(values: readonly Value[]): void {
-    this.sizes = values.map(
+  /** From the next restart on, the timeout includes the time to send and store this state, and its leader's turn. */
+  allowFor(state: Value): void {
+    this.extraMilliseconds = extraMillisecondsIn(state);
+    this.sizes = valuesIn(state).map(
       (value) =>
         this.sizes.find((known) => known.value === value) ?? { value, bytes: encodeValue(value).length },
     );
@@ -98,6 +102,7 @@ export class Backoff extends TimerResource {
 
   protected override drawMilliseconds(): number {
     // The base class draws its first delay before the fields of this one exist.
-    return super.drawMilliseconds() * 2 ** (this.doublings || 0) * (this.stretch || 1);
+    const { doublings = 0, stretch = 1, extraMilliseconds = 0 } = this;
+    return super.drawMilliseconds() * 2 ** doublings * stretch + extraMilliseconds;
   }
 }

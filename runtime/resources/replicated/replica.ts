@@ -11,7 +11,7 @@ import { ResourceError } from '../errors.ts';
 import { newRelaxedMailboxes } from '../mailboxes/mailboxes.ts';
 import type { Mailboxes } from '../mailboxes/mailboxes.ts';
 import type { LocalSharedVariable } from '../variables/local-shared-variable.ts';
-import { problemWithValues, valuesIn } from './disk.ts';
+import { problemWithValues } from './disk.ts';
 import type { DiskSettings } from './disk.ts';
 import { Backoff, Notices, Port } from './ports.ts';
 
@@ -50,7 +50,7 @@ export class Replica {
     const notices = new Notices((notice) => host.notice(notice));
     const ports = {
       disk: new Port(disk.read.bind(disk), (attempt, state) => {
-        timer.allowFor(valuesIn(state));
+        timer.allowFor(state);
         return disk.write(attempt, state);
       }),
       net: new Port(

@@ -17,6 +17,7 @@ import type { LocalSharedVariable } from '../variables/local-shared-variable.ts'
 import { openDisk, valueIn } from './disk.ts';
 import { Replica } from './replica.ts';
 import type { ReplicaSettings } from './replica.ts';
+import { Reruns } from './turns.ts';
 
 // prettier-ignore
 const optionRules: Rules<ReplicatedVariableOptions<unknown>> = {
@@ -73,7 +74,7 @@ interface KeptValue {
 }
 
 const warningMilliseconds = 5_000;
-const lostTurnsBeforeWarning = 5;
+const rerunsBeforeWarning = 5;
 /** A context that is told to stop waits this many timeouts for its decision. */
 const timeoutsBeforeWithdrawal = 10;
 
@@ -98,10 +99,10 @@ export class ReplicatedVariable<T = Plain> extends Decider {
   private answer: ((outcome: Value) => void) | undefined = undefined;
   /** The timers that the answer cancels. */
   private readonly timers: Timer[] = [];
-  /** The replica keeps its turn for a vetoed section. */
-  private holdsTurn = false;
-  /** The vetoes in a row that came although the replica had kept its turn, because that turn had timed out. */
-  private lostTurns = 0;
+  /** The turn that the replica keeps for the vetoed section of `lastDecided`. */
+  private turn: 'none' | 'ordinary' | 'long' = 'none';
+  /** For each context that keeps trying a vetoed section. */
+  private readonly reruns = new Map<Attempt, Reruns>();
   /** The context of the section that was decided last. */
   private lastDecided: Attempt | undefined = undefined;
   /** Its latest evaluation in which an attempt used the variable, and then had to wait for a slow read. */
@@ -189,14 +190,21 @@ export class ReplicatedVariable<T = Plain> extends Decider {
     const { read, value, problem } = this.request as Request;
     this.requireOpen();
     this.timers.push(this.after(warningMilliseconds, () => this.warnOfWait()));
-    this.replica.command({ type: 'commit', read, value });
+    const context = this.owner as Attempt;
+    const reruns = this.reruns.get(context);
+    reruns?.end();
+    const round = reruns?.round ?? 0;
+    // This request uses up the turn, so nobody may withdraw it in the name of an earlier one.
+    this.turn = 'none';
+    this.replica.command({ type: 'commit', read, value, round });
     const outcome = await new Promise<Value>((resolve) => (this.answer = resolve));
     this.answer = undefined;
     for (const timer of this.timers.splice(0)) timer.cancel();
-    this.lostTurns = this.holdsTurn && outcome === 'vetoed' ? this.lostTurns + 1 : 0;
-    if (this.lostTurns === lostTurnsBeforeWarning) this.warnOfLostTurns();
-    this.holdsTurn = outcome === 'vetoed';
-    this.lastDecided = this.owner;
+    this.lastDecided = context;
+    if (outcome === 'vetoed') {
+      this.turn = round === 0 ? 'ordinary' : 'long';
+      this.beginRerun(context);
+    }
     if (outcome === 'committed' && problem !== undefined) throw problem;
     if (outcome !== 'unknown') return outcome === 'committed';
     if (this.failure !== undefined) throw this.failure;
@@ -250,11 +258,29 @@ export class ReplicatedVariable<T = Plain> extends Decider {
       this.kept = undefined;
       return this.wake();
     }
-    if (!this.holdsTurn || this.owner !== undefined) return;
+    if (this.turn !== 'ordinary' || this.owner !== undefined) return;
     // The new value may need a new slow read. Without the turn, it would be stale again by the end of each such read.
     if (this.lastDecided?.evaluation === this.delayedEvaluation) return;
     // The vetoed section has run again and blocked, so other replicas can have the turn.
-    this.holdsTurn = false;
+    this.giveUpTurn();
+  }
+
+  private beginRerun(context: Attempt): void {
+    let reruns = this.reruns.get(context);
+    if (reruns === undefined) {
+      reruns = new Reruns(this.settings.scheduler.environment.clock);
+      this.reruns.set(context, reruns);
+      context.afterTrying?.(() => {
+        this.reruns.delete(context);
+        if (this.turn === 'long' && this.lastDecided === context) this.giveUpTurn();
+      });
+    }
+    if (reruns.count === rerunsBeforeWarning) this.warnOfLostTurns();
+    reruns.begin();
+  }
+
+  private giveUpTurn(): void {
+    this.turn = 'none';
     this.replica.command({ type: 'withdraw' });
   }
 
@@ -336,10 +362,10 @@ export class ReplicatedVariable<T = Plain> extends Decider {
   }
 
   private warnOfLostTurns(): void {
-    const { name, timeoutMilliseconds } = this.settings;
+    const { name } = this.settings;
     this.warn(
       'REPLICA_OVERTAKEN',
-      `other nodes have changed ${name} ${lostTurnsBeforeWarning} times in a row while ${this.owner?.currentLabel ?? 'a step'} ran again. They wait only ${timeoutMilliseconds} ms for it. Raise timeoutMilliseconds on all nodes, or use slow resources in a separate step.`,
+      `other nodes have changed ${name} ${rerunsBeforeWarning} times in a row while ${this.owner?.currentLabel ?? 'a step'} ran again. Nodes of earlier versions wait only timeoutMilliseconds for a step. Upgrade them, raise that option on all nodes, or do the slow work in a separate step.`,
     );
   }
 

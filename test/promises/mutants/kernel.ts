@@ -616,6 +616,63 @@ export const kernelMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'turn-never-longer',
+    promise: 'A step that has lost two turns gets a longer one.',
+    file: 'runtime/resources/replicated/ports.ts',
+    edit: ['stretch + extraMilliseconds', 'stretch'],
+    caughtBy: [
+      [
+        'runtime/resources/replicated/slow-steps.test.ts',
+        'a step that writes a file for four timeouts gets a longer turn',
+      ],
+    ],
+  },
+  {
+    name: 'turn-after-one-run',
+    promise: 'A turn grows by twice the time of the quicker of two runs.',
+    file: 'runtime/resources/replicated/turns.ts',
+    edit: ['Math.min(', 'Math.max('],
+    caughtBy: [
+      ['runtime/resources/replicated/slow-steps.test.ts', 'one slow run does not lengthen the turn'],
+    ],
+  },
+  {
+    name: 'long-turn-kept',
+    promise: 'A long turn ends early at a false guard.',
+    file: 'runtime/resources/replicated/replicated-variable.ts',
+    edit: ["this.turn === 'long' &&", 'false &&'],
+    caughtBy: [
+      [
+        'runtime/resources/replicated/slow-steps.test.ts',
+        'a long turn ends when the step awaits something else',
+      ],
+    ],
+  },
+  {
+    name: 'path-keeps-changing',
+    promise: 'A step whose path changes faster than a file loads locks what it has used.',
+    file: 'runtime/resources/files/awaited-files.ts',
+    edit: ['this.vainEvaluations += 1', 'this.vainEvaluations += 0'],
+    caughtBy: [
+      [
+        'runtime/resources/files/readers.test.ts',
+        'a step reads a file whose path changes during each load of 5 ms',
+      ],
+    ],
+  },
+  {
+    name: 'used-load-counts',
+    promise: 'Only loads in vain make a step lock what it has used.',
+    file: 'runtime/resources/files/file-resource.ts',
+    edit: ['AwaitedFiles.noteAnswer(attempt, this);', ''],
+    caughtBy: [
+      [
+        'runtime/resources/files/readers.test.ts',
+        'a step that reads many files, one after another, holds up nobody',
+      ],
+    ],
+  },
+  {
     name: 'replica-keeps-no-value',
     promise: 'Nodes take turns at a replicated variable.',
     file: 'runtime/resources/replicated/replicated-variable.ts',

@@ -253,7 +253,7 @@ describe('a replicated variable', () => {
   it('gives a large value more time before it repeats itself', () => {
     const clock = new ManualClock();
     const timer = new Backoff(100, { ...rt.nodeEnvironment(), clock });
-    timer.allowFor(['x'.repeat(1_000_000)]);
+    timer.allowFor(rt.toValue({ entry: { value: 'x'.repeat(1_000_000) }, promised: { round: 0 }, vote: {} }));
     const attempt = new Harness().attempt();
     timer.write(attempt, 'reset');
     attempt.commitNow();

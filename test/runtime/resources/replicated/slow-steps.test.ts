@@ -1,85 +1,152 @@
-/** A vetoed step may need a slow read for the new value, while other nodes keep writing. */
+/** A vetoed step may need a long time to run again, while other nodes keep writing. */
+import { tmpdir } from 'node:os';
 import * as rt from 'mpcal-ts/runtime';
 import { simulate } from 'mpcal-ts/testing';
 import { expect, it } from 'vitest';
-import { archetypeOf, BLOCKED, DONE, Shared } from '../../kernel/archetypes.ts';
+import { archetypeOf, BLOCKED, DONE } from '../../kernel/archetypes.ts';
+import type { Body } from '../../kernel/archetypes.ts';
 import { add, updating } from './fixtures.ts';
 
-/** A map that needs some time for each new index, as a nested archetype does for each new request. */
-function slowMap(milliseconds: number): rt.Resource {
-  const map = new Shared(0);
-  const loaded = new Set<rt.Value>();
-  let work: unknown;
-  let isAnswerUnused = false;
-  map.readAt = (attempt, index) => {
-    attempt.touch(map);
-    if (loaded.has(index)) {
-      isAnswerUnused = false;
-      return 0;
-    }
-    work ??= rt.nodeEnvironment().clock.setTimer(milliseconds, () => {
-      work = undefined;
-      loaded.add(index);
-      isAnswerUnused = true;
-      map.wake();
-    });
-    attempt.delay = { resource: map, work, keeps: isAnswerUnused ? () => true : undefined };
-    return undefined;
-  };
-  return map;
+const sleep = (milliseconds: number): Promise<void> =>
+  new Promise((resolve) => rt.nodeEnvironment().clock.setTimer(milliseconds, resolve));
+
+function slowFiles(duration: () => number): rt.Resource {
+  return rt.newFileSystem(tmpdir(), {
+    read: () => sleep(duration()).then(() => 'text'),
+    stage: () => sleep(duration()).then(() => ({ publish: () => {}, discard: () => Promise.resolve() })),
+    watch: () => () => {},
+  });
 }
 
-/** Once the writers are busy, it reads the map at their counter. */
-const lookUp = archetypeOf(
-  'A',
-  {
-    look: (iface, { x, map }) => {
-      const index = (iface.read(x as rt.Resource) ?? 0) as number;
-      return index > 10 && iface.readAt(map as rt.Resource, index) !== undefined ? DONE : BLOCKED;
-    },
-  },
-  { refs: ['x', 'map'] },
-);
+const reads: Body = (iface, { x, files }) => {
+  const count = iface.read(x as rt.Resource);
+  if (count === undefined) return BLOCKED;
+  return iface.readAt(files as rt.Resource, String(count)) === undefined ? BLOCKED : DONE;
+};
 
-function expectRace(readMilliseconds: number, expected: object): Promise<unknown> {
-  return simulate({ spec: false, faults: [], seeds: 1 }, async (world) => {
-    const race = { hasCommitted: false, warnings: [] as Error[] };
-    const start = (self: number, run: (x: rt.Resource) => Promise<void>): unknown =>
+const writes: Body = (iface, { x, files }) => {
+  const count = iface.read(x as rt.Resource);
+  return count !== undefined && iface.writeAt(files as rt.Resource, 'copy', String(count)) ? DONE : BLOCKED;
+};
+
+interface Race {
+  /** The slow step has committed. */
+  isOver: boolean;
+  vetoes: number;
+  /** The longest time for which the other nodes have committed nothing. */
+  longestPause: number;
+  warnings: Error[];
+}
+
+/**
+ * Runs a step on one node, for at most `milliseconds`, while two other nodes count.
+ * @param duration Gives the time that the next access to a file takes.
+ */
+async function race(
+  stepOf: (race: Race) => Body,
+  duration: (race: Race) => number,
+  milliseconds = 20_000,
+): Promise<Race> {
+  const result: Race = { isOver: false, vetoes: 0, longestPause: 0, warnings: [] };
+  await simulate({ spec: false, faults: [], seeds: 1 }, async (world) => {
+    Object.assign(result, { isOver: false, vetoes: 0, longestPause: 0, warnings: [] });
+    const start = (self: number, run: (x: rt.ReplicatedVariable) => Promise<void>): unknown =>
       world.start(`n${self}`, async () => {
         const node = await rt.openNode({
           self,
           listen: '0.0.0.0:7000',
           peers: (id) => `n${String(id)}:7000`,
-          environment: { ...rt.nodeEnvironment(), warn: (warning) => void race.warnings.push(warning) },
+          environment: { ...rt.nodeEnvironment(), warn: (warning) => void result.warnings.push(warning) },
         });
         void run(await node.replicated('x', 0, { replicas: [1, 2, 3] }));
       });
-    const end = world.nowMilliseconds + 10_000;
-    const isOver = (): boolean =>
-      race.hasCommitted || race.warnings.length > 0 || world.nowMilliseconds > end;
+    const end = world.nowMilliseconds + milliseconds;
+    let lastCommit = Infinity;
     for (const self of [1, 2])
       start(self, async (x) => {
-        while (!isOver()) {
+        for (;;) {
           await updating(add)({ self, params: { x } }).run();
-          await new Promise<void>((resolve) => rt.nodeEnvironment().clock.setTimer(20, resolve));
+          lastCommit = world.nowMilliseconds;
+          await sleep(50);
         }
       });
     start(3, async (x) => {
       // A step that parks on the variable must not give the turn away.
       void updating(() => undefined)({ self: 3, params: { x } }).run();
-      const map = rt.ensureArchetypeRefParam('map', slowMap(readMilliseconds));
-      await rt.newMPCalContext(3, lookUp, rt.ensureArchetypeRefParam('x', x), map).run();
-      race.hasCommitted = !isOver();
+      while ((x.value as number) < 10) await sleep(10);
+      const decide = x.decide.bind(x);
+      x.decide = async () => {
+        const isApproved = await decide();
+        if (!isApproved) result.vetoes += 1;
+        return isApproved;
+      };
+      const files = slowFiles(() => duration(result));
+      const archetype = archetypeOf('A', { step: stepOf(result) }, { refs: ['x', 'files'] });
+      const params = [rt.ensureArchetypeRefParam('x', x), rt.ensureArchetypeRefParam('files', files)];
+      await rt.newMPCalContext(3, archetype, ...params).run();
+      result.isOver = world.nowMilliseconds < end;
     });
-    while (!isOver()) await world.sleep(100);
-    expect(race).toMatchObject(expected);
+    while (!result.isOver && world.nowMilliseconds < end) {
+      await world.sleep(10);
+      result.longestPause = Math.max(result.longestPause, world.nowMilliseconds - lastCommit);
+    }
   });
+  return result;
 }
 
 it('a replica keeps its turn while the vetoed step waits for a slow read', async () => {
-  await expectRace(50, { hasCommitted: true, warnings: [] });
+  const result = await race(
+    () => reads,
+    () => 50,
+  );
+  expect(result).toMatchObject({ isOver: true, vetoes: 1, warnings: [] });
+});
+
+it.each(Object.entries({ reads, writes }))(
+  'a step that %s a file for four timeouts gets a longer turn',
+  async (_, step) => {
+    const result = await race(
+      () => step,
+      () => 400,
+    );
+    expect(result).toMatchObject({ isOver: true, vetoes: 3, warnings: [] });
+  },
+);
+
+it('one slow run does not lengthen the turn', async () => {
+  const result = await race(
+    () => writes,
+    ({ vetoes }) => [50, 1_000][vetoes] ?? 4_000,
+    5_000,
+  );
+  expect(result.vetoes).toBe(2);
+  expect(result.longestPause).toBeLessThan(400);
+});
+
+it('a step that hangs in a long turn holds the others up for twice its usual time', async () => {
+  const result = await race(
+    () => writes,
+    ({ vetoes }) => (vetoes < 3 ? 500 : 6_000),
+    6_000,
+  );
+  expect(result.longestPause).toBeGreaterThan(1_000);
+  expect(result.longestPause).toBeLessThan(1_400);
+});
+
+it('a long turn ends when the step awaits something else', async () => {
+  const stepOf =
+    (state: Race): Body =>
+    (iface, frame) =>
+      state.vetoes < 3 ? writes(iface, frame) : BLOCKED;
+  const result = await race(stepOf, () => 500, 5_000);
+  expect(result.vetoes).toBe(3);
+  expect(result.longestPause).toBeLessThan(400);
 });
 
 it('a replica warns if the step keeps outlasting its turn', async () => {
-  await expectRace(400, { hasCommitted: false, warnings: [{ code: 'REPLICA_OVERTAKEN' }] });
+  const result = await race(
+    () => writes,
+    ({ vetoes }) => [50, 300, 300, 1_000, 1_000, 2_500][vetoes] ?? 0,
+  );
+  expect(result.warnings).toMatchObject([{ code: 'REPLICA_OVERTAKEN' }]);
 });
