@@ -127,8 +127,10 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
   private postponedFailure: Error | undefined = undefined;
   /** The vetoes in a row that count towards a backoff. A decider's vetoes and refused inputs reset it. */
   private vetoes = 0;
-  /** All vetoes since the last commit. */
+  /** All vetoes since the last commit, or since all resources but a decider have agreed. */
   private vetoesOfChoice = 0;
+  /** Those of deciders since the last commit. Each may make the other resources need their few vetoes again. */
+  private vetoesOfDeciders = 0;
 
   abstract get currentLabel(): string | undefined;
   abstract runSection(): void;
@@ -353,8 +355,15 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
       this.vetoes = 0;
       this.isDeciding = !this.stopRequested;
       agreed = this.isDeciding && (await this.decide(decider));
+      if (!agreed) this.noteVetoOfDecider();
     }
     this.conclude(agreed, proposal);
+  }
+
+  private noteVetoOfDecider(): void {
+    this.vetoesOfChoice = 0;
+    this.vetoesOfDeciders += 1;
+    if (this.vetoesOfDeciders % vetoesPerChoice === 0) this.passOver();
   }
 
   protected decide(decider: Decider): Promise<boolean> {
@@ -498,6 +507,7 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     invariant(this.locked === undefined, 'a context holds no lock when it moves to the next label');
     this.vetoes = 0;
     this.vetoesOfChoice = 0;
+    this.vetoesOfDeciders = 0;
     this.advanceTo(next);
   }
 

@@ -48,6 +48,7 @@ import { failureAfter } from './dry-runs/look-ahead.ts';
 import type { InputScreen } from './dry-runs/look-ahead.ts';
 import { frameVariable } from './contract/variable-resource.ts';
 import { nodeEnvironment } from './node-environment.ts';
+import { Efforts } from './evaluation/efforts.ts';
 import { StarvationGuard } from './evaluation/starvation-guard.ts';
 import type { Delay } from './evaluation/starvation-guard.ts';
 import { mayReadStale } from './resource.ts';
@@ -136,7 +137,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   private nextFrame: Frame | undefined = undefined;
   /** The listeners of `afterSection`. Undefined if there are none. */
   private sectionListeners: (() => void)[] | undefined = undefined;
-  private tryingListeners: (() => void)[] | undefined = undefined;
+  private efforts: Efforts | undefined = undefined;
 
   /** Launcher only: the resources that a failed section had touched. Undefined if its body did not throw. */
   declare touchedByFailure?: readonly Resource[];
@@ -392,6 +393,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     this.starvationGuard?.release();
     if (section.timed !== undefined) this.forecast = new Forecast(section.timed, this.frame, this.evaluation);
     this.hasDelayedAttempt = false;
+    this.efforts?.beginEvaluation();
     for (let position = 0; ; position += 1) {
       const next = this.attempt(section);
       if (next !== BLOCKED) return this.finishEvaluation(next, position);
@@ -402,6 +404,10 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
         resource.parkMark = parkMark;
       }
       this.hasDelayedAttempt ||= this.delay !== undefined;
+      if (this.starvationGuard !== undefined && this.observer === undefined)
+        this.delay = this.starvationGuard.continueKeeping(this.delay, this.touched);
+      if (this.efforts !== undefined && this.isDelayed())
+        this.efforts.noteDelay(this.touched, this.choicesOfAttempt());
       const precedence = this.lockTurns?.precedence;
       if (precedence?.isOver === false && this.isDelayed() && precedence.covers(this.choicesOfAttempt())) {
         this.meetObstacle(precedence, this.delay);
@@ -432,10 +438,8 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   private blockSection(): void {
     this.starvationGuard?.evaluated(this.label, undefined);
     if (this.hasDelayedAttempt) this.lockTurns?.precedence?.parked();
-    else {
-      this.lockTurns?.sectionGotThrough(this.label);
-      this.endTrying();
-    }
+    else this.lockTurns?.sectionGotThrough(this.label);
+    this.efforts?.endUndelayed();
     this.park();
   }
 
@@ -647,15 +651,9 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     this.label = next;
   }
 
-  private endTrying(): void {
-    const listeners = this.tryingListeners;
-    if (listeners === undefined) return;
-    this.tryingListeners = undefined;
-    for (const listener of listeners) listener();
-  }
-
   private endSection(): void {
-    this.endTrying();
+    this.efforts?.endAll();
+    this.efforts = undefined;
     const listeners = this.sectionListeners;
     if (listeners === undefined) return;
     this.sectionListeners = undefined;
@@ -668,8 +666,8 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     (this.sectionListeners ??= []).push(listener);
   }
 
-  afterTrying(listener: () => void): void {
-    (this.tryingListeners ??= []).push(listener);
+  afterEffort(listener: () => void, resource?: Resource): void {
+    (this.efforts ??= new Efforts()).add(resource, this.choicesOfAttempt(), listener);
   }
 
   noteSetting(): void {

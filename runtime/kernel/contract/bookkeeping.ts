@@ -36,8 +36,8 @@ export interface AttemptBookkeeping {
   readonly hasBlockedRead?: boolean;
   /** Notes that the step reads, without a touch, a value that the next program may set differently. */
   noteSetting?(): void;
-  /** Like `afterSection`, but calls `listener` earlier if the step blocks, and no lock or slow access is the reason. */
-  afterTrying?(listener: () => void): void;
+  /** Like `afterSection`, but calls `listener` earlier if false guards block the step, or its ways to `resource`. */
+  afterEffort?(listener: () => void, resource?: Resource): void;
 }
 
 /** The members of a `CommitScope` that only built-in resources use. */

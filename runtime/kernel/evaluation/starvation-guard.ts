@@ -82,6 +82,8 @@ export class StarvationGuard implements Waiter {
   /** The resource that the guard is parked on. It is set exactly while `timer` is. */
   private awaited: Resource | undefined = undefined;
   private timer: Timer | undefined = undefined;
+  /** The access for which the current wait has last begun to keep resources. */
+  private keeping: Delay | undefined = undefined;
   /** The resources that are locked for `Delay.keeps`, until `release`. */
   private locked: readonly Resource[] = [];
   /** Each gives one clock its earlier reading back. They count only while `keepsTime` is set. */
@@ -141,6 +143,21 @@ export class StarvationGuard implements Waiter {
     return true;
   }
 
+  /**
+   * Returns the delay of a blocked attempt. If the attempt has got an answer only by keeping its resources, it keeps them at
+   * a later lock too. Otherwise that answer would be of no use when the lock is free.
+   */
+  continueKeeping(delay: Delay | undefined, touched: readonly Resource[]): Delay | undefined {
+    if (delay?.keeps !== undefined) this.keeping = delay;
+    const { keeping, wait } = this;
+    if (keeping === undefined || wait?.hasRunOut !== false || !touched.includes(keeping.resource))
+      return delay;
+    const lock = touched.find(({ owner }) => owner !== undefined);
+    return lock === undefined
+      ? delay
+      : { resource: lock, work: lock.owner?.evaluation, keeps: keeping.keeps };
+  }
+
   get isWaiting(): boolean {
     return this.wait !== undefined;
   }
@@ -174,6 +191,7 @@ export class StarvationGuard implements Waiter {
    */
   evaluated(label: number, position: number | undefined): void {
     const { wait } = this;
+    this.keeping = undefined;
     // Another choice has overtaken a delayed one. Giving the label its limits makes it wait from now on.
     if (this.hasPassedOver && position !== undefined) this.limitsOf(label);
     if (wait === undefined) return;

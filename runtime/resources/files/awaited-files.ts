@@ -39,7 +39,7 @@ export class AwaitedFiles {
 
   private constructor(attempt: Attempt) {
     byContext.set(attempt, this);
-    attempt.afterTrying?.(() => byContext.delete(attempt));
+    attempt.afterEffort?.(() => byContext.delete(attempt));
   }
 
   get keepChanging(): boolean {

@@ -203,8 +203,10 @@ export class ReplicatedVariable<T = Plain> extends Decider {
     this.lastDecided = context;
     if (outcome === 'vetoed') {
       this.turn = round === 0 ? 'ordinary' : 'long';
-      this.beginRerun(context);
+      this.noteVeto(context);
     }
+    // The time in which other archetypes of this node have used the variable is no part of a run.
+    for (const each of this.reruns.values()) each.begin();
     if (outcome === 'committed' && problem !== undefined) throw problem;
     if (outcome !== 'unknown') return outcome === 'committed';
     if (this.failure !== undefined) throw this.failure;
@@ -265,18 +267,17 @@ export class ReplicatedVariable<T = Plain> extends Decider {
     this.giveUpTurn();
   }
 
-  private beginRerun(context: Attempt): void {
+  private noteVeto(context: Attempt): void {
     let reruns = this.reruns.get(context);
     if (reruns === undefined) {
       reruns = new Reruns(this.settings.scheduler.environment.clock);
       this.reruns.set(context, reruns);
-      context.afterTrying?.(() => {
+      context.afterEffort?.(() => {
         this.reruns.delete(context);
         if (this.turn === 'long' && this.lastDecided === context) this.giveUpTurn();
-      });
+      }, this);
     }
     if (reruns.count === rerunsBeforeWarning) this.warnOfLostTurns();
-    reruns.begin();
   }
 
   private giveUpTurn(): void {
@@ -357,7 +358,7 @@ export class ReplicatedVariable<T = Plain> extends Decider {
     const { name, replicas } = this.settings;
     this.warn(
       'MAJORITY_MISSING',
-      `a section has waited ${warningMilliseconds / 1000} s to commit to ${name}. It needs a majority of the replicas ${toTlaString(replicas)} that can reach each other and have not lost their data together.`,
+      `a section has waited ${warningMilliseconds / 1000} s to commit to ${name}. It needs a majority of the replicas ${toTlaString(replicas)} that can reach each other and have not lost their data together. A slow step of another node can cause such a wait too.`,
     );
   }
 
@@ -365,7 +366,7 @@ export class ReplicatedVariable<T = Plain> extends Decider {
     const { name } = this.settings;
     this.warn(
       'REPLICA_OVERTAKEN',
-      `other nodes have changed ${name} ${rerunsBeforeWarning} times in a row while ${this.owner?.currentLabel ?? 'a step'} ran again. Nodes of earlier versions wait only timeoutMilliseconds for a step. Upgrade them, raise that option on all nodes, or do the slow work in a separate step.`,
+      `other nodes have changed ${name} ${rerunsBeforeWarning} times in a row while ${this.owner?.currentLabel ?? 'a step'} ran again. Do its slow work in a separate step, or raise timeoutMilliseconds on all nodes. Nodes of earlier versions never wait longer than that.`,
     );
   }
 

@@ -654,10 +654,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     file: 'runtime/resources/files/awaited-files.ts',
     edit: ['this.vainEvaluations += 1', 'this.vainEvaluations += 0'],
     caughtBy: [
-      [
-        'runtime/resources/files/readers.test.ts',
-        'a step reads a file whose path changes during each load of 5 ms',
-      ],
+      ['runtime/resources/files/readers.test.ts', 'a step reads a file whose path changes during each load'],
     ],
   },
   {
@@ -669,6 +666,42 @@ export const kernelMutants: readonly CodeMutant[] = [
       [
         'runtime/resources/files/readers.test.ts',
         'a step that reads many files, one after another, holds up nobody',
+      ],
+    ],
+  },
+  {
+    name: 'turn-kept-for-other-branch',
+    promise: 'A long turn ends early at a false guard.',
+    file: 'runtime/kernel/evaluation/efforts.ts',
+    edit: ['effort.resource === undefined', 'true'],
+    caughtBy: [
+      [
+        'runtime/resources/replicated/slow-steps.test.ts',
+        'a long turn ends at a false guard, although another branch waits for a file',
+      ],
+    ],
+  },
+  {
+    name: 'path-lost-at-lock',
+    promise: 'The wait of a step with a changing path includes a later lock.',
+    file: 'runtime/kernel/evaluation/starvation-guard.ts',
+    edit: ['this.keeping = delay', 'this.keeping = undefined'],
+    caughtBy: [
+      [
+        'runtime/resources/files/readers.test.ts',
+        'such a step keeps its path while it waits for a busy lock',
+      ],
+    ],
+  },
+  {
+    name: 'vetoes-add-up',
+    promise: 'A fair either starves none of its branches.',
+    file: 'runtime/kernel/committer.ts',
+    edit: ['if (!agreed) this.noteVetoOfDecider();', ''],
+    caughtBy: [
+      [
+        'runtime/kernel/decider-vetoes.test.ts',
+        'a branch lasts for the three decisions that a long turn needs',
       ],
     ],
   },

@@ -109,9 +109,8 @@ function startCounter({ start, environment }: ReturnType<typeof setUp>): rt.Loca
   return counter;
 }
 
-it.each([5, 300])(
-  'a step reads a file whose path changes during each load of %i ms',
-  async (milliseconds) => {
+it('a step reads a file whose path changes during each load', async () => {
+  for (const milliseconds of [5, 300]) {
     const world = setUp(() => milliseconds);
     const counter = startCounter(world);
     const reader = world.start((iface) =>
@@ -119,8 +118,22 @@ it.each([5, 300])(
     );
     await world.pass(10 * milliseconds);
     expect(reader.currentLabel).toBeUndefined();
-  },
-);
+  }
+});
+
+it('such a step keeps its path while it waits for a busy lock', async () => {
+  const world = setUp(() => 5);
+  const counter = startCounter(world);
+  const commit = () => new Promise<void>((resolve) => world.environment.clock.setTimer(37, resolve));
+  const busy = Object.assign(new Shared(0), { commit });
+  world.start((iface) => (iface.write(busy, 1) ? 0 : BLOCKED));
+  const reader = world.start((iface) => {
+    const text = iface.readAt(world.files, String(iface.read(counter)));
+    return text !== undefined && iface.write(busy, text) ? DONE : BLOCKED;
+  });
+  await world.pass(120);
+  expect(reader.currentLabel).toBeUndefined();
+});
 
 it('a step that reads many files, one after another, holds up nobody', async () => {
   const world = setUp(() => 5);

@@ -67,7 +67,7 @@ async function race(
         for (;;) {
           await updating(add)({ self, params: { x } }).run();
           lastCommit = world.nowMilliseconds;
-          await sleep(50);
+          await sleep(20);
         }
       });
     start(3, async (x) => {
@@ -102,16 +102,23 @@ it('a replica keeps its turn while the vetoed step waits for a slow read', async
   expect(result).toMatchObject({ isOver: true, vetoes: 1, warnings: [] });
 });
 
-it.each(Object.entries({ reads, writes }))(
-  'a step that %s a file for four timeouts gets a longer turn',
-  async (_, step) => {
-    const result = await race(
-      () => step,
+it('a step that reads a file for four timeouts gets a longer turn', async () => {
+  expect(
+    await race(
+      () => reads,
       () => 400,
-    );
-    expect(result).toMatchObject({ isOver: true, vetoes: 3, warnings: [] });
-  },
-);
+    ),
+  ).toMatchObject({ isOver: true, vetoes: 3, warnings: [] });
+});
+
+it('a step that writes a file for four timeouts gets a longer turn', async () => {
+  expect(
+    await race(
+      () => writes,
+      () => 400,
+    ),
+  ).toMatchObject({ isOver: true, vetoes: 3, warnings: [] });
+});
 
 it('one slow run does not lengthen the turn', async () => {
   const result = await race(
@@ -139,6 +146,19 @@ it('a long turn ends when the step awaits something else', async () => {
     (iface, frame) =>
       state.vetoes < 3 ? writes(iface, frame) : BLOCKED;
   const result = await race(stepOf, () => 500, 5_000);
+  expect(result.vetoes).toBe(3);
+  expect(result.longestPause).toBeLessThan(400);
+});
+
+it('a long turn ends at a false guard, although another branch waits for a file', async () => {
+  const stepOf =
+    (state: Race): Body =>
+    (iface, frame) => {
+      if (iface.choose(0, 2) === 0) return state.vetoes < 3 ? writes(iface, frame) : BLOCKED;
+      iface.readAt(frame.files as rt.Resource, 'other');
+      return BLOCKED;
+    };
+  const result = await race(stepOf, () => 500, 4_000);
   expect(result.vetoes).toBe(3);
   expect(result.longestPause).toBeLessThan(400);
 });
