@@ -439,7 +439,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     this.starvationGuard?.evaluated(this.label, undefined);
     if (this.hasDelayedAttempt) this.lockTurns?.precedence?.parked();
     else this.lockTurns?.sectionGotThrough(this.label);
-    this.efforts?.endUndelayed();
+    this.efforts?.endUnlessDelayed();
     this.park();
   }
 

@@ -36,7 +36,7 @@ export interface AttemptBookkeeping {
   readonly hasBlockedRead?: boolean;
   /** Notes that the step reads, without a touch, a value that the next program may set differently. */
   noteSetting?(): void;
-  /** Like `afterSection`, but calls `listener` earlier if false guards block the step, or its ways to `resource`. */
+  /** Kernel only: like `afterSection`, but also if false guards block the step, or its ways to `resource`. */
   afterEffort?(listener: () => void, resource?: Resource): void;
 }
 

@@ -39,7 +39,7 @@ export class Efforts {
   }
 
   /** Called when all choices have blocked. */
-  endUndelayed(): void {
+  endUnlessDelayed(): void {
     for (const effort of this.open) if (!effort.isDelayed) this.end(effort);
   }
 

@@ -46,6 +46,9 @@ interface DelayedAttempt {
 
 export const firstLimitMilliseconds = 100;
 
+/** The resources that some guard has locked for `Delay.keeps`. */
+const keptResources = new WeakSet<Resource>();
+
 /** The limits on the waits of one label. */
 interface WaitLimits {
   /** The longest wait, where that may grow. Never below `firstLimitMilliseconds`. */
@@ -132,7 +135,10 @@ export class StarvationGuard implements Waiter {
       (other) =>
         other !== resource && other.owner === undefined && keeps?.(other) && other.toLock() === other,
     );
-    for (const other of this.locked) other.owner = this.context;
+    for (const other of this.locked) {
+      other.owner = this.context;
+      keptResources.add(other);
+    }
     const left = wait.sinceMilliseconds + limit - now;
     if (left <= 0) runOut();
     else {
@@ -153,9 +159,9 @@ export class StarvationGuard implements Waiter {
     if (keeping === undefined || wait?.hasRunOut !== false || !touched.includes(keeping.resource))
       return delay;
     const lock = touched.find(({ owner }) => owner !== undefined);
-    return lock === undefined
-      ? delay
-      : { resource: lock, work: lock.owner?.evaluation, keeps: keeping.keeps };
+    // Only a commit ends by itself. Two sections that keep resources could wait for each other.
+    if (lock === undefined || keptResources.has(lock)) return delay;
+    return { resource: lock, work: lock.owner?.evaluation, keeps: keeping.keeps };
   }
 
   get isWaiting(): boolean {
@@ -180,6 +186,7 @@ export class StarvationGuard implements Waiter {
     this.hasPassedOver = false;
     for (const resource of this.locked) {
       resource.owner = undefined;
+      keptResources.delete(resource);
       resource.wake();
     }
     this.locked = [];

@@ -105,8 +105,6 @@ export class ReplicatedVariable<T = Plain> extends Decider {
   private readonly reruns = new Map<Attempt, Reruns>();
   /** The context of the section that was decided last. */
   private lastDecided: Attempt | undefined = undefined;
-  /** Its latest evaluation in which an attempt used the variable, and then had to wait for a slow read. */
-  private delayedEvaluation = NaN;
   /** The contexts that have used the variable. */
   private readonly users = new Set<Attempt>();
   /** The peers that have been reported for another history. */
@@ -227,13 +225,6 @@ export class ReplicatedVariable<T = Plain> extends Decider {
     this.abort();
   }
 
-  override abort(): void {
-    super.abort();
-    const { delay, evaluation = NaN } = this.lastDecided ?? {};
-    // A lock is no reason to keep the turn. Its commit may take long, and has nothing to do with the other nodes.
-    if (delay !== undefined && delay.resource.owner === undefined) this.delayedEvaluation = evaluation;
-  }
-
   /** Stays as long as running archetypes of other nodes need this replica for a majority, up to `lingerMilliseconds`. */
   override close(): Promise<void> {
     this.closing ??= this.leave();
@@ -261,9 +252,8 @@ export class ReplicatedVariable<T = Plain> extends Decider {
       return this.wake();
     }
     if (this.turn !== 'ordinary' || this.owner !== undefined) return;
-    // The new value may need a new slow read. Without the turn, it would be stale again by the end of each such read.
-    if (this.lastDecided?.evaluation === this.delayedEvaluation) return;
-    // The vetoed section has run again and blocked, so other replicas can have the turn.
+    // The vetoed section has run again and blocked, so other replicas can have the turn. A long one outlasts locks and
+    // slow reads, until `afterEffort` ends it.
     this.giveUpTurn();
   }
 

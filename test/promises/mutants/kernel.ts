@@ -604,14 +604,14 @@ export const kernelMutants: readonly CodeMutant[] = [
     ],
   },
   {
-    name: 'turn-lost-during-slow-read',
-    promise: 'Nodes take turns at a replicated variable.',
-    file: 'runtime/resources/replicated/replicated-variable.ts',
-    edit: ['if (this.lastDecided?.evaluation === this.delayedEvaluation) return;', ''],
+    name: 'keepers-wait-for-each-other',
+    promise: 'A step keeps its path only while commits lock the rest of it.',
+    file: 'runtime/kernel/evaluation/starvation-guard.ts',
+    edit: [' || keptResources.has(lock)', ''],
     caughtBy: [
       [
-        'runtime/resources/replicated/slow-steps.test.ts',
-        'a replica keeps its turn while the vetoed step waits for a slow read',
+        'runtime/resources/files/readers.test.ts',
+        'two such steps that use two counters in opposite order do not wait for each other',
       ],
     ],
   },

@@ -109,6 +109,14 @@ function startCounter({ start, environment }: ReturnType<typeof setUp>): rt.Loca
   return counter;
 }
 
+/** A variable that the slow commits of a loop keep locked. */
+function startBusyLock({ start, environment }: ReturnType<typeof setUp>, milliseconds: number): rt.Resource {
+  const commit = () => new Promise<void>((resolve) => environment.clock.setTimer(milliseconds, resolve));
+  const busy = Object.assign(new Shared(0), { commit });
+  start((iface) => (iface.write(busy, 1) ? 0 : BLOCKED));
+  return busy;
+}
+
 it('a step reads a file whose path changes during each load', async () => {
   for (const milliseconds of [5, 300]) {
     const world = setUp(() => milliseconds);
@@ -124,15 +132,34 @@ it('a step reads a file whose path changes during each load', async () => {
 it('such a step keeps its path while it waits for a busy lock', async () => {
   const world = setUp(() => 5);
   const counter = startCounter(world);
-  const commit = () => new Promise<void>((resolve) => world.environment.clock.setTimer(37, resolve));
-  const busy = Object.assign(new Shared(0), { commit });
-  world.start((iface) => (iface.write(busy, 1) ? 0 : BLOCKED));
+  const busy = startBusyLock(world, 37);
   const reader = world.start((iface) => {
     const text = iface.readAt(world.files, String(iface.read(counter)));
     return text !== undefined && iface.write(busy, text) ? DONE : BLOCKED;
   });
   await world.pass(120);
   expect(reader.currentLabel).toBeUndefined();
+});
+
+it('two such steps that use two counters in opposite order do not wait for each other', async () => {
+  const world = setUp(() => 5);
+  const counters = [startCounter(world), startCounter(world)];
+  let attempts = 0;
+  const readers = [counters, counters.toReversed()].map((order, reader) =>
+    world.start((iface) => {
+      // Steps that wake each other without end would keep the manual time from advancing.
+      if ((attempts += 1) > 1_000) return BLOCKED;
+      const isRead = order.every((counter, position) => {
+        const count = iface.read(counter);
+        return (
+          count !== undefined && iface.readAt(world.files, [reader, position, count].join('-')) !== undefined
+        );
+      });
+      return isRead ? DONE : BLOCKED;
+    }),
+  );
+  await world.pass(90);
+  expect(readers.map(({ currentLabel }) => currentLabel)).toEqual([undefined, undefined]);
 });
 
 it('a step that reads many files, one after another, holds up nobody', async () => {
@@ -146,3 +173,33 @@ it('a step that reads many files, one after another, holds up nobody', async () 
   expect(reader.currentLabel).toBeUndefined();
   expect(counter.value).toBeGreaterThanOrEqual(59);
 });
+
+it.each(Array.from({ length: 40 }, (_, seed) => seed))(
+  'random steps over changing paths and busy locks all commit, with seed %i',
+  async (seed) => {
+    const random = new Random(seed);
+    const loadMilliseconds = 2 + random.below(20);
+    const world = setUp(() => loadMilliseconds);
+    const counters = [startCounter(world), startCounter(world)];
+    const locks = [7, 31].map((milliseconds) => startBusyLock(world, milliseconds + random.below(10)));
+    const variables = [...counters, ...locks];
+    const steps = [0, 1, 2].map((step) => {
+      const used = Array.from(
+        { length: 1 + random.below(3) },
+        () => variables[random.below(4)] as rt.Resource,
+      );
+      return world.start((iface) => {
+        const isRead = used.every((variable, position) => {
+          const value = iface.read(variable);
+          return (
+            value !== undefined && iface.readAt(world.files, [step, position, value].join('-')) !== undefined
+          );
+        });
+        return isRead ? DONE : BLOCKED;
+      });
+    });
+    const isDone = (): boolean => steps.every(({ currentLabel }) => currentLabel === undefined);
+    for (let left = 400; left > 0 && !isDone(); left -= 1) await world.pass(50);
+    expect(isDone()).toBe(true);
+  },
+);

@@ -155,7 +155,7 @@ it('a long turn ends at a false guard, although another branch waits for a file'
     (state: Race): Body =>
     (iface, frame) => {
       if (iface.choose(0, 2) === 0) return state.vetoes < 3 ? writes(iface, frame) : BLOCKED;
-      iface.readAt(frame.files as rt.Resource, 'other');
+      if (state.vetoes === 3) iface.readAt(frame.files as rt.Resource, 'other');
       return BLOCKED;
     };
   const result = await race(stepOf, () => 500, 4_000);
