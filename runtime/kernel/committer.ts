@@ -22,6 +22,7 @@
 import { toTlaString } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import { copyOf } from './evaluation/activations.ts';
+import { delayAtLock } from './evaluation/starvation-guard.ts';
 import type { Delay } from './evaluation/starvation-guard.ts';
 import type { Frame, MPCalArchetype } from './archetype.ts';
 import { bindStore } from './setup/binding.ts';
@@ -213,7 +214,7 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
   protected meetObstacle(precedence: Precedence, delay: Delay | undefined): void {
     const resource = precedence.lateLock() ?? this.touched.findLast(({ owner }) => owner !== undefined);
     const owner = resource?.owner;
-    const obstacle = resource === undefined ? delay : { resource, work: owner?.evaluation };
+    const obstacle = resource === undefined ? delay : delayAtLock(resource);
     if (obstacle !== undefined)
       precedence.meet(obstacle, owner instanceof Committer ? owner.asBlockingCommit() : undefined);
   }

@@ -49,7 +49,7 @@ import type { InputScreen } from './dry-runs/look-ahead.ts';
 import { frameVariable } from './contract/variable-resource.ts';
 import { nodeEnvironment } from './node-environment.ts';
 import { Efforts } from './evaluation/efforts.ts';
-import { StarvationGuard } from './evaluation/starvation-guard.ts';
+import { delayAtLock, StarvationGuard } from './evaluation/starvation-guard.ts';
 import type { Delay } from './evaluation/starvation-guard.ts';
 import { mayReadStale } from './resource.ts';
 import type { Waiter } from './contract/bookkeeping.ts';
@@ -405,7 +405,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
       }
       this.hasDelayedAttempt ||= this.delay !== undefined;
       if (this.starvationGuard !== undefined && this.observer === undefined)
-        this.delay = this.starvationGuard.continueKeeping(this.delay, this.touched);
+        this.delay = this.starvationGuard.continueKeeping(this.delay, this.touched, this.label);
       if (this.efforts !== undefined && this.isDelayed())
         this.efforts.noteDelay(this.touched, this.choicesOfAttempt());
       const precedence = this.lockTurns?.precedence;
@@ -463,7 +463,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     this.hasDelayedAttempt = true;
     this.queueFor(resource, this.label, this.choicesOfAttempt());
     if (this.observer === undefined && this.chooser.wasFair?.() === true)
-      this.delay ??= { resource, work: resource.owner?.evaluation };
+      this.delay ??= delayAtLock(resource);
   }
 
   /** True if an attempt with precedence should wait for its obstacle, because other choices could take its turn. */
@@ -489,8 +489,11 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     const touched = [...this.touched];
     this.abortTouched();
     if (this.stopRequested) return false;
-    this.starvationGuard ??= new StarvationGuard(this, this.scheduler.environment.clock, () =>
-      this.endBackoff(),
+    this.starvationGuard ??= new StarvationGuard(
+      this,
+      this.scheduler.environment.clock,
+      () => this.endBackoff(),
+      () => this.efforts?.hasResource === true,
     );
     // The guard may resume the context before it returns, and only a context in this phase can be resumed.
     const choice = {

@@ -20,6 +20,7 @@ import type { Clock, Timer } from '../environment.ts';
 import type { Waiter } from '../contract/bookkeeping.ts';
 import type { Attempt, Resource } from '../resource.ts';
 import { waysAlong } from './chooser.ts';
+import { Hold, isHeld } from './hold.ts';
 
 /** Says that an access is blocked only until some work ends, so its choice may be enabled. */
 export interface Delay {
@@ -29,10 +30,20 @@ export interface Delay {
   readonly work: unknown;
   /**
    * Kernel only: set if the section asks something else at each attempt, so that no answer serves it. For example,
-   * `x := clock; assert x = clock;` writes a new time to a nested archetype each time. The section then keeps its
-   * reading of the clock while it waits, and locks each touched resource for which this returns true.
+   * `x := clock; assert x = clock;` writes a new time to a nested archetype each time. The section then waits with a
+   * `Hold` on each touched resource for which this returns true.
    */
   readonly keeps?: ((resource: Resource) => boolean) | undefined;
+  /**
+   * Kernel only: such holds get only a share of the time. See `Hold.charge`. Those for the answers of a nested archetype
+   * are not rationed, because programs that send it a counter or the time need one at every step.
+   */
+  readonly isRationed?: boolean;
+}
+
+/** The delay of an attempt that has met the lock of a commit. */
+export function delayAtLock(resource: Resource): Delay {
+  return { resource, work: resource.owner?.evaluation };
 }
 
 interface DelayedAttempt {
@@ -46,15 +57,36 @@ interface DelayedAttempt {
 
 export const firstLimitMilliseconds = 100;
 
-/** The resources that some guard has locked for `Delay.keeps`. */
-const keptResources = new WeakSet<Resource>();
-
 /** The limits on the waits of one label. */
 interface WaitLimits {
   /** The longest wait, where that may grow. Never below `firstLimitMilliseconds`. */
   limitMilliseconds: number;
   /** The label begins no wait before this time. A vain wait thus leaves the other choices as much time as it took. */
   restsUntilMilliseconds: number;
+  /** No wait of the label begins its rationed holds before this time. */
+  nextRationMilliseconds: number;
+}
+
+/** One wait, which may span several evaluations of a section. */
+interface Wait {
+  readonly sinceMilliseconds: number;
+  /** The number, within its evaluation, of the attempt that was last waited for. */
+  position: number;
+  hasRunOut: boolean;
+  /** The slow access for which it has last had a hold. */
+  keeping: Delay | undefined;
+  /** True after its first rationed hold. It may have more, since a section needs all its answers at once. */
+  hasRation: boolean;
+}
+
+function newWait(sinceMilliseconds: number): Wait {
+  return {
+    sinceMilliseconds,
+    position: 0,
+    hasRunOut: false,
+    keeping: undefined,
+    hasRation: false,
+  };
 }
 
 /** Decides for one context whether an evaluation waits for a delayed access, and resumes the context afterwards. */
@@ -64,15 +96,13 @@ export class StarvationGuard implements Waiter {
   private readonly context: Attempt;
   private readonly clock: Clock;
   private readonly resume: () => void;
+  /** True while other nodes may be waiting for the current section. */
+  private readonly isAwaited: () => boolean;
   /** A label without an entry has never passed over a delayed choice, and does not wait. */
   private readonly limitsByLabel: WaitLimits[] = [];
   /** For each resource, the work that has outlasted a wait. */
   private readonly stalled = new WeakMap<Resource, unknown>();
-  /**
-   * The current wait, which may span several evaluations of one section. `position` is the number, within its
-   * evaluation, of the attempt that was last waited for.
-   */
-  private wait: { readonly sinceMilliseconds: number; position: number; hasRunOut: boolean } | undefined;
+  private wait: Wait | undefined = undefined;
   /**
    * The ways on which the current wait has found only false guards. It does not wait for their locks again, since it would
    * then reach a later branch only if the locks of all earlier ones were free at once.
@@ -85,17 +115,16 @@ export class StarvationGuard implements Waiter {
   /** The resource that the guard is parked on. It is set exactly while `timer` is. */
   private awaited: Resource | undefined = undefined;
   private timer: Timer | undefined = undefined;
-  /** The access for which the current wait has last begun to keep resources. */
-  private keeping: Delay | undefined = undefined;
-  /** The resources that are locked for `Delay.keeps`, until `release`. */
-  private locked: readonly Resource[] = [];
-  /** Each gives one clock its earlier reading back. They count only while `keepsTime` is set. */
-  private timeRestorers: readonly (() => void)[] = [];
+  /** Lasts until `release`. */
+  private hold: Hold | undefined = undefined;
+  /** Set while that hold is rationed. */
+  private ration: { readonly limits: WaitLimits; readonly sinceMilliseconds: number } | undefined = undefined;
 
-  constructor(context: Attempt, clock: Clock, resume: () => void) {
+  constructor(context: Attempt, clock: Clock, resume: () => void, isAwaited: () => boolean) {
     this.context = context;
     this.clock = clock;
     this.resume = resume;
+    this.isAwaited = isAwaited;
   }
 
   /**
@@ -103,25 +132,31 @@ export class StarvationGuard implements Waiter {
    * `resume` when the work has ended or the time is up, which may be before it returns.
    */
   waitsFor(
-    { resource, work, keeps }: Delay,
+    delay: Delay,
     { label, position, choices, isFair }: DelayedAttempt,
     touched: readonly Resource[],
   ): boolean {
+    const { resource, work, keeps, isRationed } = delay;
     const limits = keeps === undefined ? this.limitsByLabel[label] : this.limitsOf(label);
     const now = this.clock.nowMilliseconds();
     const isStalled = this.stalled.has(resource) && this.stalled.get(resource) === work;
-    if (limits === undefined || isStalled || now < limits.restsUntilMilliseconds) {
+    if (
+      limits === undefined ||
+      isStalled ||
+      now < limits.restsUntilMilliseconds ||
+      (isRationed === true && !this.mayUseRation(limits))
+    ) {
       this.hasPassedOver = true;
       return false;
     }
-    const wait = (this.wait ??= { sinceMilliseconds: now, position, hasRunOut: false });
+    const wait = (this.wait ??= newWait(now));
     if (wait.hasRunOut) return false;
     if (resource.owner !== undefined && this.refuted.has(choices.join())) return false;
     // A false attempt has also refuted each beginning of its way. This one shows that they have another continuation.
     for (const way of waysAlong(choices)) this.refuted.delete(way);
     wait.position = position;
     this.keepsTime = keeps !== undefined;
-    if (this.keepsTime) this.timeRestorers = touched.flatMap((other) => other.keepTime?.(this.context) ?? []);
+    if (keeps !== undefined) this.beginHold(wait, delay, touched, limits);
     const mayGrow = isFair || this.keepsTime;
     const limit = mayGrow ? limits.limitMilliseconds : firstLimitMilliseconds;
     const runOut = (): void => {
@@ -131,14 +166,6 @@ export class StarvationGuard implements Waiter {
       if (mayGrow) limits.limitMilliseconds *= 2;
       this.wake();
     };
-    this.locked = touched.filter(
-      (other) =>
-        other !== resource && other.owner === undefined && keeps?.(other) && other.toLock() === other,
-    );
-    for (const other of this.locked) {
-      other.owner = this.context;
-      keptResources.add(other);
-    }
     const left = wait.sinceMilliseconds + limit - now;
     if (left <= 0) runOut();
     else {
@@ -150,18 +177,17 @@ export class StarvationGuard implements Waiter {
   }
 
   /**
-   * Returns the delay of a blocked attempt. If the attempt has got an answer only by keeping its resources, it keeps them at
-   * a later lock too. Otherwise that answer would be of no use when the lock is free.
+   * Returns the delay of a blocked attempt. If the attempt has got an answer only with a hold, it needs one at a later lock
+   * too. Otherwise that answer would be of no use when the lock is free.
    */
-  continueKeeping(delay: Delay | undefined, touched: readonly Resource[]): Delay | undefined {
-    if (delay?.keeps !== undefined) this.keeping = delay;
-    const { keeping, wait } = this;
-    if (keeping === undefined || wait?.hasRunOut !== false || !touched.includes(keeping.resource))
+  continueKeeping(delay: Delay | undefined, touched: readonly Resource[], label: number): Delay | undefined {
+    const { wait } = this;
+    if (wait?.keeping === undefined || wait.hasRunOut || !touched.includes(wait.keeping.resource))
       return delay;
     const lock = touched.find(({ owner }) => owner !== undefined);
-    // Only a commit ends by itself. Two sections that keep resources could wait for each other.
-    if (lock === undefined || keptResources.has(lock)) return delay;
-    return { resource: lock, work: lock.owner?.evaluation, keeps: keeping.keeps };
+    // Only a commit ends by itself. Two sections with holds could wait for each other.
+    if (lock === undefined || isHeld(lock) || !this.mayUseRation(this.limitsOf(label))) return delay;
+    return { ...delayAtLock(lock), keeps: wait.keeping.keeps, isRationed: true };
   }
 
   get isWaiting(): boolean {
@@ -181,15 +207,16 @@ export class StarvationGuard implements Waiter {
   /** Stops waiting, restores the kept times, and unlocks. Call it before each evaluation, and when the context ends. */
   release(): void {
     this.stopListening();
-    if (this.keepsTime) for (const restore of this.timeRestorers) restore();
+    const { hold, ration } = this;
+    if (this.keepsTime) hold?.restoreTimes();
     this.keepsTime = false;
     this.hasPassedOver = false;
-    for (const resource of this.locked) {
-      resource.owner = undefined;
-      keptResources.delete(resource);
-      resource.wake();
+    this.hold = undefined;
+    if (hold !== undefined && ration !== undefined) {
+      const next = hold.charge(ration.sinceMilliseconds, this.clock.nowMilliseconds());
+      ration.limits.nextRationMilliseconds = Math.max(ration.limits.nextRationMilliseconds, next);
     }
-    this.locked = [];
+    hold?.end();
   }
 
   /**
@@ -198,7 +225,6 @@ export class StarvationGuard implements Waiter {
    */
   evaluated(label: number, position: number | undefined): void {
     const { wait } = this;
-    this.keeping = undefined;
     // Another choice has overtaken a delayed one. Giving the label its limits makes it wait from now on.
     if (this.hasPassedOver && position !== undefined) this.limitsOf(label);
     if (wait === undefined) return;
@@ -209,6 +235,24 @@ export class StarvationGuard implements Waiter {
     const waited = now - wait.sinceMilliseconds;
     this.adaptAfterSection(limits, wait.hasRunOut ? Infinity : waited);
     if (position !== wait.position) limits.restsUntilMilliseconds = now + waited;
+  }
+
+  private beginHold(wait: Wait, delay: Delay, touched: readonly Resource[], limits: WaitLimits): void {
+    const { resource, keeps } = delay;
+    const mayLock = (other: Resource): boolean => other !== resource && keeps?.(other) === true;
+    this.hold = new Hold(this.context, touched, mayLock);
+    if (resource.owner === undefined) wait.keeping = delay;
+    wait.hasRation ||= delay.isRationed === true;
+    this.ration = wait.hasRation ? { limits, sinceMilliseconds: this.clock.nowMilliseconds() } : undefined;
+  }
+
+  /** A section does not rest while other nodes wait for it, since that would cost more than the hold. */
+  private mayUseRation({ nextRationMilliseconds }: WaitLimits): boolean {
+    return (
+      this.wait?.hasRation === true ||
+      this.isAwaited() ||
+      this.clock.nowMilliseconds() >= nextRationMilliseconds
+    );
   }
 
   /** A vetoed section waits again. If its short first wait set the limit, a long second one would run out each time. */
@@ -227,6 +271,7 @@ export class StarvationGuard implements Waiter {
     return (this.limitsByLabel[label] ??= {
       limitMilliseconds: firstLimitMilliseconds,
       restsUntilMilliseconds: -Infinity,
+      nextRationMilliseconds: -Infinity,
     });
   }
 

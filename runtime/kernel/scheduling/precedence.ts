@@ -18,7 +18,7 @@
 import { setLongTimer } from '../../timers.ts';
 import type { Waiter } from '../contract/bookkeeping.ts';
 import type { Clock, Timer } from '../environment.ts';
-import { firstLimitMilliseconds } from '../evaluation/starvation-guard.ts';
+import { delayAtLock, firstLimitMilliseconds } from '../evaluation/starvation-guard.ts';
 import type { Delay } from '../evaluation/starvation-guard.ts';
 import type { Resource } from '../resource.ts';
 import type { Reservation, Reservations } from './reservations.ts';
@@ -97,8 +97,7 @@ export class Precedence implements Waiter {
   /** A locked resource that counts as the obstacle of such an attempt, even if the attempt has not reached it. */
   lateLock(): Resource | undefined {
     return [...this.way.lateLocks.keys()].find(
-      (resource) =>
-        resource.owner !== undefined && !hasOutlasted({ resource, work: resource.owner.evaluation }),
+      (resource) => resource.owner !== undefined && !hasOutlasted(delayAtLock(resource)),
     );
   }
 

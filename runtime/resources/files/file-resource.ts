@@ -129,9 +129,11 @@ export class FileResource extends Resource implements Outlet {
       this.loadFailure = undefined;
       throw failure;
     }
+    const delay = { resource: this, work: (this.loading ??= this.load()) };
     // A load needs no other resource, so the section may keep all of them.
-    const keeps = AwaitedFiles.noteWait(attempt, this).keepChanging ? () => true : undefined;
-    attempt.delay = { resource: this, work: (this.loading ??= this.load()), keeps };
+    attempt.delay = AwaitedFiles.noteWait(attempt, this).keepChanging
+      ? { ...delay, keeps: () => true, isRationed: true }
+      : delay;
     return undefined;
   }
 

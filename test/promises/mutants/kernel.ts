@@ -607,7 +607,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'keepers-wait-for-each-other',
     promise: 'A step keeps its path only while commits lock the rest of it.',
     file: 'runtime/kernel/evaluation/starvation-guard.ts',
-    edit: [' || keptResources.has(lock)', ''],
+    edit: [' || isHeld(lock)', ''],
     caughtBy: [
       [
         'runtime/resources/files/readers.test.ts',
@@ -682,10 +682,34 @@ export const kernelMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'each-rival-has-a-ration',
+    promise: 'Steps with changing paths together lock a variable for about a quarter of the time.',
+    file: 'runtime/kernel/evaluation/hold.ts',
+    edit: ['balancedAtMilliseconds.set(resource, balanced);', ''],
+    caughtBy: [
+      [
+        'runtime/resources/files/readers.test.ts',
+        'such steps leave the writer about three quarters of the time, whatever their number and their guards',
+      ],
+    ],
+  },
+  {
+    name: 'rest-during-turn',
+    promise: 'A step with a changing path does not rest during its turn at a replicated variable.',
+    file: 'runtime/kernel/evaluation/starvation-guard.ts',
+    edit: ['this.isAwaited() ||', ''],
+    caughtBy: [
+      [
+        'runtime/resources/replicated/slow-steps.test.ts',
+        'a step with a changing path does not rest while the others wait for it',
+      ],
+    ],
+  },
+  {
     name: 'path-lost-at-lock',
     promise: 'The wait of a step with a changing path includes a later lock.',
     file: 'runtime/kernel/evaluation/starvation-guard.ts',
-    edit: ['this.keeping = delay', 'this.keeping = undefined'],
+    edit: ['wait.keeping = delay', 'wait.keeping = undefined'],
     caughtBy: [
       [
         'runtime/resources/files/readers.test.ts',

@@ -124,7 +124,7 @@ it('a step reads a file whose path changes during each load', async () => {
     const reader = world.start((iface) =>
       iface.readAt(world.files, String(iface.read(counter))) === undefined ? BLOCKED : DONE,
     );
-    await world.pass(10 * milliseconds);
+    await world.pass(20 * milliseconds);
     expect(reader.currentLabel).toBeUndefined();
   }
 });
@@ -160,6 +160,27 @@ it('two such steps that use two counters in opposite order do not wait for each 
   );
   await world.pass(90);
   expect(readers.map(({ currentLabel }) => currentLabel)).toEqual([undefined, undefined]);
+});
+
+it('such steps leave the writer about three quarters of the time, whatever their number and their guards', async () => {
+  for (const stepCount of [1, 6]) {
+    for (const next of [0, BLOCKED]) {
+      const world = setUp(() => 20);
+      const counter = startCounter(world);
+      const answers = Array.from({ length: stepCount }, () => ({ count: 0 }));
+      for (const [step, answered] of answers.entries())
+        world.start((iface) => {
+          const count = iface.read(counter);
+          if (count === undefined || iface.readAt(world.files, [step, count].join('-')) === undefined)
+            return BLOCKED;
+          answered.count += 1;
+          return next;
+        });
+      await world.pass(2_000);
+      expect(counter.value).toBeGreaterThan(1_400);
+      expect(Math.min(...answers.map(({ count }) => count))).toBeGreaterThanOrEqual(3);
+    }
+  }
 });
 
 it('a step that reads many files, one after another, holds up nobody', async () => {

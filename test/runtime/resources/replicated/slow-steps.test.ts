@@ -18,6 +18,21 @@ function slowFiles(duration: () => number): rt.Resource {
   });
 }
 
+const refParams = (resources: Record<string, rt.Resource>) =>
+  Object.entries(resources).map(([name, resource]) => rt.ensureArchetypeRefParam(name, resource));
+
+/** Returns a local variable that rises every 50 ms. */
+function startTicker(): rt.Resource {
+  const params = { ticks: rt.newLocalSharedVariable(0), pace: rt.newElectionTimer(50, 0) };
+  const tick: Body = (iface, { ticks, pace }) => {
+    const count = iface.read(pace as rt.Resource) === true ? iface.read(ticks as rt.Resource) : undefined;
+    return count !== undefined && iface.write(ticks as rt.Resource, (count as number) + 1) ? 0 : BLOCKED;
+  };
+  const ticker = archetypeOf('Ticker', { tick }, { refs: Object.keys(params) });
+  void rt.newMPCalContext(3, ticker, ...refParams(params)).run();
+  return params.ticks;
+}
+
 const reads: Body = (iface, { x, files }) => {
   const count = iface.read(x as rt.Resource);
   if (count === undefined) return BLOCKED;
@@ -46,6 +61,7 @@ async function race(
   stepOf: (race: Race) => Body,
   duration: (race: Race) => number,
   milliseconds = 20_000,
+  moreParams = (): Record<string, rt.Resource> => ({}),
 ): Promise<Race> {
   const result: Race = { isOver: false, vetoes: 0, longestPause: 0, warnings: [] };
   await simulate({ spec: false, faults: [], seeds: 1 }, async (world) => {
@@ -80,10 +96,9 @@ async function race(
         if (!isApproved) result.vetoes += 1;
         return isApproved;
       };
-      const files = slowFiles(() => duration(result));
-      const archetype = archetypeOf('A', { step: stepOf(result) }, { refs: ['x', 'files'] });
-      const params = [rt.ensureArchetypeRefParam('x', x), rt.ensureArchetypeRefParam('files', files)];
-      await rt.newMPCalContext(3, archetype, ...params).run();
+      const params = { x, files: slowFiles(() => duration(result)), ...moreParams() };
+      const archetype = archetypeOf('A', { step: stepOf(result) }, { refs: Object.keys(params) });
+      await rt.newMPCalContext(3, archetype, ...refParams(params)).run();
       result.isOver = world.nowMilliseconds < end;
     });
     while (!result.isOver && world.nowMilliseconds < end) {
@@ -161,6 +176,22 @@ it('a long turn ends at a false guard, although another branch waits for a file'
   const result = await race(stepOf, () => 500, 4_000);
   expect(result.vetoes).toBe(3);
   expect(result.longestPause).toBeLessThan(400);
+});
+
+it('a step with a changing path does not rest while the others wait for it', async () => {
+  const step: Body = (iface, frame) => {
+    if (iface.read(frame.x as rt.Resource) === undefined) return BLOCKED;
+    const path = String(iface.read(frame.ticks as rt.Resource));
+    return iface.readAt(frame.files as rt.Resource, path) === undefined ? BLOCKED : writes(iface, frame);
+  };
+  const result = await race(
+    () => step,
+    () => 400,
+    20_000,
+    () => ({ ticks: startTicker() }),
+  );
+  expect(result).toMatchObject({ isOver: true, vetoes: 3, warnings: [] });
+  expect(result.longestPause).toBeLessThan(900);
 });
 
 it('a replica warns if the step keeps outlasting its turn', async () => {
