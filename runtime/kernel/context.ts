@@ -397,7 +397,8 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     for (let position = 0; ; position += 1) {
       const next = this.attempt(section);
       if (next !== BLOCKED) return this.finishEvaluation(next, position);
-      if (this.lockTurns !== undefined && !this.isDelayed()) this.noteFalseGuard();
+      const needsFalseGuards = this.lockTurns !== undefined || this.starvationGuard?.isWaiting === true;
+      if (needsFalseGuards && !this.isDelayed()) this.noteFalseGuard();
       for (const resource of this.touched) {
         if (resource.owner !== undefined) this.noteLock(resource);
         if (resource.parkMark !== parkMark) this.parkedOn.push(resource);
@@ -405,7 +406,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
       }
       this.hasDelayedAttempt ||= this.delay !== undefined;
       if (this.starvationGuard !== undefined && this.observer === undefined)
-        this.delay = this.starvationGuard.continueKeeping(this.delay, this.touched, this.label);
+        this.delay = this.starvationGuard.continueHold(this.delay, this.touched);
       if (this.efforts !== undefined && this.isDelayed())
         this.efforts.noteDelay(this.touched, this.choicesOfAttempt());
       const precedence = this.lockTurns?.precedence;
@@ -470,7 +471,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   private mayAwaitObstacle({ isOver, way, lastObstacle }: Precedence): boolean {
     if (isOver || way.choices.length === 0 || this.stopRequested) return false;
     // Only the starvation guard can keep a time.
-    if (this.delay?.keeps !== undefined) return false;
+    if (this.delay?.hold !== undefined) return false;
     return lastObstacle?.owner === undefined || this.observer?.serves?.(lastObstacle.owner) !== true;
   }
 
@@ -489,11 +490,8 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     const touched = [...this.touched];
     this.abortTouched();
     if (this.stopRequested) return false;
-    this.starvationGuard ??= new StarvationGuard(
-      this,
-      this.scheduler.environment.clock,
-      () => this.endBackoff(),
-      () => this.efforts?.hasResource === true,
+    this.starvationGuard ??= new StarvationGuard(this, this.scheduler.environment.clock, () =>
+      this.endBackoff(),
     );
     // The guard may resume the context before it returns, and only a context in this phase can be resumed.
     const choice = {
@@ -572,6 +570,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
 
   protected passOver(): void {
     this.chooser.passOver?.();
+    this.starvationGuard?.endReruns();
   }
 
   /** Sleeps until one of the resources in `parkedOn` calls `wake()`. */
@@ -655,6 +654,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   }
 
   private endSection(): void {
+    this.starvationGuard?.endReruns();
     this.efforts?.endAll();
     this.efforts = undefined;
     const listeners = this.sectionListeners;

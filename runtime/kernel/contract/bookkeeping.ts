@@ -56,7 +56,7 @@ export abstract class ResourceBookkeeping {
   /** The mark of the last attempt that touched this resource, or 0. An attempt therefore lists it only once. */
   touchMark = 0;
   /**
-   * The attempt that has locked this resource, during an asynchronous commit or a wait with `Delay.keeps`. While it is
+   * The attempt that has locked this resource, during an asynchronous commit or a `Hold`. While it is
    * set, the accesses of other attempts block, and those attempts neither commit nor abort the resource.
    */
   owner: Attempt | undefined = undefined;
@@ -180,7 +180,7 @@ export abstract class ResourceBookkeeping {
 
   // --- only clocks have these, except that a replicated variable keeps its value in the same way ---
 
-  /** Returns a function that gives the section its present time again, if that is still sound. See `Delay.keeps`. */
+  /** Returns a function that gives the section its present time again, if that is still sound. See `Hold`. */
   keepTime?(attempt: Attempt): () => void;
 
   /** The Unix time at which the clock will wake `waiter`, or undefined if the waiter polls. */

@@ -25,11 +25,6 @@ export class Efforts {
     this.open.add({ resource, choices, listener, isDelayed: false });
   }
 
-  /** True if some effort is with a particular resource, which may keep other nodes waiting. */
-  get hasResource(): boolean {
-    return [...this.open].some(({ resource }) => resource !== undefined);
-  }
-
   beginEvaluation(): void {
     for (const effort of this.open) effort.isDelayed = false;
   }

@@ -8,7 +8,7 @@
  *
  * So once a label has committed another choice in place of a delayed one, it waits for such an access before it tries
  * the next choice. Three rules keep that wait from starving the other choices in turn:
- * - A wait has a time limit. It doubles until it is long enough only for a fair `either`, or with `Delay.keeps`.
+ * - A wait has a time limit. It doubles until it is long enough only for a fair `either`, or with a `Hold`.
  * - Work that has outlasted one wait gets no second, so a resource that hangs delays the other choices only once.
  * - If the awaited choice is not taken after all, the label does not wait again for as long as it has just waited. So
  *   vain waits take at most half the time.
@@ -28,17 +28,16 @@ export interface Delay {
   readonly resource: Resource;
   /** The same value for as long as the same work is under way. */
   readonly work: unknown;
+  /** Kernel only: true for the resources that the work does not need, so that a `Hold` may lock them. */
+  readonly mayHold?: ((resource: Resource) => boolean) | undefined;
   /**
-   * Kernel only: set if the section asks something else at each attempt, so that no answer serves it. For example,
-   * `x := clock; assert x = clock;` writes a new time to a nested archetype each time. The section then waits with a
-   * `Hold` on each touched resource for which this returns true.
+   * Kernel only: set if the section asks something else at each attempt, so that it must wait with a `Hold`. For example,
+   * `x := clock; assert x = clock;` writes a new time to a nested archetype each time.
+   *
+   * From its first rationed hold on, a wait counts against a share of the time. See `Hold.charge`. A nested archetype asks
+   * for free holds, because a program that sends it a counter or the time needs one at every step.
    */
-  readonly keeps?: ((resource: Resource) => boolean) | undefined;
-  /**
-   * Kernel only: such holds get only a share of the time. See `Hold.charge`. Those for the answers of a nested archetype
-   * are not rationed, because programs that send it a counter or the time need one at every step.
-   */
-  readonly isRationed?: boolean;
+  readonly hold?: 'free' | 'rationed' | undefined;
 }
 
 /** The delay of an attempt that has met the lock of a commit. */
@@ -61,9 +60,11 @@ export const firstLimitMilliseconds = 100;
 interface WaitLimits {
   /** The longest wait, where that may grow. Never below `firstLimitMilliseconds`. */
   limitMilliseconds: number;
+  /** The way for which the limit has last doubled. Only its waits adapt the limit, or a quicker way would undo the doubling. */
+  slowestWay: string | undefined;
   /** The label begins no wait before this time. A vain wait thus leaves the other choices as much time as it took. */
   restsUntilMilliseconds: number;
-  /** No wait of the label begins its rationed holds before this time. */
+  /** The same after rationed holds, except for a rerun. */
   nextRationMilliseconds: number;
 }
 
@@ -72,44 +73,50 @@ interface Wait {
   readonly sinceMilliseconds: number;
   /** The number, within its evaluation, of the attempt that was last waited for. */
   position: number;
+  /** The choices of that attempt. */
+  way: string;
   hasRunOut: boolean;
-  /** The slow access for which it has last had a hold. */
-  keeping: Delay | undefined;
-  /** True after its first rationed hold. It may have more, since a section needs all its answers at once. */
-  hasRation: boolean;
+  /** The slow accesses that it has awaited with a hold. */
+  readonly heldFor: Map<Resource, Delay>;
+  /** True from its first rationed hold on. */
+  isRationed: boolean;
 }
 
 function newWait(sinceMilliseconds: number): Wait {
   return {
     sinceMilliseconds,
     position: 0,
+    way: '',
     hasRunOut: false,
-    keeping: undefined,
-    hasRation: false,
+    heldFor: new Map(),
+    isRationed: false,
   };
 }
 
 /** Decides for one context whether an evaluation waits for a delayed access, and resumes the context afterwards. */
 export class StarvationGuard implements Waiter {
-  /** True if the next evaluation must read the same time as the last one. See `Delay.keeps`. */
+  /** True if the next evaluation must read the same time as the last one. See `Hold`. */
   keepsTime = false;
   private readonly context: Attempt;
   private readonly clock: Clock;
   private readonly resume: () => void;
-  /** True while other nodes may be waiting for the current section. */
-  private readonly isAwaited: () => boolean;
   /** A label without an entry has never passed over a delayed choice, and does not wait. */
   private readonly limitsByLabel: WaitLimits[] = [];
   /** For each resource, the work that has outlasted a wait. */
   private readonly stalled = new WeakMap<Resource, unknown>();
   private wait: Wait | undefined = undefined;
   /**
-   * The ways on which the current wait has found only false guards. It does not wait for their locks again, since it would
-   * then reach a later branch only if the locks of all earlier ones were free at once.
+   * The ways on which the current wait has found only false guards. It does not wait for them again, since it would
+   * then reach a later branch only if no earlier one were delayed at that moment.
    */
   private readonly refuted = new Set<string>();
-  /** Of the finished waits of the current section. Infinity if one has run out. */
+  /** Of the finished waits of the current section. Infinity if the section must leave the limit alone. */
   private longestWaitMilliseconds: number | undefined = undefined;
+  /**
+   * True once an attempt has reached its end, so that a further evaluation follows a veto. It needs no ration, because a
+   * resource may need several vetoes in a row, and other nodes may be waiting.
+   */
+  private isRerun = false;
   /** True if this evaluation has gone on to other choices after a delayed attempt. */
   private hasPassedOver = false;
   /** The resource that the guard is parked on. It is set exactly while `timer` is. */
@@ -120,11 +127,10 @@ export class StarvationGuard implements Waiter {
   /** Set while that hold is rationed. */
   private ration: { readonly limits: WaitLimits; readonly sinceMilliseconds: number } | undefined = undefined;
 
-  constructor(context: Attempt, clock: Clock, resume: () => void, isAwaited: () => boolean) {
+  constructor(context: Attempt, clock: Clock, resume: () => void) {
     this.context = context;
     this.clock = clock;
     this.resume = resume;
-    this.isAwaited = isAwaited;
   }
 
   /**
@@ -136,34 +142,33 @@ export class StarvationGuard implements Waiter {
     { label, position, choices, isFair }: DelayedAttempt,
     touched: readonly Resource[],
   ): boolean {
-    const { resource, work, keeps, isRationed } = delay;
-    const limits = keeps === undefined ? this.limitsByLabel[label] : this.limitsOf(label);
+    const { resource, work, hold } = delay;
+    const limits = hold === undefined ? this.limitsByLabel[label] : this.limitsOf(label);
     const now = this.clock.nowMilliseconds();
     const isStalled = this.stalled.has(resource) && this.stalled.get(resource) === work;
-    if (
-      limits === undefined ||
-      isStalled ||
-      now < limits.restsUntilMilliseconds ||
-      (isRationed === true && !this.mayUseRation(limits))
-    ) {
+    if (limits === undefined || isStalled || this.isResting(limits, now)) {
       this.hasPassedOver = true;
       return false;
     }
     const wait = (this.wait ??= newWait(now));
     if (wait.hasRunOut) return false;
-    if (resource.owner !== undefined && this.refuted.has(choices.join())) return false;
+    if (this.refuted.has(choices.join())) return false;
     // A false attempt has also refuted each beginning of its way. This one shows that they have another continuation.
     for (const way of waysAlong(choices)) this.refuted.delete(way);
     wait.position = position;
-    this.keepsTime = keeps !== undefined;
-    if (keeps !== undefined) this.beginHold(wait, delay, touched, limits);
+    wait.way = choices.join();
+    this.keepsTime = hold !== undefined;
+    if (hold !== undefined) this.beginHold(wait, delay, touched, limits);
     const mayGrow = isFair || this.keepsTime;
     const limit = mayGrow ? limits.limitMilliseconds : firstLimitMilliseconds;
     const runOut = (): void => {
       wait.hasRunOut = true;
       this.keepsTime = false;
       this.stalled.set(resource, work);
-      if (mayGrow) limits.limitMilliseconds *= 2;
+      if (mayGrow) {
+        limits.limitMilliseconds *= 2;
+        limits.slowestWay = wait.way;
+      }
       this.wake();
     };
     const left = wait.sinceMilliseconds + limit - now;
@@ -177,17 +182,18 @@ export class StarvationGuard implements Waiter {
   }
 
   /**
-   * Returns the delay of a blocked attempt. If the attempt has got an answer only with a hold, it needs one at a later lock
-   * too. Otherwise that answer would be of no use when the lock is free.
+   * Returns the delay of a blocked attempt. If the attempt has got an answer only with a hold, it needs one at each later
+   * lock or slow access too. Otherwise that answer would be of no use afterwards.
    */
-  continueKeeping(delay: Delay | undefined, touched: readonly Resource[], label: number): Delay | undefined {
+  continueHold(delay: Delay | undefined, touched: readonly Resource[]): Delay | undefined {
     const { wait } = this;
-    if (wait?.keeping === undefined || wait.hasRunOut || !touched.includes(wait.keeping.resource))
-      return delay;
+    if (wait === undefined || wait.hasRunOut || delay?.hold !== undefined) return delay;
+    const answered = touched.flatMap((resource) => wait.heldFor.get(resource) ?? []).at(-1);
+    if (answered === undefined) return delay;
     const lock = touched.find(({ owner }) => owner !== undefined);
+    if (lock === undefined) return delay?.mayHold === undefined ? delay : { ...delay, hold: 'rationed' };
     // Only a commit ends by itself. Two sections with holds could wait for each other.
-    if (lock === undefined || isHeld(lock) || !this.mayUseRation(this.limitsOf(label))) return delay;
-    return { ...delayAtLock(lock), keeps: wait.keeping.keeps, isRationed: true };
+    return isHeld(lock) ? delay : { ...delayAtLock(lock), mayHold: answered.mayHold, hold: 'rationed' };
   }
 
   get isWaiting(): boolean {
@@ -212,6 +218,7 @@ export class StarvationGuard implements Waiter {
     this.keepsTime = false;
     this.hasPassedOver = false;
     this.hold = undefined;
+    this.ration = undefined;
     if (hold !== undefined && ration !== undefined) {
       const next = hold.charge(ration.sinceMilliseconds, this.clock.nowMilliseconds());
       ration.limits.nextRationMilliseconds = Math.max(ration.limits.nextRationMilliseconds, next);
@@ -227,32 +234,38 @@ export class StarvationGuard implements Waiter {
     const { wait } = this;
     // Another choice has overtaken a delayed one. Giving the label its limits makes it wait from now on.
     if (this.hasPassedOver && position !== undefined) this.limitsOf(label);
+    if (position !== undefined || wait !== undefined) this.isRerun = position !== undefined;
     if (wait === undefined) return;
     this.wait = undefined;
     this.refuted.clear();
     const limits = this.limitsOf(label);
     const now = this.clock.nowMilliseconds();
     const waited = now - wait.sinceMilliseconds;
-    this.adaptAfterSection(limits, wait.hasRunOut ? Infinity : waited);
+    // A wait that has ended at stalled work was short, but its way has no answer yet.
+    const isComplete = !wait.hasRunOut && !this.hasPassedOver;
+    const showsNeed = isComplete && wait.way === (limits.slowestWay ?? wait.way);
+    this.adaptAfterSection(limits, showsNeed ? waited : Infinity);
     if (position !== wait.position) limits.restsUntilMilliseconds = now + waited;
   }
 
-  private beginHold(wait: Wait, delay: Delay, touched: readonly Resource[], limits: WaitLimits): void {
-    const { resource, keeps } = delay;
-    const mayLock = (other: Resource): boolean => other !== resource && keeps?.(other) === true;
-    this.hold = new Hold(this.context, touched, mayLock);
-    if (resource.owner === undefined) wait.keeping = delay;
-    wait.hasRation ||= delay.isRationed === true;
-    this.ration = wait.hasRation ? { limits, sinceMilliseconds: this.clock.nowMilliseconds() } : undefined;
+  /** Called when the section has ended, or has been vetoed so often that other choices go first. */
+  endReruns(): void {
+    this.isRerun = false;
   }
 
-  /** A section does not rest while other nodes wait for it, since that would cost more than the hold. */
-  private mayUseRation({ nextRationMilliseconds }: WaitLimits): boolean {
-    return (
-      this.wait?.hasRation === true ||
-      this.isAwaited() ||
-      this.clock.nowMilliseconds() >= nextRationMilliseconds
-    );
+  private beginHold(wait: Wait, delay: Delay, touched: readonly Resource[], limits: WaitLimits): void {
+    const { resource, mayHold } = delay;
+    this.hold = new Hold(this.context, touched, (other) => other !== resource && mayHold?.(other) === true);
+    if (resource.owner === undefined) wait.heldFor.set(resource, delay);
+    wait.isRationed ||= delay.hold === 'rationed';
+    if (wait.isRationed) this.ration = { limits, sinceMilliseconds: this.clock.nowMilliseconds() };
+  }
+
+  /** A rest never cuts a wait short, since a section needs all its answers at once. */
+  private isResting(limits: WaitLimits, nowMilliseconds: number): boolean {
+    if (this.wait !== undefined) return false;
+    if (nowMilliseconds < limits.restsUntilMilliseconds) return true;
+    return nowMilliseconds < limits.nextRationMilliseconds && !this.isRerun;
   }
 
   /** A vetoed section waits again. If its short first wait set the limit, a long second one would run out each time. */
@@ -270,6 +283,7 @@ export class StarvationGuard implements Waiter {
   private limitsOf(label: number): WaitLimits {
     return (this.limitsByLabel[label] ??= {
       limitMilliseconds: firstLimitMilliseconds,
+      slowestWay: undefined,
       restsUntilMilliseconds: -Infinity,
       nextRationMilliseconds: -Infinity,
     });

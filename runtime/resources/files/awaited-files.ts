@@ -4,7 +4,7 @@
  *     read: text := files[ToString(counter)]
  *
  * If the counter changes faster than a file loads, no load serves the section. It must then keep what it has read while it
- * waits. See `Delay.keeps`.
+ * waits. See `Hold`.
  */
 import type { Attempt, Resource } from '../../kernel/resource.ts';
 

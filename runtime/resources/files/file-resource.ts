@@ -129,11 +129,9 @@ export class FileResource extends Resource implements Outlet {
       this.loadFailure = undefined;
       throw failure;
     }
-    const delay = { resource: this, work: (this.loading ??= this.load()) };
-    // A load needs no other resource, so the section may keep all of them.
-    attempt.delay = AwaitedFiles.noteWait(attempt, this).keepChanging
-      ? { ...delay, keeps: () => true, isRationed: true }
-      : delay;
+    const hold = AwaitedFiles.noteWait(attempt, this).keepChanging ? 'rationed' : undefined;
+    // A load needs no other resource, so the section may hold all of them.
+    attempt.delay = { resource: this, work: (this.loading ??= this.load()), mayHold: () => true, hold };
     return undefined;
   }
 

@@ -26,6 +26,8 @@ export class Arbiter implements Party {
   readonly transaction: Transaction;
   /** Grows whenever the sections that were turned away may try again. */
   round = 0;
+  /** The holder's reads since it has last used the answer to one. */
+  unusedAnswers = 0;
   private readonly inner: InnerArchetypes;
   private readonly clock: Clock;
   private readonly wakeSections: () => void;
@@ -46,7 +48,6 @@ export class Arbiter implements Party {
   private readonly alarm: Alarm;
   /** The requests may themselves cause the signs of a change, so only a few count between two alarms. */
   private signs = 0;
-  private unusedAnswers = 0;
   private lease: Timer | undefined = undefined;
 
   constructor(inner: InnerArchetypes, clock: Clock, wakeSections: () => void) {

@@ -40,6 +40,7 @@ export interface NestedArchetypeOptions<Read, Written> {
 
 /** A context that is told to stop waits this long for COMMIT_ACK. */
 const commitPatienceMilliseconds = 5_000;
+const unusedAnswersBeforeWarning = 50;
 
 /**
  * A resource that archetypes implement. Steps are synchronous, so a read blocks until its answer is there, and the
@@ -51,7 +52,7 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
   declare readonly '~write'?: Takes<Written>;
   declare readonly '~index'?: ['a nested archetype has no index: wrap it in newHashMap'];
   private readonly options: NestedArchetypeOptions<unknown, unknown>;
-  private readonly clock: Clock;
+  private readonly environment: Environment;
   private readonly inner: InnerArchetypes;
   private readonly arbiter: Arbiter;
   /** Stands for all attempts that no context makes, such as those of `inspect`. */
@@ -67,6 +68,7 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
   /** Set from the vote until the section has committed or aborted. Ends the wait for the archetypes. */
   private giveUp: (() => void) | undefined = undefined;
   private isStopping = false;
+  private hasWarned = false;
   /** Set while a commit that a context has stopped waiting for is unanswered. */
   private doubt: Error | undefined = undefined;
   private lastCommit: Promise<void> | undefined = undefined;
@@ -76,11 +78,11 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
     super();
     checkResourceOptions('a nested archetype', options, optionRules);
     this.options = options;
-    this.clock = (options.scheduler?.environment ?? nodeEnvironment()).clock;
+    this.environment = options.scheduler?.environment ?? nodeEnvironment();
     this.inner = new InnerArchetypes(this, factory, options.scheduler, (isCertain) =>
       this.arbiter.changed(isCertain),
     );
-    this.arbiter = new Arbiter(this.inner, this.clock, () => this.wake());
+    this.arbiter = new Arbiter(this.inner, this.environment.clock, () => this.wake());
     this.dependsOnStores = this.inner.stores;
   }
 
@@ -141,7 +143,9 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
     this.lastCommit = new Promise((resolve, reject) => {
       let timer: Timer | undefined;
       const giveUp = (): void => {
-        timer ??= this.clock.setTimer(commitPatienceMilliseconds, () => reject((this.doubt = inDoubt())));
+        timer ??= this.environment.clock.setTimer(commitPatienceMilliseconds, () =>
+          reject((this.doubt = inDoubt())),
+        );
       };
       this.giveUp = giveUp;
       if (this.isStopping) giveUp();
@@ -182,6 +186,7 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
     const known = this.lookUp(readRequest, attempt);
     if (known === undefined) {
       this.arbiter.read(section, [...accesses, { request: readRequest, answer: undefined }]);
+      if (this.arbiter.unusedAnswers >= unusedAnswersBeforeWarning) this.warnOfStarving(attempt);
       return this.delay(attempt);
     }
     if (known.answer === undefined) return undefined;
@@ -235,13 +240,21 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
     return known;
   }
 
+  /** A hold cannot help the section if the archetypes themselves use the variable that keeps changing. */
+  private warnOfStarving({ currentLabel = 'a step' }: Attempt): void {
+    if (this.hasWarned) return;
+    this.hasWarned = true;
+    const message = `${currentLabel} has asked a nested archetype ${unusedAnswersBeforeWarning} times in vain, because the value that it sends changed before each answer. It may never commit. Copy that value to a local variable in an earlier step.`;
+    this.environment.warn?.(new ResourceError('NESTED_OVERTAKEN', message));
+  }
+
   /** Blocks an access that has no answer yet. */
   private delay(attempt: Attempt): undefined {
-    const keeps = (other: Resource): boolean => !this.inner.changes.mayNeed(other);
     attempt.delay = {
       resource: this,
       work: this.arbiter.round,
-      keeps: this.section.isRestless ? keeps : undefined,
+      mayHold: (other) => !this.inner.changes.mayNeed(other),
+      hold: this.section.isRestless ? 'free' : undefined,
     };
   }
 }

@@ -394,7 +394,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'patience-never-grows',
     promise: 'A fair branch gets its turn, however slow its answers are.',
     file: 'runtime/kernel/evaluation/starvation-guard.ts',
-    edit: ['if (mayGrow) limits.limitMilliseconds *= 2;', ''],
+    edit: ['limits.limitMilliseconds *= 2;', ''],
     caughtBy: [['runtime/kernel/slow-sections.test.ts', 'gets its turn although it needs %s']],
   },
   {
@@ -607,7 +607,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'keepers-wait-for-each-other',
     promise: 'A step keeps its path only while commits lock the rest of it.',
     file: 'runtime/kernel/evaluation/starvation-guard.ts',
-    edit: [' || isHeld(lock)', ''],
+    edit: ['isHeld(lock) ?', 'false ?'],
     caughtBy: [
       [
         'runtime/resources/files/readers.test.ts',
@@ -697,7 +697,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'rest-during-turn',
     promise: 'A step with a changing path does not rest during its turn at a replicated variable.',
     file: 'runtime/kernel/evaluation/starvation-guard.ts',
-    edit: ['this.isAwaited() ||', ''],
+    edit: [' && !this.isRerun', ''],
     caughtBy: [
       [
         'runtime/resources/replicated/slow-steps.test.ts',
@@ -706,10 +706,55 @@ export const kernelMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'quick-way-lowers-limit',
+    promise: 'A branch of a fair either is not passed over for ever.',
+    file: 'runtime/kernel/evaluation/starvation-guard.ts',
+    edit: ['limits.slowestWay = wait.way;', ''],
+    caughtBy: [
+      [
+        'runtime/kernel/slow-branches.test.ts',
+        'a quick answer for one branch does not shorten the waits of a slower one',
+      ],
+    ],
+  },
+  {
+    name: 'hold-ends-at-second-answer',
+    promise: 'A branch of a fair either is not passed over for ever.',
+    file: 'runtime/kernel/evaluation/starvation-guard.ts',
+    edit: ["{ ...delay, hold: 'rationed' }", 'delay'],
+    caughtBy: [
+      ['runtime/kernel/slow-branches.test.ts', 'a hold for a file goes on while a nested archetype answers'],
+    ],
+  },
+  {
+    name: 'false-branch-loads-again',
+    promise: 'A branch of a fair either is not passed over for ever.',
+    file: 'runtime/kernel/evaluation/starvation-guard.ts',
+    edit: ['if (this.refuted.has(', 'if (resource.owner !== undefined && this.refuted.has('],
+    caughtBy: [
+      [
+        'runtime/kernel/slow-branches.test.ts',
+        'a false branch with a changing path does not starve a later slow one',
+      ],
+    ],
+  },
+  {
+    name: 'unanswered-wait-lowers-limit',
+    promise: 'A branch of a fair either is not passed over for ever.',
+    file: 'runtime/kernel/evaluation/starvation-guard.ts',
+    edit: [' && !this.hasPassedOver', ''],
+    caughtBy: [
+      [
+        'runtime/kernel/slow-branches.test.ts',
+        'a wait that ends at an overdue answer does not shorten the next one',
+      ],
+    ],
+  },
+  {
     name: 'path-lost-at-lock',
     promise: 'The wait of a step with a changing path includes a later lock.',
     file: 'runtime/kernel/evaluation/starvation-guard.ts',
-    edit: ['wait.keeping = delay', 'wait.keeping = undefined'],
+    edit: ['wait.heldFor.set(resource, delay)', 'wait.heldFor.clear()'],
     caughtBy: [
       [
         'runtime/resources/files/readers.test.ts',

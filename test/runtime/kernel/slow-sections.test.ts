@@ -1,71 +1,14 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import * as rt from 'mpcal-ts/runtime';
 import { simulate } from 'mpcal-ts/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { ManualClock } from '../../../runtime/testing/index.ts';
-import { loadCompiled } from '../../specs/compiled-spec.ts';
 import { until } from '../../waiting.ts';
 import { settle, testNode } from '../node/fixtures.ts';
-import { register, registers } from '../resources/nested/hosts.ts';
-import { Answering, archetypeOf, BLOCKED, DONE, Shared } from './archetypes.ts';
-import type { Body } from './archetypes.ts';
-
-type Name =
-  'Spoiler' | 'Copy' | 'Renew' | 'Write' | 'Watch' | 'Till' | 'Turns' | 'Count' | 'Echo' | 'Knock' | 'Look';
-type Factory = typeof registers.newASet;
-
-const path = fileURLToPath(new URL('slow.tla', import.meta.url));
-const spec = (await loadCompiled('slow', readFileSync(path, 'utf8'))) as Record<`newA${Name}`, Factory>;
-
-/** Contexts in manual time. `start` returns a record of how the run has ended. */
-function setUp() {
-  const time = new ManualClock();
-  const environment = { ...rt.nodeEnvironment(), clock: time, warn: () => undefined };
-  const scheduler = new rt.Scheduler(environment);
-  const sleep = (milliseconds: number) =>
-    new Promise<void>((resolve) => time.setTimer(milliseconds, resolve));
-  const follow = (promise: Promise<unknown>) => {
-    const run = { outcome: 'open' };
-    promise.then(
-      () => (run.outcome = 'done'),
-      (error: unknown) => (run.outcome = String(error)),
-    );
-    return run;
-  };
-  return {
-    time,
-    environment,
-    sleep,
-    follow,
-    start: (factory: Factory, params: object) =>
-      follow(factory({ self: 1, params }, rt.withScheduler(scheduler)).run()),
-    startBody: (body: Body) =>
-      follow(rt.newMPCalContext(1, archetypeOf('A', { body }), rt.withScheduler(scheduler)).run()),
-    async pass(milliseconds: number): Promise<void> {
-      await settle();
-      for (let left = milliseconds; left > 0; left -= 10) {
-        time.advance(10);
-        await settle();
-      }
-    },
-    slowVariable: (milliseconds: number, verdict = true) =>
-      Object.assign(new Shared(true), { preCommit: () => sleep(milliseconds).then(() => verdict) }),
-    slowRegister(milliseconds: number): rt.Resource {
-      const late = rt.newInputChannel();
-      const consumer = (answer: rt.Value) => sleep(milliseconds).then(() => void late.push(answer));
-      return rt.newNestedArchetype(
-        (requests, to) => [
-          register(new Shared(0))(requests, rt.newOutputChannel({ consumer })),
-          registers.newAForward({ self: 1, params: { from: late, to } }),
-        ],
-        { scheduler },
-      );
-    },
-  };
-}
+import { registers } from '../resources/nested/hosts.ts';
+import { Answering, BLOCKED, DONE, Shared } from './archetypes.ts';
+import { path, setUp, spec } from './slow-world.ts';
 
 describe('a section', () => {
   it('reads one time in all its attempts', async () => {
@@ -145,6 +88,15 @@ describe('a section', () => {
     const runs = [start(spec.newAEcho, params), start(spec.newAEcho, params)];
     await pass(3_000);
     expect(runs).toEqual([{ outcome: 'done' }, { outcome: 'done' }]);
+  });
+
+  it('warns if the nested archetype itself uses the busy variable that it is sent', async () => {
+    const { environment, start, pass, slowRegister, warnings } = setUp();
+    const n = new Shared(0);
+    start(spec.newACount, { n, pace: rt.newElectionTimer(10, 0, environment) });
+    start(spec.newAEcho, { from: n, x: slowRegister(20, n) });
+    await pass(6_000);
+    expect(warnings).toMatchObject([{ code: 'NESTED_OVERTAKEN' }]);
   });
 
   it('warns if the commits of others keep it from reading back the time', async () => {

@@ -1,0 +1,129 @@
+/** Every enabled branch of a fair `either` commits, whatever slow accesses it makes beside busy loops. */
+import { tmpdir } from 'node:os';
+import * as rt from 'mpcal-ts/runtime';
+import { expect, it } from 'vitest';
+import { Random } from '../../../checker/model/index.ts';
+import { BLOCKED, Shared } from './archetypes.ts';
+import type { Body } from './archetypes.ts';
+import { setUp, spec } from './slow-world.ts';
+
+/** Gets the number that its branch has last read, and passes a number on. Returns undefined if it blocks. */
+type Access = (iface: Parameters<Body>[0], number: number) => number | undefined;
+type Branch = readonly Access[];
+
+const falseGuard: Access = () => undefined;
+
+/** Makers of accesses, whose argument is their duration in milliseconds. */
+function setUpBranches() {
+  const { environment, pass, sleep, slowRegister, slowVariable, start, startBody } = setUp();
+
+  /** Reads a variable that a loop raises with quick commits. */
+  const counter = (milliseconds: number): Access => {
+    const n = new Shared(0);
+    start(spec.newACount, { n, pace: rt.newElectionTimer(milliseconds, 0, environment) });
+    return (iface) => iface.read(n) as number | undefined;
+  };
+  const slowCommit = (milliseconds: number): Access => {
+    const variable = slowVariable(milliseconds);
+    return (iface, number) => (iface.write(variable, number) ? number : undefined);
+  };
+  /** Reads a variable that a loop raises with slow commits. */
+  const lockedCounter = (milliseconds: number): Access => {
+    const n = new Shared(0);
+    const slow = slowVariable(milliseconds);
+    startBody((iface) => {
+      const count = iface.read(n) as number | undefined;
+      return count !== undefined && iface.write(n, count + 1) && iface.write(slow, 0) ? 0 : BLOCKED;
+    });
+    return (iface) => iface.read(n) as number | undefined;
+  };
+  const file = (milliseconds: number): Access => {
+    const files = rt.newFileSystem(tmpdir(), {
+      read: () => sleep(milliseconds).then(() => 'text'),
+      stage: () => Promise.reject(new Error('no branch writes')),
+      watch: () => () => {},
+    });
+    return (iface, number) => (iface.readAt(files, String(number)) === undefined ? undefined : number);
+  };
+  const nested = (milliseconds: number): Access => {
+    const register = slowRegister(milliseconds);
+    return (iface, number) =>
+      iface.write(register, number) ? (iface.read(register) as number | undefined) : undefined;
+  };
+
+  /** Loops over the branches and one that is always enabled. Returns those without a false guard that have yet to commit. */
+  const startLoop = (branches: readonly Branch[]): ReadonlySet<Branch> => {
+    const all = [...branches, []];
+    const starving = new Set(all.filter((branch) => !branch.includes(falseGuard)));
+    const taken = rt.newOutputChannel({
+      consumer: (choice) => void starving.delete(all[choice as number] as Branch),
+    });
+    const pace = slowVariable(50);
+    startBody((iface) => {
+      const choice = iface.choose(0, all.length, true);
+      let number: number | undefined = 0;
+      for (const access of all[choice] as Branch) {
+        number = access(iface, number);
+        if (number === undefined) return BLOCKED;
+      }
+      return iface.write(pace, 0) && iface.write(taken, choice) ? 0 : BLOCKED;
+    });
+    return starving;
+  };
+  /** Runs one process for each loop, for at most ten minutes. Returns the number of enabled branches that never committed. */
+  const countStarved = async (...loops: readonly (readonly Branch[])[]): Promise<number> => {
+    const starving = loops.map(startLoop);
+    const count = (): number => starving.reduce((sum, { size }) => sum + size, 0);
+    for (let seconds = 0; seconds < 600 && count() > 0; seconds += 1) await pass(1_000);
+    return count();
+  };
+  return { counter, lockedCounter, file, nested, slowCommit, countStarved };
+}
+
+it('a quick answer for one branch does not shorten the waits of a slower one', async () => {
+  const { counter, file, nested, countStarved } = setUpBranches();
+  expect(await countStarved([[file(20)], [counter(50), nested(400)]])).toBe(0);
+});
+
+it('a hold for a file goes on while a nested archetype answers', async () => {
+  const { counter, file, nested, countStarved } = setUpBranches();
+  expect(await countStarved([[counter(20), file(100), nested(30)]])).toBe(0);
+});
+
+it('a false branch with a changing path does not starve a later slow one', async () => {
+  const { counter, file, nested, countStarved } = setUpBranches();
+  const count = counter(50);
+  expect(
+    await countStarved([
+      [count, file(100), falseGuard],
+      [count, nested(300)],
+      [count, file(1_000)],
+    ]),
+  ).toBe(0);
+});
+
+it('a branch that is vetoed after a hold gets the next one at once', async () => {
+  const { counter, file, nested, countStarved } = setUpBranches();
+  expect(await countStarved([[counter(50), nested(400), file(150)]])).toBe(0);
+});
+
+it('a wait that ends at an overdue answer does not shorten the next one', async () => {
+  const { counter, file, nested, countStarved } = setUpBranches();
+  expect(await countStarved([[counter(30), file(20), nested(400)]])).toBe(0);
+});
+
+const seeds = Array.from({ length: Number(process.env['COUNT'] ?? 30) }, (_, seed) => seed);
+
+it.each(seeds)('no random branch starves, with seed %i', async (seed) => {
+  const { counter, lockedCounter, file, nested, slowCommit, countStarved } = setUpBranches();
+  const random = new Random(seed);
+  const oneOf = <T>(items: readonly T[]): T => items[random.below(items.length)] as T;
+  const oneOrTwo = <T>(make: () => T): T[] => Array.from({ length: 1 + random.below(2) }, make);
+  const counters = oneOrTwo(() => oneOf([counter, lockedCounter])(oneOf([30, 70, 300])));
+  const slowAccess = (): Access => oneOf([file, file, nested, slowCommit])(oneOf([20, 150, 400]));
+  const branch = (): Branch => [
+    ...oneOrTwo(() => [oneOf(counters), ...oneOrTwo(slowAccess)]).flat(),
+    ...(random.below(4) === 0 ? [falseGuard] : []),
+  ];
+  expect(await countStarved(...oneOrTwo(() => oneOrTwo(branch)))).toBe(0);
+});
