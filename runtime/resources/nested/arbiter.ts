@@ -26,8 +26,6 @@ export class Arbiter implements Party {
   readonly transaction: Transaction;
   /** Grows whenever the sections that were turned away may try again. */
   round = 0;
-  /** The holder's reads since it has last used the answer to one. */
-  unusedAnswers = 0;
   private readonly inner: InnerArchetypes;
   private readonly clock: Clock;
   private readonly wakeSections: () => void;
@@ -48,6 +46,9 @@ export class Arbiter implements Party {
   private readonly alarm: Alarm;
   /** The requests may themselves cause the signs of a change, so only a few count between two alarms. */
   private signs = 0;
+  /** The holder's reads since it came, or since it has last used the answer to one. */
+  private unusedAnswers = 0;
+  private readonly vainReads = new WeakMap<Section, number>();
   private lease: Timer | undefined = undefined;
 
   constructor(inner: InnerArchetypes, clock: Clock, wakeSections: () => void) {
@@ -100,8 +101,16 @@ export class Arbiter implements Party {
   validFor(section: Section, known: Remembered | undefined): Remembered | undefined {
     const expiry = section === this.holder ? this.expiryOfHolder : this.expiry;
     if (known === undefined || known.askedAt < Math.max(section.began, expiry)) return undefined;
-    if (known.askedAt === this.transaction.lastAskedAt) this.unusedAnswers = 0;
+    if (known.askedAt === this.transaction.lastAskedAt) {
+      this.unusedAnswers = 0;
+      this.vainReads.delete(section);
+    }
     return known;
+  }
+
+  /** The section's reads after other accesses, since it has last used an answer. It may have let go in between. */
+  vainReadsOf(section: Section): number {
+    return this.vainReads.get(section) ?? 0;
   }
 
   /**
@@ -123,6 +132,7 @@ export class Arbiter implements Party {
     if (this.reader !== undefined) return;
     this.reader = section;
     if (this.unusedAnswers++ >= mostUnusedAnswers && accesses.length > 1) section.isRestless = true;
+    if (accesses.length > 1) this.vainReads.set(section, this.vainReadsOf(section) + 1);
     this.inBackground(async () => {
       await this.send(section, accesses);
       this.reader = undefined;

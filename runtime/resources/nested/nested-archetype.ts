@@ -40,7 +40,9 @@ export interface NestedArchetypeOptions<Read, Written> {
 
 /** A context that is told to stop waits this long for COMMIT_ACK. */
 const commitPatienceMilliseconds = 5_000;
-const unusedAnswersBeforeWarning = 50;
+/** A section that meets a lock after each answer lets go each time, and so never becomes restless. It needs a hold too. */
+const vainReadsBeforeHold = 4;
+const vainReadsBeforeWarning = 50;
 
 /**
  * A resource that archetypes implement. Steps are synchronous, so a read blocks until its answer is there, and the
@@ -186,7 +188,7 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
     const known = this.lookUp(readRequest, attempt);
     if (known === undefined) {
       this.arbiter.read(section, [...accesses, { request: readRequest, answer: undefined }]);
-      if (this.arbiter.unusedAnswers >= unusedAnswersBeforeWarning) this.warnOfStarving(attempt);
+      if (this.arbiter.vainReadsOf(section) >= vainReadsBeforeWarning) this.warnOfStarving(attempt);
       return this.delay(attempt);
     }
     if (known.answer === undefined) return undefined;
@@ -244,17 +246,18 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
   private warnOfStarving({ currentLabel = 'a step' }: Attempt): void {
     if (this.hasWarned) return;
     this.hasWarned = true;
-    const message = `${currentLabel} has asked a nested archetype ${unusedAnswersBeforeWarning} times in vain, because the value that it sends changed before each answer. It may never commit. Copy that value to a local variable in an earlier step.`;
+    const message = `${currentLabel} has asked a nested archetype ${vainReadsBeforeWarning} times in vain, because the value that it sends changed before each answer. It may never commit. Copy that value to a local variable in an earlier step.`;
     this.environment.warn?.(new ResourceError('NESTED_OVERTAKEN', message));
   }
 
   /** Blocks an access that has no answer yet. */
   private delay(attempt: Attempt): undefined {
+    const lateHold = this.arbiter.vainReadsOf(this.section) >= vainReadsBeforeHold ? 'rationed' : undefined;
     attempt.delay = {
       resource: this,
       work: this.arbiter.round,
       mayHold: (other) => !this.inner.changes.mayNeed(other),
-      hold: this.section.isRestless ? 'free' : undefined,
+      hold: this.section.isRestless ? 'free' : lateHold,
     };
   }
 }

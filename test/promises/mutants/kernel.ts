@@ -751,6 +751,18 @@ export const kernelMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'interrupted-reads-get-no-hold',
+    promise: 'A branch of a fair either is not passed over for ever.',
+    file: 'runtime/resources/nested/nested-archetype.ts',
+    edit: ['vainReadsBeforeHold = 4', 'vainReadsBeforeHold = Infinity'],
+    caughtBy: [
+      [
+        'runtime/kernel/slow-branches.test.ts',
+        'a branch gets a hold although the holds of a rival keep interrupting its nested reads',
+      ],
+    ],
+  },
+  {
     name: 'path-lost-at-lock',
     promise: 'The wait of a step with a changing path includes a later lock.',
     file: 'runtime/kernel/evaluation/starvation-guard.ts',

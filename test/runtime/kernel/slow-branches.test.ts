@@ -112,7 +112,16 @@ it('a wait that ends at an overdue answer does not shorten the next one', async 
   expect(await countStarved([[counter(30), file(20), nested(400)]])).toBe(0);
 });
 
-const seeds = Array.from({ length: Number(process.env['COUNT'] ?? 30) }, (_, seed) => seed);
+it('a branch gets a hold although the holds of a rival keep interrupting its nested reads', async () => {
+  const { counter, file, nested, countStarved } = setUpBranches();
+  const count = counter(30);
+  const rival = [count, nested(20), nested(150), falseGuard];
+  expect(await countStarved([[count, nested(150), file(20)]], [rival])).toBe(0);
+});
+
+/** `make soak ONLY=slow-branches` runs many more. */
+const firstSeed = Number(process.env['SEED'] ?? 0);
+const seeds = Array.from({ length: Number(process.env['COUNT'] ?? 20) }, (_, offset) => firstSeed + offset);
 
 it.each(seeds)('no random branch starves, with seed %i', async (seed) => {
   const { counter, lockedCounter, file, nested, slowCommit, countStarved } = setUpBranches();
