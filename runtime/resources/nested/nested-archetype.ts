@@ -1,5 +1,5 @@
 import type { Supplies, Takes } from '../../kernel/contract/directions.ts';
-import type { Clock, Timer } from '../../kernel/environment.ts';
+import type { Environment, Timer } from '../../kernel/environment.ts';
 import type { Inspection } from '../../kernel/dry-runs/inspection.ts';
 import { nodeEnvironment } from '../../kernel/node-environment.ts';
 import { Resource } from '../../kernel/resource.ts';
