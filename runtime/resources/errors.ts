@@ -34,6 +34,7 @@ export type ResourceErrorCode =
   | 'REPLICA_COPIED'
   /** A warning: a step is so slow that other replicas keep changing the variable before it commits. */
   | 'REPLICA_OVERTAKEN'
+  /** A warning: the value that a step sends to a nested archetype keeps changing before the answer comes. */
   | 'NESTED_OVERTAKEN'
   /** A warning: the system's time was set back so far that a clock has followed it. */
   | 'CLOCK_SET_BACK'

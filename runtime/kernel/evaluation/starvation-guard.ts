@@ -34,13 +34,13 @@ export interface Delay {
    * Kernel only: set if the section asks something else at each attempt, so that it must wait with a `Hold`. For example,
    * `x := clock; assert x = clock;` writes a new time to a nested archetype each time.
    *
-   * From its first rationed hold on, a wait counts against a share of the time. See `Hold.charge`. A nested archetype asks
-   * for free holds, because a program that sends it a counter or the time needs one at every step.
+   * From its first rationed hold on, a wait counts against a share of the time. See `Hold.charge`. A free hold does not. It
+   * covers just one answer of a nested archetype, and a program that sends it a counter or the time needs one at every step.
    */
   readonly hold?: 'free' | 'rationed' | undefined;
 }
 
-/** The delay of an attempt that has met the lock of a commit. */
+/** The delay of an attempt that has met a lock. */
 export function delayAtLock(resource: Resource): Delay {
   return { resource, work: resource.owner?.evaluation };
 }
@@ -64,7 +64,7 @@ interface WaitLimits {
   slowestWay: string | undefined;
   /** The label begins no wait before this time. A vain wait thus leaves the other choices as much time as it took. */
   restsUntilMilliseconds: number;
-  /** The same after rationed holds, except for a rerun. */
+  /** Before this time, the label gets rationed holds only for a rerun. */
   nextRationMilliseconds: number;
 }
 
@@ -146,7 +146,7 @@ export class StarvationGuard implements Waiter {
     const limits = hold === undefined ? this.limitsByLabel[label] : this.limitsOf(label);
     const now = this.clock.nowMilliseconds();
     const isStalled = this.stalled.has(resource) && this.stalled.get(resource) === work;
-    if (limits === undefined || isStalled || this.isResting(limits, now)) {
+    if (limits === undefined || isStalled || this.isResting(limits, delay, now)) {
       this.hasPassedOver = true;
       return false;
     }
@@ -182,12 +182,12 @@ export class StarvationGuard implements Waiter {
   }
 
   /**
-   * Returns the delay of a blocked attempt. If the attempt has got an answer only with a hold, it needs one at each later
-   * lock or slow access too. Otherwise that answer would be of no use afterwards.
+   * Returns the delay of a blocked attempt. If the attempt has got an answer only with a rationed hold, it gets one at each
+   * later lock or slow access too. Otherwise that answer, and the ration, would be wasted.
    */
   continueHold(delay: Delay | undefined, touched: readonly Resource[]): Delay | undefined {
     const { wait } = this;
-    if (wait === undefined || wait.hasRunOut || delay?.hold !== undefined) return delay;
+    if (wait?.isRationed !== true || wait.hasRunOut || delay?.hold !== undefined) return delay;
     const answered = touched.flatMap((resource) => wait.heldFor.get(resource) ?? []).at(-1);
     if (answered === undefined) return delay;
     const lock = touched.find(({ owner }) => owner !== undefined);
@@ -241,7 +241,7 @@ export class StarvationGuard implements Waiter {
     const limits = this.limitsOf(label);
     const now = this.clock.nowMilliseconds();
     const waited = now - wait.sinceMilliseconds;
-    // A wait that has ended at stalled work was short, but its way has no answer yet.
+    // A wait that has ended at stalled work, or for lack of a ration, may be short although its way has no answer yet.
     const isComplete = !wait.hasRunOut && !this.hasPassedOver;
     const showsNeed = isComplete && wait.way === (limits.slowestWay ?? wait.way);
     this.adaptAfterSection(limits, showsNeed ? waited : Infinity);
@@ -261,11 +261,11 @@ export class StarvationGuard implements Waiter {
     if (wait.isRationed) this.ration = { limits, sinceMilliseconds: this.clock.nowMilliseconds() };
   }
 
-  /** A rest never cuts a wait short, since a section needs all its answers at once. */
-  private isResting(limits: WaitLimits, nowMilliseconds: number): boolean {
-    if (this.wait !== undefined) return false;
+  private isResting(limits: WaitLimits, { hold }: Delay, nowMilliseconds: number): boolean {
     if (nowMilliseconds < limits.restsUntilMilliseconds) return true;
-    return nowMilliseconds < limits.nextRationMilliseconds && !this.isRerun;
+    // One ration lasts for a whole wait, since a section needs all its answers at once.
+    const needsRation = hold === 'rationed' && this.wait?.isRationed !== true && !this.isRerun;
+    return needsRation && nowMilliseconds < limits.nextRationMilliseconds;
   }
 
   /** A vetoed section waits again. If its short first wait set the limit, a long second one would run out each time. */

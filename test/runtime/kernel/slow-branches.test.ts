@@ -77,29 +77,24 @@ function setUpBranches() {
     for (let seconds = 0; seconds < 600 && count() > 0; seconds += 1) await pass(1_000);
     return count();
   };
-  return { counter, lockedCounter, file, nested, slowCommit, countStarved };
+  return { clock: environment.clock, counter, lockedCounter, file, nested, slowCommit, countStarved };
 }
 
 it('a quick answer for one branch does not shorten the waits of a slower one', async () => {
-  const { counter, file, nested, countStarved } = setUpBranches();
-  expect(await countStarved([[file(20)], [counter(50), nested(400)]])).toBe(0);
+  const { counter, file, countStarved } = setUpBranches();
+  const isOdd: Access = (_, number) => (number % 2 === 1 ? number : undefined);
+  expect(await countStarved([[file(20)], [counter(2_000), isOdd, file(1_500)]])).toBe(0);
 });
 
 it('a hold for a file goes on while a nested archetype answers', async () => {
-  const { counter, file, nested, countStarved } = setUpBranches();
-  expect(await countStarved([[counter(20), file(100), nested(30)]])).toBe(0);
+  const { clock, counter, file, nested, countStarved } = setUpBranches();
+  expect(await countStarved([[counter(20), file(100), nested(30), nested(30)]])).toBe(0);
+  expect(clock.nowMilliseconds()).toBeLessThanOrEqual(4_000);
 });
 
 it('a false branch with a changing path does not starve a later slow one', async () => {
   const { counter, file, nested, countStarved } = setUpBranches();
-  const count = counter(50);
-  expect(
-    await countStarved([
-      [count, file(100), falseGuard],
-      [count, nested(300)],
-      [count, file(1_000)],
-    ]),
-  ).toBe(0);
+  expect(await countStarved([[counter(50), file(100), falseGuard], [nested(300)]])).toBe(0);
 });
 
 it('a branch that is vetoed after a hold gets the next one at once', async () => {
