@@ -570,7 +570,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
 
   protected passOver(): void {
     this.chooser.passOver?.();
-    this.starvationGuard?.endReruns();
+    this.starvationGuard?.startAfresh();
   }
 
   /** Sleeps until one of the resources in `parkedOn` calls `wake()`. */
@@ -654,7 +654,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   }
 
   private endSection(): void {
-    this.starvationGuard?.endReruns();
+    this.starvationGuard?.startAfresh();
     this.efforts?.endAll();
     this.efforts = undefined;
     const listeners = this.sectionListeners;

@@ -11,30 +11,42 @@ import type { Attempt, Resource } from '../resource.ts';
 /** Rationed holds lock a resource for about one part in this many of the time. */
 const partsOfTime = 4;
 
-const heldResources = new WeakSet<Resource>();
+const holdsByResource = new WeakMap<Resource, Hold>();
 
 /** For each resource, the time at which its rationed holds so far amount to no more than their share. */
 const balancedAtMilliseconds = new WeakMap<Resource, number>();
 
-/** True if the resource is locked by a hold, and not by a commit. */
-export function isHeld(resource: Resource): boolean {
-  return heldResources.has(resource);
+/** False if the lock belongs to a hold that awaits another. Without that rule, two holds could wait for each other. */
+export function mayAwaitWithHold(lock: Resource): boolean {
+  return holdsByResource.get(lock)?.awaitsHold !== true;
 }
 
 /** Begins with the constructor. */
 export class Hold {
+  /** True if its section waits for a resource that another hold has locked. */
+  readonly awaitsHold: boolean;
   private readonly locked: readonly Resource[];
   /** Each gives one clock its earlier reading back. */
   private readonly timeRestorers: readonly (() => void)[];
 
-  constructor(context: Attempt, touched: readonly Resource[], mayLock: (resource: Resource) => boolean) {
+  constructor(
+    context: Attempt,
+    touched: readonly Resource[],
+    awaited: Resource,
+    mayLock: (resource: Resource) => boolean,
+  ) {
+    this.awaitsHold = holdsByResource.has(awaited);
     this.timeRestorers = touched.flatMap((resource) => resource.keepTime?.(context) ?? []);
     this.locked = touched.filter(
-      (resource) => resource.owner === undefined && mayLock(resource) && resource.toLock() === resource,
+      (resource) =>
+        resource !== awaited &&
+        resource.owner === undefined &&
+        mayLock(resource) &&
+        resource.toLock() === resource,
     );
     for (const resource of this.locked) {
       resource.owner = context;
-      heldResources.add(resource);
+      holdsByResource.set(resource, this);
     }
   }
 
@@ -60,7 +72,7 @@ export class Hold {
   end(): void {
     for (const resource of this.locked) {
       resource.owner = undefined;
-      heldResources.delete(resource);
+      holdsByResource.delete(resource);
       resource.wake();
     }
   }

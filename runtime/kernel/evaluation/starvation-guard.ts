@@ -20,7 +20,7 @@ import type { Clock, Timer } from '../environment.ts';
 import type { Waiter } from '../contract/bookkeeping.ts';
 import type { Attempt, Resource } from '../resource.ts';
 import { waysAlong } from './chooser.ts';
-import { Hold, isHeld } from './hold.ts';
+import { Hold, mayAwaitWithHold } from './hold.ts';
 
 /** Says that an access is blocked only until some work ends, so its choice may be enabled. */
 export interface Delay {
@@ -55,6 +55,7 @@ interface DelayedAttempt {
 }
 
 export const firstLimitMilliseconds = 100;
+const mostDroppedHolds = 16;
 
 /** The limits on the waits of one label. */
 interface WaitLimits {
@@ -117,6 +118,8 @@ export class StarvationGuard implements Waiter {
    * resource may need several vetoes in a row, and other nodes may be waiting.
    */
   private isRerun = false;
+  /** The section's attempts in a row that have got an answer with a free hold, and were then delayed by something else. */
+  private droppedHolds = 0;
   /** True if this evaluation has gone on to other choices after a delayed attempt. */
   private hasPassedOver = false;
   /** The resource that the guard is parked on. It is set exactly while `timer` is. */
@@ -183,17 +186,23 @@ export class StarvationGuard implements Waiter {
 
   /**
    * Returns the delay of a blocked attempt. If the attempt has got an answer only with a rationed hold, it gets one at each
-   * later lock or slow access too. Otherwise that answer, and the ration, would be wasted.
+   * later lock or slow access too. Otherwise that answer, and the ration, would be wasted. A free hold goes on only after
+   * many were dropped, since most sections get through without that.
    */
   continueHold(delay: Delay | undefined, touched: readonly Resource[]): Delay | undefined {
     const { wait } = this;
-    if (wait?.isRationed !== true || wait.hasRunOut || delay?.hold !== undefined) return delay;
+    if (wait === undefined || wait.hasRunOut || delay?.hold !== undefined) return delay;
     const answered = touched.flatMap((resource) => wait.heldFor.get(resource) ?? []).at(-1);
     if (answered === undefined) return delay;
     const lock = touched.find(({ owner }) => owner !== undefined);
+    if (!wait.isRationed) {
+      const isGuardFalse = lock === undefined && delay === undefined;
+      this.droppedHolds = isGuardFalse ? 0 : this.droppedHolds + 1;
+      if (this.droppedHolds <= mostDroppedHolds) return delay;
+    }
     if (lock === undefined) return delay?.mayHold === undefined ? delay : { ...delay, hold: 'rationed' };
-    // Only a commit ends by itself. Two sections with holds could wait for each other.
-    return isHeld(lock) ? delay : { ...delayAtLock(lock), mayHold: answered.mayHold, hold: 'rationed' };
+    if (!mayAwaitWithHold(lock)) return delay;
+    return { ...delayAtLock(lock), mayHold: answered.mayHold, hold: 'rationed' };
   }
 
   get isWaiting(): boolean {
@@ -249,13 +258,14 @@ export class StarvationGuard implements Waiter {
   }
 
   /** Called when the section has ended, or has been vetoed so often that other choices go first. */
-  endReruns(): void {
+  startAfresh(): void {
     this.isRerun = false;
+    this.droppedHolds = 0;
   }
 
   private beginHold(wait: Wait, delay: Delay, touched: readonly Resource[], limits: WaitLimits): void {
     const { resource, mayHold } = delay;
-    this.hold = new Hold(this.context, touched, (other) => other !== resource && mayHold?.(other) === true);
+    this.hold = new Hold(this.context, touched, resource, (other) => mayHold?.(other) === true);
     if (resource.owner === undefined) wait.heldFor.set(resource, delay);
     wait.isRationed ||= delay.hold === 'rationed';
     if (wait.isRationed) this.ration = { limits, sinceMilliseconds: this.clock.nowMilliseconds() };

@@ -605,9 +605,9 @@ export const kernelMutants: readonly CodeMutant[] = [
   },
   {
     name: 'keepers-wait-for-each-other',
-    promise: 'A step keeps its path only while commits lock the rest of it.',
+    promise: 'Two steps with holds never wait for each other.',
     file: 'runtime/kernel/evaluation/starvation-guard.ts',
-    edit: ['isHeld(lock) ?', 'false ?'],
+    edit: ['if (!mayAwaitWithHold(lock)) return delay;', ''],
     caughtBy: [
       [
         'runtime/resources/files/readers.test.ts',
@@ -759,6 +759,30 @@ export const kernelMutants: readonly CodeMutant[] = [
       [
         'runtime/kernel/slow-branches.test.ts',
         'a branch gets a hold although the holds of a rival keep interrupting its nested reads',
+      ],
+    ],
+  },
+  {
+    name: 'free-hold-never-goes-on',
+    promise: 'A branch of a fair either is not passed over for ever.',
+    file: 'runtime/kernel/evaluation/starvation-guard.ts',
+    edit: ['mostDroppedHolds = 16', 'mostDroppedHolds = Infinity'],
+    caughtBy: [
+      [
+        'runtime/kernel/slow-branches.test.ts',
+        'a branch gets a longer hold if it keeps meeting a lock after its nested read',
+      ],
+    ],
+  },
+  {
+    name: 'free-hold-always-goes-on',
+    promise: 'At first, a nested read holds its variables only until the answer comes.',
+    file: 'runtime/kernel/evaluation/starvation-guard.ts',
+    edit: ['mostDroppedHolds = 16', 'mostDroppedHolds = 0'],
+    caughtBy: [
+      [
+        'runtime/kernel/slow-branches.test.ts',
+        'a nested read does not hold its variable during the load of a fixed file',
       ],
     ],
   },

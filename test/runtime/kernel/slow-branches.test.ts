@@ -114,6 +114,28 @@ it('a branch gets a hold although the holds of a rival keep interrupting its nes
   expect(await countStarved([[count, nested(150), file(20)]], [rival])).toBe(0);
 });
 
+it('a branch gets a longer hold if it keeps meeting a lock after its nested read', async () => {
+  const { counter, file, nested, slowCommit, countStarved } = setUpBranches();
+  const [first, second] = [counter(70), counter(30)];
+  const branch = [first, nested(150), second, file(400), file(400)];
+  const rivals = [
+    [second, slowCommit(150), nested(20)],
+    [second, file(20)],
+  ];
+  expect(await countStarved([branch], rivals)).toBe(0);
+});
+
+it('a nested read does not hold its variable during the load of a fixed file', async () => {
+  const { clock, counter, file, nested, countStarved } = setUpBranches();
+  let longestLagMilliseconds = 0;
+  const noteLag: Access = (_, count) => {
+    longestLagMilliseconds = Math.max(longestLagMilliseconds, clock.nowMilliseconds() - 20 * count);
+    return 0;
+  };
+  expect(await countStarved([[counter(20), nested(10), noteLag, file(1_000)]])).toBe(0);
+  expect(longestLagMilliseconds).toBeLessThan(500);
+});
+
 /** `make soak ONLY=slow-branches` runs many more. */
 const firstSeed = Number(process.env['SEED'] ?? 0);
 const seeds = Array.from({ length: Number(process.env['COUNT'] ?? 20) }, (_, offset) => firstSeed + offset);
