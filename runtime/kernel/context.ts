@@ -49,6 +49,7 @@ import type { InputScreen } from './dry-runs/look-ahead.ts';
 import { frameVariable } from './contract/variable-resource.ts';
 import { nodeEnvironment } from './node-environment.ts';
 import { Efforts } from './evaluation/efforts.ts';
+import { noteNestedLockout } from './evaluation/hold.ts';
 import { delayAtLock, StarvationGuard } from './evaluation/starvation-guard.ts';
 import type { Delay } from './evaluation/starvation-guard.ts';
 import { mayReadStale } from './resource.ts';
@@ -463,8 +464,8 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   private noteLock(resource: Resource): void {
     this.hasDelayedAttempt = true;
     this.queueFor(resource, this.label, this.choicesOfAttempt());
-    if (this.observer === undefined && this.chooser.wasFair?.() === true)
-      this.delay ??= delayAtLock(resource);
+    if (this.observer !== undefined) noteNestedLockout(resource);
+    else if (this.chooser.wasFair?.() === true) this.delay ??= delayAtLock(resource);
   }
 
   /** True if an attempt with precedence should wait for its obstacle, because other choices could take its turn. */

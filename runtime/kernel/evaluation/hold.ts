@@ -11,20 +11,31 @@ import type { Attempt, Resource } from '../resource.ts';
 /** Rationed holds lock a resource for about one part in this many of the time. */
 const partsOfTime = 4;
 
+/** Slower commits are left to `Precedence`. */
+const longestLockWaitMilliseconds = 5_000;
+
 const holdsByResource = new WeakMap<Resource, Hold>();
 
 /** For each resource, the time at which its rationed holds so far amount to no more than their share. */
 const balancedAtMilliseconds = new WeakMap<Resource, number>();
 
-/** False if the lock belongs to a hold that awaits another. Without that rule, two holds could wait for each other. */
+/** False if the lock belongs to a hold that awaits another. Without that rule, two holds could await each other's locks. */
 export function mayAwaitWithHold(lock: Resource): boolean {
   return holdsByResource.get(lock)?.awaitsHold !== true;
+}
+
+/** Notes that the resource's lock has blocked a nested archetype. */
+export function noteNestedLockout(resource: Resource): void {
+  const hold = holdsByResource.get(resource);
+  if (hold !== undefined) hold.blocksNested = true;
 }
 
 /** Begins with the constructor. */
 export class Hold {
   /** True if its section waits for a resource that another hold has locked. */
   readonly awaitsHold: boolean;
+  blocksNested = false;
+  private readonly awaitsLock: boolean;
   private readonly locked: readonly Resource[];
   /** Each gives one clock its earlier reading back. */
   private readonly timeRestorers: readonly (() => void)[];
@@ -35,6 +46,7 @@ export class Hold {
     awaited: Resource,
     mayLock: (resource: Resource) => boolean,
   ) {
+    this.awaitsLock = awaited.owner !== undefined;
     this.awaitsHold = holdsByResource.has(awaited);
     this.timeRestorers = touched.flatMap((resource) => resource.keepTime?.(context) ?? []);
     this.locked = touched.filter(
@@ -48,6 +60,14 @@ export class Hold {
       resource.owner = context;
       holdsByResource.set(resource, this);
     }
+  }
+
+  /**
+   * True if a longer hold might only prolong a deadlock. The owner of the awaited lock may need an answer from an archetype
+   * that this hold blocks. If it asks through a resource of the host, only the length of the wait shows that.
+   */
+  mayBeDeadlocked(waitedMilliseconds: number): boolean {
+    return this.awaitsLock && (this.blocksNested || waitedMilliseconds >= longestLockWaitMilliseconds);
   }
 
   restoreTimes(): void {

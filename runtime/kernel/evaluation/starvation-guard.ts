@@ -28,7 +28,7 @@ export interface Delay {
   readonly resource: Resource;
   /** The same value for as long as the same work is under way. */
   readonly work: unknown;
-  /** Kernel only: true for the resources that the work does not need, so that a `Hold` may lock them. */
+  /** Kernel only: true for the resources that a `Hold` may lock, because the section's answers do not need them. */
   readonly mayHold?: ((resource: Resource) => boolean) | undefined;
   /**
    * Kernel only: set if the section asks something else at each attempt, so that it must wait with a `Hold`. For example,
@@ -118,7 +118,7 @@ export class StarvationGuard implements Waiter {
    * resource may need several vetoes in a row, and other nodes may be waiting.
    */
   private isRerun = false;
-  /** The section's attempts in a row that have got an answer with a free hold, and were then delayed by something else. */
+  /** The section's attempts that got an answer with a free hold and were delayed again, since one found a false guard. */
   private droppedHolds = 0;
   /** True if this evaluation has gone on to other choices after a delayed attempt. */
   private hasPassedOver = false;
@@ -168,7 +168,7 @@ export class StarvationGuard implements Waiter {
       wait.hasRunOut = true;
       this.keepsTime = false;
       this.stalled.set(resource, work);
-      if (mayGrow) {
+      if (mayGrow && this.hold?.mayBeDeadlocked(limit) !== true) {
         limits.limitMilliseconds *= 2;
         limits.slowestWay = wait.way;
       }

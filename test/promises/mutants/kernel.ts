@@ -787,6 +787,27 @@ export const kernelMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'nested-deadlock-grows',
+    promise: 'A hold that may be in a deadlock stops doubling its limit.',
+    file: 'runtime/kernel/evaluation/hold.ts',
+    edit: ['blocksNested = true', 'blocksNested = false'],
+    caughtBy: [
+      [
+        'runtime/kernel/holds.test.ts',
+        'stays short if the owner of the awaited lock needs the held variable for a nested answer',
+      ],
+    ],
+  },
+  {
+    name: 'host-deadlock-grows',
+    promise: 'A hold that may be in a deadlock stops doubling its limit.',
+    file: 'runtime/kernel/evaluation/hold.ts',
+    edit: ['5_000', 'Infinity'],
+    caughtBy: [
+      ['runtime/kernel/holds.test.ts', 'stops growing if a commit of the host needs the held variable'],
+    ],
+  },
+  {
     name: 'path-lost-at-lock',
     promise: 'The wait of a step with a changing path includes a later lock.',
     file: 'runtime/kernel/evaluation/starvation-guard.ts',

@@ -116,7 +116,8 @@ it('a branch gets a hold although the holds of a rival keep interrupting its nes
 
 it('a branch gets a longer hold if it keeps meeting a lock after its nested read', async () => {
   const { counter, file, nested, slowCommit, countStarved } = setUpBranches();
-  const [first, second] = [counter(70), counter(30)];
+  const first = counter(70);
+  const second = counter(30);
   const branch = [first, nested(150), second, file(400), file(400)];
   const rivals = [
     [second, slowCommit(150), nested(20)],

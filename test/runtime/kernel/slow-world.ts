@@ -45,6 +45,7 @@ export function setUp() {
   return {
     time,
     environment,
+    scheduler,
     warnings,
     sleep,
     follow,
