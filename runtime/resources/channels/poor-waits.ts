@@ -18,7 +18,7 @@ export function warnOfPoorWait(waiter: Waiter & Partial<Attempt>, environment: E
 
 export function warnOfLostTime(attempt: Attempt, environment: Environment): void {
   const problem =
-    'writes the time to a nested archetype and then reads from it. It starts again whenever another section uses the clock, and may never finish. Assign the time to a variable in an earlier step.';
+    'reads the time, and then waits for a nested archetype or a file. It starts again whenever another section uses the clock. If its request depends on the time, it may never finish. Assign the time to a variable in an earlier step.';
   warnOnce(attempt, problem, environment);
 }
 
