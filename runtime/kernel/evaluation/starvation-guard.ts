@@ -96,8 +96,6 @@ function newWait(sinceMilliseconds: number): Wait {
 
 /** Decides for one context whether an evaluation waits for a delayed access, and resumes the context afterwards. */
 export class StarvationGuard implements Waiter {
-  /** True if the next evaluation must read the same time as the last one. See `Hold`. */
-  keepsTime = false;
   private readonly context: Attempt;
   private readonly clock: Clock;
   private readonly resume: () => void;
@@ -160,13 +158,11 @@ export class StarvationGuard implements Waiter {
     for (const way of waysAlong(choices)) this.refuted.delete(way);
     wait.position = position;
     wait.way = choices.join();
-    this.keepsTime = hold !== undefined;
     if (hold !== undefined) this.beginHold(wait, delay, touched, limits);
-    const mayGrow = isFair || this.keepsTime;
+    const mayGrow = isFair || hold !== undefined;
     const limit = mayGrow ? limits.limitMilliseconds : firstLimitMilliseconds;
     const runOut = (): void => {
       wait.hasRunOut = true;
-      this.keepsTime = false;
       this.stalled.set(resource, work);
       if (mayGrow && this.hold?.mayBeDeadlocked(limit) !== true) {
         limits.limitMilliseconds *= 2;
@@ -205,6 +201,11 @@ export class StarvationGuard implements Waiter {
     return { ...delayAtLock(lock), mayHold: answered.mayHold, hold: 'rationed' };
   }
 
+  /** True if the next evaluation must read the same time as the last one. See `Hold`. */
+  get keepsTime(): boolean {
+    return this.hold !== undefined && this.wait?.hasRunOut === false;
+  }
+
   get isWaiting(): boolean {
     return this.wait !== undefined;
   }
@@ -224,7 +225,6 @@ export class StarvationGuard implements Waiter {
     this.stopListening();
     const { hold, ration } = this;
     if (this.keepsTime) hold?.restoreTimes();
-    this.keepsTime = false;
     this.hasPassedOver = false;
     this.hold = undefined;
     this.ration = undefined;

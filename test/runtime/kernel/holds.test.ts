@@ -1,5 +1,4 @@
 /** A step holds a counter while it awaits a lock, whose owner in turn needs that counter. */
-import { tmpdir } from 'node:os';
 import * as rt from 'mpcal-ts/runtime';
 import { describe, expect, it } from 'vitest';
 import { archetypeOf, BLOCKED, DONE, Shared } from './archetypes.ts';
@@ -14,11 +13,7 @@ async function longestPause(slowOf: (world: World, counter: Shared) => rt.Resour
   const counter = new Shared(0);
   const lock = new Shared(0);
   const slow = slowOf(world, counter);
-  const files = rt.newFileSystem(tmpdir(), {
-    read: () => world.sleep(60).then(() => 'text'),
-    stage: () => Promise.reject(new Error('no step writes')),
-    watch: () => () => {},
-  });
+  const files = world.slowFiles(60);
   world.start(spec.newACount, { n: counter, pace: rt.newElectionTimer(20, 0, world.environment) });
   world.startBody((iface) => (iface.write(lock, 1) && iface.write(slow, 1) ? 0 : BLOCKED));
   world.startBody((iface) => {

@@ -1,5 +1,4 @@
 /** Every enabled branch of a fair `either` commits, whatever slow accesses it makes beside busy loops. */
-import { tmpdir } from 'node:os';
 import * as rt from 'mpcal-ts/runtime';
 import { expect, it } from 'vitest';
 import { Random } from '../../../checker/model/index.ts';
@@ -15,7 +14,7 @@ const falseGuard: Access = () => undefined;
 
 /** Makers of accesses, whose argument is their duration in milliseconds. */
 function setUpBranches() {
-  const { environment, pass, sleep, slowRegister, slowVariable, start, startBody } = setUp();
+  const { environment, pass, slowFiles, slowRegister, slowVariable, start, startBody } = setUp();
 
   /** Reads a variable that a loop raises with quick commits. */
   const counter = (milliseconds: number): Access => {
@@ -38,11 +37,7 @@ function setUpBranches() {
     return (iface) => iface.read(n) as number | undefined;
   };
   const file = (milliseconds: number): Access => {
-    const files = rt.newFileSystem(tmpdir(), {
-      read: () => sleep(milliseconds).then(() => 'text'),
-      stage: () => Promise.reject(new Error('no branch writes')),
-      watch: () => () => {},
-    });
+    const files = slowFiles(milliseconds);
     return (iface, number) => (iface.readAt(files, String(number)) === undefined ? undefined : number);
   };
   const nested = (milliseconds: number): Access => {

@@ -1,5 +1,6 @@
 /** The archetypes of slow.tla, and slow resources in manual time. */
 import { readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import * as rt from 'mpcal-ts/runtime';
 import { Random } from '../../../checker/model/index.ts';
@@ -60,6 +61,12 @@ export function setUp() {
         await settle();
       }
     },
+    slowFiles: (milliseconds: number) =>
+      rt.newFileSystem(tmpdir(), {
+        read: () => sleep(milliseconds).then(() => 'text'),
+        stage: () => Promise.reject(new Error('these files are only read')),
+        watch: () => () => {},
+      }),
     slowVariable: (milliseconds: number, verdict = true) =>
       Object.assign(new Shared(true), { preCommit: () => sleep(milliseconds).then(() => verdict) }),
     slowRegister(milliseconds: number, stored: rt.Resource = new Shared(0)): rt.Resource {

@@ -124,7 +124,7 @@ it('a step reads a file whose path changes during each load', async () => {
     const reader = world.start((iface) =>
       iface.readAt(world.files, String(iface.read(counter))) === undefined ? BLOCKED : DONE,
     );
-    await world.pass(20 * milliseconds);
+    await world.pass(10 * milliseconds);
     expect(reader.currentLabel).toBeUndefined();
   }
 });
