@@ -22,6 +22,9 @@
 import { toTlaString } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import { copyOf } from './evaluation/activations.ts';
+import { isHeld } from './evaluation/hold.ts';
+import { mayPass, PassedLocks, takesPartIn } from './evaluation/passed-locks.ts';
+import type { LockedRead, LockingCommit } from './evaluation/passed-locks.ts';
 import { delayAtLock } from './evaluation/starvation-guard.ts';
 import type { Delay } from './evaluation/starvation-guard.ts';
 import type { Frame, MPCalArchetype } from './archetype.ts';
@@ -107,6 +110,8 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
   protected observer: StepObserver | undefined = undefined;
   /** The resources that the current attempt has touched, each once. Every attempt empties the list when it ends. */
   protected readonly touched: Resource[] = [];
+  /** Set if the current attempt has read locked variables. They are not in `touched`. */
+  protected passedLocks: PassedLocks | undefined = undefined;
   /** Set exactly during an asynchronous commit. This context is the `owner` of each of these resources. */
   private locked: readonly Resource[] | undefined = undefined;
   /** Set once the context has met a lock, or has blocked another with its own. */
@@ -193,6 +198,7 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     invariant(this.locked === undefined, 'no attempt begins while its context is committing');
     this.touchMark = this.takeMark();
     this.savedFrame = savesFrame ? copyOf(this.frame) : undefined;
+    this.passedLocks = undefined;
   }
 
   touch(resource: Resource): void {
@@ -201,6 +207,32 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     this.touched.push(resource);
     // It is not too late for a copy. Unless `savesFrame` is set, a body stores its variables after its last access.
     if (resource.mayVeto || this.screen !== undefined) this.savedFrame ??= copyOf(this.frame);
+  }
+
+  /** Kernel only. */
+  passesLock(read: LockedRead): boolean {
+    if (this.observer === undefined) return false;
+    const { variable } = read;
+    const commit = Committer.lockingCommitOf(variable);
+    if (commit === undefined ? !isHeld(variable) : !mayPass(commit, read, this)) return false;
+    // A later write of this attempt touches the variable anew, and is blocked.
+    this.touched.splice(this.touched.indexOf(variable), 1);
+    variable.touchMark = 0;
+    this.savedFrame ??= copyOf(this.frame);
+    (this.passedLocks ??= new PassedLocks()).add(read);
+    return true;
+  }
+
+  /** Called if a lock has blocked this nested context. A hold, or a commit that it answers, must spare that resource in future. */
+  protected noteNeed(locked: Resource): void {
+    const commit = Committer.lockingCommitOf(locked);
+    if (commit === undefined || takesPartIn(commit, this)) this.observer?.needsUnlocked?.(locked);
+  }
+
+  /** Undefined if no commit has locked the resource. A hold may have. */
+  private static lockingCommitOf({ owner }: Resource): LockingCommit | undefined {
+    if (!(owner instanceof Committer) || owner.locked === undefined) return undefined;
+    return { locked: owner.locked, isDeciding: owner.isDeciding };
   }
 
   /** Counts another context's lock against these choices. That may give them precedence. */
@@ -328,13 +360,15 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
       }
       // A decider may veto, so an attempt without a saved frame has touched none.
       if (this.savedFrame !== undefined) decider = deciderAmong(voters);
+      if (this.passedLocks !== undefined) this.inheritStoresOf(this.passedLocks);
     } catch (error) {
       // The votes that are still open no longer matter, but a rejection must not go unhandled.
       void Promise.allSettled(pending ?? []);
       return this.failVote(error, proposal);
     }
-    if (pending === undefined && (decider === undefined || !agreed)) this.conclude(agreed, proposal);
-    else this.whileLocked(this.finishVote([agreed, ...(pending ?? [])], decider, proposal));
+    if (pending === undefined && (decider === undefined || !agreed)) return this.conclude(agreed, proposal);
+    this.whileLocked(this.finishVote([agreed, ...(pending ?? [])], decider, proposal));
+    this.passedLocks?.inherit(decider !== undefined, (variable) => this.inheritLock(variable));
   }
 
   /** Waits for the asynchronous votes, and then asks the decider. */
@@ -349,6 +383,7 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     } catch (error) {
       return this.failVote(error, proposal);
     }
+    if (this.passedLocks?.allowCommit(decider !== undefined) === false) agreed = false;
     if (agreed && decider !== undefined) {
       // The decider tells other processes of the section, so earlier changes must be on disk first.
       await this.pending.released();
@@ -396,7 +431,7 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
   protected commitTouched(next: number): void {
     let pending: Promise<void>[] | undefined;
     const observer = this.isStarting ? undefined : this.observer;
-    observer?.committing(this, this.touched);
+    observer?.committing(this, [...this.touched, ...(this.passedLocks?.variables ?? [])]);
     try {
       for (let i = 0; i < this.touched.length; i++) {
         const answer = (this.touched[i] as Resource).commit(this);
@@ -434,6 +469,14 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     }
   }
 
+  private inheritLock(variable: Resource): void {
+    // If the last owner was vetoed, its write must not commit with this step.
+    variable.abort();
+    variable.owner = this;
+    this.touched.push(variable);
+    this.locked = [...(this.locked ?? []), variable];
+  }
+
   /** Ends the attempt and the context, because a resource has thrown. */
   protected breakOff(error: unknown): void {
     this.leave(this.failureFrom(error));
@@ -465,6 +508,7 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
   }
 
   private unlock(locked: readonly Resource[]): void {
+    this.passedLocks?.stopInheriting();
     const own = locked.filter(({ owner }) => owner === this);
     for (const resource of own) resource.owner = undefined;
     this.locked = undefined;
@@ -537,6 +581,11 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
   private inheritStores(resource: Resource, stores: readonly DurableStore[]): void {
     this.joinStore([['a resource', resource]]);
     this.pending.dependOn(stores);
+  }
+
+  private inheritStoresOf({ variables }: PassedLocks): void {
+    for (const variable of variables)
+      if (variable.dependsOnStores !== undefined) this.inheritStores(variable, variable.dependsOnStores);
   }
 
   private failureFrom(error: unknown): ArchetypeError {

@@ -34,6 +34,8 @@ export interface StepObserver {
   committed(): void;
   /** True if the commit of `user` has locked the resource, and so needs answers from its archetypes. */
   serves?(user: Attempt): boolean;
+  /** Called if a step needs more than to read past the lock of this resource. See `PassedLocks`. */
+  needsUnlocked?(resource: Resource): void;
 }
 
 /** The combined configuration of a context. */

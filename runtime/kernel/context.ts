@@ -405,9 +405,10 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
         if (resource.parkMark !== parkMark) this.parkedOn.push(resource);
         resource.parkMark = parkMark;
       }
+      if (this.passedLocks !== undefined) this.parkedOn.push(...this.passedLocks.variables);
       this.hasDelayedAttempt ||= this.delay !== undefined;
       if (this.starvationGuard !== undefined && this.observer === undefined)
-        this.delay = this.starvationGuard.continueHold(this.delay, this.touched);
+        this.delay = this.starvationGuard.continueHold(this.delay, this.choicesOfAttempt(), this.touched);
       if (this.efforts !== undefined && this.isDelayed())
         this.efforts.noteDelay(this.touched, this.choicesOfAttempt());
       const precedence = this.lockTurns?.precedence;
@@ -464,8 +465,10 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   private noteLock(resource: Resource): void {
     this.hasDelayedAttempt = true;
     this.queueFor(resource, this.label, this.choicesOfAttempt());
-    if (this.observer !== undefined) noteNestedLockout(resource);
-    else if (this.chooser.wasFair?.() === true) this.delay ??= delayAtLock(resource);
+    if (this.observer !== undefined) {
+      noteNestedLockout(resource);
+      this.noteNeed(resource);
+    } else if (this.chooser.wasFair?.() === true) this.delay ??= delayAtLock(resource);
   }
 
   /** True if an attempt with precedence should wait for its obstacle, because other choices could take its turn. */

@@ -36,6 +36,8 @@ export type ResourceErrorCode =
   | 'REPLICA_OVERTAKEN'
   /** A warning: the value that a step sends to a nested archetype keeps changing before the answer comes. */
   | 'NESTED_OVERTAKEN'
+  /** A warning: a step has waited long for the answer of a nested archetype, with its other resources locked. */
+  | 'NESTED_UNANSWERED'
   /** A warning: the system's time was set back so far that a clock has followed it. */
   | 'CLOCK_SET_BACK'
   /** A warning: a durable archetype has a timer, which starts again with the process. */

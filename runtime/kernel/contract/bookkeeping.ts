@@ -10,6 +10,7 @@
  */
 import type { Value } from '../../tla/index.ts';
 import type { Forecast } from '../deadlines/forecast.ts';
+import type { LockedRead } from '../evaluation/passed-locks.ts';
 import type { Attempt, Resource } from '../resource.ts';
 import type { Supervisor } from './supervisor.ts';
 
@@ -34,6 +35,8 @@ export interface AttemptBookkeeping {
   readonly evaluation?: number;
   /** True if a read has blocked the attempt, and not a condition. */
   readonly hasBlockedRead?: boolean;
+  /** Kernel only: asked by a locked variable after the touch. True lets the read go on. See `PassedLocks`. */
+  passesLock?(read: LockedRead): boolean;
   /** Notes that the step reads, without a touch, a value that the next program may set differently. */
   noteSetting?(): void;
   /** Kernel only: like `afterSection`, but also if false guards block the step, or its ways to `resource`. */
@@ -57,7 +60,8 @@ export abstract class ResourceBookkeeping {
   touchMark = 0;
   /**
    * The attempt that has locked this resource, during an asynchronous commit or a `Hold`. While it is
-   * set, the accesses of other attempts block, and those attempts neither commit nor abort the resource.
+   * set, the accesses of other attempts block, and those attempts neither commit nor abort the resource. The one
+   * exception is a read of a shared variable by a nested archetype. See `PassedLocks`.
    */
   owner: Attempt | undefined = undefined;
   /** The mark of the last evaluation that listed this resource to park on, or 0. */
@@ -185,6 +189,11 @@ export abstract class ResourceBookkeeping {
 
   /** The Unix time at which the clock will wake `waiter`, or undefined if the waiter polls. */
   deadlineOf?(waiter: Waiter): number | undefined;
+
+  // --- only nested resources have this ---
+
+  /** True if the context runs inside this resource, at any depth. */
+  isRunBy?(context: Attempt): boolean;
 
   // --- only maps have this ---
 

@@ -5,6 +5,7 @@
  *
  * If `count` changes during each load, no load serves the section. A *hold* locks `count` until the next evaluation, which
  * also reads the same time as the last one. `StarvationGuard` decides when a hold begins, and limits its length.
+ * Nested archetypes may still read a held variable. See passed-locks.ts.
  */
 import type { Attempt, Resource } from '../resource.ts';
 
@@ -22,6 +23,10 @@ const balancedAtMilliseconds = new WeakMap<Resource, number>();
 /** False if the lock belongs to a hold that awaits another. Without that rule, two holds could await each other's locks. */
 export function mayAwaitWithHold(lock: Resource): boolean {
   return holdsByResource.get(lock)?.awaitsHold !== true;
+}
+
+export function isHeld(resource: Resource): boolean {
+  return holdsByResource.has(resource);
 }
 
 /** Notes that the resource's lock has blocked a nested archetype. */

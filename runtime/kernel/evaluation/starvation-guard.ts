@@ -63,7 +63,7 @@ interface WaitLimits {
   limitMilliseconds: number;
   /** The way for which the limit has last doubled. Only its waits adapt the limit, or a quicker way would undo the doubling. */
   slowestWay: string | undefined;
-  /** The label begins no wait before this time. A vain wait thus leaves the other choices as much time as it took. */
+  /** Until then, the label waits only with rationed holds. So a vain wait leaves other choices as much time as it took. */
   restsUntilMilliseconds: number;
   /** Before this time, the label gets rationed holds only for a rerun. */
   nextRationMilliseconds: number;
@@ -79,8 +79,8 @@ interface Wait {
   hasRunOut: boolean;
   /** The slow accesses that it has awaited with a hold. */
   readonly heldFor: Map<Resource, Delay>;
-  /** True from its first rationed hold on. */
-  isRationed: boolean;
+  /** The latest attempt that has got a rationed hold. After the first, all holds of the wait are rationed. */
+  rationed: { readonly choices: readonly number[]; readonly touched: readonly Resource[] } | undefined;
 }
 
 function newWait(sinceMilliseconds: number): Wait {
@@ -90,8 +90,18 @@ function newWait(sinceMilliseconds: number): Wait {
     way: '',
     hasRunOut: false,
     heldFor: new Map(),
-    isRationed: false,
+    rationed: undefined,
   };
+}
+
+/**
+ * What the wait has held for the attempt with these choices. An earlier answer of that attempt may have expired meanwhile, so
+ * that it now blocks before it reaches them.
+ */
+function heldSoFar({ rationed }: Wait, choices: readonly number[]): readonly Resource[] {
+  const isSameWay =
+    rationed !== undefined && choices.every((choice, depth) => choice === rationed.choices[depth]);
+  return isSameWay ? rationed.touched : [];
 }
 
 /** Decides for one context whether an evaluation waits for a delayed access, and resumes the context afterwards. */
@@ -158,7 +168,7 @@ export class StarvationGuard implements Waiter {
     for (const way of waysAlong(choices)) this.refuted.delete(way);
     wait.position = position;
     wait.way = choices.join();
-    if (hold !== undefined) this.beginHold(wait, delay, touched, limits);
+    if (hold !== undefined) this.beginHold(wait, delay, choices, touched, limits);
     const mayGrow = isFair || hold !== undefined;
     const limit = mayGrow ? limits.limitMilliseconds : firstLimitMilliseconds;
     const runOut = (): void => {
@@ -185,13 +195,19 @@ export class StarvationGuard implements Waiter {
    * later lock or slow access too. Otherwise that answer, and the ration, would be wasted. A free hold goes on only after
    * many were dropped, since most sections get through without that.
    */
-  continueHold(delay: Delay | undefined, touched: readonly Resource[]): Delay | undefined {
+  continueHold(
+    delay: Delay | undefined,
+    choices: readonly number[],
+    touched: readonly Resource[],
+  ): Delay | undefined {
     const { wait } = this;
     if (wait === undefined || wait.hasRunOut || delay?.hold !== undefined) return delay;
-    const answered = touched.flatMap((resource) => wait.heldFor.get(resource) ?? []).at(-1);
+    const answered = [...heldSoFar(wait, choices), ...touched]
+      .flatMap((resource) => wait.heldFor.get(resource) ?? [])
+      .at(-1);
     if (answered === undefined) return delay;
     const lock = touched.find(({ owner }) => owner !== undefined);
-    if (!wait.isRationed) {
+    if (wait.rationed === undefined) {
       const isGuardFalse = lock === undefined && delay === undefined;
       this.droppedHolds = isGuardFalse ? 0 : this.droppedHolds + 1;
       if (this.droppedHolds <= mostDroppedHolds) return delay;
@@ -254,7 +270,10 @@ export class StarvationGuard implements Waiter {
     const isComplete = !wait.hasRunOut && !this.hasPassedOver;
     const showsNeed = isComplete && wait.way === (limits.slowestWay ?? wait.way);
     this.adaptAfterSection(limits, showsNeed ? waited : Infinity);
-    if (position !== wait.position) limits.restsUntilMilliseconds = now + waited;
+    if (position === wait.position) return;
+    limits.restsUntilMilliseconds = now + waited;
+    if (wait.rationed !== undefined)
+      limits.nextRationMilliseconds = Math.max(limits.nextRationMilliseconds, now + waited);
   }
 
   /** Called when the section has ended, or has been vetoed so often that other choices go first. */
@@ -263,18 +282,27 @@ export class StarvationGuard implements Waiter {
     this.droppedHolds = 0;
   }
 
-  private beginHold(wait: Wait, delay: Delay, touched: readonly Resource[], limits: WaitLimits): void {
+  private beginHold(
+    wait: Wait,
+    delay: Delay,
+    choices: readonly number[],
+    touchedNow: readonly Resource[],
+    limits: WaitLimits,
+  ): void {
+    const touched = [...new Set([...heldSoFar(wait, choices), ...touchedNow])];
     const { resource, mayHold } = delay;
     this.hold = new Hold(this.context, touched, resource, (other) => mayHold?.(other) === true);
     if (resource.owner === undefined) wait.heldFor.set(resource, delay);
-    wait.isRationed ||= delay.hold === 'rationed';
-    if (wait.isRationed) this.ration = { limits, sinceMilliseconds: this.clock.nowMilliseconds() };
+    if (wait.rationed === undefined && delay.hold !== 'rationed') return;
+    wait.rationed = { choices, touched };
+    this.ration = { limits, sinceMilliseconds: this.clock.nowMilliseconds() };
   }
 
   private isResting(limits: WaitLimits, { hold }: Delay, nowMilliseconds: number): boolean {
-    if (nowMilliseconds < limits.restsUntilMilliseconds) return true;
+    // Otherwise a vain wait for an earlier answer could deny the hold each time, until that answer has expired.
+    if (hold !== 'rationed') return nowMilliseconds < limits.restsUntilMilliseconds;
     // One ration lasts for a whole wait, since a section needs all its answers at once.
-    const needsRation = hold === 'rationed' && this.wait?.isRationed !== true && !this.isRerun;
+    const needsRation = this.wait?.rationed === undefined && !this.isRerun;
     return needsRation && nowMilliseconds < limits.nextRationMilliseconds;
   }
 

@@ -49,6 +49,8 @@ export class Arbiter implements Party {
   /** The holder's reads since it came, or since it has last used the answer to one. */
   private unusedAnswers = 0;
   private readonly vainReads = new WeakMap<Section, number>();
+  /** The sections that have seen no answer at all since their last read. */
+  private readonly unanswered = new WeakSet<Section>();
   private lease: Timer | undefined = undefined;
 
   constructor(inner: InnerArchetypes, clock: Clock, wakeSections: () => void) {
@@ -69,13 +71,9 @@ export class Arbiter implements Party {
 
   /** Called at the first access of an attempt. False means that it must block. */
   admits(section: Section): boolean {
-    const { transaction } = this;
     section.join(this);
     if (this.reader === section || this.isTakenFrom(section)) return this.turnAway(section);
-    if (this.reader === undefined && this.mustRestart(section)) {
-      section.restarted();
-      transaction.forget();
-    }
+    if (this.reader === undefined) this.restartIfOutdated(section);
     return true;
   }
 
@@ -101,6 +99,7 @@ export class Arbiter implements Party {
   validFor(section: Section, known: Remembered | undefined): Remembered | undefined {
     const expiry = section === this.holder ? this.expiryOfHolder : this.expiry;
     if (known === undefined || known.askedAt < Math.max(section.began, expiry)) return undefined;
+    this.unanswered.delete(section);
     if (known.askedAt === this.transaction.lastAskedAt) {
       this.unusedAnswers = 0;
       this.vainReads.delete(section);
@@ -108,7 +107,7 @@ export class Arbiter implements Party {
     return known;
   }
 
-  /** The section's reads after other accesses, since it has last used an answer. It may have let go in between. */
+  /** The section's reads since it has last used an answer, apart from a first lone one. It may have let go in between. */
   vainReadsOf(section: Section): number {
     return this.vainReads.get(section) ?? 0;
   }
@@ -132,7 +131,10 @@ export class Arbiter implements Party {
     if (this.reader !== undefined) return;
     this.reader = section;
     if (this.unusedAnswers++ >= mostUnusedAnswers && accesses.length > 1) section.isRestless = true;
-    if (accesses.length > 1) this.vainReads.set(section, this.vainReadsOf(section) + 1);
+    // A lone read is the same each time. But its answer can expire while a lock blocks the section before that read.
+    if (accesses.length > 1 || this.unanswered.has(section))
+      this.vainReads.set(section, this.vainReadsOf(section) + 1);
+    this.unanswered.add(section);
     this.inBackground(async () => {
       await this.send(section, accesses);
       this.reader = undefined;
@@ -151,7 +153,7 @@ export class Arbiter implements Party {
     // The other resources add theirs in the same turn. None votes before all agree, because a vote ends a transaction.
     await Promise.resolve();
     section.replays = [];
-    return (await Promise.all(replays)).every(Boolean) && !this.mustRestart(section);
+    return (await Promise.all(replays)).every(Boolean) && !this.restartIfOutdated(section);
   }
 
   vote(): Promise<boolean> {
@@ -244,8 +246,13 @@ export class Arbiter implements Party {
     return this.isDeciding || (this.holder !== undefined && this.holder.rankAt(this) < section.rankAt(this));
   }
 
-  private mustRestart(section: Section): boolean {
-    return this.transaction.isOutdated && this.transaction.isOpenFor(section) && section.mayRestart;
+  /** Drops the section's answers if a variable behind them has changed, as long as it may restart. True if it did. */
+  private restartIfOutdated(section: Section): boolean {
+    const { transaction } = this;
+    if (!transaction.isOutdated || !transaction.isOpenFor(section) || !section.mayRestart) return false;
+    section.restarted();
+    transaction.forget();
+    return true;
   }
 
   private claim(section: Section): void {

@@ -1,6 +1,7 @@
 import type { StepObserver } from '../../kernel/config.ts';
 import type { Waiter } from '../../kernel/contract/bookkeeping.ts';
 import type { Attempt, Resource } from '../../kernel/resource.ts';
+import { isReadableWhileLocked } from '../variables/local-shared-variable.ts';
 import { AnswerChannel, RequestChannel } from './protocol.ts';
 
 /**
@@ -12,7 +13,8 @@ export class ChangeDetector implements StepObserver {
   private readonly requests: RequestChannel;
   private readonly onChange: (isCertain: boolean) => void;
   private readonly watched = new Map<Resource, Waiter & { readonly users: Set<Attempt> }>();
-  private readonly everUsed = new WeakSet<Resource>();
+  /** The resources whose locks would block an answer: all that have served one, but variables only if they were written. */
+  private readonly needed = new WeakSet<Resource>();
   /** The nested context whose resources are committing. */
   private writer: Attempt | undefined = undefined;
 
@@ -40,13 +42,17 @@ export class ChangeDetector implements StepObserver {
     return this.outer.owner === user;
   }
 
-  mayNeed(resource: Resource): boolean {
-    return this.everUsed.has(resource);
+  needsUnlocked(resource: Resource): void {
+    if (this.requests.open !== undefined) this.needed.add(resource);
   }
 
-  /** True if the attempt has locked a resource that served the answers so far. */
+  mayNeed(resource: Resource): boolean {
+    return this.needed.has(resource);
+  }
+
+  /** True if the attempt has locked a resource that served the answers so far, and would block the next. */
   hasUsedAnyOf(attempt: Attempt): boolean {
-    return [...this.watched.keys()].some((resource) => resource.owner === attempt);
+    return [...this.watched.keys()].some((resource) => resource.owner === attempt && this.mayNeed(resource));
   }
 
   /** Stops watching the resources behind the answers so far. */
@@ -64,11 +70,12 @@ export class ChangeDetector implements StepObserver {
     const wake = (): void => {
       const before = value;
       value = valueNow();
+      if (value !== before && this.writer !== undefined) this.needsUnlocked(resource);
       this.onChange(value !== before && [...users].some((user) => user !== this.writer));
     };
     const waiter = { wake, users };
     this.watched.set(resource, waiter);
-    this.everUsed.add(resource);
+    if (!isReadableWhileLocked(resource)) this.needed.add(resource);
     // A clock would report every tick.
     if (resource.deadlineOf === undefined) resource.park(waiter);
     return users;

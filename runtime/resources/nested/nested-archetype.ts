@@ -1,4 +1,5 @@
 import type { Supplies, Takes } from '../../kernel/contract/directions.ts';
+import { partsOf } from '../../kernel/ending/owned-resources.ts';
 import type { Environment, Timer } from '../../kernel/environment.ts';
 import type { Inspection } from '../../kernel/dry-runs/inspection.ts';
 import { nodeEnvironment } from '../../kernel/node-environment.ts';
@@ -18,6 +19,7 @@ import type { NestedFactory } from './inner-archetypes.ts';
 import { readRequest, writeRequest } from './protocol.ts';
 import { Section } from './section.ts';
 import type { Access, Remembered } from './transaction.ts';
+import { NestedWarnings } from './warnings.ts';
 
 const optionRules: Rules<NestedArchetypeOptions<unknown, unknown>> = {
   reads: true,
@@ -42,7 +44,6 @@ export interface NestedArchetypeOptions<Read, Written> {
 const commitPatienceMilliseconds = 5_000;
 /** A section that meets a lock after each answer lets go each time, and so never becomes restless. It needs a hold too. */
 const vainReadsBeforeHold = 4;
-const vainReadsBeforeWarning = 50;
 
 /**
  * A resource that archetypes implement. Steps are synchronous, so a read blocks until its answer is there, and the
@@ -57,6 +58,7 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
   private readonly environment: Environment;
   private readonly inner: InnerArchetypes;
   private readonly arbiter: Arbiter;
+  private readonly warnings: NestedWarnings;
   /** Stands for all attempts that no context makes, such as those of `inspect`. */
   private readonly outsider = new Section();
   /** The section of the running attempt, its accesses, and the answer to the last one. */
@@ -70,7 +72,6 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
   /** Set from the vote until the section has committed or aborted. Ends the wait for the archetypes. */
   private giveUp: (() => void) | undefined = undefined;
   private isStopping = false;
-  private hasWarned = false;
   /** Set while a commit that a context has stopped waiting for is unanswered. */
   private doubt: Error | undefined = undefined;
   private lastCommit: Promise<void> | undefined = undefined;
@@ -85,6 +86,7 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
       this.arbiter.changed(isCertain),
     );
     this.arbiter = new Arbiter(this.inner, this.environment.clock, () => this.wake());
+    this.warnings = new NestedWarnings(this.environment);
     this.dependsOnStores = this.inner.stores;
   }
 
@@ -112,6 +114,18 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
     super.wake();
   }
 
+  /** Kernel only. */
+  override isRunBy(context: Attempt): boolean {
+    // The loop also visits the resources that it adds.
+    const atAllDepths = new Set([this.inner]);
+    for (const inner of atAllDepths) {
+      if (inner.contexts.some((own) => own === context)) return true;
+      const parts = inner.contexts.flatMap(({ refParams }) => [...refParams.values()].flatMap(partsOf));
+      for (const part of parts) if (part instanceof NestedArchetype) atAllDepths.add(part.inner);
+    }
+    return false;
+  }
+
   override doubtsReads(): boolean {
     if (this.accesses.length > 0) this.doubted = this.accesses;
     return this.doubted !== undefined;
@@ -123,7 +137,7 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
     if (accesses.length === 0) return true;
     this.doubted = this.answered = undefined;
     this.isStopping = false;
-    return new Promise((resolve, reject) => {
+    const verdict = new Promise<boolean>((resolve, reject) => {
       const giveUp = (this.giveUp = () => resolve(false));
       const isWanted = (): boolean => this.giveUp === giveUp;
       arbiter
@@ -131,6 +145,8 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
         .then((isConfirmed) => isConfirmed && isWanted() && arbiter.vote())
         .then(resolve, reject);
     });
+    this.warnings.noteWaitWithLocks(attempt, verdict);
+    return verdict;
   }
 
   override onStopping(): void {
@@ -157,6 +173,7 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
       });
       committed.then(() => resolve((this.doubt = undefined)), reject);
     });
+    if (this.owner !== undefined) this.warnings.noteWaitWithLocks(this.owner, this.lastCommit);
     return this.lastCommit;
   }
 
@@ -188,7 +205,7 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
     const known = this.lookUp(readRequest, attempt);
     if (known === undefined) {
       this.arbiter.read(section, [...accesses, { request: readRequest, answer: undefined }]);
-      if (this.arbiter.vainReadsOf(section) >= vainReadsBeforeWarning) this.warnOfStarving(attempt);
+      this.warnings.noteVainReads(attempt, this.arbiter.vainReadsOf(section));
       return this.delay(attempt);
     }
     if (known.answer === undefined) return undefined;
@@ -240,14 +257,6 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
     if (known?.answer !== undefined) this.answered = attempt;
     else if (known !== undefined) arbiter.askAgainLater(this.section, false);
     return known;
-  }
-
-  /** A hold cannot help the section if the archetypes themselves use the variable that keeps changing. */
-  private warnOfStarving({ currentLabel = 'a step' }: Attempt): void {
-    if (this.hasWarned) return;
-    this.hasWarned = true;
-    const message = `${currentLabel} has asked a nested archetype ${vainReadsBeforeWarning} times in vain, because the value that it sends changed before each answer. It may never commit. Copy that value to a local variable in an earlier step.`;
-    this.environment.warn?.(new ResourceError('NESTED_OVERTAKEN', message));
   }
 
   /** Blocks an access that has no answer yet. */

@@ -1,9 +1,13 @@
+import type { LockedRead } from '../../kernel/evaluation/passed-locks.ts';
 import { Resource } from '../../kernel/resource.ts';
 import type { Attempt, CommitScope } from '../../kernel/resource.ts';
 import { applyFunction, toValue } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
 import { ElementOf } from './element.ts';
 import { readElementPath, writeElement, writeElementPath } from './function-value.ts';
+
+/** For each variable, the evaluation of the last slow commit that has changed it. */
+const lastWritersWithLock = new WeakMap<Resource, number | undefined>();
 
 /**
  * A variable shared by archetypes in one process. `x[i]` applies its value as a function, and `x[i] := e` is EXCEPT. A
@@ -38,7 +42,9 @@ export class LocalSharedVariable extends Resource {
 
   override read(attempt: Attempt): Value | undefined {
     attempt.touch(this);
-    return this.owner === undefined || this.owner === attempt ? this.current : undefined;
+    return this.owner === undefined || this.owner === attempt
+      ? this.current
+      : readLocked(this, this.current, attempt);
   }
 
   override write(attempt: Attempt, value: Value): boolean {
@@ -50,8 +56,11 @@ export class LocalSharedVariable extends Resource {
 
   override readAt(attempt: Attempt, index: Value): Value | undefined {
     attempt.touch(this);
-    if (this.owner !== undefined && this.owner !== attempt) return undefined;
-    return applyFunction(this.current, index);
+    const value =
+      this.owner === undefined || this.owner === attempt
+        ? this.current
+        : readLocked(this, this.current, attempt);
+    return value === undefined ? undefined : applyFunction(value, index);
   }
 
   override writeAt(attempt: Attempt, index: Value, value: Value): boolean {
@@ -63,8 +72,11 @@ export class LocalSharedVariable extends Resource {
 
   override readPath(attempt: Attempt, indices: readonly Value[]): Value | undefined {
     attempt.touch(this);
-    if (this.owner !== undefined && this.owner !== attempt) return undefined;
-    return readElementPath(this.current, indices, 0);
+    const value =
+      this.owner === undefined || this.owner === attempt
+        ? this.current
+        : readLocked(this, this.current, attempt);
+    return value === undefined ? undefined : readElementPath(value, indices, 0);
   }
 
   override writePath(attempt: Attempt, indices: readonly Value[], value: Value): boolean {
@@ -80,6 +92,7 @@ export class LocalSharedVariable extends Resource {
 
   override commit(scope: CommitScope): void {
     if (this.current === this.committed) return;
+    if (this.owner !== undefined) lastWritersWithLock.set(this, this.owner.evaluation);
     this.committed = this.current;
     this.dependsOnStores = scope.dependsOnStores;
     this.wake();
@@ -88,6 +101,25 @@ export class LocalSharedVariable extends Resource {
   override abort(): void {
     this.current = this.committed;
   }
+}
+
+/** True if a nested archetype can read the resource despite a lock. A subclass that votes must hear of each step. */
+export function isReadableWhileLocked(resource: Resource): boolean {
+  return resource instanceof LocalSharedVariable && !resource.mayVeto;
+}
+
+/** Reads a variable that another step has locked. Only a nested archetype may get its value. */
+function readLocked(variable: LocalSharedVariable, valueOfOwner: Value, attempt: Attempt): Value | undefined {
+  if (!isReadableWhileLocked(variable)) return undefined;
+  const { value } = variable;
+  const isWritten = lastWritersWithLock.get(variable) === variable.owner?.evaluation;
+  const committedWrite = isWritten ? 'committed' : 'none';
+  const read: LockedRead = {
+    variable,
+    write: valueOfOwner === value ? committedWrite : 'pending',
+    isCurrent: () => variable.value === value,
+  };
+  return attempt.passesLock?.(read) === true ? value : undefined;
 }
 
 /** Creates a variable that archetypes in this process can share. */

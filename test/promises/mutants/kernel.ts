@@ -410,7 +410,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'no-rest-after-vain-wait',
     promise: 'Waits in vain take at most half the time.',
     file: 'runtime/kernel/evaluation/starvation-guard.ts',
-    edit: ['if (position !== wait.position) limits.restsUntilMilliseconds = now + waited;', ''],
+    edit: ['limits.restsUntilMilliseconds = now + waited;', ''],
     caughtBy: [
       [
         'runtime/kernel/slow-sections.test.ts',

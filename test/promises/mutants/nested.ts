@@ -31,7 +31,10 @@ export const nestedMutants: readonly CodeMutant[] = [
     file: 'runtime/resources/nested/section.ts',
     edit: ['earlier) + 1', 'earlier)'],
     caughtBy: [
-      ['runtime/resources/nested/progress.test.ts', 'a step commits beside busy rivals, although %s'],
+      [
+        'runtime/resources/nested/progress.test.ts',
+        'a step commits every few seconds, although each of its two resources answers slowly',
+      ],
     ],
   },
   {
@@ -47,7 +50,10 @@ export const nestedMutants: readonly CodeMutant[] = [
     file: 'runtime/resources/nested/arbiter.ts',
     edit: ['lease <= usedMilliseconds', 'usedMilliseconds > 0'],
     caughtBy: [
-      ['runtime/resources/nested/progress.test.ts', 'a step commits beside busy rivals, although %s'],
+      [
+        'runtime/resources/nested/progress.test.ts',
+        'a step keeps a transaction for all of a lease that has grown meanwhile',
+      ],
     ],
   },
   {
@@ -80,7 +86,7 @@ export const nestedMutants: readonly CodeMutant[] = [
     name: 'nested-commits-outdated',
     promise: 'A section begins a new transaction if a variable that it has read changes.',
     file: 'runtime/resources/nested/arbiter.ts',
-    edit: ['.every(Boolean) && !this.mustRestart(section);', '.every(Boolean);'],
+    edit: ['.every(Boolean) && !this.restartIfOutdated(section);', '.every(Boolean);'],
     caughtBy: [
       [
         'runtime/resources/nested/guarantees.test.ts',
@@ -133,6 +139,182 @@ export const nestedMutants: readonly CodeMutant[] = [
       [
         'runtime/resources/nested/nested-archetype.test.ts',
         'asks once a second, and at once when a resource behind the answer changes',
+      ],
+    ],
+  },
+  {
+    name: 'hold-blocks-nested-reads',
+    promise: "Nested archetypes may read the step's shared variables.",
+    file: 'runtime/kernel/committer.ts',
+    edit: ['? !isHeld(variable) :', '? true :'],
+    caughtBy: [
+      [
+        'runtime/resources/nested/shared-variables.test.ts',
+        'that keeps changing and is sent, with answers of %i ms',
+      ],
+    ],
+  },
+  {
+    name: 'commit-blocks-nested-reads',
+    promise: "Nested archetypes may read the step's shared variables.",
+    file: 'runtime/kernel/evaluation/passed-locks.ts',
+    edit: ['return !commit.isDeciding;', 'return false;'],
+    caughtBy: [['runtime/resources/nested/shared-variables.test.ts', 'of the step for %s']],
+  },
+  {
+    name: 'only-own-commit-passed',
+    promise: "Nested archetypes may read the step's shared variables.",
+    file: 'runtime/kernel/evaluation/passed-locks.ts',
+    edit: ['  return true;\n}', '  return takesPartIn(commit, context);\n}'],
+    caughtBy: [
+      [
+        'runtime/resources/nested/shared-variables.test.ts',
+        'of a second step, whose nested archetype reads a variable of the first',
+      ],
+    ],
+  },
+  {
+    name: 'passed-read-never-woken',
+    promise: "Nested archetypes may read the step's shared variables.",
+    file: 'runtime/kernel/context.ts',
+    edit: ['this.parkedOn.push(...this.passedLocks.variables)', 'this.parkedOn.push()'],
+    caughtBy: [['runtime/resources/nested/shared-variables.test.ts', 'and waits for it to change']],
+  },
+  {
+    name: 'half-a-commit-seen',
+    promise: 'A step that reads a locked variable is still atomic.',
+    file: 'runtime/kernel/evaluation/passed-locks.ts',
+    edit: ['return takesPartIn(commit, context);', 'return true;'],
+    caughtBy: [
+      [
+        'runtime/resources/nested/shared-variables.test.ts',
+        'sees no write of a commit in which it has no part, until that has ended',
+      ],
+    ],
+  },
+  {
+    name: 'decided-write-passed',
+    promise: 'A step that reads a locked variable is still atomic.',
+    file: 'runtime/kernel/evaluation/passed-locks.ts',
+    edit: ['return !commit.isDeciding;', 'return true;'],
+    caughtBy: [
+      [
+        'runtime/resources/nested/shared-variables.test.ts',
+        'does not see the old value while other nodes may see the new one',
+      ],
+    ],
+  },
+  {
+    name: 'passed-read-goes-stale',
+    promise: 'A step that reads a locked variable is still atomic.',
+    file: 'runtime/kernel/evaluation/passed-locks.ts',
+    edit: ['read.isCurrent() && ', ''],
+    caughtBy: [
+      [
+        'runtime/resources/nested/shared-variables.test.ts',
+        'runs again if the step changes the variable during its slow %s',
+      ],
+    ],
+  },
+  {
+    name: 'decider-before-pending-write',
+    promise: 'A step that reads a locked variable is still atomic.',
+    file: 'runtime/kernel/evaluation/passed-locks.ts',
+    edit: [" && !(hasDecider && read.write === 'pending')", ''],
+    caughtBy: [
+      [
+        'runtime/resources/nested/shared-variables.test.ts',
+        'runs again if the step changes the variable during its slow %s',
+      ],
+    ],
+  },
+  {
+    name: 'lock-not-inherited',
+    promise: 'A step that reads a locked variable is still atomic.',
+    file: 'runtime/kernel/evaluation/passed-locks.ts',
+    edit: ['variable.park(heir);', ''],
+    caughtBy: [
+      [
+        'runtime/resources/nested/shared-variables.test.ts',
+        'keeps other writers out until its own slow commit has ended',
+      ],
+    ],
+  },
+  {
+    name: 'hold-blocks-nested-writes',
+    promise: 'A step gets all its answers in the end.',
+    file: 'runtime/kernel/committer.ts',
+    edit: ['this.observer?.needsUnlocked?.(locked);', 'return;'],
+    caughtBy: [
+      [
+        'runtime/resources/nested/shared-variables.test.ts',
+        'leaves a variable unlocked that its nested archetype %s',
+      ],
+    ],
+  },
+  {
+    name: 'restart-at-commit-uncounted',
+    promise: 'A step gets all its answers in the end.',
+    file: 'runtime/resources/nested/arbiter.ts',
+    edit: [
+      '&& !this.restartIfOutdated(section);',
+      '&& !(this.transaction.isOutdated && section.mayRestart);',
+    ],
+    caughtBy: [
+      [
+        'runtime/resources/nested/shared-variables.test.ts',
+        'during the slower commit of a second nested archetype',
+      ],
+    ],
+  },
+  {
+    name: 'hold-ends-at-expired-answer',
+    promise: 'A step gets all its answers in the end.',
+    file: 'runtime/kernel/evaluation/starvation-guard.ts',
+    edit: ['return isSameWay ? rationed.touched : [];', 'return [];'],
+    caughtBy: [
+      [
+        'runtime/resources/nested/shared-variables.test.ts',
+        'during the load of a changing path, with commits of %i ms',
+      ],
+    ],
+  },
+  {
+    name: 'rest-denies-hold',
+    promise: 'A step gets all its answers in the end.',
+    file: 'runtime/kernel/evaluation/starvation-guard.ts',
+    edit: [
+      "if (hold !== 'rationed') return nowMilliseconds < limits.restsUntilMilliseconds;",
+      "if (nowMilliseconds < limits.restsUntilMilliseconds) return true;\n    if (hold !== 'rationed') return false;",
+    ],
+    caughtBy: [
+      [
+        'runtime/resources/nested/shared-variables.test.ts',
+        'during the load of a changing path, with commits of %i ms',
+      ],
+    ],
+  },
+  {
+    name: 'lone-read-never-vain',
+    promise: 'A step gets all its answers in the end.',
+    file: 'runtime/resources/nested/arbiter.ts',
+    edit: [' || this.unanswered.has(section)', ''],
+    caughtBy: [
+      [
+        'runtime/resources/nested/shared-variables.test.ts',
+        'while a loop of that nested archetype keeps a variable of the step locked',
+      ],
+    ],
+  },
+  {
+    name: 'locked-answer-silent',
+    promise: 'A step warns if its commit gets no answer.',
+    file: 'runtime/resources/nested/nested-archetype.ts',
+    edit: ['this.warnings.noteWaitWithLocks(attempt, verdict);', ''],
+    caughtBy: [
+      [
+        'runtime/resources/nested/shared-variables.test.ts',
+        'if the answer to %s writes a variable of the step',
       ],
     ],
   },

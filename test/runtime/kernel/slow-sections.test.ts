@@ -90,15 +90,6 @@ describe('a section', () => {
     expect(runs).toEqual([{ outcome: 'done' }, { outcome: 'done' }]);
   });
 
-  it('warns if the nested archetype itself uses the busy variable that it is sent', async () => {
-    const { environment, start, pass, slowRegister, warnings } = setUp();
-    const n = new Shared(0);
-    start(spec.newACount, { n, pace: rt.newElectionTimer(10, 0, environment) });
-    start(spec.newAEcho, { from: n, x: slowRegister(20, n) });
-    await pass(6_000);
-    expect(warnings).toMatchObject([{ code: 'NESTED_OVERTAKEN' }]);
-  });
-
   it('warns if the commits of others keep it from reading back the time', async () => {
     const { environment, start, pass, slowRegister } = setUp();
     const warnings: string[] = [];

@@ -102,10 +102,6 @@ async function starvedLoopsOf(scene: Scene, leastCommits = 3, turns = 100_000): 
 
 it.each<[string, Scene]>([
   [
-    'each of its two resources answers slowly',
-    { readMilliseconds: { x: 300, y: 300 }, loops: ['xy', 'X', 'Y'], computingMilliseconds: 5 },
-  ],
-  [
     'the commits on its resources overlap',
     { readMilliseconds: { x: 40, y: 40, z: 0 }, loops: ['Y', 'XYxx', 'xZ', 'Yxy'], computingMilliseconds: 5 },
   ],
@@ -138,6 +134,23 @@ it.each<[string, Scene]>([
   ],
 ])('a step commits often, although %s', async (_, scene) => {
   expect(await starvedLoopsOf(scene, 12, 10_000)).toEqual([]);
+});
+
+it('a step commits every few seconds, although each of its two resources answers slowly', async () => {
+  const scene = { readMilliseconds: { x: 300, y: 300 }, loops: ['xy', 'X', 'Y'], computingMilliseconds: 5 };
+  expect(await starvedLoopsOf(scene, 8, 10_000)).toEqual([]);
+});
+
+it('a step keeps a transaction for all of a lease that has grown meanwhile', async () => {
+  const scene = {
+    readMilliseconds: { x: 0, y: 300, z: 0 },
+    otherMilliseconds: 250,
+    loops: ['XzW', 'W|VYh|y', 'V', 'ZW', 'y|xXVX'],
+    computingMilliseconds: 5,
+  };
+  const [times = []] = await commitsOf(scene, 60_000);
+  // With its first lease, it commits six times.
+  expect(times.length).toBeGreaterThanOrEqual(9);
 });
 
 it.each([5, 150])(

@@ -1,0 +1,49 @@
+/**
+ * Tells the host of a step that may never commit with a nested resource. No check can find these, because they come from
+ * what the host has bound: the nested archetypes change a resource that the step uses too.
+ */
+import type { Environment } from '../../kernel/environment.ts';
+import type { Attempt } from '../../kernel/resource.ts';
+import { ResourceError } from '../errors.ts';
+
+const vainReadsBeforeWarning = 50;
+const waitBeforeWarningMilliseconds = 5_000;
+
+type Code = 'NESTED_OVERTAKEN' | 'NESTED_UNANSWERED';
+
+/** The warnings of one nested resource. Each kind is given once. */
+export class NestedWarnings {
+  private readonly environment: Environment;
+  private readonly given = new Set<Code>();
+
+  constructor(environment: Environment) {
+    this.environment = environment;
+  }
+
+  /** A hold cannot help the step if the archetypes themselves keep changing the value that it sends. */
+  noteVainReads({ currentLabel = 'a step' }: Attempt, count: number): void {
+    if (count < vainReadsBeforeWarning) return;
+    this.warn(
+      'NESTED_OVERTAKEN',
+      `${currentLabel} has asked a nested archetype ${vainReadsBeforeWarning} times in vain, because the value that it sends changed before each answer. It may never commit. Copy that value to a local variable in an earlier step.`,
+    );
+  }
+
+  /** Call it for each answer that a step awaits while its other resources are locked. */
+  noteWaitWithLocks({ currentLabel = 'a step' }: Attempt, answer: Promise<unknown>): void {
+    const timer = this.environment.clock.setTimer(waitBeforeWarningMilliseconds, () =>
+      this.warn(
+        'NESTED_UNANSWERED',
+        `${currentLabel} has waited ${waitBeforeWarningMilliseconds / 1000} s for the answer of a nested archetype. The step's other resources are locked meanwhile, and the archetype may only read those that are shared variables. If the answer needs more, it never comes. Then use that resource in a separate step.`,
+      ),
+    );
+    const cancel = (): void => timer.cancel();
+    answer.then(cancel, cancel);
+  }
+
+  private warn(code: Code, message: string): void {
+    if (this.given.has(code)) return;
+    this.given.add(code);
+    this.environment.warn?.(new ResourceError(code, message));
+  }
+}

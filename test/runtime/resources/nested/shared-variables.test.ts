@@ -1,0 +1,235 @@
+/** A step and its nested archetypes use the same variable, which the step locks while it waits for them. */
+import * as rt from 'mpcal-ts/runtime';
+import { describe, expect, it } from 'vitest';
+import { copies, raises, reads, setUpSharing } from './sharing.ts';
+import type { Access } from './sharing.ts';
+
+type World = ReturnType<typeof setUpSharing>;
+
+/** Notes each value that a committed step has read from the variable. */
+function notes(variable: rt.Resource, seen: rt.Value[]): Access {
+  return copies(variable, rt.newOutputChannel({ consumer: (value) => void seen.push(value) }));
+}
+
+/** A resource whose approval is final, and comes after this time. */
+function slowDecider({ sleep }: World, milliseconds: number): rt.Resource {
+  class Ledger extends rt.Decider {
+    protected load = (): number => 0;
+    protected store(): void {}
+    decide = (): Promise<boolean> => sleep(milliseconds).then(() => true);
+  }
+  return new Ledger();
+}
+
+describe('a step commits although its nested archetype reads a variable', () => {
+  it.each([10, 300])('that keeps changing and is sent, with answers of %i ms', async (milliseconds) => {
+    const { newCounter, newNested, startStep, pass, warnings } = setUpSharing();
+    const counter = newCounter(10);
+    const x = newNested({ milliseconds, uses: counter, tags: ['read_req', 'write_req'] });
+    const run = startStep([copies(counter, x), reads(x)]);
+    await pass(100 * milliseconds);
+    expect([run.outcome, warnings]).toEqual(['done', []]);
+  });
+
+  it.each(['write_req', 'precommit_req', 'commit_req'])('of the step for %s', async (tag) => {
+    const { newCounter, newNested, startStep, pass } = setUpSharing();
+    const counter = newCounter(10);
+    const x = newNested({ milliseconds: 10, uses: counter, tags: [tag] });
+    const run = startStep([raises(counter), copies(counter, x)]);
+    await pass(200);
+    expect(run.outcome).toBe('done');
+  });
+
+  it('through a second nested archetype', async () => {
+    const { newCounter, newNested, startStep, pass } = setUpSharing();
+    const counter = newCounter(70);
+    const x = newNested({ milliseconds: 10, uses: newNested({ milliseconds: 10, uses: counter }) });
+    const run = startStep([raises(counter), copies(counter, x)]);
+    await pass(3_000);
+    expect(run.outcome).toBe('done');
+  });
+
+  it('of a second step, whose nested archetype reads a variable of the first', async () => {
+    const { newNested, startStep, pass } = setUpSharing();
+    const a = rt.newLocalSharedVariable(0);
+    const b = rt.newLocalSharedVariable(0);
+    const runs = [
+      startStep([copies(a, newNested({ milliseconds: 10, uses: b }))]),
+      startStep([copies(b, newNested({ milliseconds: 10, uses: a }))]),
+    ];
+    await pass(200);
+    expect(runs).toEqual([{ outcome: 'done' }, { outcome: 'done' }]);
+  });
+
+  it('and waits for it to change', async () => {
+    const { newNested, startStep, pass } = setUpSharing();
+    const flag = rt.newLocalSharedVariable(0);
+    const seen: rt.Value[] = [];
+    const awaitsFlag: Access = (iface) =>
+      seen.length === 0 && iface.read(flag) === 1 && notes(flag, seen)(iface);
+    const x = newNested({ milliseconds: 10, uses: flag, tags: [], background: awaitsFlag });
+    startStep([raises(flag), copies(flag, x)], 1);
+    // It wakes the nested archetype while the commit is under way, so that only the locked read can park it on the flag.
+    await pass(10);
+    flag.wake();
+    await pass(100);
+    expect(seen).toEqual([1]);
+  });
+});
+
+describe('a nested archetype that reads a locked variable', () => {
+  it("sees the step's write only from the commit on", async () => {
+    const { newNested, startStep, pass } = setUpSharing();
+    const count = rt.newLocalSharedVariable(0);
+    const seen: rt.Value[] = [];
+    const x = newNested({ milliseconds: 10, uses: count, access: notes(count, seen) });
+    startStep([raises(count), copies(count, x)], 1);
+    await pass(100);
+    expect(seen).toEqual([0, 0, 1]);
+  });
+
+  it('sees no write of a commit in which it has no part, until that has ended', async () => {
+    const { newNested, startStep, pass } = setUpSharing();
+    const count = rt.newLocalSharedVariable(0);
+    const seen: rt.Value[] = [];
+    const awaitsCount: Access = (iface) =>
+      seen.length === 0 && iface.read(count) === 1 && notes(count, seen)(iface);
+    newNested({ milliseconds: 10, uses: count, background: awaitsCount });
+    startStep([raises(count), copies(count, newNested({ milliseconds: 50, uses: count }))], 1);
+    await pass(120);
+    expect([count.value, seen]).toEqual([1, []]);
+    await pass(50);
+    expect(seen).toEqual([1]);
+  });
+
+  it('does not see the old value while other nodes may see the new one', async () => {
+    const world = setUpSharing();
+    const count = rt.newLocalSharedVariable(0);
+    const news = rt.newInputChannel();
+    const seen: rt.Value[] = [];
+    const background: Access = (iface) => reads(news)(iface) && notes(count, seen)(iface);
+    const x = world.newNested({ milliseconds: 10, uses: count, background });
+    world.startStep([raises(count), copies(count, x), copies(count, slowDecider(world, 100))], 1);
+    await world.pass(50);
+    news.push('decided');
+    await world.pass(200);
+    expect(seen).toEqual([1]);
+  });
+
+  it.each(['vote', 'decider'])(
+    'runs again if the step changes the variable during its slow %s',
+    async (kind) => {
+      const world = setUpSharing();
+      const count = rt.newLocalSharedVariable(0);
+      const start = rt.newInputChannel();
+      const seen: rt.Value[] = [];
+      const slow = kind === 'vote' ? world.slowVariable(100) : slowDecider(world, 100);
+      const background: Access = (iface) =>
+        reads(start)(iface) && notes(count, seen)(iface) && iface.write(slow, 0);
+      const x = world.newNested({ milliseconds: 20, uses: count, background });
+      world.startStep([raises(count), copies(count, x)], 1);
+      await world.pass(10);
+      start.push('now');
+      await world.pass(500);
+      expect(seen).toEqual([1]);
+    },
+  );
+
+  it('keeps other writers out until its own slow commit has ended', async () => {
+    const world = setUpSharing();
+    const count = rt.newLocalSharedVariable(0);
+    const start = rt.newInputChannel();
+    const ledger = slowDecider(world, 200);
+    const background: Access = (iface) => reads(start)(iface) && copies(count, ledger)(iface);
+    world.startStep([copies(count, world.newNested({ milliseconds: 20, uses: count, background }))], 1);
+    await world.pass(10);
+    start.push('now');
+    world.startStep([raises(count)], 1);
+    await world.pass(150);
+    expect(count.value).toBe(0);
+    await world.pass(100);
+    expect([count.value, count.owner]).toEqual([1, undefined]);
+  });
+});
+
+describe('a hold', () => {
+  it.each<[string, (variable: rt.Resource) => Access]>([
+    ['changes', raises],
+    ['sets to the same value', (variable) => (iface) => iface.write(variable, 0)],
+  ])('leaves a variable unlocked that its nested archetype %s', async (_, accessTo) => {
+    const { newCounter, newNested, startStep, pass } = setUpSharing();
+    const uses = rt.newLocalSharedVariable(0);
+    const x = newNested({ milliseconds: 30, uses, access: accessTo(uses), tags: ['read_req'] });
+    const run = startStep([reads(uses), copies(newCounter(10), x), reads(x)]);
+    await pass(3_000);
+    expect(run.outcome).toBe('done');
+  });
+});
+
+describe('a step commits although the variable behind an answer keeps changing', () => {
+  it('during the slower commit of a second nested archetype', async () => {
+    const { newCounter, newNested, startStep, pass } = setUpSharing();
+    const x = newNested({ milliseconds: 10, uses: newCounter(30), tags: ['read_req'] });
+    const zero = rt.newLocalSharedVariable(0);
+    const y = newNested({ milliseconds: 40, uses: zero, tags: [] });
+    const run = startStep([reads(x), copies(zero, y)]);
+    await pass(10_000);
+    expect(run.outcome).toBe('done');
+  });
+
+  it.each([10, 40, 150])(
+    'during the load of a changing path, with commits of %i ms',
+    async (milliseconds) => {
+      const { newCounter, newNested, loads, slowVariable, startStep, pass } = setUpSharing();
+      const uses = newCounter(70);
+      const x = newNested({
+        milliseconds: 40,
+        uses,
+        access: copies(uses, slowVariable(milliseconds)),
+        tags: ['read_req'],
+        background: copies(uses, slowVariable(10)),
+      });
+      const path = newCounter(70);
+      newNested({ milliseconds: 10, uses: path, background: copies(path, slowVariable(10)) });
+      const run = startStep([reads(x), loads(path, 150), reads(x)]);
+      await pass(30_000);
+      expect(run.outcome).toBe('done');
+    },
+  );
+
+  it('while a loop of that nested archetype keeps a variable of the step locked', async () => {
+    const { newCounter, newNested, slowVariable, startStep, pass } = setUpSharing();
+    const busy = rt.newLocalSharedVariable(0);
+    const background = copies(busy, slowVariable(150));
+    const run = startStep([
+      reads(busy),
+      reads(newNested({ milliseconds: 10, uses: newCounter(10), background })),
+    ]);
+    await pass(10_000);
+    expect(run.outcome).toBe('done');
+  });
+});
+
+describe('a step warns', () => {
+  it('if its nested archetype changes the variable that it sends', async () => {
+    const { newNested, startStep, pass, warnings } = setUpSharing();
+    const counter = rt.newLocalSharedVariable(0);
+    const x = newNested({ milliseconds: 10, uses: counter, access: raises(counter), tags: ['write_req'] });
+    startStep([copies(counter, x), reads(x)]);
+    await pass(3_000);
+    expect(warnings).toMatchObject([{ code: 'NESTED_OVERTAKEN' }]);
+  });
+
+  it.each(['precommit_req', 'commit_req'])(
+    'if the answer to %s writes a variable of the step',
+    async (tag) => {
+      const { newNested, startStep, pass, warnings } = setUpSharing();
+      const uses = rt.newLocalSharedVariable(0);
+      startStep([copies(uses, newNested({ milliseconds: 10, uses, access: raises(uses), tags: [tag] }))]);
+      await pass(6_000);
+      expect(warnings).toMatchObject([
+        { code: 'NESTED_UNANSWERED', message: expect.stringMatching(/^A.body /) },
+      ]);
+    },
+  );
+});
