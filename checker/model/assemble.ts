@@ -17,6 +17,7 @@ import { loadProgram } from './machine/program.ts';
 import { RestartProblem } from './machine/restart-problem.ts';
 import { SymmetryProblem } from './machine/symmetry.ts';
 import type { LoweredModel, ModelParts } from './model-parts.ts';
+import { once } from './once.ts';
 import { Expressions } from './plan/expressions.ts';
 import { LiveCode } from './plan/live-code.ts';
 import { Planner } from './plan/plan.ts';
@@ -120,7 +121,12 @@ export function assemble(
         return kind === 'state' ? reads.of(core) : reads.ofSubscript(core);
       },
       impurities: liveImpurities(spec, loaded, expressions, plan, lowered.drawn),
-      loadAgain: () => loadProgram(loaded, spec.runtime),
+      observedProgram: once(() => loadProgram(loaded, spec.runtime)),
+      recordingProgram: once(() => {
+        const { value } = spec.program({ transitions, notesChoices: true });
+        if (value === undefined) throw new Error('model: the steps do not compile a second time');
+        return value;
+      }),
       analysis,
       tuning,
       profiler: tuning.profiles === true ? new Profiler() : undefined,

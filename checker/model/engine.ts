@@ -15,6 +15,7 @@ import { instancesOf } from './machine/transition-instances.ts';
 import { TransitionRunner } from './machine/transition-runner.ts';
 import type { ModelParts } from './model-parts.ts';
 import type { SlotValues } from './model.ts';
+import { once } from './once.ts';
 import { PackedCompiler } from './packed/index.ts';
 import type { StepSet } from './rows/index.ts';
 import {
@@ -101,7 +102,6 @@ function rowEngineOf(
   const packed = packs
     ? new PackedCompiler(parts, machine, rows, stepping.steps, instances, { steps: namedSteps, stepsNamed })
     : undefined;
-  const observedProgram = once(parts.loadAgain);
   const observedMachine = (spec: MachineSpec = parts.spec): ObservedMachine => {
     const observed = new ObservedMachine(spec, oracle, rows);
     observed.populate(places, procSet);
@@ -118,8 +118,8 @@ function rowEngineOf(
       const observed = observedMachine(spec);
       const runner =
         instances === undefined
-          ? new ObservedSections(observed, observedProgram(), layout, sections, places, parts.waiting)
-          : new ObservedTransitions(observed, observedProgram(), instances);
+          ? new ObservedSections(observed, parts.observedProgram(), layout, sections, places, parts.waiting)
+          : new ObservedTransitions(observed, parts.observedProgram(), instances);
       return { machine: observed, runner };
     });
   const runnerOf = (onValues: Stepping, profiler?: ModelParts['profiler']): RowRunner => {
@@ -132,7 +132,7 @@ function rowEngineOf(
     isPure: (index) => remembers && purity.ofExpression(index),
     observer: once(() => {
       const observed = observedMachine();
-      return { machine: observed, evaluator: new Evaluator(observed, observedProgram()) };
+      return { machine: observed, evaluator: new Evaluator(observed, parts.observedProgram()) };
     }),
   });
   return {
@@ -158,11 +158,9 @@ export function crashStepsOf(parts: ModelParts, first: number): CrashSteps | und
   return new CrashSteps(restarts, tools, first);
 }
 
-/** Compiles the steps again, to find the choices of a counterexample. */
+/** Takes the steps with code that notes its choices, as a counterexample and the fairness of choices need. */
 export function recorderOf(parts: ModelParts, { instances }: Engine): Recorder {
-  const { value } = parts.spec.program({ transitions: parts.transitions, notesChoices: true });
-  if (value === undefined) throw new Error('model: the steps do not compile a second time');
-  const { program, choices, guards } = value;
+  const { program, choices, guards } = parts.recordingProgram();
   const machine = parts.spec.newMachine({ ...parts, program });
   const runner = newStepping({ ...parts, program }, machine, instances);
   return { machine, program, runner, choices, guards, layout: parts.layout };
@@ -173,9 +171,4 @@ function newStepping(parts: ModelParts, machine: Machine, instances: ValueEngine
   if (instances === undefined) return parts.spec.newRunner(parts, machine);
   const { program, plan, layout } = parts;
   return new TransitionRunner(machine, program, instances, plan.specification.initial, layout.sharedSize);
-}
-
-function once<T>(make: () => T): () => T {
-  let made: T | undefined;
-  return () => (made ??= make());
 }

@@ -9,7 +9,7 @@ import type {
   Transition,
 } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
-import type { CompiledSpec } from './compiled-spec.ts';
+import type { CompiledSpec, LoadedProgram } from './compiled-spec.ts';
 import type { DrawnDefinition } from './drawn-constants.ts';
 import type { Population } from './machine/processes.ts';
 import type { Program } from './machine/program.ts';
@@ -73,6 +73,9 @@ export interface ModelParts {
   readonly profiler: Profiler | undefined;
   /** The variables that an expression reads. For an action `[A]_v`, those of v. */
   reads(kind: 'state' | 'action', index: number): ReadVariables;
-  /** Loads a second copy of the program, which V8 optimises separately. */
-  loadAgain(): Program;
+  // These two are made on first use. Generated code has no state of its own, so all copies of a model share them.
+  /** A second copy of the program, which V8 optimises separately. */
+  observedProgram(): Program;
+  /** The steps, compiled again as code that notes its choices. */
+  recordingProgram(): LoadedProgram;
 }
