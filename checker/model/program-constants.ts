@@ -4,6 +4,7 @@ import { standInsOf } from '../../runtime/launch/planning/stand-ins.ts';
 import * as builders from '../../runtime/schema/builders.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import type { ExecutableModel } from './executable-model.ts';
+import { once } from './once.ts';
 
 export function constantsOf(model: ExecutableModel): Readonly<Record<string, Value>> {
   return Object.fromEntries(Array.from(model.lowered.bound.values, ([{ name }, value]) => [name, value]));
@@ -15,7 +16,8 @@ export function constantsOf(model: ExecutableModel): Readonly<Record<string, Val
  */
 export function standInsIn(model: ExecutableModel, ids: readonly Value[]): ReadonlySet<string> {
   const constantNames = model.lowered.bound.constants.map(({ name }) => name);
-  return standInsOf(constantsOf(model), constantNames, ids, () => schemasOf(model, builders));
+  const schemas = once(() => schemasOf(model, builders));
+  return standInsOf(constantsOf(model), constantNames, ids, schemas);
 }
 
 /** The model's own schemas let model values pass as strings, and those of a program do not. */

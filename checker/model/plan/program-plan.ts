@@ -63,8 +63,26 @@ export function isLeftOut(declaration: string, settings: ProgramSettings | undef
   return settings?.leaveOut.some(({ name }) => name === declaration) ?? false;
 }
 
-/** The spec must have an algorithm. */
+/** The plan, the timers and each kind of note ask for the same parameters, and binding those of a large spec takes time. */
+const knownParameters = new WeakMap<
+  ModelLayout,
+  Map<ProgramSettings | undefined, readonly ProgramParameter[]>
+>();
+
+/** The spec must have an algorithm, and `layout` must be that of this spec. */
 export function programParameters(
+  spec: LoweredSpec,
+  layout: ModelLayout,
+  settings: ProgramSettings | undefined,
+): readonly ProgramParameter[] {
+  let bySettings = knownParameters.get(layout);
+  if (bySettings === undefined) knownParameters.set(layout, (bySettings = new Map()));
+  const parameters = bySettings.get(settings) ?? boundParameters(spec, layout, settings);
+  bySettings.set(settings, parameters);
+  return parameters;
+}
+
+function boundParameters(
   spec: LoweredSpec,
   layout: ModelLayout,
   settings: ProgramSettings | undefined,
