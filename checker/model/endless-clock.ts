@@ -9,7 +9,7 @@
  * Nothing in a state marks a number as a time. So at its first end, a clock leaps to `EPOCH`, and from then on the times
  * are the numbers near it. Times from before the leap lie long in the past.
  */
-import { except, sameValue } from '../../runtime/tla/index.ts';
+import { except, toTlaString } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import type { ExecutableModel } from './executable-model.ts';
 import { timesIn, withClocks } from './machine/clocks.ts';
@@ -17,6 +17,7 @@ import type { Times } from './machine/clocks.ts';
 import { withParts } from './machine/parts-of-values.ts';
 import type { Branches } from './branches.ts';
 import type { Model, SlotValues, State, StepAlternatives, SuccessorSink, TemporalProperty } from './model.ts';
+import { asRow } from './rows/index.ts';
 import { withChanges } from './with-changes.ts';
 
 /** Any value serves that is larger than the numbers of a small model, and small enough for `0..clock` to be listed. */
@@ -29,6 +30,8 @@ const LONG_AGO = EPOCH / 2;
 export class EndlessClock {
   private readonly model: ExecutableModel;
   private readonly clockSlots: readonly number[];
+  /** The parts of a row that belong to no clock. */
+  private readonly otherParts: readonly number[];
   private readonly bounded: (values: SlotValues) => SlotValues;
 
   /**
@@ -42,6 +45,9 @@ export class EndlessClock {
   ) {
     this.model = model;
     this.clockSlots = clockSlots;
+    this.otherParts = model.slots.flatMap((_, slot) =>
+      clockSlots.includes(slot) ? [] : model.engine.rows.partsOf(slot),
+    );
     this.bounded = bounded;
   }
 
@@ -72,7 +78,11 @@ export class EndlessClock {
 
   /** True if a clock has reached its end, so that the next step begins by making room. */
   isAtEnd(state: State): boolean {
-    return this.clocksIn(this.model.valuesOf(state)).some(({ now, end }) => now === end);
+    return this.hasEnded(this.model.valuesOf(state));
+  }
+
+  private hasEnded(values: SlotValues): boolean {
+    return this.clocksIn(values).some(({ now, end }) => now === end);
   }
 
   /**
@@ -81,7 +91,7 @@ export class EndlessClock {
    */
   private take(state: State, sink: SuccessorSink, run: (start: State, collect: SuccessorSink) => void): void {
     const start = this.startOfStep(state);
-    const before = this.model.valuesOf(start).slice();
+    const before = start.slice();
     const waits: { next: State; step: number; branches: Branches | undefined }[] = [];
     const progressing = new Set<number>();
     run(start, (next, step, branches) => {
@@ -100,25 +110,28 @@ export class EndlessClock {
     const { model } = this;
     const start = this.startOfStep(before);
     if (model.alternativesOf(start, step) === undefined) return undefined;
+    const values = model.valuesOf(start).slice();
+    // The successors with the same times share one run of the step.
+    const byTimes = new Map<string, ReturnType<ExecutableModel['alternativesOf']>>();
     return (after) => {
       const later = model.valuesOf(after).slice();
-      const delayed = model
-        .valuesOf(start)
-        .map((value, slot) => (this.clockSlots.includes(slot) ? (later[slot] as Value) : value));
-      const among = model.alternativesOf(model.stateOf(delayed).slice(), step);
+      const key = this.clockSlots.map((slot) => toTlaString(later[slot] as Value)).join();
+      const delayed = values.map((value, slot) =>
+        this.clockSlots.includes(slot) ? (later[slot] as Value) : value,
+      );
+      const among = byTimes.get(key) ?? model.alternativesOf(model.stateOf(delayed).slice(), step);
+      byTimes.set(key, among);
       return (among as (state: State) => StepAlternatives)(after);
     };
   }
 
-  private differsOnlyInClocks(before: SlotValues, after: State): boolean {
-    return this.model
-      .valuesOf(after)
-      .every((value, slot) => this.clockSlots.includes(slot) || sameValue(value, before[slot] as Value));
+  private differsOnlyInClocks(before: State, after: State): boolean {
+    return this.otherParts.every((part) => asRow(before)[part] === asRow(after)[part]);
   }
 
   private startOfStep(state: State): State {
     const values = this.model.valuesOf(state).slice();
-    const start = this.bounded(this.isAtEnd(state) ? this.withTimeLeft(values) : values);
+    const start = this.bounded(this.hasEnded(values) ? this.withTimeLeft(values) : values);
     return start === values ? state : this.model.stateOf(start).slice();
   }
 

@@ -48,6 +48,7 @@ import type {
   ViolatedAssumption,
 } from './model.ts';
 import { StepFailure, awaitsCrash } from './model.ts';
+import { once } from './once.ts';
 import type { Test } from './predicates.ts';
 import { Predicates } from './predicates.ts';
 import { Random } from './random.ts';
@@ -438,15 +439,19 @@ export class ExecutableModel implements Model {
       ownSteps === undefined && this.stepFilters.length === 0 ? undefined : [];
     if (allowed !== undefined) this.successorsOf(before, step, (next) => allowed.push(this.valuesOf(next)));
     const timerSlots = this.mayHoldOffTimer ? this.predicates.timerSlots : [];
-    const among = (this.alternatives ??= new Alternatives(this.recording(), timerSlots)).of(
-      this.valuesOf(before),
-      step,
-      (next) => allowed?.some((one) => sameStates(one, next, layout)) ?? true,
-      this.fairness.some(({ steps }) => steps.has(step)),
+    const start = this.valuesOf(before);
+    // A caller may only want to know whether the step has alternatives at all.
+    const among = once(() =>
+      (this.alternatives ??= new Alternatives(this.recording(), timerSlots)).of(
+        start,
+        step,
+        (next) => allowed?.some((one) => sameStates(one, next, layout)) ?? true,
+        this.fairness.some(({ steps }) => steps.has(step)),
+      ),
     );
     return (after) => {
       const values = this.valuesOf(after);
-      return among((next) => sameStates(next, values, layout));
+      return among()((next) => sameStates(next, values, layout));
     };
   }
 

@@ -154,12 +154,14 @@ export class Scout {
     const met = this.lookout.bounds.filter(({ excludes }) => excludes?.(before, state) === true);
     if (met.some((bound) => !lifted.includes(bound))) return undefined;
     let wider = state;
+    let values: SlotValues | undefined;
     for (const bound of lifted) {
       if (bound.widened === undefined) continue;
-      const values = model.valuesOf(wider);
+      values ??= model.valuesOf(wider);
       const changed = bound.widened(values, initial, this.random);
       if (changed === values) continue;
       wider = model.stateOf(changed);
+      values = undefined;
       met.push(bound);
     }
     return { state: wider, passed: [...new Set([...passed, ...met])] };
