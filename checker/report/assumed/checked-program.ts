@@ -29,6 +29,8 @@ import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { nodesBehind } from '../../model/plan/time-uses.ts';
 import { placeOf, placeText, stepName } from '../../trace/index.ts';
 import { inSilence } from '../outside-search.ts';
+import { firstStates } from './first-states.ts';
+import type { Vertex } from './first-states.ts';
 import { queuesOf } from './stranded-messages.ts';
 import type { Queue } from './stranded-messages.ts';
 
@@ -46,6 +48,7 @@ export class CheckedProgram {
   private knownSteps: readonly Step[] | undefined;
   private knownExpressions: readonly CoreArgument[] | undefined;
   private knownFormulas: readonly CoreArgument[] | undefined;
+  private readonly searches = new Map<string, readonly Vertex[]>();
   private readonly queues = new Map<ProgramParameter['variable'], readonly Queue[]>();
   private readonly symbols = new Map<ProgramParameter, ReadonlySet<object>>();
 
@@ -149,9 +152,18 @@ export class CheckedProgram {
     return state !== undefined && isFunctionLike(state) ? elements(domain(state)) : [];
   }
 
+  /** See first-states.ts. The rules share a search, unless a VIEW makes it depend on their variable of interest. */
+  firstStates(slot?: number, mostGenerated?: number): readonly Vertex[] {
+    const key = [this.model.hasView ? slot : undefined, mostGenerated].join();
+    const vertices = this.searches.get(key) ?? firstStates(this.model, slot, mostGenerated);
+    this.searches.set(key, vertices);
+    return vertices;
+  }
+
   /** For an argument with mailboxes, the queues that have a message in some state. The first call searches the model. */
   queuesOf(argument: ProgramParameter): readonly Queue[] {
-    const queues = this.queues.get(argument.variable) ?? queuesOf(this.model, argument);
+    const queues =
+      this.queues.get(argument.variable) ?? queuesOf(this.model, argument, (slot) => this.firstStates(slot));
     this.queues.set(argument.variable, queues);
     return queues;
   }

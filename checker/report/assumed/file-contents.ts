@@ -15,7 +15,6 @@ import type { Note } from '../notes.ts';
 import { allStepsOf, placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { operatorOf } from './data-flow.ts';
-import { firstStates } from './first-states.ts';
 
 const otherKinds: readonly unknown[] = ['integer', 'boolean', 'tuple', 'set', 'record', 'function'];
 const givingNumbers: readonly unknown[] = ['+', '-', '*', '%', '\\div', 'Len', 'Cardinality'];
@@ -45,14 +44,15 @@ function wrongInCode(program: CheckedProgram, files: ProgramParameter): string |
 }
 
 function wrongInStates(
-  { model }: CheckedProgram,
+  program: CheckedProgram,
   { variable, parameter }: ProgramParameter,
 ): string | undefined {
+  const { model } = program;
   const slots = [...model.slots.keys()].filter((slot) => model.slots[slot]?.variable === variable.name);
   const texts = modelValuesForTexts(model);
   const isText = (content: Value): boolean =>
     typeof content === 'string' || (isModelValue(content) && texts.has(content.name));
-  for (const { values } of firstStates(model, slots[0] as number))
+  for (const { values } of program.firstStates(slots[0] as number))
     for (const [, file] of slots.flatMap((slot) => elementsOf(values[slot] as Value, parameter.arity))) {
       const content = isFunctionLike(file) ? file.get('content') : undefined;
       if (content !== undefined && !isText(content)) return abbreviate(content);

@@ -14,7 +14,7 @@ import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { firstStates, mostStranded } from './first-states.ts';
+import { mostStranded } from './first-states.ts';
 
 export function heldCallNotes(program: CheckedProgram): readonly Note[] {
   if (!program.model.parts.waiting.checksProgress) return [];
@@ -31,10 +31,10 @@ export function heldCallNotes(program: CheckedProgram): readonly Note[] {
 }
 
 /** True if several calls can be open in a state from which no step answers one. */
-function holdsCalls({ model }: CheckedProgram, { variable }: ProgramParameter): boolean {
-  const slot = model.slots.findIndex((one) => one.variable === variable.name);
+function holdsCalls(program: CheckedProgram, { variable }: ProgramParameter): boolean {
+  const slot = program.model.slots.findIndex((one) => one.variable === variable.name);
   if (slot < 0) return false;
-  const vertices = firstStates(model, slot);
+  const vertices = program.firstStates(slot);
   const counts = new Map(vertices.map((vertex) => [vertex, openCallsIn(vertex.values[slot] as Value)]));
   return mostStranded(vertices, counts, () => false) > 1;
 }

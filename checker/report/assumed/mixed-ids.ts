@@ -14,7 +14,6 @@ import { standInsIn } from '../../model/program-constants.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { firstStates } from './first-states.ts';
 
 /** A larger table would take longer to read in each state than the whole check. */
 const MOST_ENTRIES = 50;
@@ -30,7 +29,7 @@ export function mixedIdNotes(program: CheckedProgram): readonly Note[] {
   if (ids.size === 0) return [];
   const numbers = new Map<string, number>();
   const placesWithId = new Set<string>();
-  const states = firstStates(model);
+  const states = program.firstStates();
   for (const [slot, variable] of slotsOfProgram(program)) {
     const values = states.map(({ values }) => values[slot] as Value);
     const changed = values.filter((value, at) => at === 0 || !sameValue(value, values[at - 1] as Value));

@@ -14,7 +14,7 @@ import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { firstStates, strandedIn } from './first-states.ts';
+import { strandedIn } from './first-states.ts';
 import type { Vertex } from './first-states.ts';
 
 const MOST_STATES = 10_000;
@@ -34,7 +34,7 @@ function noteOn(program: CheckedProgram, reader: ProgramParameter): Note | undef
   );
   const busyIn = ({ values }: Vertex): readonly TlaRecord[] =>
     slots.flatMap((slot) => usersIn(values[slot] as Value)).filter(isBusy);
-  const vertices = firstStates(model, slots[0], MOST_STATES);
+  const vertices = program.firstStates(slots[0], MOST_STATES);
   const counts = new Map(vertices.map((vertex) => [vertex, busyIn(vertex).length]));
   const stranded = strandedIn(vertices, counts, () => false).flatMap(busyIn);
   if (stranded.length === 0) {

@@ -7,7 +7,7 @@ import type { Value } from '../../../runtime/tla/index.ts';
 import type { ExecutableModel } from '../../model/executable-model.ts';
 import { elementsOf } from '../../model/machine/callers.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
-import { firstStates, mostStranded } from './first-states.ts';
+import { mostStranded } from './first-states.ts';
 import type { Vertex } from './first-states.ts';
 
 /** The messages from one process to one mailbox. */
@@ -21,10 +21,14 @@ export interface Queue {
 }
 
 /** The queues that have a message in some state. None for a macro of the user's, whose state may have any form. */
-export function queuesOf(model: ExecutableModel, argument: ProgramParameter): readonly Queue[] {
+export function queuesOf(
+  model: ExecutableModel,
+  argument: ProgramParameter,
+  firstStates: (slot: number) => readonly Vertex[],
+): readonly Queue[] {
   if (argument.mapping.claim !== undefined) return [];
   const slot = model.slots.findIndex((one) => one.variable === argument.variable.name);
-  const vertices = firstStates(model, slot);
+  const vertices = firstStates(slot);
   const queues = new Map<string, { mailbox: Value; sender: Value; lengths: Map<Vertex, number> }>();
   for (const vertex of vertices)
     for (const [indices, contents] of elementsOf(vertex.values[slot] as Value, 1))
