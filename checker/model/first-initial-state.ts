@@ -10,8 +10,11 @@ import { PackedCompiler } from './packed/index.ts';
 import { RowLayout, asRow } from './rows/index.ts';
 import { Successors } from './rows/successors.ts';
 
-/** The first state nearly always comes from the first elements of its sets, so the rest need not be filtered twice. */
-const MOST_ELEMENTS = 1024;
+/**
+ * The first state nearly always comes from the first elements of its sets, so the rest need not be filtered twice. Each
+ * attempt cuts the sets off after so many elements that pass their filters.
+ */
+const ELEMENT_LIMITS = [1, 1024];
 
 class Found extends Error {
   readonly values: SlotValues;
@@ -32,7 +35,8 @@ export function firstInitialState(
     throw new Found(values.slice());
   };
   try {
-    if (parts.tuning.packs !== false && hasChoices(parts)) tryPacked(parts, machine, stepping, found);
+    if (parts.tuning.packs !== false && hasChoices(parts))
+      for (const limit of ELEMENT_LIMITS) tryPacked(parts, machine, stepping, limit, found);
     stepping.initialStates(found);
   } catch (error) {
     if (error instanceof Found) return error.values;
@@ -60,6 +64,7 @@ function tryPacked(
   parts: ModelParts,
   machine: Machine,
   { steps }: Stepping,
+  limit: number,
   visit: (values: SlotValues) => void,
 ): void {
   const rows = new RowLayout(sizeOf(parts.layout, parts.population.places), new Map());
@@ -71,7 +76,7 @@ function tryPacked(
     undefined,
     undefined,
   );
-  const speculation = compiler.initialStates(MOST_ELEMENTS);
+  const speculation = compiler.initialStates(limit);
   const out = new Successors(rows);
   out.beginInitial((row) => visit(rows.valuesOf(asRow(row))));
   try {
