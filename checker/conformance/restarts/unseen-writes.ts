@@ -9,6 +9,9 @@
  * - An output that depends on it has left the process.
  * - Its context has since ended normally.
  *
+ * An event depends on the earlier events of its process, and on those that wrote what it uses. It does not depend on an
+ * earlier reader of its variable, although its clock names that reader.
+ *
  * The disk takes writes in order, so a stored step that was seen also protects all earlier ones.
  */
 import type { History } from '../logs/history.ts';
@@ -23,9 +26,10 @@ import type { BoundEvent } from '../binding/bound-event.ts';
 export function unseenWrites(
   writes: readonly BoundEvent[],
   restart: BoundEvent,
-  { timeline, events, lives, parts }: BoundLogs,
+  bound: BoundLogs,
   stored: ReadonlySet<number>,
 ): readonly BoundEvent[] {
+  const { timeline, events, lives, parts } = bound;
   // A rerun ends only one life. Any other restart ends all lives of the scheduler.
   const key = restart.isRerun ? 'life' : 'boot';
   const crashed = writes.at(-1)?.logged.context[key];
@@ -34,14 +38,13 @@ export function unseenWrites(
     lives.get(process)?.find(({ context }) => context === logged.context);
   /** By process, the number of its events that have been seen. */
   const seen = events.map(() => 0);
-  /** Marks an event as seen, with all that it depends on. */
-  const see = ({ vectorClock, process: own, position }: TimelineEvent): void => {
-    vectorClock.forEach((count, process) => {
-      seen[process] = Math.max(seen[process] as number, process === own ? position + 1 : count);
-    });
+  const see = ({ process, position }: TimelineEvent): void => {
+    seen[process] = Math.max(seen[process] as number, position + 1);
   };
+  const isSeen = ({ process, position }: BoundEvent): boolean => position < (seen[process] as number);
+  const ended: BoundEvent[] = [];
   for (const event of timeline) {
-    const { logged, causes, restarted, shared, process, position } = event;
+    const { logged, causes, restarted, shared } = event;
     if (restarted !== undefined) continue;
     if (!hasCrashed(event)) {
       for (const cause of causes) if (hasCrashed(cause)) see(cause);
@@ -54,9 +57,10 @@ export function unseenWrites(
       (hasOutput && !logged.isAborted && logged.isHeld !== true)
     )
       see(event);
-    if (history?.stop?.reason === 'end') seen[process] = Math.max(seen[process] as number, position + 1);
+    if (history?.stop?.reason === 'end') ended.push(event);
   }
-  const isSeen = ({ process, position }: BoundEvent): boolean => position < (seen[process] as number);
+  seeDependencies(timeline.filter(hasCrashed), bound, isSeen, see);
+  for (const event of ended) see(event);
   // A step that stores nothing does not wait for the disk, so it says nothing about the writes of other archetypes.
   const isStored = (event: BoundEvent): boolean =>
     historyOf(event)?.start?.isDurable === true ||
@@ -68,4 +72,36 @@ export function unseenWrites(
       (event.restarted === undefined ? isSeen(event) && isStored(event) : restart.isRerun || !event.isRerun),
   );
   return writes.slice(lastSafe + 1).filter((event) => !isSeen(event));
+}
+
+/** Passes each event to `see` on which a seen event depends. `crashed` has causes first. */
+function seeDependencies(
+  crashed: readonly BoundEvent[],
+  { events, parts }: BoundLogs,
+  isSeen: (event: BoundEvent) => boolean,
+  see: (event: BoundEvent) => void,
+): void {
+  /** By part and process, the number of events that precede a seen use of the part. */
+  const beforeUse = new Map<number, number[]>();
+  const slotsOf = ({ process, position }: TimelineEvent): readonly number[] =>
+    events[process]?.[position]?.shared.map(({ part }) => parts.slotOf(part)) ?? [];
+  const shareVariable = (one: TimelineEvent, other: TimelineEvent): boolean =>
+    slotsOf(one).some((slot) => slotsOf(other).includes(slot));
+  for (const event of crashed.toReversed()) {
+    const { process, position, touched, shared, causes, vectorClock, logged, restarted } = event;
+    if (restarted !== undefined) continue;
+    const isUsedLater = (part: number): boolean => position < (beforeUse.get(part)?.[process] ?? 0);
+    if (touched.some(({ part, isWritten }) => isWritten && isUsedLater(part))) see(event);
+    if (!isSeen(event)) continue;
+    // Without a common variable, the logs do not show what has passed between the two.
+    for (const cause of causes) if (!shareVariable(event, cause)) see(cause);
+    if (logged.isAborted) continue;
+    for (const { part } of shared) {
+      const known = beforeUse.get(part);
+      beforeUse.set(
+        part,
+        Array.from(vectorClock, (count, other) => Math.max(count, known?.[other] ?? 0)),
+      );
+    }
+  }
 }

@@ -137,6 +137,25 @@ export const validatorMutants: readonly CodeMutant[] = [
     caughtBy: [['checker/conformance/restarts/restarts.test.ts', 'a restarted process %s']],
   },
   {
+    name: 'used-write-losable',
+    promise: 'A crash may not lose a step whose write another process has used for an output.',
+    file: 'checker/conformance/restarts/unseen-writes.ts',
+    edit: ['isWritten && isUsedLater(part)', 'false'],
+    caughtBy: [['checker/conformance/restarts/lost-steps.test.ts', 'is wrong if that step has written it']],
+  },
+  {
+    name: 'read-confirms-step',
+    promise: 'A mere read confirms nothing.',
+    file: 'checker/conformance/restarts/unseen-writes.ts',
+    edit: ['isWritten && isUsedLater(part)', 'isUsedLater(part)'],
+    caughtBy: [
+      [
+        'checker/conformance/restarts/lost-steps.test.ts',
+        'is right if that step has only read their common variable: %s',
+      ],
+    ],
+  },
+  {
     name: 'unread-log-conforms',
     promise: 'A log beyond the default limit gives no verdict.',
     file: 'checker/conformance/report/gaps.ts',

@@ -161,3 +161,56 @@ describe('the output of a step that a crash has kept', () => {
     );
   });
 });
+
+describe('an output that follows the lost step of another process of its node', () => {
+  const spec = specOf(
+    'tally',
+    `---- MODULE tally ----
+EXTENDS Naturals, Resources
+(* --mpcal tally {
+  archetype ASaver(ref disk, ref level, ref mark) {
+    save: while (TRUE) {
+      disk := disk + 1;
+      either { await level >= 0; } or { level := 1; } or { mark := 1; await level >= 0; }
+    }
+  }
+  archetype ARelay(ref level, ref mark) { relay: mark := level; }
+  archetype AShow(ref level, ref mark, ref screen) { show: either { screen := level; } or { screen := mark; } }
+  variables stored = 0, level = 0, mark = 0, shown = <<>>;
+  process (Saver = 1) == instance ASaver(ref stored, ref level, ref mark) mapping stored via Persistent;
+  process (Relay = 2) == instance ARelay(ref level, ref mark);
+  process (Show = 3) == instance AShow(ref level, ref mark, ref shown) mapping shown via OutputChannel;
+} *)
+====`,
+  );
+  const saves = (life: string, more: string): Recorded => ({
+    of: `ASaver(1)@${life}`,
+    header: { stored: ['ASaver.disk'] },
+    lines: [`save -> save: read disk = 0; write disk = 1; ${more} | held`],
+  });
+  const shows = (read: string, value: number, cause: string): Recorded => ({
+    of: 'AShow(3)@a',
+    lines: [`show -> Done: read ${read} = ${value}; write screen = ${value} | ${cause}@a:1`],
+  });
+  const resultOf = (...firstLife: Recorded[]): string =>
+    validateRun(spec, recordings([...firstLife, saves('b', 'write level = 1')]), { restarts: {} }).result;
+
+  it.each(['read level = 0', 'write mark = 1; read level = 0'])(
+    'is right if that step has only read their common variable: %s',
+    (accesses) => {
+      expect(resultOf(saves('a', accesses), shows('level', 0, 'ASaver(1)'))).toBe('conforms');
+    },
+  );
+
+  it('is wrong if that step has written it', () => {
+    expect(resultOf(saves('a', 'write level = 1'), shows('level', 1, 'ASaver(1)'))).toBe('differs');
+  });
+
+  it('is wrong if a third process has passed the written value on', () => {
+    const relay = {
+      of: 'ARelay(2)@a',
+      lines: ['relay -> Done: read level = 1; write mark = 1 | ASaver(1)@a:1'],
+    };
+    expect(resultOf(saves('a', 'write level = 1'), relay, shows('mark', 1, 'ARelay(2)'))).toBe('differs');
+  });
+});
