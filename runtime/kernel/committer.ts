@@ -12,7 +12,8 @@
  *
  * Usually every answer is synchronous, so the whole commit is one call and needs no lock. If a resource returns a
  * promise, all touched resources are locked at once until `leave`. A commit never holds one lock while it waits for
- * another, so commits cannot deadlock.
+ * another, so commits cannot deadlock. A nested archetype that has read past a lock may inherit it later, but does not
+ * wait for it (evaluation/passed-locks.ts).
  *
  * A commit changes only memory. The store writes the durable changes later, and holds back the effects until then.
  *
@@ -23,7 +24,7 @@ import { toTlaString } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import { copyOf } from './evaluation/activations.ts';
 import { isHeld } from './evaluation/hold.ts';
-import { mayPass, PassedLocks, takesPartIn } from './evaluation/passed-locks.ts';
+import { mayPass, PassedLocks } from './evaluation/passed-locks.ts';
 import type { LockedRead, LockingCommit } from './evaluation/passed-locks.ts';
 import { delayAtLock } from './evaluation/starvation-guard.ts';
 import type { Delay } from './evaluation/starvation-guard.ts';
@@ -214,7 +215,7 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     if (this.observer === undefined) return false;
     const { variable } = read;
     const commit = Committer.lockingCommitOf(variable);
-    if (commit === undefined ? !isHeld(variable) : !mayPass(commit, read, this)) return false;
+    if (commit === undefined ? !isHeld(variable) : !mayPass(commit, read, this, this.observer)) return false;
     // A later write of this attempt touches the variable anew, and is blocked.
     this.touched.splice(this.touched.indexOf(variable), 1);
     variable.touchMark = 0;
@@ -223,16 +224,19 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     return true;
   }
 
-  /** Called if a lock has blocked this nested context. A hold, or a commit that it answers, must spare that resource in future. */
-  protected noteNeed(locked: Resource): void {
-    const commit = Committer.lockingCommitOf(locked);
-    if (commit === undefined || takesPartIn(commit, this)) this.observer?.needsUnlocked?.(locked);
+  /** Kernel only. */
+  get lockCount(): number {
+    return this.locked?.length ?? 0;
+  }
+
+  private touchedOrPassed(): readonly Resource[] {
+    return this.passedLocks === undefined ? this.touched : [...this.touched, ...this.passedLocks.variables];
   }
 
   /** Undefined if no commit has locked the resource. A hold may have. */
   private static lockingCommitOf({ owner }: Resource): LockingCommit | undefined {
     if (!(owner instanceof Committer) || owner.locked === undefined) return undefined;
-    return { locked: owner.locked, isDeciding: owner.isDeciding };
+    return { owner, locked: owner.locked, isDeciding: owner.isDeciding };
   }
 
   /** Counts another context's lock against these choices. That may give them precedence. */
@@ -261,7 +265,7 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
   protected reservationAgainstAttempt(): Reservation | undefined {
     if (this.savedFrame === undefined || this.stopRequested || this.lockTurns?.precedence?.isOver === false)
       return undefined;
-    return this.scheduler.reservations.against(this.currentLabel, this.touched);
+    return this.scheduler.reservations.against(this.currentLabel, this.touchedOrPassed());
   }
 
   /** Undoes a finished attempt, and runs the section again once the reservation is lifted. */
@@ -431,7 +435,7 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
   protected commitTouched(next: number): void {
     let pending: Promise<void>[] | undefined;
     const observer = this.isStarting ? undefined : this.observer;
-    observer?.committing(this, [...this.touched, ...(this.passedLocks?.variables ?? [])]);
+    observer?.committing(this, this.touchedOrPassed());
     try {
       for (let i = 0; i < this.touched.length; i++) {
         const answer = (this.touched[i] as Resource).commit(this);

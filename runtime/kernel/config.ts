@@ -34,7 +34,9 @@ export interface StepObserver {
   committed(): void;
   /** True if the commit of `user` has locked the resource, and so needs answers from its archetypes. */
   serves?(user: Attempt): boolean;
-  /** Called if a step needs more than to read past the lock of this resource. See `PassedLocks`. */
+  /** True if `user` is served, and this nested context has read its open request, or is reading it. */
+  hasTakenRequestOf?(user: Attempt, context: Attempt): boolean;
+  /** Called if a hold on this resource has blocked a step, which needs more than to read past it. See `PassedLocks`. */
   needsUnlocked?(resource: Resource): void;
 }
 

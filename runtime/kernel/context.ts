@@ -49,7 +49,7 @@ import type { InputScreen } from './dry-runs/look-ahead.ts';
 import { frameVariable } from './contract/variable-resource.ts';
 import { nodeEnvironment } from './node-environment.ts';
 import { Efforts } from './evaluation/efforts.ts';
-import { noteNestedLockout } from './evaluation/hold.ts';
+import { isHeld, noteNestedLockout } from './evaluation/hold.ts';
 import { delayAtLock, StarvationGuard } from './evaluation/starvation-guard.ts';
 import type { Delay } from './evaluation/starvation-guard.ts';
 import { mayReadStale } from './resource.ts';
@@ -467,7 +467,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     this.queueFor(resource, this.label, this.choicesOfAttempt());
     if (this.observer !== undefined) {
       noteNestedLockout(resource);
-      this.noteNeed(resource);
+      if (isHeld(resource)) this.observer.needsUnlocked?.(resource);
     } else if (this.chooser.wasFair?.() === true) this.delay ??= delayAtLock(resource);
   }
 

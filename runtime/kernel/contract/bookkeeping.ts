@@ -35,6 +35,8 @@ export interface AttemptBookkeeping {
   readonly evaluation?: number;
   /** True if a read has blocked the attempt, and not a condition. */
   readonly hasBlockedRead?: boolean;
+  /** Kernel only: the number of resources that its commit has locked. */
+  readonly lockCount?: number;
   /** Kernel only: asked by a locked variable after the touch. True lets the read go on. See `PassedLocks`. */
   passesLock?(read: LockedRead): boolean;
   /** Notes that the step reads, without a touch, a value that the next program may set differently. */

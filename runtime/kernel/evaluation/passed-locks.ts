@@ -10,6 +10,7 @@
  * - It inherits a commit's lock when that ends, so that no further step can change the variable.
  * - If the variable has changed all the same, the reader runs again.
  */
+import type { StepObserver } from '../config.ts';
 import type { Waiter } from '../contract/bookkeeping.ts';
 import type { Attempt, Resource } from '../resource.ts';
 import { isHeld } from './hold.ts';
@@ -25,25 +26,38 @@ export interface LockedRead {
 
 /** A slow commit that has locked a variable. */
 export interface LockingCommit {
+  readonly owner: Attempt;
   readonly locked: readonly Resource[];
   /** True from the moment at which other nodes may see its step. */
   readonly isDeciding: boolean;
 }
 
 /** True if the commit uses a nested resource in which the context runs. */
-export function takesPartIn({ locked }: LockingCommit, context: Attempt): boolean {
+function takesPartIn({ locked }: LockingCommit, context: Attempt): boolean {
   return locked.some((resource) => resource.isRunBy?.(context) === true);
 }
 
-/** True if the nested context may pass the commit's lock. The two steps must still look atomic. */
-export function mayPass(commit: LockingCommit, { write }: LockedRead, context: Attempt): boolean {
-  // Only a commit that waits for some nested archetype can be waiting, through other commits, for this one.
-  if (!commit.locked.some((resource) => resource.isRunBy !== undefined)) return false;
-  // The reader comes before the commit, which nobody must have seen then.
-  if (write === 'pending') return !commit.isDeciding;
-  // The files, messages and outputs of the commit have not left yet, and another step must not overtake them.
-  if (write === 'committed') return takesPartIn(commit, context);
-  return true;
+/**
+ * True if the nested context may pass the commit's lock. Two reads never conflict. But a step that writes the variable must
+ * still look atomic, so only the archetypes that take part in its commit get by.
+ */
+export function mayPass(
+  commit: LockingCommit,
+  { write }: LockedRead,
+  context: Attempt,
+  observer: StepObserver,
+): boolean {
+  switch (write) {
+    case 'none':
+      // Only a commit that waits for some nested archetype can be waiting, through other commits, for this one.
+      return commit.locked.some((resource) => resource.isRunBy !== undefined);
+    case 'pending':
+      // The reader comes before the commit, which nobody must have seen then.
+      return !commit.isDeciding && takesPartIn(commit, context);
+    case 'committed':
+      // The nested resource has not committed yet. Any other reader would see half of the step.
+      return observer.hasTakenRequestOf?.(commit.owner, context) === true;
+  }
 }
 
 /** The locks that one attempt has passed. */
@@ -75,6 +89,8 @@ export class PassedLocks {
    */
   inherit(hasDecider: boolean, lock: (variable: Resource) => void): void {
     for (const variable of this.reads.keys()) {
+      // An attempt that fails is voted on a second time.
+      if (this.heirs.has(variable)) continue;
       if (isHeld(variable) && !hasDecider) continue;
       const heir: Waiter = {
         wake: () => {

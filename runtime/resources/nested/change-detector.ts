@@ -13,6 +13,7 @@ export class ChangeDetector implements StepObserver {
   private readonly requests: RequestChannel;
   private readonly onChange: (isCertain: boolean) => void;
   private readonly watched = new Map<Resource, Waiter & { readonly users: Set<Attempt> }>();
+  private readonly everUsed = new WeakSet<Resource>();
   /** The resources whose locks would block an answer: all that have served one, but variables only if they were written. */
   private readonly needed = new WeakSet<Resource>();
   /** The nested context whose resources are committing. */
@@ -42,6 +43,16 @@ export class ChangeDetector implements StepObserver {
     return this.outer.owner === user;
   }
 
+  hasTakenRequestOf(user: Attempt, context: Attempt): boolean {
+    const { open, isTaking } = this.requests;
+    return this.serves(user) && open?.reader === context && (open.isTaken || isTaking);
+  }
+
+  /** True if the resource has ever served an answer. */
+  hasUsed(resource: Resource): boolean {
+    return this.everUsed.has(resource);
+  }
+
   needsUnlocked(resource: Resource): void {
     if (this.requests.open !== undefined) this.needed.add(resource);
   }
@@ -65,19 +76,24 @@ export class ChangeDetector implements StepObserver {
     const known = this.watched.get(resource);
     if (known !== undefined) return known.users;
     const users = new Set<Attempt>();
-    const valueNow = (): unknown => ('value' in resource ? resource.value : undefined);
-    let value = valueNow();
+    let value = valueOf(resource);
     const wake = (): void => {
       const before = value;
-      value = valueNow();
+      value = valueOf(resource);
       if (value !== before && this.writer !== undefined) this.needsUnlocked(resource);
       this.onChange(value !== before && [...users].some((user) => user !== this.writer));
     };
     const waiter = { wake, users };
     this.watched.set(resource, waiter);
+    this.everUsed.add(resource);
     if (!isReadableWhileLocked(resource)) this.needed.add(resource);
     // A clock would report every tick.
     if (resource.deadlineOf === undefined) resource.park(waiter);
     return users;
   }
+}
+
+/** The committed value of a variable. Undefined for other resources. */
+export function valueOf(resource: Resource): unknown {
+  return 'value' in resource ? resource.value : undefined;
 }

@@ -14,6 +14,7 @@ import type { Plain, Value } from '../../tla/index.ts';
 import { ResourceError } from '../errors.ts';
 import { checkResourceOptions } from '../options.ts';
 import { Arbiter } from './arbiter.ts';
+import { valueOf } from './change-detector.ts';
 import { InnerArchetypes } from './inner-archetypes.ts';
 import type { NestedFactory } from './inner-archetypes.ts';
 import { readRequest, writeRequest } from './protocol.ts';
@@ -261,13 +262,24 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
 
   /** Blocks an access that has no answer yet. */
   private delay(attempt: Attempt): undefined {
-    const lateHold = this.arbiter.vainReadsOf(this.section) >= vainReadsBeforeHold ? 'rationed' : undefined;
+    const { section } = this;
+    const lateHold = this.arbiter.vainReadsOf(section) >= vainReadsBeforeHold ? 'rationed' : undefined;
     attempt.delay = {
       resource: this,
       work: this.arbiter.round,
-      mayHold: (other) => !this.inner.changes.mayNeed(other),
-      hold: this.section.isRestless ? 'free' : lateHold,
+      mayHold: (other) => this.mayHold(section, other),
+      hold: section.isRestless ? 'free' : lateHold,
     };
+  }
+
+  /**
+   * The archetypes can read a held variable, but an ordinary archetype that works for them cannot. So a variable that they
+   * read is held only if the section gets nowhere without that.
+   */
+  private mayHold(section: Section, resource: Resource): boolean {
+    const { changes } = this.inner;
+    if (changes.mayNeed(resource)) return false;
+    return !changes.hasUsed(resource) || section.seesKeepChanging(resource, valueOf(resource));
   }
 }
 

@@ -2,7 +2,7 @@
 import { defineConstantValue, ensureMPCalContextConfigs } from '../../kernel/config.ts';
 import type { MPCalContextConfig } from '../../kernel/config.ts';
 import { Resource } from '../../kernel/resource.ts';
-import type { CommitScope } from '../../kernel/resource.ts';
+import type { Attempt, CommitScope } from '../../kernel/resource.ts';
 import { abbreviate } from '../../tla/errors.ts';
 import { fieldOf, isRecord, recordMaker } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
@@ -66,6 +66,8 @@ interface OpenRequest {
   readonly message: Value;
   readonly answered: (answer: Answer) => void;
   isTaken: boolean;
+  /** The last context that has read it. */
+  reader?: Attempt;
 }
 
 /** Supplies one request at a time. Every index gives the same channel, so it also fits a parameter such as `in[_]`. */
@@ -94,9 +96,10 @@ export class RequestChannel extends Resource {
     this.isTaking = false;
   }
 
-  protected override readValue(): Value | undefined {
+  protected override readValue(attempt: Attempt): Value | undefined {
     if (this.isTaking || this.open?.isTaken !== false) return undefined;
     this.isTaking = true;
+    this.open.reader = attempt;
     return this.open.message;
   }
 

@@ -1,4 +1,4 @@
-import type { Attempt } from '../../kernel/resource.ts';
+import type { Attempt, Resource } from '../../kernel/resource.ts';
 
 /** A nested resource, as the sections that use it see it. */
 export interface Party {
@@ -13,6 +13,8 @@ export interface Party {
 const firstLeaseMilliseconds = 100;
 /** A variable that changes without a pause must not starve a section. */
 const mostRestarts = 8;
+/** A variable may change now and then without harm. */
+const mostHarmlessChanges = 3;
 
 let lastMoment = 0;
 
@@ -43,6 +45,8 @@ export class Section {
   /** It writes another value at each attempt, such as the time, and then reads. */
   isRestless = false;
   private readonly parties = new Set<Party>();
+  /** For each variable that a hold has left unlocked, its value then, and how often that has changed. */
+  private readonly spared = new Map<Resource, { readonly value: unknown; readonly changes: number }>();
   private leaseMilliseconds = firstLeaseMilliseconds;
   private restarts = 0;
   private readonly context: Attempt | undefined;
@@ -114,6 +118,14 @@ export class Section {
 
   delayed(): void {
     this.delayedEvaluation = this.context?.evaluation;
+  }
+
+  /** Called when a hold begins. True once the variable has changed between several holds. */
+  seesKeepChanging(variable: Resource, value: unknown): boolean {
+    const before = this.spared.get(variable) ?? { value, changes: 0 };
+    const changes = before.changes + (before.value === value ? 0 : 1);
+    this.spared.set(variable, { value, changes });
+    return changes > mostHarmlessChanges;
   }
 
   restarted(): void {

@@ -29,14 +29,16 @@ export class NestedWarnings {
     );
   }
 
-  /** Call it for each answer that a step awaits while its other resources are locked. */
-  noteWaitWithLocks({ currentLabel = 'a step' }: Attempt, answer: Promise<unknown>): void {
-    const timer = this.environment.clock.setTimer(waitBeforeWarningMilliseconds, () =>
+  /** Call it for each answer that a step's commit awaits. */
+  noteWaitWithLocks(step: Attempt, answer: Promise<unknown>): void {
+    const timer = this.environment.clock.setTimer(waitBeforeWarningMilliseconds, () => {
+      // One lock is that of the nested resource itself.
+      if ((step.lockCount ?? 0) <= 1) return;
       this.warn(
         'NESTED_UNANSWERED',
-        `${currentLabel} has waited ${waitBeforeWarningMilliseconds / 1000} s for the answer of a nested archetype. The step's other resources are locked meanwhile, and the archetype may only read those that are shared variables. If the answer needs more, it never comes. Then use that resource in a separate step.`,
-      ),
-    );
+        `${step.currentLabel ?? 'a step'} has waited ${waitBeforeWarningMilliseconds / 1000} s for the answer of a nested archetype. The step's other resources are locked meanwhile, so the answer may never come if it needs one of them. Then use that resource in a separate step.`,
+      );
+    });
     const cancel = (): void => timer.cancel();
     answer.then(cancel, cancel);
   }

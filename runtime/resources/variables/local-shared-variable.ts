@@ -112,6 +112,7 @@ export function isReadableWhileLocked(resource: Resource): boolean {
 function readLocked(variable: LocalSharedVariable, valueOfOwner: Value, attempt: Attempt): Value | undefined {
   if (!isReadableWhileLocked(variable)) return undefined;
   const { value } = variable;
+  // The owner's commit may have changed the variable already, and still wait for its other resources.
   const isWritten = lastWritersWithLock.get(variable) === variable.owner?.evaluation;
   const committedWrite = isWritten ? 'committed' : 'none';
   const read: LockedRead = {

@@ -155,56 +155,6 @@ export const nestedMutants: readonly CodeMutant[] = [
     ],
   },
   {
-    name: 'commit-blocks-nested-reads',
-    promise: "Nested archetypes may read the step's shared variables.",
-    file: 'runtime/kernel/evaluation/passed-locks.ts',
-    edit: ['return !commit.isDeciding;', 'return false;'],
-    caughtBy: [['runtime/resources/nested/shared-variables.test.ts', 'of the step for %s']],
-  },
-  {
-    name: 'only-own-commit-passed',
-    promise: "Nested archetypes may read the step's shared variables.",
-    file: 'runtime/kernel/evaluation/passed-locks.ts',
-    edit: ['  return true;\n}', '  return takesPartIn(commit, context);\n}'],
-    caughtBy: [
-      [
-        'runtime/resources/nested/shared-variables.test.ts',
-        'of a second step, whose nested archetype reads a variable of the first',
-      ],
-    ],
-  },
-  {
-    name: 'passed-read-never-woken',
-    promise: "Nested archetypes may read the step's shared variables.",
-    file: 'runtime/kernel/context.ts',
-    edit: ['this.parkedOn.push(...this.passedLocks.variables)', 'this.parkedOn.push()'],
-    caughtBy: [['runtime/resources/nested/shared-variables.test.ts', 'and waits for it to change']],
-  },
-  {
-    name: 'half-a-commit-seen',
-    promise: 'A step that reads a locked variable is still atomic.',
-    file: 'runtime/kernel/evaluation/passed-locks.ts',
-    edit: ['return takesPartIn(commit, context);', 'return true;'],
-    caughtBy: [
-      [
-        'runtime/resources/nested/shared-variables.test.ts',
-        'sees no write of a commit in which it has no part, until that has ended',
-      ],
-    ],
-  },
-  {
-    name: 'decided-write-passed',
-    promise: 'A step that reads a locked variable is still atomic.',
-    file: 'runtime/kernel/evaluation/passed-locks.ts',
-    edit: ['return !commit.isDeciding;', 'return true;'],
-    caughtBy: [
-      [
-        'runtime/resources/nested/shared-variables.test.ts',
-        'does not see the old value while other nodes may see the new one',
-      ],
-    ],
-  },
-  {
     name: 'passed-read-goes-stale',
     promise: 'A step that reads a locked variable is still atomic.',
     file: 'runtime/kernel/evaluation/passed-locks.ts',
@@ -243,8 +193,8 @@ export const nestedMutants: readonly CodeMutant[] = [
   {
     name: 'hold-blocks-nested-writes',
     promise: 'A step gets all its answers in the end.',
-    file: 'runtime/kernel/committer.ts',
-    edit: ['this.observer?.needsUnlocked?.(locked);', 'return;'],
+    file: 'runtime/kernel/context.ts',
+    edit: ['if (isHeld(resource)) this.observer.needsUnlocked?.(resource);', ''],
     caughtBy: [
       [
         'runtime/resources/nested/shared-variables.test.ts',
@@ -315,6 +265,106 @@ export const nestedMutants: readonly CodeMutant[] = [
       [
         'runtime/resources/nested/shared-variables.test.ts',
         'if the answer to %s writes a variable of the step',
+      ],
+    ],
+  },
+  {
+    name: 'commit-blocks-nested-reads',
+    promise: "Nested archetypes may read the step's shared variables.",
+    file: 'runtime/kernel/evaluation/passed-locks.ts',
+    edit: ['!commit.isDeciding && takesPartIn(commit, context)', 'false'],
+    caughtBy: [['runtime/resources/nested/shared-variables.test.ts', 'of the step for %s']],
+  },
+  {
+    name: 'only-own-commit-passed',
+    promise: "Nested archetypes may read the step's shared variables.",
+    file: 'runtime/kernel/evaluation/passed-locks.ts',
+    edit: [
+      'commit.locked.some((resource) => resource.isRunBy !== undefined)',
+      'takesPartIn(commit, context)',
+    ],
+    caughtBy: [
+      [
+        'runtime/resources/nested/shared-variables.test.ts',
+        'of a second step, whose nested archetype reads a variable of the first',
+      ],
+    ],
+  },
+  {
+    name: 'passed-read-never-woken',
+    promise: "Nested archetypes may read the step's shared variables.",
+    file: 'runtime/kernel/context.ts',
+    edit: ['this.parkedOn.push(...this.passedLocks.variables)', 'this.parkedOn.push()'],
+    caughtBy: [
+      [
+        'runtime/resources/nested/shared-variables.test.ts',
+        'wakes when the variable changes after that lock',
+      ],
+    ],
+  },
+  {
+    name: 'half-a-commit-seen',
+    promise: 'A step that reads a locked variable is still atomic.',
+    file: 'runtime/kernel/evaluation/passed-locks.ts',
+    edit: ['observer.hasTakenRequestOf?.(commit.owner, context) === true', 'takesPartIn(commit, context)'],
+    caughtBy: [
+      ['runtime/resources/nested/shared-variables.test.ts', 'sees no half of a commit on %s resource'],
+    ],
+  },
+  {
+    name: 'decided-write-passed',
+    promise: 'A step that reads a locked variable is still atomic.',
+    file: 'runtime/kernel/evaluation/passed-locks.ts',
+    edit: ['!commit.isDeciding && ', ''],
+    caughtBy: [
+      [
+        'runtime/resources/nested/shared-variables.test.ts',
+        'does not see the old value while other nodes may see the new one',
+      ],
+    ],
+  },
+  {
+    name: 'voted-write-passed',
+    promise: 'A step that reads a locked variable is still atomic.',
+    file: 'runtime/kernel/evaluation/passed-locks.ts',
+    edit: [' && takesPartIn(commit, context)', ''],
+    caughtBy: [
+      [
+        'runtime/resources/nested/shared-variables.test.ts',
+        'does not confirm a value that the commit of another resource will replace',
+      ],
+    ],
+  },
+  {
+    name: 'heirs-never-pause',
+    promise: 'Overlapping slow commits starve no step.',
+    file: 'runtime/kernel/committer.ts',
+    edit: ['this.currentLabel, this.touchedOrPassed()', 'this.currentLabel, this.touched'],
+    caughtBy: [
+      [
+        'runtime/resources/nested/shared-variables.test.ts',
+        'lets a writer in, although two such loops inherit the lock from each other',
+      ],
+    ],
+  },
+  {
+    name: 'second-heir-stays',
+    promise: 'After a commit, its context holds no lock.',
+    file: 'runtime/kernel/evaluation/passed-locks.ts',
+    edit: ['if (this.heirs.has(variable)) continue;', ''],
+    caughtBy: [
+      ['runtime/resources/nested/shared-variables.test.ts', 'leaves no lock behind if its slow vote fails'],
+    ],
+  },
+  {
+    name: 'quiet-variable-held',
+    promise: 'A hold does not block the answer that it waits for.',
+    file: 'runtime/resources/nested/nested-archetype.ts',
+    edit: ['!changes.hasUsed(resource) ||', 'true ||'],
+    caughtBy: [
+      [
+        'runtime/resources/nested/shared-variables.test.ts',
+        'and an ordinary archetype that works for it does too',
       ],
     ],
   },

@@ -43,7 +43,8 @@ describe('a step commits although its nested archetype reads a variable', () => 
   it('through a second nested archetype', async () => {
     const { newCounter, newNested, startStep, pass } = setUpSharing();
     const counter = newCounter(70);
-    const x = newNested({ milliseconds: 10, uses: newNested({ milliseconds: 10, uses: counter }) });
+    const deeper = newNested({ milliseconds: 10, uses: counter });
+    const x = newNested({ milliseconds: 10, uses: deeper, tags: ['write_req', 'precommit_req'] });
     const run = startStep([raises(counter), copies(counter, x)]);
     await pass(3_000);
     expect(run.outcome).toBe('done');
@@ -61,19 +62,29 @@ describe('a step commits although its nested archetype reads a variable', () => 
     expect(runs).toEqual([{ outcome: 'done' }, { outcome: 'done' }]);
   });
 
-  it('and waits for it to change', async () => {
-    const { newNested, startStep, pass } = setUpSharing();
-    const flag = rt.newLocalSharedVariable(0);
-    const seen: rt.Value[] = [];
-    const awaitsFlag: Access = (iface) =>
-      seen.length === 0 && iface.read(flag) === 1 && notes(flag, seen)(iface);
-    const x = newNested({ milliseconds: 10, uses: flag, tags: [], background: awaitsFlag });
-    startStep([raises(flag), copies(flag, x)], 1);
-    // It wakes the nested archetype while the commit is under way, so that only the locked read can park it on the flag.
-    await pass(10);
-    flag.wake();
-    await pass(100);
-    expect(seen).toEqual([1]);
+  it('and an ordinary archetype that works for it does too', async () => {
+    const { newCounter, newNested, startStep, pass } = setUpSharing();
+    const limit = rt.newLocalSharedVariable(0);
+    const questions = rt.newChannel(1);
+    const replies = rt.newInputChannel();
+    startStep(
+      [
+        reads(questions),
+        copies(limit, rt.newOutputChannel({ consumer: (reply) => void replies.push(reply) })),
+      ],
+      Infinity,
+    );
+    let isAsking = false;
+    const needsWorker: Access = (iface) => {
+      if (!reads(limit)(iface)) return false;
+      if (!isAsking) startStep([(worker) => worker.write(questions, 0)], 1);
+      isAsking = !reads(replies)(iface);
+      return !isAsking;
+    };
+    const x = newNested({ milliseconds: 30, uses: limit, access: needsWorker, tags: ['read_req'] });
+    const run = startStep([reads(limit), copies(newCounter(10), x), reads(x)]);
+    await pass(3_000);
+    expect(run.outcome).toBe('done');
   });
 });
 
@@ -88,18 +99,80 @@ describe('a nested archetype that reads a locked variable', () => {
     expect(seen).toEqual([0, 0, 1]);
   });
 
-  it('sees no write of a commit in which it has no part, until that has ended', async () => {
+  it.each(['its own', 'another'])('sees no half of a commit on %s resource', async (whose) => {
     const { newNested, startStep, pass } = setUpSharing();
     const count = rt.newLocalSharedVariable(0);
     const seen: rt.Value[] = [];
     const awaitsCount: Access = (iface) =>
       seen.length === 0 && iface.read(count) === 1 && notes(count, seen)(iface);
-    newNested({ milliseconds: 10, uses: count, background: awaitsCount });
-    startStep([raises(count), copies(count, newNested({ milliseconds: 50, uses: count }))], 1);
+    const watched = newNested({ milliseconds: 50, uses: count, background: awaitsCount });
+    const x = whose === 'another' ? newNested({ milliseconds: 50, uses: count }) : watched;
+    startStep([raises(count), copies(count, x)], 1);
     await pass(120);
     expect([count.value, seen]).toEqual([1, []]);
     await pass(50);
     expect(seen).toEqual([1]);
+  });
+
+  it('does not confirm a value that the commit of another resource will replace', async () => {
+    const { newNested, slowVariable, startStep, pass } = setUpSharing();
+    const count = rt.newLocalSharedVariable(0);
+    const seen: rt.Value[] = [];
+    const x = newNested({ milliseconds: 10, uses: count, tags: [] });
+    startStep([raises(count), copies(count, x), copies(count, slowVariable(200))], 1);
+    startStep(
+      [reads(newNested({ milliseconds: 10, uses: count, access: notes(count, seen), tags: ['read_req'] }))],
+      1,
+    );
+    await pass(500);
+    expect(seen).toEqual([1]);
+  });
+
+  it('wakes when the variable changes after that lock', async () => {
+    const { newNested, startStep, pass } = setUpSharing();
+    const flag = rt.newLocalSharedVariable(0);
+    const seen: rt.Value[] = [];
+    startStep([copies(flag, newNested({ milliseconds: 20, uses: flag }))], 1);
+    await pass(10);
+    const awaitsFlag: Access = (iface) =>
+      seen.length === 0 && iface.read(flag) === 1 && notes(flag, seen)(iface);
+    newNested({ milliseconds: 10, uses: flag, background: awaitsFlag });
+    startStep([raises(flag)], 1);
+    await pass(200);
+    expect(seen).toEqual([1]);
+  });
+
+  it('lets a writer in, although two such loops inherit the lock from each other', async () => {
+    const { newNested, startStep, pass } = setUpSharing();
+    const limit = rt.newLocalSharedVariable(0);
+    for (let loop = 0; loop < 2; loop += 1) {
+      const deeper = newNested({ milliseconds: 20, uses: limit, tags: [] });
+      newNested({ milliseconds: 10, uses: limit, background: copies(limit, deeper) });
+      await pass(10);
+    }
+    const run = startStep([raises(limit)]);
+    await pass(30_000);
+    expect(run.outcome).toBe('done');
+  });
+
+  it('leaves no lock behind if its slow vote fails', async () => {
+    const { newNested, startStep, pass } = setUpSharing();
+    const limit = rt.newLocalSharedVariable(0);
+    const start = rt.newInputChannel();
+    const fails: Access = () => {
+      throw new Error('broken');
+    };
+    const deeper = newNested({ milliseconds: 10, uses: limit, access: fails });
+    newNested({
+      milliseconds: 10,
+      uses: limit,
+      background: (iface) => reads(start)(iface) && copies(limit, deeper)(iface),
+    });
+    startStep([copies(limit, newNested({ milliseconds: 30, uses: limit }))], 1);
+    await pass(10);
+    start.push('now');
+    await pass(500);
+    expect(limit.owner).toBeUndefined();
   });
 
   it('does not see the old value while other nodes may see the new one', async () => {
@@ -232,4 +305,12 @@ describe('a step warns', () => {
       ]);
     },
   );
+});
+
+it('a step without other resources does not warn of a slow answer', async () => {
+  const { newNested, startStep, pass, warnings } = setUpSharing();
+  const x = newNested({ milliseconds: 6_000, uses: rt.newLocalSharedVariable(0) });
+  const run = startStep([reads(x)], 1);
+  await pass(20_000);
+  expect([run.outcome, warnings]).toEqual(['done', []]);
 });

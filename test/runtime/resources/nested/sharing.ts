@@ -71,9 +71,8 @@ export function setUpSharing() {
         if (tags.includes(tag) && !access(iface)) return false;
         return iface.write(answers, rt.toValue({ tpe: tag.replace('req', 'ack'), value: 0 }));
       };
-      return [copies(requests, delayed), answer, ...(background === undefined ? [] : [background])].map(
-        loopOver,
-      );
+      const serve: Access = (iface) => (iface.choose(0, 2) === 0 ? copies(requests, delayed) : answer)(iface);
+      return [serve, ...(background === undefined ? [] : [background])].map(loopOver);
     };
     return rt.newNestedArchetype(factory, { scheduler });
   };
