@@ -115,6 +115,10 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
   protected passedLocks: PassedLocks | undefined = undefined;
   /** Set exactly during an asynchronous commit. This context is the `owner` of each of these resources. */
   private locked: readonly Resource[] | undefined = undefined;
+  /** The locked variables that the commit has only read. Set from the moment at which its resources commit. */
+  private onlyRead: readonly Resource[] | undefined = undefined;
+  /** The locks of the commit at which nested archetypes wait. */
+  private wantedByNested: Set<Resource> | undefined = undefined;
   /** Set once the context has met a lock, or has blocked another with its own. */
   protected lockTurns: LockTurns | undefined = undefined;
   /** The mark of the current attempt. A resource with this mark is in `touched` already. */
@@ -236,7 +240,7 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
   /** Undefined if no commit has locked the resource. A hold may have. */
   private static lockingCommitOf({ owner }: Resource): LockingCommit | undefined {
     if (!(owner instanceof Committer) || owner.locked === undefined) return undefined;
-    return { owner, locked: owner.locked, isDeciding: owner.isDeciding };
+    return { owner, locked: owner.locked, isDeciding: owner.isDeciding, onlyRead: owner.onlyRead };
   }
 
   /** Counts another context's lock against these choices. That may give them precedence. */
@@ -433,8 +437,10 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
 
   /** The second phase. Only memory changes here, so the section's durable changes all join the same batch. */
   protected commitTouched(next: number): void {
+    this.passedLocks?.stopInheriting();
     let pending: Promise<void>[] | undefined;
     const observer = this.isStarting ? undefined : this.observer;
+    if (this.locked !== undefined) this.onlyRead = this.locked.filter((resource) => resource.isOnlyRead?.());
     observer?.committing(this, this.touchedOrPassed());
     try {
       for (let i = 0; i < this.touched.length; i++) {
@@ -448,8 +454,9 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     } finally {
       observer?.committed();
     }
-    if (pending === undefined) this.leave(next);
-    else this.whileLocked(this.leaveAfter(pending, next));
+    if (pending === undefined) return this.leave(next);
+    this.whileLocked(this.leaveAfter(pending, next));
+    for (const resource of this.wantedByNested ?? []) this.unlockIfOnlyRead(resource);
   }
 
   private async leaveAfter(commits: readonly Promise<void>[], next: number): Promise<void> {
@@ -471,6 +478,28 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
       this.touched.push(resource);
       if (this.stopRequested) resource.onStopping();
     }
+  }
+
+  /**
+   * Called by a nested context that has parked because of this lock. If a commit has the lock, it may be waiting for that
+   * context, so it makes way where it can:
+   * - A nested resource whose vote stays open vetoes, and the step runs again.
+   * - Once the resources have committed, the step needs no lock on a variable that it has only read.
+   */
+  protected static makeWayAt(resource: Resource): void {
+    const { owner } = resource;
+    if (!(owner instanceof Committer) || owner.locked === undefined) return;
+    if (owner.onlyRead !== undefined) return owner.unlockIfOnlyRead(resource);
+    (owner.wantedByNested ??= new Set()).add(resource);
+    for (const voter of owner.locked) voter.onBlockingNested?.();
+  }
+
+  private unlockIfOnlyRead(variable: Resource): void {
+    if (this.onlyRead?.includes(variable) !== true || variable.owner !== this) return;
+    this.locked = this.locked?.filter((resource) => resource !== variable);
+    this.touched.splice(this.touched.indexOf(variable), 1);
+    variable.owner = undefined;
+    variable.wake();
   }
 
   private inheritLock(variable: Resource): void {
@@ -516,6 +545,8 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     const own = locked.filter(({ owner }) => owner === this);
     for (const resource of own) resource.owner = undefined;
     this.locked = undefined;
+    this.onlyRead = undefined;
+    this.wantedByNested = undefined;
     this.isDeciding = false;
     if (own.length < locked.length) throw misusedCommit('a resource has lost its lock during a commit');
   }

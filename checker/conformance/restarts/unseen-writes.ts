@@ -79,7 +79,7 @@ function seeDependencies(
   crashed: readonly BoundEvent[],
   { events, parts }: BoundLogs,
   isSeen: (event: BoundEvent) => boolean,
-  see: (event: BoundEvent) => void,
+  see: (event: TimelineEvent) => void,
 ): void {
   /** By part and process, the number of events that precede a seen use of the part. */
   const beforeUse = new Map<number, number[]>();

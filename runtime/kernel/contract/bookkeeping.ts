@@ -192,7 +192,15 @@ export abstract class ResourceBookkeeping {
   /** The Unix time at which the clock will wake `waiter`, or undefined if the waiter polls. */
   deadlineOf?(waiter: Waiter): number | undefined;
 
-  // --- only nested resources have this ---
+  // --- only shared variables have this ---
+
+  /** True if the current step has left it as it was. */
+  isOnlyRead?(): boolean;
+
+  // --- only nested resources have these ---
+
+  /** Called during a vote if a lock of that commit keeps a nested archetype waiting. The vote may need that archetype. */
+  onBlockingNested?(): void;
 
   /** True if the context runs inside this resource, at any depth. */
   isRunBy?(context: Attempt): boolean;

@@ -9,6 +9,8 @@
  * The reader does not own the variable, so it neither commits nor aborts it. That matters if its own vote is slow:
  * - It inherits a commit's lock when that ends, so that no further step can change the variable.
  * - If the variable has changed all the same, the reader runs again.
+ *
+ * A nested archetype that cannot pass has to wait, perhaps for a commit that waits for it. See `Committer.makeWayAt`.
  */
 import type { StepObserver } from '../config.ts';
 import type { Waiter } from '../contract/bookkeeping.ts';
@@ -18,23 +20,20 @@ import { isHeld } from './hold.ts';
 /** A read of a variable that another context has locked. */
 export interface LockedRead {
   readonly variable: Resource;
-  /** The state of the owner's write. A committed one stays locked until the owner's other resources have committed too. */
-  readonly write: 'none' | 'pending' | 'committed';
+  /** True if the owner of the lock has written it, and has not committed yet. */
+  readonly hasPendingWrite: boolean;
   /** True as long as the variable has the value that was read. */
   isCurrent(): boolean;
 }
 
-/** A slow commit that has locked a variable. */
+/** A slow commit, as a nested archetype that meets one of its locks sees it. */
 export interface LockingCommit {
   readonly owner: Attempt;
   readonly locked: readonly Resource[];
   /** True from the moment at which other nodes may see its step. */
   readonly isDeciding: boolean;
-}
-
-/** True if the commit uses a nested resource in which the context runs. */
-function takesPartIn({ locked }: LockingCommit, context: Attempt): boolean {
-  return locked.some((resource) => resource.isRunBy?.(context) === true);
+  /** The variables that it has only read. Undefined until its resources commit. */
+  readonly onlyRead: readonly Resource[] | undefined;
 }
 
 /**
@@ -42,22 +41,17 @@ function takesPartIn({ locked }: LockingCommit, context: Attempt): boolean {
  * still look atomic, so only the archetypes that take part in its commit get by.
  */
 export function mayPass(
-  commit: LockingCommit,
-  { write }: LockedRead,
+  { owner, locked, isDeciding, onlyRead }: LockingCommit,
+  { variable, hasPendingWrite }: LockedRead,
   context: Attempt,
   observer: StepObserver,
 ): boolean {
-  switch (write) {
-    case 'none':
-      // Only a commit that waits for some nested archetype can be waiting, through other commits, for this one.
-      return commit.locked.some((resource) => resource.isRunBy !== undefined);
-    case 'pending':
-      // The reader comes before the commit, which nobody must have seen then.
-      return !commit.isDeciding && takesPartIn(commit, context);
-    case 'committed':
-      // The nested resource has not committed yet. Any other reader would see half of the step.
-      return observer.hasTakenRequestOf?.(commit.owner, context) === true;
-  }
+  // The reader comes before the commit, which nobody must have seen then.
+  if (hasPendingWrite) return !isDeciding && locked.some((resource) => resource.isRunBy?.(context) === true);
+  // The variable has committed before the nested resource. Any other reader would see half of the step.
+  if (onlyRead?.includes(variable) === false) return observer.hasTakenRequestOf?.(owner, context) === true;
+  // Only a commit that waits for some nested archetype can be waiting, through other commits, for this one.
+  return locked.some((resource) => resource.isRunBy !== undefined);
 }
 
 /** The locks that one attempt has passed. */
@@ -79,7 +73,7 @@ export class PassedLocks {
    */
   allowCommit(hasDecider: boolean): boolean {
     return [...this.reads.values()].every(
-      (read) => read.isCurrent() && !(hasDecider && read.write === 'pending'),
+      (read) => read.isCurrent() && !(hasDecider && read.hasPendingWrite),
     );
   }
 

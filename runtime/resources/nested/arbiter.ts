@@ -48,8 +48,7 @@ export class Arbiter implements Party {
   private signs = 0;
   /** The holder's reads since it came, or since it has last used the answer to one. */
   private unusedAnswers = 0;
-  private readonly vainReads = new WeakMap<Section, number>();
-  /** The sections that have seen no answer at all since their last read. */
+  /** The sections that have not used the answer to their last read. */
   private readonly unanswered = new WeakSet<Section>();
   private lease: Timer | undefined = undefined;
 
@@ -99,17 +98,11 @@ export class Arbiter implements Party {
   validFor(section: Section, known: Remembered | undefined): Remembered | undefined {
     const expiry = section === this.holder ? this.expiryOfHolder : this.expiry;
     if (known === undefined || known.askedAt < Math.max(section.began, expiry)) return undefined;
-    this.unanswered.delete(section);
     if (known.askedAt === this.transaction.lastAskedAt) {
       this.unusedAnswers = 0;
-      this.vainReads.delete(section);
+      this.unanswered.delete(section);
     }
     return known;
-  }
-
-  /** The section's reads since it has last used an answer, apart from a first lone one. It may have let go in between. */
-  vainReadsOf(section: Section): number {
-    return this.vainReads.get(section) ?? 0;
   }
 
   /**
@@ -130,10 +123,9 @@ export class Arbiter implements Party {
     this.turnAway(section);
     if (this.reader !== undefined) return;
     this.reader = section;
-    if (this.unusedAnswers++ >= mostUnusedAnswers && accesses.length > 1) section.isRestless = true;
-    // A lone read is the same each time. But its answer can expire while a lock blocks the section before that read.
-    if (accesses.length > 1 || this.unanswered.has(section))
-      this.vainReads.set(section, this.vainReadsOf(section) + 1);
+    const mayDiffer = accesses.length > 1 || section.writesEarly;
+    if (this.unusedAnswers++ >= mostUnusedAnswers && mayDiffer) section.isRestless = true;
+    if (this.unanswered.has(section)) section.askedInVain();
     this.unanswered.add(section);
     this.inBackground(async () => {
       await this.send(section, accesses);
@@ -216,6 +208,7 @@ export class Arbiter implements Party {
     if (this.holder !== section) return false;
     const isCovered = this.reader === undefined && this.transaction.covers(section, accesses);
     const needsUnlocking = !isCovered && this.inner.changes.hasUsedAnyOf(attempt);
+    section.writesEarly ||= needsUnlocking;
     const outcome = needsUnlocking ? undefined : await this.sendWithinLease(section, accesses);
     if (outcome === undefined && this.holder === section) this.read(section, accesses);
     if (outcome === 'different') section.surprises += 1;

@@ -20,6 +20,7 @@ import type { NestedFactory } from './inner-archetypes.ts';
 import { readRequest, writeRequest } from './protocol.ts';
 import { Section } from './section.ts';
 import type { Access, Remembered } from './transaction.ts';
+import { VoteLimit } from './vote-limit.ts';
 import { NestedWarnings } from './warnings.ts';
 
 const optionRules: Rules<NestedArchetypeOptions<unknown, unknown>> = {
@@ -43,8 +44,8 @@ export interface NestedArchetypeOptions<Read, Written> {
 
 /** A context that is told to stop waits this long for COMMIT_ACK. */
 const commitPatienceMilliseconds = 5_000;
-/** A section that meets a lock after each answer lets go each time, and so never becomes restless. It needs a hold too. */
-const vainReadsBeforeHold = 4;
+/** A section that uses some of its answers, or lets go at a lock, never becomes restless. It may need a hold too. */
+const vainReadsBeforeHold = 3;
 
 /**
  * A resource that archetypes implement. Steps are synchronous, so a read blocks until its answer is there, and the
@@ -59,6 +60,7 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
   private readonly environment: Environment;
   private readonly inner: InnerArchetypes;
   private readonly arbiter: Arbiter;
+  private readonly voteLimit: VoteLimit;
   private readonly warnings: NestedWarnings;
   /** Stands for all attempts that no context makes, such as those of `inspect`. */
   private readonly outsider = new Section();
@@ -87,6 +89,7 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
       this.arbiter.changed(isCertain),
     );
     this.arbiter = new Arbiter(this.inner, this.environment.clock, () => this.wake());
+    this.voteLimit = new VoteLimit(this.environment.clock);
     this.warnings = new NestedWarnings(this.environment);
     this.dependsOnStores = this.inner.stores;
   }
@@ -147,7 +150,13 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
         .then(resolve, reject);
     });
     this.warnings.noteWaitWithLocks(attempt, verdict);
+    this.voteLimit.follow(this.section, verdict, () => this.giveUp?.());
     return verdict;
+  }
+
+  /** Kernel only. */
+  override onBlockingNested(): void {
+    this.voteLimit.impose();
   }
 
   override onStopping(): void {
@@ -202,16 +211,11 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
 
   protected override readValue(attempt: Attempt): Value | undefined {
     if (!this.admits(attempt)) return this.delay(attempt);
-    const { section, accesses } = this;
     const known = this.lookUp(readRequest, attempt);
-    if (known === undefined) {
-      this.arbiter.read(section, [...accesses, { request: readRequest, answer: undefined }]);
-      this.warnings.noteVainReads(attempt, this.arbiter.vainReadsOf(section));
-      return this.delay(attempt);
-    }
+    if (known === undefined) return this.ask({ request: readRequest, answer: undefined }, attempt);
     if (known.answer === undefined) return undefined;
     requireType(this.options.reads, known.answer, 'the answer of a nested archetype');
-    accesses.push({ request: readRequest, answer: known.answer });
+    this.accesses.push({ request: readRequest, answer: known.answer });
     this.position = known;
     return known.answer;
   }
@@ -221,6 +225,8 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
     if (!this.admits(attempt) || !this.arbiter.admitsWrite(this.section)) return this.delay(attempt) ?? false;
     const request = writeRequest(value);
     const known = this.lookUp(request, attempt);
+    if (known === undefined && this.section.writesEarly)
+      return this.ask({ request, answer: true }, attempt) ?? false;
     if (known !== undefined && known.answer === undefined) return false;
     this.accesses.push({ request, answer: true });
     this.position = known;
@@ -260,10 +266,19 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
     return known;
   }
 
+  /** Sends an access after the earlier ones of the attempt, and blocks it until the answer is there. */
+  private ask(access: Access, attempt: Attempt): undefined {
+    const { arbiter, section } = this;
+    arbiter.read(section, [...this.accesses, access]);
+    // Any other section loses its answers to rivals, and only has to wait for its turn.
+    if (section.isRestless) this.warnings.noteVainReads(attempt, section.vainReads);
+    return this.delay(attempt);
+  }
+
   /** Blocks an access that has no answer yet. */
   private delay(attempt: Attempt): undefined {
     const { section } = this;
-    const lateHold = this.arbiter.vainReadsOf(section) >= vainReadsBeforeHold ? 'rationed' : undefined;
+    const lateHold = section.vainReads >= vainReadsBeforeHold ? 'rationed' : undefined;
     attempt.delay = {
       resource: this,
       work: this.arbiter.round,

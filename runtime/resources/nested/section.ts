@@ -40,10 +40,17 @@ export class Section {
   /** The commits that failed since the last lease ended, because an answer had changed. */
   surprises = 0;
   refusals = 0;
+  /**
+   * The answers that it has never used, since false guards last blocked it. Using others resets nothing, because a section
+   * that needs several answers may get all but the last, again and again.
+   */
+  vainReads = 0;
   /** The time at which it first blocked on an answer. */
   blockedSinceMilliseconds: number | undefined = undefined;
   /** It writes another value at each attempt, such as the time, and then reads. */
   isRestless = false;
+  /** Its commit has kept a nested archetype waiting at a lock. So it sends each new write at once, like a read. */
+  writesEarly = false;
   private readonly parties = new Set<Party>();
   /** For each variable that a hold has left unlocked, its value then, and how often that has changed. */
   private readonly spared = new Map<Resource, { readonly value: unknown; readonly changes: number }>();
@@ -126,6 +133,11 @@ export class Section {
     const changes = before.changes + (before.value === value ? 0 : 1);
     this.spared.set(variable, { value, changes });
     return changes > mostHarmlessChanges;
+  }
+
+  askedInVain(): void {
+    if (this.vainReads === 0) this.context?.afterEffort?.(() => (this.vainReads = 0));
+    this.vainReads += 1;
   }
 
   restarted(): void {

@@ -6,9 +6,6 @@ import type { Plain, Value } from '../../tla/index.ts';
 import { ElementOf } from './element.ts';
 import { readElementPath, writeElement, writeElementPath } from './function-value.ts';
 
-/** For each variable, the evaluation of the last slow commit that has changed it. */
-const lastWritersWithLock = new WeakMap<Resource, number | undefined>();
-
 /**
  * A variable shared by archetypes in one process. `x[i]` applies its value as a function, and `x[i] := e` is EXCEPT. A
  * step sees its own writes immediately. Its commit publishes them and wakes blocked steps.
@@ -38,13 +35,16 @@ export class LocalSharedVariable extends Resource {
     return this.constructor === LocalSharedVariable;
   }
 
+  /** Kernel only. */
+  override isOnlyRead(): boolean {
+    return this.current === this.committed && isReadableWhileLocked(this);
+  }
+
   // These accessors are the hottest code in a running system, so they inline the base class's dispatch.
 
   override read(attempt: Attempt): Value | undefined {
     attempt.touch(this);
-    return this.owner === undefined || this.owner === attempt
-      ? this.current
-      : readLocked(this, this.current, attempt);
+    return this.owner === undefined || this.owner === attempt ? this.current : readLocked(this, attempt);
   }
 
   override write(attempt: Attempt, value: Value): boolean {
@@ -57,9 +57,7 @@ export class LocalSharedVariable extends Resource {
   override readAt(attempt: Attempt, index: Value): Value | undefined {
     attempt.touch(this);
     const value =
-      this.owner === undefined || this.owner === attempt
-        ? this.current
-        : readLocked(this, this.current, attempt);
+      this.owner === undefined || this.owner === attempt ? this.current : readLocked(this, attempt);
     return value === undefined ? undefined : applyFunction(value, index);
   }
 
@@ -73,9 +71,7 @@ export class LocalSharedVariable extends Resource {
   override readPath(attempt: Attempt, indices: readonly Value[]): Value | undefined {
     attempt.touch(this);
     const value =
-      this.owner === undefined || this.owner === attempt
-        ? this.current
-        : readLocked(this, this.current, attempt);
+      this.owner === undefined || this.owner === attempt ? this.current : readLocked(this, attempt);
     return value === undefined ? undefined : readElementPath(value, indices, 0);
   }
 
@@ -92,7 +88,6 @@ export class LocalSharedVariable extends Resource {
 
   override commit(scope: CommitScope): void {
     if (this.current === this.committed) return;
-    if (this.owner !== undefined) lastWritersWithLock.set(this, this.owner.evaluation);
     this.committed = this.current;
     this.dependsOnStores = scope.dependsOnStores;
     this.wake();
@@ -109,15 +104,12 @@ export function isReadableWhileLocked(resource: Resource): boolean {
 }
 
 /** Reads a variable that another step has locked. Only a nested archetype may get its value. */
-function readLocked(variable: LocalSharedVariable, valueOfOwner: Value, attempt: Attempt): Value | undefined {
+function readLocked(variable: LocalSharedVariable, attempt: Attempt): Value | undefined {
   if (!isReadableWhileLocked(variable)) return undefined;
   const { value } = variable;
-  // The owner's commit may have changed the variable already, and still wait for its other resources.
-  const isWritten = lastWritersWithLock.get(variable) === variable.owner?.evaluation;
-  const committedWrite = isWritten ? 'committed' : 'none';
   const read: LockedRead = {
     variable,
-    write: valueOfOwner === value ? committedWrite : 'pending',
+    hasPendingWrite: !variable.isOnlyRead(),
     isCurrent: () => variable.value === value,
   };
   return attempt.passesLock?.(read) === true ? value : undefined;

@@ -754,7 +754,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'interrupted-reads-get-no-hold',
     promise: 'A branch of a fair either is not passed over for ever.',
     file: 'runtime/resources/nested/nested-archetype.ts',
-    edit: ['vainReadsBeforeHold = 4', 'vainReadsBeforeHold = Infinity'],
+    edit: ['vainReadsBeforeHold = 3', 'vainReadsBeforeHold = Infinity'],
     caughtBy: [
       [
         'runtime/kernel/slow-branches.test.ts',

@@ -170,7 +170,7 @@ export const nestedMutants: readonly CodeMutant[] = [
     name: 'decider-before-pending-write',
     promise: 'A step that reads a locked variable is still atomic.',
     file: 'runtime/kernel/evaluation/passed-locks.ts',
-    edit: [" && !(hasDecider && read.write === 'pending')", ''],
+    edit: [' && !(hasDecider && read.hasPendingWrite)', ''],
     caughtBy: [
       [
         'runtime/resources/nested/shared-variables.test.ts',
@@ -198,7 +198,7 @@ export const nestedMutants: readonly CodeMutant[] = [
     caughtBy: [
       [
         'runtime/resources/nested/shared-variables.test.ts',
-        'leaves a variable unlocked that its nested archetype %s',
+        'a hold leaves a variable unlocked once it has kept the nested archetype from writing it',
       ],
     ],
   },
@@ -248,7 +248,10 @@ export const nestedMutants: readonly CodeMutant[] = [
     name: 'lone-read-never-vain',
     promise: 'A step gets all its answers in the end.',
     file: 'runtime/resources/nested/arbiter.ts',
-    edit: [' || this.unanswered.has(section)', ''],
+    edit: [
+      'if (this.unanswered.has(section)) section',
+      'if (mayDiffer && this.unanswered.has(section)) section',
+    ],
     caughtBy: [
       [
         'runtime/resources/nested/shared-variables.test.ts',
@@ -272,17 +275,14 @@ export const nestedMutants: readonly CodeMutant[] = [
     name: 'commit-blocks-nested-reads',
     promise: "Nested archetypes may read the step's shared variables.",
     file: 'runtime/kernel/evaluation/passed-locks.ts',
-    edit: ['!commit.isDeciding && takesPartIn(commit, context)', 'false'],
+    edit: ['if (hasPendingWrite) return ', 'if (hasPendingWrite) return false && '],
     caughtBy: [['runtime/resources/nested/shared-variables.test.ts', 'of the step for %s']],
   },
   {
     name: 'only-own-commit-passed',
     promise: "Nested archetypes may read the step's shared variables.",
     file: 'runtime/kernel/evaluation/passed-locks.ts',
-    edit: [
-      'commit.locked.some((resource) => resource.isRunBy !== undefined)',
-      'takesPartIn(commit, context)',
-    ],
+    edit: ['resource.isRunBy !== undefined', 'resource.isRunBy?.(context) === true'],
     caughtBy: [
       [
         'runtime/resources/nested/shared-variables.test.ts',
@@ -306,7 +306,7 @@ export const nestedMutants: readonly CodeMutant[] = [
     name: 'half-a-commit-seen',
     promise: 'A step that reads a locked variable is still atomic.',
     file: 'runtime/kernel/evaluation/passed-locks.ts',
-    edit: ['observer.hasTakenRequestOf?.(commit.owner, context) === true', 'takesPartIn(commit, context)'],
+    edit: ['observer.hasTakenRequestOf?.(owner, context) === true', 'true'],
     caughtBy: [
       ['runtime/resources/nested/shared-variables.test.ts', 'sees no half of a commit on %s resource'],
     ],
@@ -315,7 +315,7 @@ export const nestedMutants: readonly CodeMutant[] = [
     name: 'decided-write-passed',
     promise: 'A step that reads a locked variable is still atomic.',
     file: 'runtime/kernel/evaluation/passed-locks.ts',
-    edit: ['!commit.isDeciding && ', ''],
+    edit: ['!isDeciding && ', ''],
     caughtBy: [
       [
         'runtime/resources/nested/shared-variables.test.ts',
@@ -327,7 +327,7 @@ export const nestedMutants: readonly CodeMutant[] = [
     name: 'voted-write-passed',
     promise: 'A step that reads a locked variable is still atomic.',
     file: 'runtime/kernel/evaluation/passed-locks.ts',
-    edit: [' && takesPartIn(commit, context)', ''],
+    edit: [' && locked.some((resource) => resource.isRunBy?.(context) === true)', ''],
     caughtBy: [
       [
         'runtime/resources/nested/shared-variables.test.ts',
@@ -365,6 +365,70 @@ export const nestedMutants: readonly CodeMutant[] = [
       [
         'runtime/resources/nested/shared-variables.test.ts',
         'and an ordinary archetype that works for it does too',
+      ],
+    ],
+  },
+  {
+    name: 'blocking-vote-stays-open',
+    promise: 'Nested archetypes may write a variable that the step only reads.',
+    file: 'runtime/kernel/committer.ts',
+    edit: ['voter.onBlockingNested?.();', 'void voter;'],
+    caughtBy: [
+      ['runtime/resources/nested/shared-variables.test.ts', 'at a label between two requests, after %s'],
+    ],
+  },
+  {
+    name: 'read-lock-outlasts-commit',
+    promise: 'Nested archetypes may write a variable that the step only reads.',
+    file: 'runtime/kernel/committer.ts',
+    edit: ['return owner.unlockIfOnlyRead(resource);', 'return;'],
+    caughtBy: [
+      [
+        'runtime/resources/nested/shared-variables.test.ts',
+        'at its commit, while a second step does the same with the roles swapped',
+      ],
+    ],
+  },
+  {
+    name: 'wanted-lock-outlasts-vote',
+    promise: 'Nested archetypes may write a variable that the step only reads.',
+    file: 'runtime/kernel/committer.ts',
+    edit: ['this.wantedByNested ?? []', '[]'],
+    caughtBy: [
+      ['runtime/resources/nested/shared-variables.test.ts', 'at a label between two requests, after %s'],
+    ],
+  },
+  {
+    name: 'vote-limit-never-grows',
+    promise: 'Nested archetypes may write a variable that the step only reads.',
+    file: 'runtime/resources/nested/vote-limit.ts',
+    edit: ['vote.section.lengthenLease();', ''],
+    caughtBy: [['runtime/resources/nested/shared-variables.test.ts', 'in a loop, during a slow vote']],
+  },
+  {
+    name: 'used-answer-resets-vain-reads',
+    promise: 'A step gets all its answers in the end.',
+    file: 'runtime/resources/nested/arbiter.ts',
+    edit: [
+      'this.unanswered.delete(section);',
+      'this.unanswered.delete(section);\n      section.vainReads = 0;',
+    ],
+    caughtBy: [
+      [
+        'runtime/resources/nested/shared-variables.test.ts',
+        'a step commits although its variable changes before the last of several answers',
+      ],
+    ],
+  },
+  {
+    name: 'write-waits-for-commit',
+    promise: 'A step gets all its answers in the end.',
+    file: 'runtime/resources/nested/nested-archetype.ts',
+    edit: ['known === undefined && this.section.writesEarly', 'false'],
+    caughtBy: [
+      [
+        'runtime/resources/nested/shared-variables.test.ts',
+        'a step commits although it sends a changing value, and the write needs a variable that it reads',
       ],
     ],
   },

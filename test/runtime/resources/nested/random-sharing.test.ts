@@ -1,5 +1,5 @@
 /** Random steps use busy variables, and nested archetypes that read the same ones. Each must commit, and be atomic. */
-import type * as rt from 'mpcal-ts/runtime';
+import * as rt from 'mpcal-ts/runtime';
 import { expect, it } from 'vitest';
 import { Random } from '../../../../checker/model/index.ts';
 import { allTags, copies, raises, reads, setUpSharing } from './sharing.ts';
@@ -22,6 +22,8 @@ it.each(seeds)(
     const delay = (): number => oneOf([10, 40, 150]);
     const counters = upTo(2, () => newCounter(oneOf([10, 70])));
 
+    /** Only nested archetypes write it. */
+    const total = rt.newLocalSharedVariable(0);
     const staleCommits: rt.Value[] = [];
     /** Reads a counter in a step with a slow vote. The value must still be current at the commit. */
     const readsSlowly = (counter: rt.LocalSharedVariable): Access => {
@@ -36,6 +38,7 @@ it.each(seeds)(
         uses,
         access: oneOf([reads, reads, readsSlowly])(uses),
         tags: oneOf([['read_req'], ['write_req'], ['precommit_req'], allTags]),
+        afterwards: random.below(5) === 0 ? raises(total) : undefined,
         background: random.below(5) === 0 ? readsSlowly(oneOf(counters)) : undefined,
       });
     };
@@ -51,6 +54,7 @@ it.each(seeds)(
         () => reads(oneOf(nested)),
         () => loads(oneOf(counters), delay()),
         () => raises(oneOf(counters)),
+        () => reads(total),
         () => copies(oneOf(counters), slowVariable(delay())),
       ])();
     const runs = upTo(3, () => startStep([...oneOf([[], [], [afterFalseBranch]]), ...upTo(4, newAccess)]));

@@ -1,7 +1,7 @@
 /** A step and its nested archetypes use the same variable, which the step locks while it waits for them. */
 import * as rt from 'mpcal-ts/runtime';
 import { describe, expect, it } from 'vitest';
-import { copies, raises, reads, setUpSharing } from './sharing.ts';
+import { allTags, copies, raises, reads, setUpSharing } from './sharing.ts';
 import type { Access } from './sharing.ts';
 
 type World = ReturnType<typeof setUpSharing>;
@@ -225,18 +225,51 @@ describe('a nested archetype that reads a locked variable', () => {
   });
 });
 
-describe('a hold', () => {
-  it.each<[string, (variable: rt.Resource) => Access]>([
-    ['changes', raises],
-    ['sets to the same value', (variable) => (iface) => iface.write(variable, 0)],
-  ])('leaves a variable unlocked that its nested archetype %s', async (_, accessTo) => {
-    const { newCounter, newNested, startStep, pass } = setUpSharing();
-    const uses = rt.newLocalSharedVariable(0);
-    const x = newNested({ milliseconds: 30, uses, access: accessTo(uses), tags: ['read_req'] });
-    const run = startStep([reads(uses), copies(newCounter(10), x), reads(x)]);
-    await pass(3_000);
+describe('a step commits although its nested archetype writes a variable that the step reads', () => {
+  it.each(allTags)('at a label between two requests, after %s', async (tag) => {
+    const { newNested, startStep, pass, warnings } = setUpSharing();
+    const total = rt.newLocalSharedVariable(0);
+    const x = newNested({ milliseconds: 10, uses: total, afterwards: raises(total), tags: [tag] });
+    const run = startStep([reads(total), (iface) => iface.write(x, 1)]);
+    await pass(6_000);
+    expect([run.outcome, warnings, total.owner]).toEqual(['done', [], undefined]);
+  });
+
+  it('at its commit, while a second step does the same with the roles swapped', async () => {
+    const { newNested, startStep, pass } = setUpSharing();
+    const levels = [rt.newLocalSharedVariable(0), rt.newLocalSharedVariable(0)];
+    const runs = levels.map((uses, own) => {
+      const stock = newNested({ milliseconds: 10, uses, access: raises(uses), tags: ['commit_req'] });
+      return startStep([copies(levels[1 - own] as rt.Resource, stock)]);
+    });
+    await pass(200);
+    expect([runs, levels.map(({ value }) => value)]).toEqual([
+      [{ outcome: 'done' }, { outcome: 'done' }],
+      [3, 3],
+    ]);
+  });
+
+  it('in a loop, during a slow vote', async () => {
+    const { environment, newNested, startStep, pass } = setUpSharing();
+    const ticks = rt.newLocalSharedVariable(0);
+    const timer = rt.newElectionTimer(10, 0, environment);
+    const background: Access = (iface) => iface.read(timer) === true && raises(ticks)(iface);
+    const x = newNested({ milliseconds: 300, uses: ticks, tags: [], background });
+    const run = startStep([reads(x), reads(ticks)], 10);
+    // The first step learns how long a vote takes, and each further one needs only its three answers.
+    await pass(14_000);
     expect(run.outcome).toBe('done');
   });
+});
+
+it('a hold leaves a variable unlocked once it has kept the nested archetype from writing it', async () => {
+  const { newCounter, newNested, startStep, pass } = setUpSharing();
+  const uses = newCounter(10);
+  const x = newNested({ milliseconds: 30, uses, access: copies(uses, uses), tags: ['read_req'] });
+  const sends = Array.from({ length: 3 }, () => [copies(newCounter(10), x), reads(x)]);
+  const run = startStep([reads(uses), ...sends.flat(), ...sends.flat()]);
+  await pass(10_000);
+  expect(run.outcome).toBe('done');
 });
 
 describe('a step commits although the variable behind an answer keeps changing', () => {
@@ -283,6 +316,23 @@ describe('a step commits although the variable behind an answer keeps changing',
   });
 });
 
+it('a step commits although its variable changes before the last of several answers', async () => {
+  const { newCounter, newNested, startStep, pass } = setUpSharing();
+  const x = newNested({ milliseconds: 10, uses: rt.newLocalSharedVariable(0) });
+  const run = startStep([copies(newCounter(70), x), ...Array.from({ length: 8 }, () => reads(x))]);
+  await pass(5_000);
+  expect(run.outcome).toBe('done');
+});
+
+it('a step commits although it sends a changing value, and the write needs a variable that it reads', async () => {
+  const { newCounter, newNested, startStep, pass } = setUpSharing();
+  const uses = rt.newLocalSharedVariable(0);
+  const x = newNested({ milliseconds: 30, uses, access: raises(uses), tags: ['write_req'] });
+  const run = startStep([reads(uses), copies(newCounter(10), x)]);
+  await pass(5_000);
+  expect(run.outcome).toBe('done');
+});
+
 describe('a step warns', () => {
   it('if its nested archetype changes the variable that it sends', async () => {
     const { newNested, startStep, pass, warnings } = setUpSharing();
@@ -298,8 +348,11 @@ describe('a step warns', () => {
     async (tag) => {
       const { newNested, startStep, pass, warnings } = setUpSharing();
       const uses = rt.newLocalSharedVariable(0);
-      startStep([copies(uses, newNested({ milliseconds: 10, uses, access: raises(uses), tags: [tag] }))]);
-      await pass(6_000);
+      startStep([
+        raises(uses),
+        copies(uses, newNested({ milliseconds: 10, uses, access: raises(uses), tags: [tag] })),
+      ]);
+      await pass(20_000);
       expect(warnings).toMatchObject([
         { code: 'NESTED_UNANSWERED', message: expect.stringMatching(/^A.body /) },
       ]);
