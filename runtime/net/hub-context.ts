@@ -5,6 +5,7 @@ import type { Introduction } from './wire/introduction.ts';
 import type { KnownLives } from './lives/known-lives.ts';
 import type { LatestLives } from './lives/latest-lives.ts';
 import type { Peers } from './peers.ts';
+import type { ReplyConnections } from './relaxed/reply-connections.ts';
 import type { Routes } from './relaxed/routes.ts';
 import type { Successions } from './relaxed/succession.ts';
 import type { Warnings } from './warnings.ts';
@@ -21,6 +22,7 @@ export interface HubContext extends NetContext {
   readonly announcements: Announcements;
   /** Routes to the mailboxes that peers have announced on relaxed connections. */
   readonly routes: Routes;
+  readonly replyConnections: ReplyConnections;
   readonly successions: Successions;
   /** Starts receiving on a connection, after the preambles have been exchanged. */
   receive(duplex: Duplex): void;

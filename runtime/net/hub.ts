@@ -26,6 +26,7 @@ import { Acceptor } from './acceptor.ts';
 import type { RelaxedLink } from './relaxed/link.ts';
 import { RelaxedLinks } from './relaxed/links.ts';
 import { ReliableLink, undelivered } from './reliable/link.ts';
+import { ReplyConnections } from './relaxed/reply-connections.ts';
 import { Routes } from './relaxed/routes.ts';
 import { Successions } from './relaxed/succession.ts';
 import { transportOf } from './tls/index.ts';
@@ -174,6 +175,7 @@ export class Hub {
       latestLives: new LatestLives(),
       announcements: new Announcements(() => this.directory.mailboxes()),
       routes: new Routes(),
+      replyConnections: new ReplyConnections(),
       successions: new Successions(),
       receive: (duplex) => this.acceptor.receive(duplex),
       introduced: (duplex, introduction) => this.acceptor.introduced(duplex, introduction),
@@ -209,6 +211,11 @@ export class Hub {
   /** The address at which peers reach this process. Undefined if it does not listen, or only knows a wildcard. */
   get advertisedAddress(): string | undefined {
     return this.context.peers.own.address || undefined;
+  }
+
+  /** Node only: relaxed mailboxes report their readers here. */
+  get readers(): Pick<ReplyConnections, 'noteRead' | 'noteAwaited'> {
+    return this.context.replyConnections;
   }
 
   get transport(): Transport {
@@ -327,6 +334,15 @@ export class Hub {
           .to(target, options, () => this.acceptor.callerOf(protocols.relaxed, key, options.isUrgent))
           .open(id, options.admits);
     return options.blockWhenUnreachable === true ? gated(channel) : channel;
+  }
+
+  /**
+   * Node only: after `openRelaxed`, lets readers reopen that connection if its peer cannot; see ReplyConnections.
+   * Returns a function that ends this, or undefined if the mailbox is on this hub.
+   */
+  expectReplies(address: string, isUrgent: boolean): (() => void) | undefined {
+    const link = this.relaxedLinks.of({ address: formatAddress(parseAddress(address)), isUrgent });
+    return link?.expectReplies(this.listener !== undefined);
   }
 
   /**

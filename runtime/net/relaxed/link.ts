@@ -43,11 +43,16 @@ export class RelaxedLink {
   private connections = 0;
   /** Undefined without an address. The peer then dials, and reads only its latest connection. */
   private readonly id: string | undefined;
-  private isUp = false;
   private drains = 0;
   private watchdog: NetTimer | undefined = undefined;
   private readonly lifeCheck: LifeCheck;
   private readonly watchers = new Set<() => void>();
+  /** The number of `expectReplies` calls that are in force. */
+  private expectations = 0;
+  /** The peer is known to have no address for us. */
+  private isOnlyWayBack = false;
+  /** The established connection. The dialer has forgotten it by the time it reports its end. */
+  private established: Duplex | undefined = undefined;
 
   constructor(context: HubContext, address: Address | undefined, limits: LinkLimits) {
     this.context = context;
@@ -65,8 +70,9 @@ export class RelaxedLink {
       {
         onReady: (wire) => {
           this.connections += 1;
-          this.isUp = true;
           this.dialer.established();
+          this.established = this.dialer.duplex;
+          context.replyConnections.delete(this.dialer);
           if (this.id !== undefined) sendSuccession(wire, this.id, this.connections);
           this.flush(wire);
           this.notifyWatchers();
@@ -99,6 +105,19 @@ export class RelaxedLink {
     );
     this.channels.set(id, channel);
     return channel;
+  }
+
+  /**
+   * Lets readers reopen the connection if the peer cannot. Returns a function that ends this, to be called once.
+   * @param isListening False if no peer can dial this hub. Otherwise the peer's messages show whether it can.
+   */
+  expectReplies(isListening: boolean): () => void {
+    this.expectations += 1;
+    if (!isListening) this.isOnlyWayBack = true;
+    return () => {
+      this.expectations -= 1;
+      if (this.expectations === 0) this.context.replyConnections.delete(this.dialer);
+    };
   }
 
   /** Offers a connection that the peer opened and accepts messages on. */
@@ -250,8 +269,11 @@ export class RelaxedLink {
 
   private onClosed(): void {
     this.stopWatching();
-    this.dropQueue(this.isUp ? 'messagesDroppedConnectionLost' : 'messagesDroppedPeerDown');
-    this.isUp = false;
+    const { established } = this;
+    this.established = undefined;
+    this.dropQueue(established === undefined ? 'messagesDroppedPeerDown' : 'messagesDroppedConnectionLost');
+    if (established?.isDialled === true && established.carriesRoutedMessages) this.isOnlyWayBack = true;
+    if (this.isOnlyWayBack && this.expectations > 0) this.context.replyConnections.add(this.dialer);
     this.notifyWatchers();
   }
 

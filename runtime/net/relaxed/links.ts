@@ -43,7 +43,7 @@ export class RelaxedLinks {
   }
 
   /** The link to the process at the other end, if it has an address. */
-  of({ address = '', isUrgent }: Duplex): RelaxedLink | undefined {
+  of({ address = '', isUrgent }: Pick<Duplex, 'address' | 'isUrgent'>): RelaxedLink | undefined {
     return this.byAddress.get(linkKey(address, isUrgent));
   }
 

@@ -153,6 +153,8 @@ export class RelaxedSession implements Half {
   private data(reader: ByteReader): DropCause | undefined {
     if (reader.integer() !== 0) return 'malformed';
     if (this.isSuperseded?.() === true) return 'superseded';
+    // Only a link with an address numbers its connections.
+    if (this.isSuperseded === undefined) this.duplex.carriesRoutedMessages = true;
     let hasRefused = false;
     while (!reader.atEnd) {
       const channel = this.channels.get(reader.integer());

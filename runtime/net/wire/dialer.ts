@@ -42,12 +42,28 @@ const lastingMilliseconds = 100;
 /** During a long outage, the delay between attempts is a sixtieth of the outage so far, up to this limit. */
 const longestPauseMilliseconds = 30_000;
 
+/** The pause after a failed attempt, which doubles with each further one. */
+class Backoff {
+  failures = 0;
+  /** No attempt may start before this time. */
+  earliestMilliseconds = -Infinity;
+
+  noteFailure(nowMilliseconds: number, longestMilliseconds: number, factor: number): void {
+    const regular = Math.min(longestMilliseconds, firstBackoffMilliseconds * 2 ** this.failures);
+    this.failures += 1;
+    this.earliestMilliseconds = nowMilliseconds + regular * factor;
+  }
+}
+
 /**
  * Maintains at most one connection to a peer. It reuses one that the peer opened if it can, and dials otherwise.
  *
  * Failed attempts back off exponentially from 20 ms to 1 s, with a random factor of 0.5 to 1.5. The backoff resets only
  * after a connection has lasted 100 ms, so a peer that accepts and then disconnects does not cause a tight loop.
  * Reliable links keep dialling, but less often during a long outage.
+ *
+ * A *redial* is an attempt that only a reader wants (see ReplyConnections). Redials slow down like those of a reliable
+ * link. They never delay a sender, whose relaxed message would be dropped during the pause.
  */
 export class Dialer {
   private readonly context: HubContext;
@@ -64,9 +80,13 @@ export class Dialer {
   /** `isGreeting` is set when our handshake starts, and `ready` when it finishes. */
   private isGreeting = false;
   private ready = false;
-  private failures = 0;
+  /** Counts every failure, except those of redials. */
+  private readonly backoff = new Backoff();
+  /** Counts every failure. */
+  private readonly redialBackoff = new Backoff();
+  /** The attempt that is under way, or that `retry` waits for, is a redial. */
+  private isRedialling = false;
   private establishedMilliseconds = Infinity;
-  private earliestMilliseconds = -Infinity;
   private retry: NetTimer | undefined = undefined;
   private connectedBefore = false;
   /** The last attempt failed over credentials. Repeating it at once would cost both sides a handshake for nothing. */
@@ -121,14 +141,15 @@ export class Dialer {
     const attempt = this.current;
     this.current = undefined;
     attempt?.wire.drop('local');
-    this.failures = 0;
+    this.isRedialling = false;
+    this.forgetFailures();
     if (isWanted) this.adopt(duplex);
   }
 
   /** Skips the backoff, because the peer has shown that it is alive. */
   hurry(): void {
-    this.earliestMilliseconds = -Infinity;
-    this.failures = 0;
+    this.backoff.earliestMilliseconds = -Infinity;
+    this.forgetFailures();
     if (this.retry === undefined) return;
     this.retry.cancel();
     this.retry = undefined;
@@ -142,25 +163,39 @@ export class Dialer {
 
   /** Connects as soon as the backoff allows. */
   request(): void {
-    if (this.current !== undefined || this.retry !== undefined || this.closed) return;
-    if (this.adoptOffered() || this.address === undefined) return;
-    const wait = this.earliestMilliseconds - this.context.environment.clock.nowMilliseconds();
-    if (wait <= 0) {
-      this.dial(this.address);
-      return;
-    }
-    this.retry = setLongTimer(this.context.environment.clock, wait, () => {
-      this.retry = undefined;
-      this.request();
-    });
+    this.takeOverRedial();
+    if (this.isIdle) this.connectAfter(this.backoff);
+  }
+
+  /** Connects for a reader, as soon as the backoff of redials allows. */
+  redial(): void {
+    if (!this.isIdle) return;
+    this.isRedialling = true;
+    this.connectAfter(this.redialBackoff);
+  }
+
+  /** Like `redial`, but does nothing if it would have to set a timer. */
+  redialIfDue(): void {
+    if (this.isDue(this.redialBackoff)) this.redial();
+  }
+
+  /** Cancels a redial that has not started. One that has goes on, or a reader that often wakes would never connect. */
+  cancelRedial(): void {
+    if (!this.isRedialling || this.current !== undefined) return;
+    this.retry?.cancel();
+    this.retry = undefined;
+    this.isRedialling = false;
   }
 
   /** Connects now, or returns false if the backoff forbids it. */
   requestNow(): boolean {
-    if (this.current !== undefined) return true;
+    if (this.current !== undefined) {
+      this.takeOverRedial();
+      return true;
+    }
     if (!this.closed && this.adoptOffered()) return true;
-    if (this.closed || this.address === undefined) return false;
-    if (this.earliestMilliseconds > this.context.environment.clock.nowMilliseconds()) return false;
+    if (this.closed || this.address === undefined || !this.isDue(this.backoff)) return false;
+    this.takeOverRedial();
     this.dial(this.address);
     return true;
   }
@@ -169,6 +204,7 @@ export class Dialer {
   established(): void {
     if (this.current === undefined) return;
     this.ready = true;
+    this.isRedialling = false;
     this.wantedMilliseconds = undefined;
     if (this.address !== undefined) {
       this.context.warnings.connected(formatAddress(this.address));
@@ -191,9 +227,45 @@ export class Dialer {
     this.closed = true;
     this.retry?.cancel();
     this.retry = undefined;
-    this.current?.wire.end();
+    const { current } = this;
     this.current = undefined;
     this.ready = false;
+    // A redial has nothing to flush, and a peer that does not answer it would delay the end of the process.
+    if (this.isRedialling) current?.wire.drop('local');
+    else current?.wire.end();
+  }
+
+  /** True if there is no connection, and no attempt is under way or planned. */
+  private get isIdle(): boolean {
+    return this.current === undefined && this.retry === undefined && !this.closed;
+  }
+
+  private isDue({ earliestMilliseconds }: Backoff): boolean {
+    return earliestMilliseconds <= this.context.environment.clock.nowMilliseconds();
+  }
+
+  private connectAfter(backoff: Backoff): void {
+    if (this.adoptOffered() || this.address === undefined) return;
+    const wait = backoff.earliestMilliseconds - this.context.environment.clock.nowMilliseconds();
+    if (wait <= 0) {
+      this.dial(this.address);
+      return;
+    }
+    this.retry = setLongTimer(this.context.environment.clock, wait, () => {
+      this.retry = undefined;
+      if (this.isIdle) this.connectAfter(backoff);
+    });
+  }
+
+  /** A sender wants the connection too. A redial under way becomes its attempt, and a planned one gives way. */
+  private takeOverRedial(): void {
+    this.cancelRedial();
+    this.isRedialling = false;
+  }
+
+  private forgetFailures(): void {
+    this.backoff.failures = 0;
+    this.redialBackoff.failures = 0;
   }
 
   private adoptOffered(): boolean {
@@ -245,11 +317,13 @@ export class Dialer {
     this.isGreeting = false;
     this.ready = false;
     const now = this.context.environment.clock.nowMilliseconds();
-    if (now - this.establishedMilliseconds >= lastingMilliseconds) this.failures = 0;
+    if (now - this.establishedMilliseconds >= lastingMilliseconds) this.forgetFailures();
     this.establishedMilliseconds = Infinity;
-    const regular = Math.min(this.longestWaitMilliseconds, firstBackoffMilliseconds * 2 ** this.failures);
-    this.failures += 1;
-    this.earliestMilliseconds = now + regular * (0.5 + this.context.environment.random());
+    const factor = 0.5 + this.context.environment.random();
+    const longest = this.longestWaitMilliseconds;
+    if (!this.isRedialling) this.backoff.noteFailure(now, longest, factor);
+    this.redialBackoff.noteFailure(now, Math.max(longest, this.outagePauseMilliseconds), factor);
+    this.isRedialling = false;
     this.handler.onClosed(cause);
   }
 
@@ -268,7 +342,10 @@ export class Dialer {
   private get longestWaitMilliseconds(): number {
     if (this.protocol !== protocols.reliable)
       return (this.wasRefused ? undefined : this.context.backoffMilliseconds) ?? longestBackoffMilliseconds;
-    if (this.isUnattended) return longestPauseMilliseconds;
+    return this.isUnattended ? longestPauseMilliseconds : this.outagePauseMilliseconds;
+  }
+
+  private get outagePauseMilliseconds(): number {
     const share = this.outageMilliseconds / 60;
     return Math.min(longestPauseMilliseconds, Math.max(longestBackoffMilliseconds, share));
   }

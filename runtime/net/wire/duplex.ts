@@ -26,6 +26,8 @@ export class Duplex implements WireHandler {
   features: readonly string[] | undefined;
   /** The peer has not introduced itself in time, so its version does not announce mailboxes either. */
   isAnonymous = false;
+  /** The peer has sent relaxed messages here through a link that has no address, and so cannot dial us. */
+  carriesRoutedMessages = false;
   /** The number of known lives when we last told the peer about them. */
   toldLives: number | undefined = undefined;
   /** Grows with each connection whose preambles are exchanged. A process that has died completes no later one. */

@@ -1,3 +1,4 @@
+import type { Waiter } from '../../kernel/contract/bookkeeping.ts';
 import { Resource } from '../../kernel/resource.ts';
 import type { Attempt, CommitScope } from '../../kernel/resource.ts';
 import type { Hub, Inbox, Letter, MessageOrigin, PeerIdentity, Registration } from '../../net/index.ts';
@@ -60,6 +61,10 @@ export class LocalMailbox extends Resource implements Inbox {
   private readonly returnable = new WeakMap<Attempt, number>();
   /** The attempt that `takenLocal` and `written` belong to. */
   private user: Attempt | undefined = undefined;
+  /** Told about reads and waits, which may need a connection. Undefined for TCP mailboxes, whose senders dial. */
+  private readonly readers: Hub['readers'] | undefined;
+  /** What `readers` was last told. */
+  private isAwaited = false;
   private closed = false;
 
   constructor(
@@ -75,6 +80,7 @@ export class LocalMailbox extends Resource implements Inbox {
     this.capacityMessages = capacity.messages;
     this.capacityBytes = capacity.bytes;
     this.dropsOverflow = dropsOverflow;
+    this.readers = dropsOverflow ? hub.readers : undefined;
     this.receive = receive;
     this.registration = hub.register(id, this, addressOf);
   }
@@ -107,6 +113,7 @@ export class LocalMailbox extends Resource implements Inbox {
     attempt.touch(this);
     if (this.owner !== undefined && this.owner !== attempt) return undefined;
     if (this.closed) throw closedError('mailbox');
+    this.readers?.noteRead();
     return this.queue.length - this.taken + this.written.length - this.takenOwn;
   }
 
@@ -139,13 +146,24 @@ export class LocalMailbox extends Resource implements Inbox {
     if (!this.closed) {
       this.closed = true;
       this.handOver();
+      this.reportWaiting();
       this.wake();
     }
     return Promise.resolve();
   }
 
+  override unpark(waiter: Waiter): void {
+    super.unpark(waiter);
+    this.reportWaiting();
+  }
+
+  protected override onParked(): void {
+    this.reportWaiting();
+  }
+
   protected override readValue(attempt: Attempt & Listener): Value | undefined {
     if (this.closed) throw closedError('mailbox');
+    this.readers?.noteRead();
     const message = this.queue.at(this.taken);
     if (message !== undefined) {
       this.taken += 1;
@@ -172,6 +190,13 @@ export class LocalMailbox extends Resource implements Inbox {
     this.user = attempt;
     this.written.push({ value, bytes: encoded(value)?.length ?? 0, origin: undefined });
     return true;
+  }
+
+  private reportWaiting(): void {
+    const isAwaited = this.hasParked && !this.closed;
+    if (isAwaited === this.isAwaited) return;
+    this.isAwaited = isAwaited;
+    this.readers?.noteAwaited(isAwaited);
   }
 
   /** Includes the reads and writes of the current section. */

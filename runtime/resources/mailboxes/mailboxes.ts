@@ -387,13 +387,19 @@ export class Mailboxes<T = Plain> extends Resource {
 
   private newGroup(limits: ChannelOptions, skipsDisk?: () => boolean): RemoteMailboxes {
     const { hub } = this.options;
+    // Each lasts until its id has another address. Closing ends none, since the replies may go to another set.
+    const expectations = new ValueMap<() => void>();
     const open: OpenWay = (id, address) => {
       const hubId = this.hubIdOf(id);
       const channelOptions: ChannelOptions = { ...limits, admits: (peer) => peer.mayActAs(id) };
       if (address === undefined) return hub.openRouted(hubId, channelOptions);
-      return this.isRelaxed
-        ? hub.openRelaxed(address, hubId, channelOptions)
-        : hub.openReliable(address, hubId, channelOptions);
+      if (!this.isRelaxed) return hub.openReliable(address, hubId, channelOptions);
+      const channel = hub.openRelaxed(address, hubId, channelOptions);
+      const stopExpecting = hub.expectReplies(address, limits.isUrgent === true);
+      expectations.get(id)?.();
+      if (stopExpecting === undefined) expectations.delete(id);
+      else expectations.set(id, stopExpecting);
+      return channel;
     };
     const readsClocks = (id: Value): boolean => this.featuresOf(id)?.includes(clocksFeature) === true;
     return new RemoteMailboxes(hub, open, { readsClocks, skipsDisk, onSent: this.options.onSent });

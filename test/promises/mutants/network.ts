@@ -591,4 +591,37 @@ export const networkMutants: readonly CodeMutant[] = [
     ],
     caughtBy: [['agreement/found.test.ts', 'no TCP message is lost when its connection breaks']],
   },
+  {
+    name: 'waiting-client-never-redials',
+    promise: 'A message that a server keeps sending reaches a client without an address.',
+    file: 'runtime/net/relaxed/link.ts',
+    edit: ['this.isOnlyWayBack && this.expectations > 0', 'false'],
+    caughtBy: [
+      [
+        'runtime/resources/mailboxes/reconnection.test.ts',
+        'gets a repeated message from a server that has restarted',
+      ],
+    ],
+  },
+  {
+    name: 'redial-outlives-wait',
+    promise: 'Only a waiting step keeps a disconnected client alive.',
+    file: 'runtime/net/relaxed/reply-connections.ts',
+    edit: ['else dialer.cancelRedial();', ''],
+    caughtBy: [
+      ['runtime/resources/mailboxes/reconnection.test.ts', 'leaves no timer after the end of its %s'],
+    ],
+  },
+  {
+    name: 'redial-delays-sender',
+    promise: 'A failed redial does not cause a message to be dropped.',
+    file: 'runtime/net/wire/dialer.ts',
+    edit: ['if (!this.isRedialling) this.backoff', 'this.backoff'],
+    caughtBy: [
+      [
+        'runtime/resources/mailboxes/reconnection.test.ts',
+        'sends at once after failed redials (blocking: %s)',
+      ],
+    ],
+  },
 ];
