@@ -70,12 +70,13 @@ export function assemble(
       planRestarts(lowered.restarts, spec, filled, expressions, tuning.remembers, lowered.settings),
     );
   if (hasRestarts && restarts === undefined) return undefined;
-  // A verdict depends on the nodes that hold the replicas of a variable, that share a clock, or that read a mailbox.
+  // A verdict depends on the nodes that hold the replicas of a variable, that share a clock, or that read a mailbox. It
+  // also depends on the resources that a nested archetype shares.
   const macros = layout.declarations.flatMap(({ instance }) => instance?.mappings ?? []);
   const needsNodes =
     hasRestarts ||
     lowered.settings !== undefined ||
-    ['Replicated', 'Clock', 'TcpMailbox', 'RelaxedMailbox'].some((macro) => macros.includes(macro));
+    ['Replicated', 'Clock', 'TcpMailbox', 'RelaxedMailbox', 'Nested'].some((macro) => macros.includes(macro));
   const programPlan = needsNodes ? planProgram(bound.spec, layout, lowered.settings, expressions) : undefined;
   const { all, transitions } = expressions;
   // Packed code usually evaluates all that depends on a state, and then the generated code for it is never needed.

@@ -38,6 +38,7 @@ const doubts = {
   backlog: 'a sender may block at a full mailbox',
   'no-reader': 'a message goes to a mailbox that no process reads',
   'no-answer': 'a nested archetype may leave a request unanswered',
+  'open-transaction': 'a restart may keep half of a nested transaction',
   'task-error': 'a task may fail with another error',
   'untyped-input': 'an input has no type',
 } as const;

@@ -17,10 +17,12 @@ import {
   bindableModelOf,
   hasBehaviour,
   substituted,
+  variableUses,
   withClaims,
 } from '../../../compiler/internals.ts';
 import type { ProgramSettings } from '../../config/index.ts';
 import type { Expressions } from './expressions.ts';
+import type { PlannedUse } from './restart-plan.ts';
 
 /** A `ref` argument of an instance that runs. */
 export interface ProgramParameter extends Omit<BoundParameter, 'elements'> {
@@ -43,6 +45,8 @@ export interface PlannedParameter extends Omit<ProgramParameter, 'elements'> {
 export interface ProgramPlan {
   readonly settings: ProgramSettings | undefined;
   readonly parameters: readonly PlannedParameter[];
+  /** The accesses of each declaration. Empty unless the spec has a nested archetype, since only a rule on those needs them. */
+  readonly uses: readonly (readonly PlannedUse[])[];
 }
 
 /** The spec must have an algorithm. */
@@ -56,7 +60,19 @@ export function planProgram(
     ...one,
     elements: one.elements?.map((set) => expressions.addOnce(set)),
   }));
-  return { settings, parameters };
+  const hasNested = parameters.some(({ mapping }) => mapping.macro === 'Nested');
+  return { settings, parameters, uses: hasNested ? planUses(spec, layout, expressions) : [] };
+}
+
+function planUses(spec: LoweredSpec, layout: ModelLayout, expressions: Expressions): ProgramPlan['uses'] {
+  const computable = new Computable(spec);
+  const isConstant = (core: Core): boolean => computable.obstacleIn(core) === undefined;
+  return layout.declarations.map((declaration) =>
+    variableUses(declaration, layout, isConstant).map((use) => ({
+      ...use,
+      keys: use.keys && expressions.addOnce(use.keys),
+    })),
+  );
 }
 
 export function isLeftOut(declaration: string, settings: ProgramSettings | undefined): boolean {

@@ -24,10 +24,12 @@ import { existingFileNotes, filePathNotes } from './file-paths.ts';
 import { forcedTimerNotes } from './forced-timers.ts';
 import { heldCallNotes } from './held-calls.ts';
 import { lateStartNotes, sharedTaskNotes } from './late-starts.ts';
+import { lockedResourceNotes } from './locked-resources.ts';
 import { majorityNotes } from './majorities.ts';
 import { mixedIdNotes } from './mixed-ids.ts';
 import { obstacleNotes } from './obstacles.ts';
 import { openRequestNotes } from './open-requests.ts';
+import { openTransactionNotes } from './open-transactions.ts';
 import { outputOrderNotes } from './output-order.ts';
 import { powerNotes } from './powers.ts';
 import { raceNotes } from './races.ts';
@@ -55,6 +57,8 @@ const rules: readonly Rule[] = [
   steadyLoadNotes,
   heldCallNotes,
   openRequestNotes,
+  openTransactionNotes,
+  lockedResourceNotes,
   sharedInputNotes,
   majorityNotes,
   raceNotes,

@@ -53,7 +53,7 @@ function noteOn(program: CheckedProgram, reader: ProgramParameter): Note | undef
 }
 
 /** Each `NewNested` in the value of a variable, which may be a map. It stands for the users of one nested archetype. */
-function usersIn(value: Value): readonly TlaRecord[] {
+export function usersIn(value: Value): readonly TlaRecord[] {
   return value instanceof TlaRecord && value.get('asked') !== undefined
     ? [value]
     : partsOf(value).flatMap(usersIn);
@@ -70,7 +70,7 @@ function openRequestOf(users: TlaRecord): Value | undefined {
   return partsOf(users.get('arrived') ?? fieldOf(users, 'asked'))[0];
 }
 
-function partsOf(value: Value): readonly Value[] {
+export function partsOf(value: Value): readonly Value[] {
   return elementsOf(value, 1).map(([, part]) => part);
 }
 

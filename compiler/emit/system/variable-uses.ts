@@ -25,6 +25,8 @@ export interface VariableUse {
   readonly macro: string | undefined;
   /** The archetype's parameter that leads to the variable. */
   readonly parameter?: { readonly name: string };
+  /** The statement with the access. Undefined for the initial value of a local. */
+  readonly step?: Step;
 }
 
 /** A larger index counts as unknown. */
@@ -123,7 +125,7 @@ class UseFinder {
       if (initial.relation === '=') this.bind(body, symbol, this.fixed(initial.value, scope), scope);
     }
     for (const step of stepsOf(body)) {
-      for (const expression of stepExpressions(step)) this.expression(expression, scope);
+      for (const expression of stepExpressions(step)) this.expression(expression, scope, step);
       if (step.kind === 'call') this.call(step, scope, [...callers, body]);
       else this.step(step, scope);
     }
@@ -136,18 +138,18 @@ class UseFinder {
       else known.set(name, fixed);
     };
     if (step.kind === 'read' || step.kind === 'write')
-      this.add(scope.targets.get(step.parameter), step.indices, step.kind === 'write', scope);
-    else if (step.kind === 'set') this.add(this.global(step.target), [], true, scope);
+      this.add(scope.targets.get(step.parameter), step.indices, step.kind === 'write', scope, step);
+    else if (step.kind === 'set') this.add(this.global(step.target), [], true, scope, step);
     else if (step.kind === 'evaluate') learn(scope.values, step.temporary, step.value);
     else if (step.kind === 'bind') learn(scope.values, step.symbol, step.value);
     else if (step.kind === 'choose') learn(scope.ranges, step.symbol, step.set);
   }
 
-  private expression(core: Core, scope: Scope): void {
+  private expression(core: Core, scope: Scope, step?: Step): void {
     for (const node of coreNodes([core])) {
-      if (node.kind === 'name') this.add(this.global(node.symbol), [], false, scope);
+      if (node.kind === 'name') this.add(this.global(node.symbol), [], false, scope, step);
       else if (node.kind === 'nestedRead')
-        this.add(scope.targets.get(node.parameter), node.indices, false, scope);
+        this.add(scope.targets.get(node.parameter), node.indices, false, scope, step);
     }
   }
 
@@ -192,8 +194,15 @@ class UseFinder {
     return variable && { variable, macro: undefined };
   }
 
-  private add(target: Target | undefined, [index]: readonly Core[], isWrite: boolean, scope: Scope): void {
-    if (target !== undefined) this.uses.push({ ...target, keys: index && this.keys(index, scope), isWrite });
+  private add(
+    target: Target | undefined,
+    [index]: readonly Core[],
+    isWrite: boolean,
+    scope: Scope,
+    step?: Step,
+  ): void {
+    if (target !== undefined)
+      this.uses.push({ ...target, keys: index && this.keys(index, scope), isWrite, ...(step && { step }) });
   }
 
   private keys(index: Core, scope: Scope): Core | undefined {

@@ -469,4 +469,18 @@ export const verdictMutants: readonly CodeMutant[] = [
     edit: ['2 * mortal.length < replicas.length', '2 * mortal.length <= replicas.length'],
     caughtBy: [['checker/report/assumed/rules.test.ts', 'is doubted with %i fair and %i unfair replicas']],
   },
+  {
+    name: 'durable-transaction-unseen',
+    promise: 'An ok says if a restart keeps the changes of an open nested transaction.',
+    file: 'checker/report/assumed/open-transactions.ts',
+    edit: ['(isDurable ? symbols : [])', '(isDurable ? [] : symbols)'],
+    caughtBy: [['checker/report/assumed/open-transactions.test.ts', 'a restart that keeps %s is doubted']],
+  },
+  {
+    name: 'locked-write-unseen',
+    promise: 'An ok says if a step may lock a resource that its nested archetype needs.',
+    file: 'checker/report/assumed/locked-resources.ts',
+    edit: ['!isWrite && variables.includes(argument.model)', 'variables.includes(argument.model)'],
+    caughtBy: [['checker/report/assumed/locked-resources.test.ts', 'a step is doubted if %s']],
+  },
 ];

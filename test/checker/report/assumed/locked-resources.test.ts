@@ -1,0 +1,119 @@
+import { expect, it } from 'vitest';
+import { notesOf, reportOf, withSettings } from './specs.ts';
+import type { Case } from './specs.ts';
+
+const usual = {
+  /** The step of the user. */
+  step: 'meter := 1; x := 1',
+  /** What the nested archetype does in the step that answers a commit. */
+  commit: 'x := 2',
+  /** Its statements after each answer. */
+  end: '',
+  initial: '0',
+  index: '',
+  /** The macros of `x` in both processes, and of `meter`. */
+  macro: '',
+  userMacro: undefined as string | undefined,
+  meterMacro: '',
+  meterInitial: '0',
+};
+
+/** The nested archetype 1 and the user 2 share `x`. The user also has `meter`. */
+function sharing(changes: Partial<typeof usual>, options?: Case['options']): Case {
+  const {
+    step,
+    commit,
+    end,
+    initial,
+    index,
+    macro,
+    userMacro = macro,
+    meterMacro,
+    meterInitial,
+  } = { ...usual, ...changes };
+  const via = (subject: string, name: string): string => name && `mapping ${subject} via ${name}`;
+  return {
+    algorithm: `mapping macro Own { read { yield $variable } write { yield $value } }
+      procedure Put(ref a, ref b) { put: a := 1; b := 1; return }
+      archetype AMeter(ref in, ref out, ref x${index}) variables seen = 0; {
+        serve: while (TRUE) { with (request = in) {
+          if (request.tpe = READ_REQ) { out := [tpe |-> READ_ACK, value |-> 0] }
+          else if (request.tpe = WRITE_REQ) { out := [tpe |-> WRITE_ACK] }
+          else if (request.tpe = PRECOMMIT_REQ) { out := [tpe |-> PRECOMMIT_ACK] }
+          else if (request.tpe = COMMIT_REQ) { ${commit}; out := [tpe |-> COMMIT_ACK] }
+          else { out := [tpe |-> ABORT_ACK] } }; ${end} } }
+      archetype AUser(ref meter, ref x${index}) variables got = 1; { use: ${step} }
+      variables steps = NewNested({1}, 1), shared = ${initial};
+      process (Meter = 1) == instance AMeter(ref steps, ref steps, ref shared${index})
+        mapping @1 via Nested mapping @2 via Nested ${via(`@3${index}`, macro)};
+      process (User = 2) == instance AUser(${meterInitial}, ref shared${index}) ${via('@1', meterMacro)} ${via(`@2${index}`, userMacro)};`,
+    options,
+  };
+}
+
+async function doubtsOf(given: Case): Promise<readonly string[]> {
+  return (await notesOf('no-answer', given)).filter((text) => text.includes('is bound to'));
+}
+
+const table = { index: '[_]', initial: '<<0, 0>>' };
+const mailboxes = { index: '[_]', initial: 'NewMailboxes({1, 2, 3})', macro: 'TcpMailbox' };
+
+it('the doubt names both places, the binding and the remedy, and fails a required coverage', async () => {
+  expect(await doubtsOf(sharing({}))).toEqual([
+    'AUser.use may wait for ever if AUser.meter is bound to the nested archetype AMeter. ' +
+      'The step writes shared (Spec.tla:13:79), and locks it until COMMIT_ACK. ' +
+      'But AMeter.serve writes it (Spec.tla:11:48), and may need that to answer. ' +
+      'Use shared in another step than the nested resource, or let AMeter only read it, in the step that reads the request',
+  ]);
+  // The procedure never runs.
+  const failed = await reportOf(sharing({}, { requireCoverage: true, accept: ['never-ran'] }));
+  expect(failed.message).toContain('Coverage is required, but a nested archetype may leave a request');
+  const accepted = await reportOf(sharing({}, { requireCoverage: true, accept: ['never-ran', 'no-answer'] }));
+  expect(accepted.result).toBe('ok');
+});
+
+it.each([
+  ['both write a Persistent', { macro: 'Persistent' }],
+  ['the nested archetype reads its variable in a later step', { commit: 'skip', end: 'look: seen := x' }],
+  ['it only reads the further parameter', { step: 'x := meter' }],
+  ["the further parameter has a user's macro", { meterMacro: 'Own' }],
+  ['the further parameter is a SharedVariable', { meterMacro: 'SharedVariable' }],
+  ['it is in a procedure', { step: 'call Put(ref meter, ref x)' }],
+  ['both write an output', { macro: 'OutputChannel', initial: '<<>>' }],
+  ['it reads a channel', { macro: 'Channel', initial: 'NewChannel(2)', step: 'meter := x' }],
+  ['both read a replicated variable', { macro: 'Replicated', step: 'meter := x', commit: 'seen := x' }],
+  ["both use a resource behind a user's macro", { macro: 'Own' }],
+  [
+    'both write elements of one variable, which has one lock',
+    { ...table, step: 'meter := 1; x[2] := 1', commit: 'x[1] := 1' },
+  ],
+  ['both send to one mailbox', { ...mailboxes, step: 'meter := 1; x[self + 1] := 1', commit: 'x[3] := 1' }],
+  ['it sends to an unknown mailbox', { ...mailboxes, step: 'x[meter + 2] := 1', commit: 'x[3] := 1' }],
+])('a step is doubted if %s', async (_, changes) => {
+  expect(await doubtsOf(sharing(changes))).toEqual([expect.stringContaining('if AUser.meter is bound to')]);
+});
+
+it.each([
+  ['it only reads the variable', { step: 'meter := x' }],
+  ['it only reads a Persistent', { step: 'meter := x', macro: 'Persistent', end: 'publish: x := 3' }],
+  ['the nested archetype only reads the variable with the request', { commit: 'seen := x' }],
+  ['the nested archetype does not use the variable', { commit: 'skip' }],
+  ['it uses no further parameter', { step: 'x := 1' }],
+  ['it uses the two in separate steps', { step: 'meter := 1; later: x := 1' }],
+  ['it uses the two in separate branches', { step: 'either { meter := 1 } or { x := 1 }' }],
+  ['the further parameter is an output', { meterMacro: 'OutputChannel', meterInitial: '<<>>' }],
+  ['both read a clock', { macro: 'Clock', initial: 'NewClock(1)', step: 'meter := x', commit: 'seen := x' }],
+  ['each writes its own element', { ...table, step: 'meter := 1; x[self] := 1', commit: 'x[self] := 1' }],
+  [
+    'they send to different mailboxes',
+    { ...mailboxes, step: 'meter := 1; x[self] := 1', commit: 'x[3] := 1' },
+  ],
+  ["its macro on the nested archetype's variable models that archetype", { userMacro: 'Own' }],
+])('a step is not doubted if %s', async (_, changes) => {
+  expect(await doubtsOf(sharing(changes))).toEqual([]);
+});
+
+it('a parameter that the settings claim is no nested resource', async () => {
+  const options = await withSettings('macros: { Own: SharedVariable }');
+  expect(await doubtsOf(sharing({ meterMacro: 'Own' }, options))).toEqual([]);
+});
