@@ -19,7 +19,7 @@ import type { Note } from '../notes.ts';
 import { inSilence } from '../outside-search.ts';
 import { placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { stepsBeside } from './control-flow.ts';
+import { stepsAfter, stepsBeside } from './control-flow.ts';
 
 /** These have no state that a step could lock. */
 const neverLocked: readonly unknown[] = ['Clock', 'FailureDetector', 'Dummy', 'Placeholder'];
@@ -81,7 +81,7 @@ function conflictsBetween(
   inner: readonly Use[],
 ): readonly string[] {
   const needs = inner.filter(
-    (use) => isLockable(use.argument) && !(isMereRead(use) && usesBeside(use, inner).some(readsRequest)),
+    (use) => isLockable(use.argument) && !(isMereRead(use) && followsRequest(use, inner)),
   );
   const texts = new Map<string, string>();
   for (const lock of outer.filter((use) => isLockable(use.argument) && !isMereRead(use))) {
@@ -104,7 +104,7 @@ function textOf(lock: Use, need: Use, further: readonly Use[]): string {
   const access = ({ isWrite, step }: Use, object: string): string =>
     `${isWrite ? 'writes' : 'reads'} ${object} (${placeTextOf(step.span)})`;
   const alternative = variables.includes(need.argument.model)
-    ? `, or let ${nested} only read it, in the step that reads the request`
+    ? `, or let ${nested} only read it, after the request and in the same step`
     : '';
   return (
     `${lock.label} may wait for ever if ${candidates} is bound to the nested archetype ${nested}. ` +
@@ -123,8 +123,11 @@ function isChannel({ mapping }: ProgramParameter): boolean {
   return mapping.macro === 'Nested' && mapping.isOwnMacro !== true;
 }
 
-function readsRequest({ argument, isWrite }: Use): boolean {
-  return isChannel(argument) && !isWrite;
+/** Only the step that has read COMMIT_REQ passes the lock of a written variable, so the order of the two reads matters. */
+function followsRequest({ section, step }: Use, uses: readonly Use[]): boolean {
+  return uses
+    .filter((one) => one.section === section && isChannel(one.argument) && !one.isWrite)
+    .some((request) => stepsWithin([request.step, ...stepsAfter(section.body, request.step)]).includes(step));
 }
 
 function isMereRead({ argument, isWrite }: Use): boolean {

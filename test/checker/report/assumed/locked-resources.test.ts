@@ -7,7 +7,8 @@ const usual = {
   step: 'meter := 1; x := 1',
   /** What the nested archetype does in the step that answers a commit. */
   commit: 'x := 2',
-  /** Its statements after each answer. */
+  /** Its statements before it reads a request, and after each answer. */
+  start: '',
   end: '',
   initial: '0',
   index: '',
@@ -23,6 +24,7 @@ function sharing(changes: Partial<typeof usual>, options?: Case['options']): Cas
   const {
     step,
     commit,
+    start,
     end,
     initial,
     index,
@@ -36,7 +38,7 @@ function sharing(changes: Partial<typeof usual>, options?: Case['options']): Cas
     algorithm: `mapping macro Own { read { yield $variable } write { yield $value } }
       procedure Put(ref a, ref b) { put: a := 1; b := 1; return }
       archetype AMeter(ref in, ref out, ref x${index}) variables seen = 0; {
-        serve: while (TRUE) { with (request = in) {
+        serve: while (TRUE) { ${start} with (request = in) {
           if (request.tpe = READ_REQ) { out := [tpe |-> READ_ACK, value |-> 0] }
           else if (request.tpe = WRITE_REQ) { out := [tpe |-> WRITE_ACK] }
           else if (request.tpe = PRECOMMIT_REQ) { out := [tpe |-> PRECOMMIT_ACK] }
@@ -63,7 +65,7 @@ it('the doubt names both places, the binding and the remedy, and fails a require
     'AUser.use may wait for ever if AUser.meter is bound to the nested archetype AMeter. ' +
       'The step writes shared (Spec.tla:13:79), and locks it until COMMIT_ACK. ' +
       'But AMeter.serve writes it (Spec.tla:11:48), and may need that to answer. ' +
-      'Use shared in another step than the nested resource, or let AMeter only read it, in the step that reads the request',
+      'Use shared in another step than the nested resource, or let AMeter only read it, after the request and in the same step',
   ]);
   // The procedure never runs.
   const failed = await reportOf(sharing({}, { requireCoverage: true, accept: ['never-ran'] }));
@@ -75,6 +77,7 @@ it('the doubt names both places, the binding and the remedy, and fails a require
 it.each([
   ['both write a Persistent', { macro: 'Persistent' }],
   ['the nested archetype reads its variable in a later step', { commit: 'skip', end: 'look: seen := x' }],
+  ['the nested archetype reads its variable before the request', { commit: 'skip', start: 'seen := x;' }],
   ['it only reads the further parameter', { step: 'x := meter' }],
   ["the further parameter has a user's macro", { meterMacro: 'Own' }],
   ['the further parameter is a SharedVariable', { meterMacro: 'SharedVariable' }],
