@@ -24,8 +24,7 @@ import { toTlaString } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import { copyOf } from './evaluation/activations.ts';
 import { isHeld } from './evaluation/hold.ts';
-import { mayPass, PassedLocks } from './evaluation/passed-locks.ts';
-import type { LockedRead, LockingCommit } from './evaluation/passed-locks.ts';
+import { PassedLocks } from './evaluation/passed-locks.ts';
 import { delayAtLock } from './evaluation/starvation-guard.ts';
 import type { Delay } from './evaluation/starvation-guard.ts';
 import type { Frame, MPCalArchetype } from './archetype.ts';
@@ -117,8 +116,6 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
   private locked: readonly Resource[] | undefined = undefined;
   /** The locked variables that the commit has only read. Set from the moment at which its resources commit. */
   private onlyRead: readonly Resource[] | undefined = undefined;
-  /** The locks of the commit at which nested archetypes wait. */
-  private wantedByNested: Set<Resource> | undefined = undefined;
   /** Set once the context has met a lock, or has blocked another with its own. */
   protected lockTurns: LockTurns | undefined = undefined;
   /** The mark of the current attempt. A resource with this mark is in `touched` already. */
@@ -215,16 +212,13 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
   }
 
   /** Kernel only. */
-  passesLock(read: LockedRead): boolean {
-    if (this.observer === undefined) return false;
-    const { variable } = read;
-    const commit = Committer.lockingCommitOf(variable);
-    if (commit === undefined ? !isHeld(variable) : !mayPass(commit, read, this, this.observer)) return false;
+  passesLock(variable: Resource, isCurrent: () => boolean): boolean {
+    if (!this.mayPassLockOf(variable)) return false;
     // A later write of this attempt touches the variable anew, and is blocked.
     this.touched.splice(this.touched.indexOf(variable), 1);
     variable.touchMark = 0;
     this.savedFrame ??= copyOf(this.frame);
-    (this.passedLocks ??= new PassedLocks()).add(read);
+    (this.passedLocks ??= new PassedLocks()).add(variable, isCurrent);
     return true;
   }
 
@@ -237,10 +231,18 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     return this.passedLocks === undefined ? this.touched : [...this.touched, ...this.passedLocks.variables];
   }
 
-  /** Undefined if no commit has locked the resource. A hold may have. */
-  private static lockingCommitOf({ owner }: Resource): LockingCommit | undefined {
-    if (!(owner instanceof Committer) || owner.locked === undefined) return undefined;
-    return { owner, locked: owner.locked, isDeciding: owner.isDeciding, onlyRead: owner.onlyRead };
+  private mayPassLockOf(variable: Resource): boolean {
+    if (this.observer === undefined) return false;
+    if (isHeld(variable)) return true;
+    const { owner } = variable;
+    // Only a commit that waits for some nested archetype can be waiting, through other commits, for this one.
+    if (
+      !(owner instanceof Committer) ||
+      !owner.touched.some(({ hasNestedArchetypes }) => hasNestedArchetypes)
+    )
+      return false;
+    const isOnlyRead = owner.onlyRead?.includes(variable) ?? variable.isOnlyRead?.();
+    return isOnlyRead === true || this.observer.hasTakenRequestOf?.(owner, this) === true;
   }
 
   /** Counts another context's lock against these choices. That may give them precedence. */
@@ -391,7 +393,7 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     } catch (error) {
       return this.failVote(error, proposal);
     }
-    if (this.passedLocks?.allowCommit(decider !== undefined) === false) agreed = false;
+    if (this.passedLocks?.areCurrent === false) agreed = false;
     if (agreed && decider !== undefined) {
       // The decider tells other processes of the section, so earlier changes must be on disk first.
       await this.pending.released();
@@ -437,7 +439,6 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
 
   /** The second phase. Only memory changes here, so the section's durable changes all join the same batch. */
   protected commitTouched(next: number): void {
-    this.passedLocks?.stopInheriting();
     let pending: Promise<void>[] | undefined;
     const observer = this.isStarting ? undefined : this.observer;
     if (this.locked !== undefined) this.onlyRead = this.locked.filter((resource) => resource.isOnlyRead?.());
@@ -454,9 +455,8 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     } finally {
       observer?.committed();
     }
-    if (pending === undefined) return this.leave(next);
-    this.whileLocked(this.leaveAfter(pending, next));
-    for (const resource of this.wantedByNested ?? []) this.unlockIfOnlyRead(resource);
+    if (pending === undefined) this.leave(next);
+    else this.whileLocked(this.leaveAfter(pending, next));
   }
 
   private async leaveAfter(commits: readonly Promise<void>[], next: number): Promise<void> {
@@ -478,28 +478,6 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
       this.touched.push(resource);
       if (this.stopRequested) resource.onStopping();
     }
-  }
-
-  /**
-   * Called by a nested context that has parked because of this lock. If a commit has the lock, it may be waiting for that
-   * context, so it makes way where it can:
-   * - A nested resource whose vote stays open vetoes, and the step runs again.
-   * - Once the resources have committed, the step needs no lock on a variable that it has only read.
-   */
-  protected static makeWayAt(resource: Resource): void {
-    const { owner } = resource;
-    if (!(owner instanceof Committer) || owner.locked === undefined) return;
-    if (owner.onlyRead !== undefined) return owner.unlockIfOnlyRead(resource);
-    (owner.wantedByNested ??= new Set()).add(resource);
-    for (const voter of owner.locked) voter.onBlockingNested?.();
-  }
-
-  private unlockIfOnlyRead(variable: Resource): void {
-    if (this.onlyRead?.includes(variable) !== true || variable.owner !== this) return;
-    this.locked = this.locked?.filter((resource) => resource !== variable);
-    this.touched.splice(this.touched.indexOf(variable), 1);
-    variable.owner = undefined;
-    variable.wake();
   }
 
   private inheritLock(variable: Resource): void {
@@ -546,7 +524,6 @@ export abstract class Committer implements Attempt, CommitScope, Runnable {
     for (const resource of own) resource.owner = undefined;
     this.locked = undefined;
     this.onlyRead = undefined;
-    this.wantedByNested = undefined;
     this.isDeciding = false;
     if (own.length < locked.length) throw misusedCommit('a resource has lost its lock during a commit');
   }

@@ -108,8 +108,6 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   hasBlockedRead = false;
   /** True if a lock or a slow access has blocked some attempt of the current evaluation. */
   private hasDelayedAttempt = false;
-  /** Only in a nested context: the locked resources that have blocked the current evaluation. */
-  private locksMet: Resource[] | undefined = undefined;
   /** Node only: set if the context is one of a node's instances. */
   supervisor: Supervisor | undefined = undefined;
   /** Launcher only: set it before `run` to refuse the inputs that the archetype would fail on. */
@@ -396,7 +394,6 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     this.starvationGuard?.release();
     if (section.timed !== undefined) this.forecast = new Forecast(section.timed, this.frame, this.evaluation);
     this.hasDelayedAttempt = false;
-    this.locksMet = undefined;
     this.efforts?.beginEvaluation();
     for (let position = 0; ; position += 1) {
       const next = this.attempt(section);
@@ -447,7 +444,6 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     else this.lockTurns?.sectionGotThrough(this.label);
     this.efforts?.endUnlessDelayed();
     this.park();
-    if (this.locksMet !== undefined) for (const resource of this.locksMet) Committer.makeWayAt(resource);
   }
 
   /** Notes that an attempt has blocked without a lock or a slow access. */
@@ -471,7 +467,6 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     this.queueFor(resource, this.label, this.choicesOfAttempt());
     if (this.observer !== undefined) {
       noteNestedLockout(resource);
-      (this.locksMet ??= []).push(resource);
       if (isHeld(resource)) this.observer.needsUnlocked?.(resource);
     } else if (this.chooser.wasFair?.() === true) this.delay ??= delayAtLock(resource);
   }

@@ -23,7 +23,7 @@ import { stepsAfter, stepsBeside } from './control-flow.ts';
 
 /** These have no state that a step could lock. */
 const neverLocked: readonly unknown[] = ['Clock', 'FailureDetector', 'Dummy', 'Placeholder'];
-/** A step that only reads one of these keeps no nested archetype from it. */
+/** A nested archetype may be able to read one of these despite its lock. */
 const variables: readonly unknown[] = ['SharedVariable', 'Immutable', 'Persistent'];
 
 /** One access to a `ref` argument, in a section. */
@@ -80,12 +80,13 @@ function conflictsBetween(
   outer: readonly Use[],
   inner: readonly Use[],
 ): readonly string[] {
-  const needs = inner.filter(
-    (use) => isLockable(use.argument) && !(isMereRead(use) && followsRequest(use, inner)),
-  );
+  const passes = (lock: Use, use: Use): boolean =>
+    isMereRead(use) && (isMereRead(lock) || followsRequest(use, inner));
   const texts = new Map<string, string>();
-  for (const lock of outer.filter((use) => isLockable(use.argument) && !isMereRead(use))) {
-    const need = needs.find((one) => isSameResource(program, lock, one));
+  for (const lock of outer.filter((use) => isLockable(use.argument))) {
+    const need = inner.find(
+      (use) => isLockable(use.argument) && !passes(lock, use) && isSameResource(program, lock, use),
+    );
     if (need === undefined) continue;
     // A resource that the nested archetype uses is not the one that it implements.
     const further = usesBeside(lock, outer)

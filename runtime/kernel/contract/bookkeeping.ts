@@ -10,7 +10,6 @@
  */
 import type { Value } from '../../tla/index.ts';
 import type { Forecast } from '../deadlines/forecast.ts';
-import type { LockedRead } from '../evaluation/passed-locks.ts';
 import type { Attempt, Resource } from '../resource.ts';
 import type { Supervisor } from './supervisor.ts';
 
@@ -38,7 +37,7 @@ export interface AttemptBookkeeping {
   /** Kernel only: the number of resources that its commit has locked. */
   readonly lockCount?: number;
   /** Kernel only: asked by a locked variable after the touch. True lets the read go on. See `PassedLocks`. */
-  passesLock?(read: LockedRead): boolean;
+  passesLock?(variable: Resource, isCurrent: () => boolean): boolean;
   /** Notes that the step reads, without a touch, a value that the next program may set differently. */
   noteSetting?(): void;
   /** Kernel only: like `afterSection`, but also if false guards block the step, or its ways to `resource`. */
@@ -197,13 +196,9 @@ export abstract class ResourceBookkeeping {
   /** True if the current step has left it as it was. */
   isOnlyRead?(): boolean;
 
-  // --- only nested resources have these ---
+  // --- only nested resources have this ---
 
-  /** Called during a vote if a lock of that commit keeps a nested archetype waiting. The vote may need that archetype. */
-  onBlockingNested?(): void;
-
-  /** True if the context runs inside this resource, at any depth. */
-  isRunBy?(context: Attempt): boolean;
+  declare readonly hasNestedArchetypes?: boolean;
 
   // --- only maps have this ---
 

@@ -123,8 +123,7 @@ export class Arbiter implements Party {
     this.turnAway(section);
     if (this.reader !== undefined) return;
     this.reader = section;
-    const mayDiffer = accesses.length > 1 || section.writesEarly;
-    if (this.unusedAnswers++ >= mostUnusedAnswers && mayDiffer) section.isRestless = true;
+    if (this.unusedAnswers++ >= mostUnusedAnswers && accesses.length > 1) section.isRestless = true;
     if (this.unanswered.has(section)) section.askedInVain();
     this.unanswered.add(section);
     this.inBackground(async () => {
@@ -208,7 +207,6 @@ export class Arbiter implements Party {
     if (this.holder !== section) return false;
     const isCovered = this.reader === undefined && this.transaction.covers(section, accesses);
     const needsUnlocking = !isCovered && this.inner.changes.hasUsedAnyOf(attempt);
-    section.writesEarly ||= needsUnlocking;
     const outcome = needsUnlocking ? undefined : await this.sendWithinLease(section, accesses);
     if (outcome === undefined && this.holder === section) this.read(section, accesses);
     if (outcome === 'different') section.surprises += 1;

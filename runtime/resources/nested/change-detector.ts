@@ -4,8 +4,6 @@ import type { Attempt, Resource } from '../../kernel/resource.ts';
 import { isReadableWhileLocked } from '../variables/local-shared-variable.ts';
 import { AnswerChannel, RequestChannel } from './protocol.ts';
 
-const detectorsByResource = new WeakMap<Resource, ChangeDetector>();
-
 /**
  * Reports each step of nested archetypes, and each wake-up of a resource that they have used during a request. The change
  * is *certain* if one of them has used a variable for the answers so far, and another archetype has changed it since.
@@ -18,8 +16,6 @@ export class ChangeDetector implements StepObserver {
   private readonly everUsed = new WeakSet<Resource>();
   /** The resources whose locks would block an answer: all that have served one, but variables only if they were written. */
   private readonly needed = new WeakSet<Resource>();
-  /** Those of the nested resources that have served an answer in turn. */
-  private readonly deeper = new Set<ChangeDetector>();
   /** The nested context whose resources are committing. */
   private writer: Attempt | undefined = undefined;
 
@@ -28,7 +24,6 @@ export class ChangeDetector implements StepObserver {
     this.outer = outer;
     this.requests = requests;
     this.onChange = onChange;
-    detectorsByResource.set(outer, this);
   }
 
   committing(context: Attempt, touched: readonly Resource[]): void {
@@ -62,15 +57,8 @@ export class ChangeDetector implements StepObserver {
     if (this.requests.open !== undefined) this.needed.add(resource);
   }
 
-  /** True if a lock on the resource would block an answer, at any depth of nesting. */
   mayNeed(resource: Resource): boolean {
-    // The loop also visits the detectors that it adds.
-    const atAllDepths = new Set<ChangeDetector>([this]);
-    for (const { needed, deeper } of atAllDepths) {
-      if (needed.has(resource)) return true;
-      for (const detector of deeper) atAllDepths.add(detector);
-    }
-    return false;
+    return this.needed.has(resource);
   }
 
   /** True if the attempt has locked a resource that served the answers so far, and would block the next. */
@@ -98,8 +86,6 @@ export class ChangeDetector implements StepObserver {
     const waiter = { wake, users };
     this.watched.set(resource, waiter);
     this.everUsed.add(resource);
-    const detector = detectorsByResource.get(resource);
-    if (detector !== undefined) this.deeper.add(detector);
     if (!isReadableWhileLocked(resource)) this.needed.add(resource);
     // A clock would report every tick.
     if (resource.deadlineOf === undefined) resource.park(waiter);

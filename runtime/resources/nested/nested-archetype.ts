@@ -1,5 +1,4 @@
 import type { Supplies, Takes } from '../../kernel/contract/directions.ts';
-import { partsOf } from '../../kernel/ending/owned-resources.ts';
 import type { Environment, Timer } from '../../kernel/environment.ts';
 import type { Inspection } from '../../kernel/dry-runs/inspection.ts';
 import { nodeEnvironment } from '../../kernel/node-environment.ts';
@@ -20,7 +19,6 @@ import type { NestedFactory } from './inner-archetypes.ts';
 import { readRequest, writeRequest } from './protocol.ts';
 import { Section } from './section.ts';
 import type { Access, Remembered } from './transaction.ts';
-import { VoteLimit } from './vote-limit.ts';
 import { NestedWarnings } from './warnings.ts';
 
 const optionRules: Rules<NestedArchetypeOptions<unknown, unknown>> = {
@@ -56,11 +54,12 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
   declare readonly '~read'?: Supplies<Read>;
   declare readonly '~write'?: Takes<Written>;
   declare readonly '~index'?: ['a nested archetype has no index: wrap it in newHashMap'];
+  /** Kernel only. */
+  override readonly hasNestedArchetypes = true;
   private readonly options: NestedArchetypeOptions<unknown, unknown>;
   private readonly environment: Environment;
   private readonly inner: InnerArchetypes;
   private readonly arbiter: Arbiter;
-  private readonly voteLimit: VoteLimit;
   private readonly warnings: NestedWarnings;
   /** Stands for all attempts that no context makes, such as those of `inspect`. */
   private readonly outsider = new Section();
@@ -89,7 +88,6 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
       this.arbiter.changed(isCertain),
     );
     this.arbiter = new Arbiter(this.inner, this.environment.clock, () => this.wake());
-    this.voteLimit = new VoteLimit(this.environment.clock);
     this.warnings = new NestedWarnings(this.environment);
     this.dependsOnStores = this.inner.stores;
   }
@@ -118,18 +116,6 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
     super.wake();
   }
 
-  /** Kernel only. */
-  override isRunBy(context: Attempt): boolean {
-    // The loop also visits the resources that it adds.
-    const atAllDepths = new Set([this.inner]);
-    for (const inner of atAllDepths) {
-      if (inner.contexts.some((own) => own === context)) return true;
-      const parts = inner.contexts.flatMap(({ refParams }) => [...refParams.values()].flatMap(partsOf));
-      for (const part of parts) if (part instanceof NestedArchetype) atAllDepths.add(part.inner);
-    }
-    return false;
-  }
-
   override doubtsReads(): boolean {
     if (this.accesses.length > 0) this.doubted = this.accesses;
     return this.doubted !== undefined;
@@ -150,13 +136,7 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
         .then(resolve, reject);
     });
     this.warnings.noteWaitWithLocks(attempt, verdict);
-    this.voteLimit.follow(this.section, verdict, () => this.giveUp?.());
     return verdict;
-  }
-
-  /** Kernel only. */
-  override onBlockingNested(): void {
-    this.voteLimit.impose();
   }
 
   override onStopping(): void {
@@ -212,7 +192,7 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
   protected override readValue(attempt: Attempt): Value | undefined {
     if (!this.admits(attempt)) return this.delay(attempt);
     const known = this.lookUp(readRequest, attempt);
-    if (known === undefined) return this.ask({ request: readRequest, answer: undefined }, attempt);
+    if (known === undefined) return this.sendRead(attempt);
     if (known.answer === undefined) return undefined;
     requireType(this.options.reads, known.answer, 'the answer of a nested archetype');
     this.accesses.push({ request: readRequest, answer: known.answer });
@@ -225,8 +205,6 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
     if (!this.admits(attempt) || !this.arbiter.admitsWrite(this.section)) return this.delay(attempt) ?? false;
     const request = writeRequest(value);
     const known = this.lookUp(request, attempt);
-    if (known === undefined && this.section.writesEarly)
-      return this.ask({ request, answer: true }, attempt) ?? false;
     if (known !== undefined && known.answer === undefined) return false;
     this.accesses.push({ request, answer: true });
     this.position = known;
@@ -266,10 +244,10 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
     return known;
   }
 
-  /** Sends an access after the earlier ones of the attempt, and blocks it until the answer is there. */
-  private ask(access: Access, attempt: Attempt): undefined {
+  /** Sends a read after the earlier accesses of the attempt, and blocks it until the answer is there. */
+  private sendRead(attempt: Attempt): undefined {
     const { arbiter, section } = this;
-    arbiter.read(section, [...this.accesses, access]);
+    arbiter.read(section, [...this.accesses, { request: readRequest, answer: undefined }]);
     // Any other section loses its answers to rivals, and only has to wait for its turn.
     if (section.isRestless) this.warnings.noteVainReads(attempt, section.vainReads);
     return this.delay(attempt);

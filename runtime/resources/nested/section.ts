@@ -49,8 +49,6 @@ export class Section {
   blockedSinceMilliseconds: number | undefined = undefined;
   /** It writes another value at each attempt, such as the time, and then reads. */
   isRestless = false;
-  /** Its commit has kept a nested archetype waiting at a lock. So it sends each new write at once, like a read. */
-  writesEarly = false;
   private readonly parties = new Set<Party>();
   /** For each variable that a hold has left unlocked, its value then, and how often that has changed. */
   private readonly spared = new Map<Resource, { readonly value: unknown; readonly changes: number }>();

@@ -1,4 +1,3 @@
-import type { LockedRead } from '../../kernel/evaluation/passed-locks.ts';
 import { Resource } from '../../kernel/resource.ts';
 import type { Attempt, CommitScope } from '../../kernel/resource.ts';
 import { applyFunction, toValue } from '../../tla/index.ts';
@@ -107,12 +106,7 @@ export function isReadableWhileLocked(resource: Resource): boolean {
 function readLocked(variable: LocalSharedVariable, attempt: Attempt): Value | undefined {
   if (!isReadableWhileLocked(variable)) return undefined;
   const { value } = variable;
-  const read: LockedRead = {
-    variable,
-    hasPendingWrite: !variable.isOnlyRead(),
-    isCurrent: () => variable.value === value,
-  };
-  return attempt.passesLock?.(read) === true ? value : undefined;
+  return attempt.passesLock?.(variable, () => variable.value === value) === true ? value : undefined;
 }
 
 /** Creates a variable that archetypes in this process can share. */

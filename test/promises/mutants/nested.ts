@@ -143,42 +143,6 @@ export const nestedMutants: readonly CodeMutant[] = [
     ],
   },
   {
-    name: 'hold-blocks-nested-reads',
-    promise: "Nested archetypes may read the step's shared variables.",
-    file: 'runtime/kernel/committer.ts',
-    edit: ['? !isHeld(variable) :', '? true :'],
-    caughtBy: [
-      [
-        'runtime/resources/nested/shared-variables.test.ts',
-        'that keeps changing and is sent, with answers of %i ms',
-      ],
-    ],
-  },
-  {
-    name: 'passed-read-goes-stale',
-    promise: 'A step that reads a locked variable is still atomic.',
-    file: 'runtime/kernel/evaluation/passed-locks.ts',
-    edit: ['read.isCurrent() && ', ''],
-    caughtBy: [
-      [
-        'runtime/resources/nested/shared-variables.test.ts',
-        'runs again if the step changes the variable during its slow %s',
-      ],
-    ],
-  },
-  {
-    name: 'decider-before-pending-write',
-    promise: 'A step that reads a locked variable is still atomic.',
-    file: 'runtime/kernel/evaluation/passed-locks.ts',
-    edit: [' && !(hasDecider && read.hasPendingWrite)', ''],
-    caughtBy: [
-      [
-        'runtime/resources/nested/shared-variables.test.ts',
-        'runs again if the step changes the variable during its slow %s',
-      ],
-    ],
-  },
-  {
     name: 'lock-not-inherited',
     promise: 'A step that reads a locked variable is still atomic.',
     file: 'runtime/kernel/evaluation/passed-locks.ts',
@@ -250,7 +214,7 @@ export const nestedMutants: readonly CodeMutant[] = [
     file: 'runtime/resources/nested/arbiter.ts',
     edit: [
       'if (this.unanswered.has(section)) section',
-      'if (mayDiffer && this.unanswered.has(section)) section',
+      'if (accesses.length > 1 && this.unanswered.has(section)) section',
     ],
     caughtBy: [
       [
@@ -272,25 +236,6 @@ export const nestedMutants: readonly CodeMutant[] = [
     ],
   },
   {
-    name: 'commit-blocks-nested-reads',
-    promise: "Nested archetypes may read the step's shared variables.",
-    file: 'runtime/kernel/evaluation/passed-locks.ts',
-    edit: ['if (hasPendingWrite) return ', 'if (hasPendingWrite) return false && '],
-    caughtBy: [['runtime/resources/nested/shared-variables.test.ts', 'of the step for %s']],
-  },
-  {
-    name: 'only-own-commit-passed',
-    promise: "Nested archetypes may read the step's shared variables.",
-    file: 'runtime/kernel/evaluation/passed-locks.ts',
-    edit: ['resource.isRunBy !== undefined', 'resource.isRunBy?.(context) === true'],
-    caughtBy: [
-      [
-        'runtime/resources/nested/shared-variables.test.ts',
-        'of a second step, whose nested archetype reads a variable of the first',
-      ],
-    ],
-  },
-  {
     name: 'passed-read-never-woken',
     promise: "Nested archetypes may read the step's shared variables.",
     file: 'runtime/kernel/context.ts',
@@ -299,39 +244,6 @@ export const nestedMutants: readonly CodeMutant[] = [
       [
         'runtime/resources/nested/shared-variables.test.ts',
         'wakes when the variable changes after that lock',
-      ],
-    ],
-  },
-  {
-    name: 'half-a-commit-seen',
-    promise: 'A step that reads a locked variable is still atomic.',
-    file: 'runtime/kernel/evaluation/passed-locks.ts',
-    edit: ['observer.hasTakenRequestOf?.(owner, context) === true', 'true'],
-    caughtBy: [
-      ['runtime/resources/nested/shared-variables.test.ts', 'sees no half of a commit on %s resource'],
-    ],
-  },
-  {
-    name: 'decided-write-passed',
-    promise: 'A step that reads a locked variable is still atomic.',
-    file: 'runtime/kernel/evaluation/passed-locks.ts',
-    edit: ['!isDeciding && ', ''],
-    caughtBy: [
-      [
-        'runtime/resources/nested/shared-variables.test.ts',
-        'does not see the old value while other nodes may see the new one',
-      ],
-    ],
-  },
-  {
-    name: 'voted-write-passed',
-    promise: 'A step that reads a locked variable is still atomic.',
-    file: 'runtime/kernel/evaluation/passed-locks.ts',
-    edit: [' && locked.some((resource) => resource.isRunBy?.(context) === true)', ''],
-    caughtBy: [
-      [
-        'runtime/resources/nested/shared-variables.test.ts',
-        'does not confirm a value that the commit of another resource will replace',
       ],
     ],
   },
@@ -369,43 +281,6 @@ export const nestedMutants: readonly CodeMutant[] = [
     ],
   },
   {
-    name: 'blocking-vote-stays-open',
-    promise: 'Nested archetypes may write a variable that the step only reads.',
-    file: 'runtime/kernel/committer.ts',
-    edit: ['voter.onBlockingNested?.();', 'void voter;'],
-    caughtBy: [
-      ['runtime/resources/nested/shared-variables.test.ts', 'at a label between two requests, after %s'],
-    ],
-  },
-  {
-    name: 'read-lock-outlasts-commit',
-    promise: 'Nested archetypes may write a variable that the step only reads.',
-    file: 'runtime/kernel/committer.ts',
-    edit: ['return owner.unlockIfOnlyRead(resource);', 'return;'],
-    caughtBy: [
-      [
-        'runtime/resources/nested/shared-variables.test.ts',
-        'at its commit, while a second step does the same with the roles swapped',
-      ],
-    ],
-  },
-  {
-    name: 'wanted-lock-outlasts-vote',
-    promise: 'Nested archetypes may write a variable that the step only reads.',
-    file: 'runtime/kernel/committer.ts',
-    edit: ['this.wantedByNested ?? []', '[]'],
-    caughtBy: [
-      ['runtime/resources/nested/shared-variables.test.ts', 'at a label between two requests, after %s'],
-    ],
-  },
-  {
-    name: 'vote-limit-never-grows',
-    promise: 'Nested archetypes may write a variable that the step only reads.',
-    file: 'runtime/resources/nested/vote-limit.ts',
-    edit: ['vote.section.lengthenLease();', ''],
-    caughtBy: [['runtime/resources/nested/shared-variables.test.ts', 'in a loop, during a slow vote']],
-  },
-  {
     name: 'used-answer-resets-vain-reads',
     promise: 'A step gets all its answers in the end.',
     file: 'runtime/resources/nested/arbiter.ts',
@@ -421,14 +296,78 @@ export const nestedMutants: readonly CodeMutant[] = [
     ],
   },
   {
-    name: 'write-waits-for-commit',
-    promise: 'A step gets all its answers in the end.',
-    file: 'runtime/resources/nested/nested-archetype.ts',
-    edit: ['known === undefined && this.section.writesEarly', 'false'],
+    name: 'hold-blocks-nested-reads',
+    promise: "Nested archetypes may read the step's shared variables.",
+    file: 'runtime/kernel/committer.ts',
+    edit: ['if (isHeld(variable)) return true;', 'if (isHeld(variable)) return false;'],
     caughtBy: [
       [
         'runtime/resources/nested/shared-variables.test.ts',
-        'a step commits although it sends a changing value, and the write needs a variable that it reads',
+        'that keeps changing and is sent, with answers of %i ms',
+      ],
+    ],
+  },
+  {
+    name: 'write-blocks-own-answer',
+    promise: "Nested archetypes may read the step's shared variables.",
+    file: 'runtime/kernel/committer.ts',
+    edit: [' || this.observer.hasTakenRequestOf?.(owner, this) === true', ''],
+    caughtBy: [['runtime/resources/nested/shared-variables.test.ts', 'of the step for %s']],
+  },
+  {
+    name: 'read-blocks-other-answers',
+    promise: "Nested archetypes may read the step's shared variables.",
+    file: 'runtime/kernel/committer.ts',
+    edit: ['isOnlyRead === true || ', ''],
+    caughtBy: [
+      [
+        'runtime/resources/nested/shared-variables.test.ts',
+        'of a second step, whose nested archetype reads a variable of the first',
+      ],
+    ],
+  },
+  {
+    name: 'half-a-commit-seen',
+    promise: 'A step that reads a locked variable is still atomic.',
+    file: 'runtime/kernel/committer.ts',
+    edit: ['owner.onlyRead?.includes(variable) ?? ', ''],
+    caughtBy: [
+      ['runtime/resources/nested/shared-variables.test.ts', 'sees no half of a commit on %s resource'],
+    ],
+  },
+  {
+    name: 'voted-write-passed',
+    promise: 'A step that reads a locked variable is still atomic.',
+    file: 'runtime/kernel/committer.ts',
+    edit: ['?? variable.isOnlyRead?.()', '?? true'],
+    caughtBy: [
+      [
+        'runtime/resources/nested/shared-variables.test.ts',
+        'does not see the old value between the vote of its resource and the commit',
+      ],
+    ],
+  },
+  {
+    name: 'passed-read-goes-stale',
+    promise: 'A step that reads a locked variable is still atomic.',
+    file: 'runtime/kernel/committer.ts',
+    edit: ['if (this.passedLocks?.areCurrent === false) agreed = false;', ''],
+    caughtBy: [
+      [
+        'runtime/resources/nested/shared-variables.test.ts',
+        'commits with the current value if a hold ends during its slow %s',
+      ],
+    ],
+  },
+  {
+    name: 'decider-inherits-no-hold',
+    promise: 'A step that reads a locked variable is still atomic.',
+    file: 'runtime/kernel/evaluation/passed-locks.ts',
+    edit: [' && !hasDecider', ''],
+    caughtBy: [
+      [
+        'runtime/resources/nested/shared-variables.test.ts',
+        'commits with the current value if a hold ends during its slow %s',
       ],
     ],
   },

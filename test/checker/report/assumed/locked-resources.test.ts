@@ -76,6 +76,8 @@ it('the doubt names both places, the binding and the remedy, and fails a require
 
 it.each([
   ['both write a Persistent', { macro: 'Persistent' }],
+  ['it reads what the commit writes', { step: 'meter := x' }],
+  ['it reads what a later label writes', { step: 'meter := x', commit: 'skip', end: 'publish: x := 3' }],
   ['the nested archetype reads its variable in a later step', { commit: 'skip', end: 'look: seen := x' }],
   ['the nested archetype reads its variable before the request', { commit: 'skip', start: 'seen := x;' }],
   ['it only reads the further parameter', { step: 'x := meter' }],
@@ -97,8 +99,7 @@ it.each([
 });
 
 it.each([
-  ['it only reads the variable', { step: 'meter := x' }],
-  ['it only reads a Persistent', { step: 'meter := x', macro: 'Persistent', end: 'publish: x := 3' }],
+  ['both only read the variable', { step: 'meter := x', commit: 'skip', end: 'look: seen := x' }],
   ['the nested archetype only reads the variable with the request', { commit: 'seen := x' }],
   ['the nested archetype does not use the variable', { commit: 'skip' }],
   ['it uses no further parameter', { step: 'x := 1' }],

@@ -1,7 +1,7 @@
 /** A step and its nested archetypes use the same variable, which the step locks while it waits for them. */
 import * as rt from 'mpcal-ts/runtime';
 import { describe, expect, it } from 'vitest';
-import { allTags, copies, raises, reads, setUpSharing } from './sharing.ts';
+import { copies, raises, reads, setUpSharing } from './sharing.ts';
 import type { Access } from './sharing.ts';
 
 type World = ReturnType<typeof setUpSharing>;
@@ -45,7 +45,7 @@ describe('a step commits although its nested archetype reads a variable', () => 
     const counter = newCounter(70);
     const deeper = newNested({ milliseconds: 10, uses: counter });
     const x = newNested({ milliseconds: 10, uses: deeper, tags: ['write_req', 'precommit_req'] });
-    const run = startStep([raises(counter), copies(counter, x)]);
+    const run = startStep([copies(counter, x)]);
     await pass(3_000);
     expect(run.outcome).toBe('done');
   });
@@ -175,36 +175,39 @@ describe('a nested archetype that reads a locked variable', () => {
     expect(limit.owner).toBeUndefined();
   });
 
-  it('does not see the old value while other nodes may see the new one', async () => {
-    const world = setUpSharing();
+  it('does not see the old value between the vote of its resource and the commit', async () => {
+    const { newNested, slowVariable, startStep, pass } = setUpSharing();
     const count = rt.newLocalSharedVariable(0);
-    const news = rt.newInputChannel();
+    const start = rt.newInputChannel();
     const seen: rt.Value[] = [];
-    const background: Access = (iface) => reads(news)(iface) && notes(count, seen)(iface);
-    const x = world.newNested({ milliseconds: 10, uses: count, background });
-    world.startStep([raises(count), copies(count, x), copies(count, slowDecider(world, 100))], 1);
-    await world.pass(50);
-    news.push('decided');
-    await world.pass(200);
+    const background: Access = (iface) => reads(start)(iface) && notes(count, seen)(iface);
+    const x = newNested({ milliseconds: 10, uses: count, background });
+    startStep([raises(count), copies(count, x), copies(count, slowVariable(100))], 1);
+    await pass(50);
+    start.push('now');
+    await pass(200);
     expect(seen).toEqual([1]);
   });
 
   it.each(['vote', 'decider'])(
-    'runs again if the step changes the variable during its slow %s',
+    'commits with the current value if a hold ends during its slow %s',
     async (kind) => {
       const world = setUpSharing();
-      const count = rt.newLocalSharedVariable(0);
-      const start = rt.newInputChannel();
-      const seen: rt.Value[] = [];
+      const counter = world.newCounter(10);
+      const values: (readonly [read: rt.Value, current: rt.Value])[] = [];
       const slow = kind === 'vote' ? world.slowVariable(100) : slowDecider(world, 100);
-      const background: Access = (iface) =>
-        reads(start)(iface) && notes(count, seen)(iface) && iface.write(slow, 0);
-      const x = world.newNested({ milliseconds: 20, uses: count, background });
-      world.startStep([raises(count), copies(count, x)], 1);
-      await world.pass(10);
-      start.push('now');
-      await world.pass(500);
-      expect(seen).toEqual([1]);
+      const store = (read: rt.Value): void => void values.push([read, counter.value]);
+      const timer = rt.newElectionTimer(30, 0, world.environment);
+      const copy = copies(counter, Object.assign(slow, { store }));
+      world.newNested({
+        milliseconds: 10,
+        uses: counter,
+        background: (iface) => iface.read(timer) === true && copy(iface),
+      });
+      world.startStep([world.loads(counter, 60)], Infinity);
+      await world.pass(10_000);
+      expect(values.length).toBeGreaterThan(10);
+      expect(values.filter(([read, current]) => read !== current)).toEqual([]);
     },
   );
 
@@ -222,43 +225,6 @@ describe('a nested archetype that reads a locked variable', () => {
     expect(count.value).toBe(0);
     await world.pass(100);
     expect([count.value, count.owner]).toEqual([1, undefined]);
-  });
-});
-
-describe('a step commits although its nested archetype writes a variable that the step reads', () => {
-  it.each(allTags)('at a label between two requests, after %s', async (tag) => {
-    const { newNested, startStep, pass, warnings } = setUpSharing();
-    const total = rt.newLocalSharedVariable(0);
-    const x = newNested({ milliseconds: 10, uses: total, afterwards: raises(total), tags: [tag] });
-    const run = startStep([reads(total), (iface) => iface.write(x, 1)]);
-    await pass(6_000);
-    expect([run.outcome, warnings, total.owner]).toEqual(['done', [], undefined]);
-  });
-
-  it('at its commit, while a second step does the same with the roles swapped', async () => {
-    const { newNested, startStep, pass } = setUpSharing();
-    const levels = [rt.newLocalSharedVariable(0), rt.newLocalSharedVariable(0)];
-    const runs = levels.map((uses, own) => {
-      const stock = newNested({ milliseconds: 10, uses, access: raises(uses), tags: ['commit_req'] });
-      return startStep([copies(levels[1 - own] as rt.Resource, stock)]);
-    });
-    await pass(200);
-    expect([runs, levels.map(({ value }) => value)]).toEqual([
-      [{ outcome: 'done' }, { outcome: 'done' }],
-      [3, 3],
-    ]);
-  });
-
-  it('in a loop, during a slow vote', async () => {
-    const { environment, newNested, startStep, pass } = setUpSharing();
-    const ticks = rt.newLocalSharedVariable(0);
-    const timer = rt.newElectionTimer(10, 0, environment);
-    const background: Access = (iface) => iface.read(timer) === true && raises(ticks)(iface);
-    const x = newNested({ milliseconds: 300, uses: ticks, tags: [], background });
-    const run = startStep([reads(x), reads(ticks)], 10);
-    // The first step learns how long a vote takes, and each further one needs only its three answers.
-    await pass(14_000);
-    expect(run.outcome).toBe('done');
   });
 });
 
@@ -320,15 +286,6 @@ it('a step commits although its variable changes before the last of several answ
   const { newCounter, newNested, startStep, pass } = setUpSharing();
   const x = newNested({ milliseconds: 10, uses: rt.newLocalSharedVariable(0) });
   const run = startStep([copies(newCounter(70), x), ...Array.from({ length: 8 }, () => reads(x))]);
-  await pass(5_000);
-  expect(run.outcome).toBe('done');
-});
-
-it('a step commits although it sends a changing value, and the write needs a variable that it reads', async () => {
-  const { newCounter, newNested, startStep, pass } = setUpSharing();
-  const uses = rt.newLocalSharedVariable(0);
-  const x = newNested({ milliseconds: 30, uses, access: raises(uses), tags: ['write_req'] });
-  const run = startStep([reads(uses), copies(newCounter(10), x)]);
   await pass(5_000);
   expect(run.outcome).toBe('done');
 });

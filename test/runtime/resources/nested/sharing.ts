@@ -36,8 +36,6 @@ export interface Server {
   readonly access?: Access;
   /** The requests for which they do that. Default: all. */
   readonly tags?: readonly string[];
-  /** A step that the answering archetype takes after those answers, in place of `access` during them. */
-  readonly afterwards?: Access | undefined;
   /** The step of a further nested archetype, which loops. */
   readonly background?: Access | undefined;
 }
@@ -55,7 +53,7 @@ export function setUpSharing() {
 
   /** A nested resource that acknowledges every request. */
   const newNested = (server: Server): rt.Resource => {
-    const { milliseconds, uses, access = reads(uses), tags = allTags, afterwards, background } = server;
+    const { milliseconds, uses, access = reads(uses), tags = allTags, background } = server;
     const late = rt.newInputChannel();
     const delayed = rt.newOutputChannel({
       consumer: (request) => void sleep(milliseconds).then(() => late.push(request)),
@@ -66,20 +64,14 @@ export function setUpSharing() {
       return rt.newMPCalContext(1, archetype, rt.ensureArchetypeRefParam('uses', uses));
     };
     const factory: rt.NestedFactory = (requests, answers) => {
-      const isTidying = rt.newLocalSharedVariable(false);
       const answer: Access = (iface) => {
         const request = iface.read(late);
         if (request === undefined) return false;
         const tag = rt.fieldOf(request, 'tpe') as string;
-        const use: Access = afterwards === undefined ? access : () => iface.write(isTidying, true);
-        if (tags.includes(tag) && !use(iface)) return false;
+        if (tags.includes(tag) && !access(iface)) return false;
         return iface.write(answers, rt.toValue({ tpe: tag.replace('req', 'ack'), value: 0 }));
       };
-      const serve: Access = (iface) => {
-        if (afterwards !== undefined && iface.read(isTidying) === true)
-          return afterwards(iface) && iface.write(isTidying, false);
-        return (iface.choose(0, 2) === 0 ? copies(requests, delayed) : answer)(iface);
-      };
+      const serve: Access = (iface) => (iface.choose(0, 2) === 0 ? copies(requests, delayed) : answer)(iface);
       return [serve, ...(background === undefined ? [] : [background])].map(loopOver);
     };
     return rt.newNestedArchetype(factory, { scheduler });
