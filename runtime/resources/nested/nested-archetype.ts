@@ -122,7 +122,7 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
   }
 
   override preCommit(attempt: Attempt): Verdict {
-    const { arbiter } = this;
+    const { arbiter, section } = this;
     const accesses = this.doubted ?? this.accesses;
     if (accesses.length === 0) return true;
     this.doubted = this.answered = undefined;
@@ -131,8 +131,13 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
       const giveUp = (this.giveUp = () => resolve(false));
       const isWanted = (): boolean => this.giveUp === giveUp;
       arbiter
-        .confirm(this.section, accesses, attempt)
-        .then((isConfirmed) => isConfirmed && isWanted() && arbiter.vote())
+        .confirm(section, accesses, attempt)
+        .then((isConfirmed) => {
+          // A step that only writes asks nothing before its commit. That had to unlock what the archetypes change.
+          if (!isConfirmed && this.inner.changes.hasUsedAnyOf(attempt))
+            this.warnings.noteVainReads(attempt, section.vainReads);
+          return isConfirmed && isWanted() && arbiter.vote();
+        })
         .then(resolve, reject);
     });
     this.warnings.noteWaitWithLocks(attempt, verdict);

@@ -150,6 +150,7 @@ describe('a nested archetype that reads a locked variable', () => {
       newNested({ milliseconds: 10, uses: limit, background: copies(limit, deeper) });
       await pass(10);
     }
+    await pass(500);
     const run = startStep([raises(limit)]);
     await pass(30_000);
     expect(run.outcome).toBe('done');
@@ -291,6 +292,16 @@ it('a step commits although its variable changes before the last of several answ
 });
 
 describe('a step warns', () => {
+  it('if it only sends a variable, which a loop of its nested archetype changes during each write', async () => {
+    const { environment, newNested, startStep, pass, warnings } = setUpSharing();
+    const counter = rt.newLocalSharedVariable(0);
+    const timer = rt.newElectionTimer(100, 0, environment);
+    const background: Access = (iface) => iface.read(timer) === true && raises(counter)(iface);
+    startStep([copies(counter, newNested({ milliseconds: 150, uses: counter, tags: [], background }))]);
+    await pass(30_000);
+    expect(warnings).toMatchObject([{ code: 'NESTED_OVERTAKEN' }]);
+  });
+
   it('if its nested archetype changes the variable that it sends', async () => {
     const { newNested, startStep, pass, warnings } = setUpSharing();
     const counter = rt.newLocalSharedVariable(0);
