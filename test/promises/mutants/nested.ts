@@ -189,7 +189,7 @@ export const nestedMutants: readonly CodeMutant[] = [
     caughtBy: [
       [
         'runtime/resources/nested/shared-variables.test.ts',
-        'during the load of a changing path, with commits of %i ms',
+        'during each load of a path that changes as often',
       ],
     ],
   },
@@ -255,7 +255,7 @@ export const nestedMutants: readonly CodeMutant[] = [
     caughtBy: [
       [
         'runtime/resources/nested/shared-variables.test.ts',
-        'lets a writer in, although two such loops inherit the lock from each other',
+        'lets a writer in, although such loops inherit the lock from each other',
       ],
     ],
   },

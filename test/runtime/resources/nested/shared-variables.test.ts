@@ -142,11 +142,11 @@ describe('a nested archetype that reads a locked variable', () => {
     expect(seen).toEqual([1]);
   });
 
-  it('lets a writer in, although two such loops inherit the lock from each other', async () => {
+  it('lets a writer in, although such loops inherit the lock from each other', async () => {
     const { newNested, startStep, pass } = setUpSharing();
     const limit = rt.newLocalSharedVariable(0);
-    for (let loop = 0; loop < 2; loop += 1) {
-      const deeper = newNested({ milliseconds: 20, uses: limit, tags: [] });
+    for (const milliseconds of [20, 40, 60]) {
+      const deeper = newNested({ milliseconds, uses: limit, tags: [] });
       newNested({ milliseconds: 10, uses: limit, background: copies(limit, deeper) });
       await pass(10);
     }
@@ -269,6 +269,15 @@ describe('a step commits although the variable behind an answer keeps changing',
       expect(run.outcome).toBe('done');
     },
   );
+
+  it('during each load of a path that changes as often', async () => {
+    const { newCounter, newNested, loads, startStep, pass } = setUpSharing();
+    const path = newCounter(10);
+    const x = newNested({ milliseconds: 10, uses: newCounter(10), tags: ['read_req'] });
+    const run = startStep([reads(x), loads(path, 400)], 10);
+    await pass(30_000);
+    expect(run.outcome).toBe('done');
+  });
 
   it('while a loop of that nested archetype keeps a variable of the step locked', async () => {
     const { newCounter, newNested, slowVariable, startStep, pass } = setUpSharing();
