@@ -44,6 +44,11 @@ export interface Chooser {
   repeatChoices?(): void;
 }
 
+/** True if `way` begins with these choices, so that an attempt which has made them may continue along it. */
+export function leadsAlong(choices: readonly number[], way: readonly number[]): boolean {
+  return choices.every((choice, depth) => choice === way[depth]);
+}
+
 /** A way through a section is named by its choices. For the choices 1 and 0, this returns `''`, `'1'` and `'1,0'`. */
 export function waysAlong(choices: readonly number[]): readonly string[] {
   return Array.from({ length: choices.length + 1 }, (_, length) => choices.slice(0, length).join());

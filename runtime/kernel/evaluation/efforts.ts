@@ -6,6 +6,7 @@
  * If the guard is false, the effort with `count` is over, although the section still waits for the file.
  */
 import type { Resource } from '../resource.ts';
+import { leadsAlong } from './chooser.ts';
 
 interface Effort {
   /** Undefined if it lasts as long as any attempt is delayed. */
@@ -35,7 +36,7 @@ export class Efforts {
       effort.isDelayed ||=
         effort.resource === undefined ||
         touched.includes(effort.resource) ||
-        choices.every((choice, depth) => choice === effort.choices[depth]);
+        leadsAlong(choices, effort.choices);
   }
 
   /** Called when all choices have blocked. */

@@ -19,7 +19,7 @@ import { setLongTimer } from '../../timers.ts';
 import type { Clock, Timer } from '../environment.ts';
 import type { Waiter } from '../contract/bookkeeping.ts';
 import type { Attempt, Resource } from '../resource.ts';
-import { waysAlong } from './chooser.ts';
+import { leadsAlong, waysAlong } from './chooser.ts';
 import { Hold, mayAwaitWithHold } from './hold.ts';
 
 /** Says that an access is blocked only until some work ends, so its choice may be enabled. */
@@ -95,12 +95,11 @@ function newWait(sinceMilliseconds: number): Wait {
 }
 
 /**
- * What the wait has held for the attempt with these choices. An earlier answer of that attempt may have expired meanwhile, so
- * that it now blocks before it reaches them.
+ * Returns the resources of the wait's last rationed hold, if these choices lead along the same way. An earlier answer may
+ * have expired since then, so the attempt can block before it touches those resources.
  */
 function heldSoFar({ rationed }: Wait, choices: readonly number[]): readonly Resource[] {
-  const isSameWay =
-    rationed !== undefined && choices.every((choice, depth) => choice === rationed.choices[depth]);
+  const isSameWay = rationed !== undefined && leadsAlong(choices, rationed.choices);
   return isSameWay ? rationed.touched : [];
 }
 

@@ -63,7 +63,7 @@ export class LocalMailbox extends Resource implements Inbox {
   private user: Attempt | undefined = undefined;
   /** Told about reads and waits, which may need a connection. Undefined for TCP mailboxes, whose senders dial. */
   private readonly readers: Hub['readers'] | undefined;
-  /** What `readers` was last told. */
+  /** The value of the last call to `readers.noteAwaited`. */
   private isAwaited = false;
   private closed = false;
 

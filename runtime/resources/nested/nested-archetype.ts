@@ -133,7 +133,7 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
       arbiter
         .confirm(section, accesses, attempt)
         .then((isConfirmed) => {
-          // A step that only writes asks nothing before its commit. That had to unlock what the archetypes change.
+          // A step that only writes never calls `sendRead`, so it gets its warning here.
           if (!isConfirmed && this.inner.changes.hasUsedAnyOf(attempt))
             this.warnings.noteVainReads(attempt, section.vainReads);
           return isConfirmed && isWanted() && arbiter.vote();

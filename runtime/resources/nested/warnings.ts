@@ -1,6 +1,6 @@
 /**
- * Tells the host of a step that may never commit with a nested resource. No check can find these, because they come from
- * what the host has bound: the nested archetypes change a resource that the step uses too.
+ * Tells the host of a step that may never commit with a nested resource. The usual cause is that the nested archetypes
+ * change a resource that the step uses too. The check cannot find that if only the host's bindings share the resource.
  */
 import type { Environment } from '../../kernel/environment.ts';
 import type { Attempt } from '../../kernel/resource.ts';

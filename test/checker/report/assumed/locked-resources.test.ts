@@ -5,7 +5,7 @@ import type { Case } from './specs.ts';
 const usual = {
   /** The step of the user. */
   step: 'meter := 1; x := 1',
-  /** What the nested archetype does in the step that answers a commit. */
+  /** The statements with which the nested archetype answers a commit. */
   commit: 'x := 2',
   /** Its statements before it reads a request, and after each answer. */
   start: '',
