@@ -75,11 +75,11 @@ describe('a write with an idempotency key', () => {
 describe('the level of features in the log', () => {
   const keyedPut = async (cluster: TestCluster): Promise<void> =>
     (await cluster.connect(guest)).put('a', '1', { idempotencyKey: 'k' });
-  const startOld = async (cluster: TestCluster, id: number): Promise<void> =>
-    void cluster.servers.set(
-      id,
-      await secondVersion.startServer(cluster.config, id, { logger: silentLogger() }),
-    );
+  /** Only a leader logs the level, and the second version knows no levels. So this server never stands for election. */
+  const startOld = async (cluster: TestCluster, id: number): Promise<void> => {
+    const config = { ...cluster.config, leaderElection: { timeout: 150, timeoutOffset: 1e9 } };
+    cluster.servers.set(id, await secondVersion.startServer(config, id, { logger: silentLogger() }));
+  };
   const levelIs = (cluster: TestCluster, level: number): Promise<void> =>
     until(`level ${level}`, () => [1, 2].every((id) => cluster.statusOf(id).featureLevel === level));
   /** No server remembers an announcement of server 3 afterwards. */
