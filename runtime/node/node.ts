@@ -40,10 +40,12 @@ import { checkResourceOptions } from '../resources/options.ts';
 import { requireOwnDisk } from '../resources/replicated/disk.ts';
 import type { Schema } from '../schema/index.ts';
 import { toTlaString, toValue } from '../tla/index.ts';
-import type { Plain } from '../tla/index.ts';
+import type { Plain, Value } from '../tla/index.ts';
 import { Binder, Binding, startOf } from './binding/binder.ts';
 import type { StartArguments } from './binding/binder.ts';
 import { unboundParameters } from './binding/plan.ts';
+import type { Start } from './binding/plan.ts';
+import { expectSenders } from './binding/senders.ts';
 import type {
   HostBindings,
   HostParams,
@@ -119,6 +121,8 @@ interface NodeParts {
   readonly hub: Hub;
   readonly store: DurableStore | undefined;
   readonly addressOf: AddressBook;
+  /** The ids in `peers`, unless that is a function. */
+  readonly peerIds: readonly Value[];
   readonly limit: CloseLimit;
 }
 
@@ -197,20 +201,20 @@ export class SystemNode<Self = Plain> {
     );
   }
 
-  /** Mailboxes that may lose messages. They also reach nodes that have no address, but have sent to this one. */
+  /** Mailboxes that may lose messages. They also reach nodes that have no address, but have this one among their `peers`. */
   relaxedMailboxes<Message = Plain>(
     schema?: Schema<Message>,
     options?: NodeMailboxesOptions,
   ): resources.Mailboxes<Message> {
     if (areMisplacedOptions(schema, 'node.relaxedMailboxes(undefined, options)', this.environment))
       return this.relaxedMailboxes(undefined, { ...schema, ...options });
-    return this.own(
-      resources.newRelaxedMailboxes({
-        replyRoutes: true,
-        dropsUnaddressed: true,
-        ...this.mailboxesOptions(schema, options),
-      }),
-    );
+    const mailboxes = resources.newRelaxedMailboxes({
+      replyRoutes: true,
+      dropsUnaddressed: true,
+      ...this.mailboxesOptions(schema, options),
+    });
+    if (options?.addressOf === undefined) mailboxes.expectFrom(this.parts.peerIds);
+    return this.own(mailboxes);
   }
 
   /** Creates an endpoint, through which the host calls the spec. The schemas check each request and each reply. */
@@ -583,9 +587,14 @@ export class SystemNode<Self = Plain> {
     const archetype = linkedArchetypes.get(factory);
     if (archetype === undefined) return false;
     this.binder.requireOneSource(archetype, given.params);
-    if (unboundParameters(archetype, given.params ?? {}).length === 0) return false;
-    this.binder.bind(startOf(archetype, method, given, this.store !== undefined, configs), binding);
-    return true;
+    const start = (): Start => startOf(archetype, method, given, this.store !== undefined, configs);
+    if (unboundParameters(archetype, given.params ?? {}).length > 0) {
+      this.binder.bind(start(), binding);
+      return true;
+    }
+    const hasMailboxes = Object.values(given.params ?? {}).some((one) => one instanceof resources.Mailboxes);
+    if (hasMailboxes && this.address === undefined) expectSenders(start(), {});
+    return false;
   }
 
   /** Lets go of what the node has created for a start. The context has closed whatever it alone could reach. */

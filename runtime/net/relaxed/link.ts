@@ -56,17 +56,15 @@ export class RelaxedLink {
 
   constructor(context: HubContext, address: Address | undefined, limits: LinkLimits) {
     this.context = context;
-    this.limits = limits;
+    // The dialer and the life check share this copy, so that `limitUnlessUsed` reaches them too.
+    this.limits = { ...limits };
     this.id = address && randomId(context.environment);
-    const { writeTimeoutMilliseconds } = limits;
-    this.lifeCheck = new LifeCheck(context.environment, writeTimeoutMilliseconds, () =>
-      this.dialer.fail('stalled'),
-    );
+    this.lifeCheck = new LifeCheck(context.environment, this.limits, () => this.dialer.fail('stalled'));
     this.dialer = new Dialer(
       context,
       address,
       protocols.relaxed,
-      limits,
+      this.limits,
       {
         onReady: (wire) => {
           this.connections += 1;
@@ -83,6 +81,11 @@ export class RelaxedLink {
       },
       limits.isUrgent,
     );
+  }
+
+  /** The first sender decides the limits, even if a reader has created the link. */
+  limitUnlessUsed(limits: LinkLimits): void {
+    if (this.channelCount === 0) Object.assign(this.limits, limits);
   }
 
   open(id: Value, admits?: Admits): ProbedChannel {
@@ -118,6 +121,13 @@ export class RelaxedLink {
       this.expectations -= 1;
       if (this.expectations === 0) this.context.replyConnections.delete(this.dialer);
     };
+  }
+
+  /** Like `expectReplies` on a hub that does not listen, but readers also open the first connection. */
+  expectMessages(): () => void {
+    const cancel = this.expectReplies(false);
+    if (this.established === undefined) this.context.replyConnections.add(this.dialer);
+    return cancel;
   }
 
   /** Offers a connection that the peer opened and accepts messages on. */

@@ -1,4 +1,5 @@
 import { setLongTimer } from '../../timers.ts';
+import type { LinkTimeouts } from './dialer.ts';
 import { frameKinds } from './protocol.ts';
 import type { NetEnvironment, NetTimer } from '../transport.ts';
 import type { Wire } from './wire.ts';
@@ -13,15 +14,15 @@ const shortestPatienceMilliseconds = 3_000;
  */
 export class LifeCheck {
   private readonly environment: NetEnvironment;
-  private readonly patienceMilliseconds: number;
+  private readonly timeouts: LinkTimeouts;
   private readonly onSilence: () => void;
   private timer: NetTimer | undefined = undefined;
   private hasAsked = false;
   private answers = false;
 
-  constructor(environment: NetEnvironment, timeoutMilliseconds: number, onSilence: () => void) {
+  constructor(environment: NetEnvironment, timeouts: LinkTimeouts, onSilence: () => void) {
     this.environment = environment;
-    this.patienceMilliseconds = Math.max(shortestPatienceMilliseconds, timeoutMilliseconds);
+    this.timeouts = timeouts;
     this.onSilence = onSilence;
   }
 
@@ -42,6 +43,10 @@ export class LifeCheck {
     this.timer?.cancel();
     this.timer = undefined;
     this.hasAsked = false;
+  }
+
+  private get patienceMilliseconds(): number {
+    return Math.max(shortestPatienceMilliseconds, this.timeouts.writeTimeoutMilliseconds);
   }
 
   private ask(wire: Wire): void {

@@ -7,9 +7,13 @@ export class DroppedMessages extends NetworkError {
   /** The message without its remedy, for a host that has another. */
   readonly problem: string;
 
-  constructor(mailbox: Value) {
+  /** @param mayBeClient True if the set also reaches nodes that do not listen. */
+  constructor(mailbox: Value, mayBeClient: boolean) {
     const problem = `${unknownMailbox(mailbox)}, so messages to it are dropped.`;
-    super('UNKNOWN_MAILBOX', `${problem} If it is a node of the system, add it to the peers.`);
+    const forClient = mayBeClient
+      ? ' A node that does not listen must list this one in its own peers instead.'
+      : '';
+    super('UNKNOWN_MAILBOX', `${problem} If it is a node of the system, add it to the peers.${forClient}`);
     this.problem = problem;
   }
 }

@@ -15,6 +15,7 @@ import { clocksFeature } from '../../tracing/index.ts';
 import { closedError, requireNumber } from '../errors.ts';
 import { checkResourceOptions } from '../options.ts';
 import { DroppedMessages, unknownMailbox } from './dropped-messages.ts';
+import { ExpectedSenders } from './expected-senders.ts';
 import { LocalMailbox } from './local-mailbox.ts';
 import type { Reception } from './local-mailbox.ts';
 import { RemoteMailboxes } from './remote-mailboxes.ts';
@@ -44,8 +45,8 @@ export interface MailboxesOptions<T = Plain> {
    */
   readonly name?: string;
   /**
-   * Returns the `host:port` of the hub with mailbox `id`, or undefined for an unknown id. Called once per id (see
-   * `readdress`).
+   * Returns the `host:port` of the hub with mailbox `id`, or undefined for an unknown id. The set keeps the answer
+   * (see `readdress`).
    */
   readonly addressOf: (id: Value) => string | undefined;
   /**
@@ -183,6 +184,7 @@ export class Mailboxes<T = Plain> extends Resource {
   private readonly localIds: Value[] = [];
   private readonly usual: RemoteMailboxes;
   private readonly urgent: RemoteMailboxes;
+  private readonly senders: ExpectedSenders;
   /** Ends the subscription that wakes blocked writers when the hub closes. */
   private readonly unsubscribe: () => void;
   private unaddressedWarnings = 0;
@@ -229,6 +231,7 @@ export class Mailboxes<T = Plain> extends Resource {
     };
     this.usual = this.newGroup(channelOptions);
     this.urgent = this.newGroup({ ...channelOptions, isUrgent: true }, options.urgentSkipsDisk);
+    this.senders = new ExpectedSenders(options.hub, options.addressOf, channelOptions);
     this.unsubscribe = options.hub.onClose(() => {
       for (const mailbox of this.others()) mailbox.wake();
     });
@@ -255,6 +258,17 @@ export class Mailboxes<T = Plain> extends Resource {
       new LocalMailbox(this.options.hub, this.hubIdOf(id), addressOf, this.capacity, this.isRelaxed, receive),
     );
     this.localIds.push(id);
+    this.senders.delete(id);
+  }
+
+  /**
+   * Node only: names processes that may send to this set. If they cannot dial this hub, it connects to them while a step
+   * reads. Otherwise `ids` is not iterated.
+   */
+  expectFrom(ids: Iterable<Value>): void {
+    if (!this.isRelaxed || !this.senders.needsNames) return;
+    for (const id of ids) this.senders.add(id);
+    for (const id of this.localIds) this.senders.delete(id);
   }
 
   /** Urgent messages overtake others, which neither model allows. Forgetting a peer loses messages. */
@@ -322,6 +336,7 @@ export class Mailboxes<T = Plain> extends Resource {
   readdress(id: Value): void {
     this.usual.forget(id);
     this.urgent.forget(id);
+    if (!this.closed) this.senders.readdress(id);
   }
 
   /** Calls `listener` whenever a result of `featuresOf` may have changed. Returns a function that unsubscribes. */
@@ -345,6 +360,7 @@ export class Mailboxes<T = Plain> extends Resource {
     this.closed = true;
     this.unsubscribe();
     this.patience?.cancel();
+    this.senders.close();
     const mailboxes = [...this.locals.values(), ...this.others()];
     await Promise.all(mailboxes.map((mailbox) => mailbox.close()));
   }
@@ -378,27 +394,22 @@ export class Mailboxes<T = Plain> extends Resource {
   }
 
   private reportUnaddressed(id: Value): void {
-    const { hub, dropsUnaddressed = false } = this.options;
+    const { hub, dropsUnaddressed = false, replyRoutes = false } = this.options;
     if (!dropsUnaddressed) throw new NetworkError('UNKNOWN_MAILBOX', unknownMailbox(id));
     if (this.unaddressedWarnings >= mostUnaddressedWarnings) return;
     this.unaddressedWarnings += 1;
-    hub.environment.warn?.(new DroppedMessages(id));
+    hub.environment.warn?.(new DroppedMessages(id, replyRoutes));
   }
 
   private newGroup(limits: ChannelOptions, skipsDisk?: () => boolean): RemoteMailboxes {
     const { hub } = this.options;
-    // Each lasts until its id has another address. Closing ends none, since the replies may go to another set.
-    const expectations = new ValueMap<() => void>();
     const open: OpenWay = (id, address) => {
       const hubId = this.hubIdOf(id);
       const channelOptions: ChannelOptions = { ...limits, admits: (peer) => peer.mayActAs(id) };
       if (address === undefined) return hub.openRouted(hubId, channelOptions);
       if (!this.isRelaxed) return hub.openReliable(address, hubId, channelOptions);
       const channel = hub.openRelaxed(address, hubId, channelOptions);
-      const stopExpecting = hub.expectReplies(address, limits.isUrgent === true);
-      expectations.get(id)?.();
-      if (stopExpecting === undefined) expectations.delete(id);
-      else expectations.set(id, stopExpecting);
+      this.senders.noteAsked(id, address, limits.isUrgent === true);
       return channel;
     };
     const readsClocks = (id: Value): boolean => this.featuresOf(id)?.includes(clocksFeature) === true;

@@ -604,6 +604,39 @@ export const networkMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'listed-peers-not-dialled',
+    promise: 'A node that does not listen connects to the peers in its list.',
+    file: 'runtime/node/node.ts',
+    edit: ['mailboxes.expectFrom(this.parts.peerIds)', 'mailboxes.expectFrom([])'],
+    caughtBy: [
+      [
+        'runtime/node/unlisted.test.ts',
+        'gets the message of a server to which it has not sent, if its peers are %s',
+      ],
+    ],
+  },
+  {
+    name: 'senders-of-spec-not-dialled',
+    promise: 'A node that does not listen asks a function of peers for the senders in the spec.',
+    file: 'runtime/node/binding/binder.ts',
+    edit: ['expectSenders(start, binding.resources);', ''],
+    caughtBy: [
+      [
+        'runtime/node/unlisted.test.ts',
+        'asks a function only for the other archetypes that write to its mailboxes',
+      ],
+    ],
+  },
+  {
+    name: 'reader-limits-sender',
+    promise: 'The first set that writes to a peer decides the limits of the link.',
+    file: 'runtime/net/relaxed/links.ts',
+    edit: ['known?.limitUnlessUsed(limits);', ''],
+    caughtBy: [
+      ['runtime/node/unlisted.test.ts', 'leaves the size of a send buffer to the first set that writes'],
+    ],
+  },
+  {
     name: 'redial-outlives-wait',
     promise: 'Only a waiting step keeps a disconnected client alive.',
     file: 'runtime/net/relaxed/reply-connections.ts',
