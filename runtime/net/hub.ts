@@ -346,15 +346,6 @@ export class Hub {
   }
 
   /**
-   * Node only, on a hub that does not listen: lets readers connect to `address`, although nothing has been sent there.
-   * Returns a function that ends this, or undefined if the hub has closed.
-   */
-  expectMessages(address: string, options: ChannelOptions): (() => void) | undefined {
-    if (this.isClosed) return undefined;
-    return this.relaxedLinks.from(parseAddress(address), options).expectMessages();
-  }
-
-  /**
    * An at-most-once channel to a mailbox whose process need not listen. It uses the last connection that announced the
    * mailbox. While there is none, messages are dropped and counted in `messagesDroppedNoRoute`.
    */

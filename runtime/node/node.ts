@@ -40,12 +40,11 @@ import { checkResourceOptions } from '../resources/options.ts';
 import { requireOwnDisk } from '../resources/replicated/disk.ts';
 import type { Schema } from '../schema/index.ts';
 import { toTlaString, toValue } from '../tla/index.ts';
-import type { Plain, Value } from '../tla/index.ts';
+import type { Plain } from '../tla/index.ts';
 import { Binder, Binding, startOf } from './binding/binder.ts';
 import type { StartArguments } from './binding/binder.ts';
 import { unboundParameters } from './binding/plan.ts';
-import type { Start } from './binding/plan.ts';
-import { expectSenders } from './binding/senders.ts';
+import { unreachableMailboxWarning } from './binding/unreachable-mailboxes.ts';
 import type {
   HostBindings,
   HostParams,
@@ -121,8 +120,8 @@ interface NodeParts {
   readonly hub: Hub;
   readonly store: DurableStore | undefined;
   readonly addressOf: AddressBook;
-  /** The ids in `peers`, unless that is a function. */
-  readonly peerIds: readonly Value[];
+  /** False if `peers` was left out, as in a program that runs all processes on one node. */
+  readonly hasPeers: boolean;
   readonly limit: CloseLimit;
 }
 
@@ -201,20 +200,20 @@ export class SystemNode<Self = Plain> {
     );
   }
 
-  /** Mailboxes that may lose messages. They also reach nodes that have no address, but have this one among their `peers`. */
+  /** Mailboxes that may lose messages. They also reach nodes that have no address, but have connected to this one. */
   relaxedMailboxes<Message = Plain>(
     schema?: Schema<Message>,
     options?: NodeMailboxesOptions,
   ): resources.Mailboxes<Message> {
     if (areMisplacedOptions(schema, 'node.relaxedMailboxes(undefined, options)', this.environment))
       return this.relaxedMailboxes(undefined, { ...schema, ...options });
-    const mailboxes = resources.newRelaxedMailboxes({
-      replyRoutes: true,
-      dropsUnaddressed: true,
-      ...this.mailboxesOptions(schema, options),
-    });
-    if (options?.addressOf === undefined) mailboxes.expectFrom(this.parts.peerIds);
-    return this.own(mailboxes);
+    return this.own(
+      resources.newRelaxedMailboxes({
+        replyRoutes: true,
+        dropsUnaddressed: true,
+        ...this.mailboxesOptions(schema, options),
+      }),
+    );
   }
 
   /** Creates an endpoint, through which the host calls the spec. The schemas check each request and each reply. */
@@ -587,14 +586,14 @@ export class SystemNode<Self = Plain> {
     const archetype = linkedArchetypes.get(factory);
     if (archetype === undefined) return false;
     this.binder.requireOneSource(archetype, given.params);
-    const start = (): Start => startOf(archetype, method, given, this.store !== undefined, configs);
-    if (unboundParameters(archetype, given.params ?? {}).length > 0) {
-      this.binder.bind(start(), binding);
-      return true;
-    }
-    const hasMailboxes = Object.values(given.params ?? {}).some((one) => one instanceof resources.Mailboxes);
-    if (hasMailboxes && this.address === undefined) expectSenders(start(), {});
-    return false;
+    const isBinding = unboundParameters(archetype, given.params ?? {}).length > 0;
+    const isClient = this.address === undefined && this.parts.hasPeers;
+    if (!isBinding && !isClient) return false;
+    const start = startOf(archetype, method, given, this.store !== undefined, configs);
+    if (isBinding) this.binder.bind(start, binding);
+    const warning = isClient ? unreachableMailboxWarning(start, binding.resources) : undefined;
+    if (warning !== undefined) this.environment.warn?.(warning);
+    return isBinding;
   }
 
   /** Lets go of what the node has created for a start. The context has closed whatever it alone could reach. */

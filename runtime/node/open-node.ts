@@ -27,14 +27,14 @@ import type { Plain } from '../tla/index.ts';
 import { CloseLimit } from './close-limit.ts';
 import { ownedStorage } from './inventory.ts';
 import { SystemNode } from './node.ts';
-import { addressBookOf, listedIdsOf } from './peers.ts';
+import { addressBookOf } from './peers.ts';
 import type { Peers } from './peers.ts';
 
 /** The options of `openNode`. A node without `listen` and `directory` opens no port and stores nothing. */
 export interface NodeOptions<Self> {
   /** The id of this process in the spec. Default: the address at which peers reach it. */
   readonly self?: Self;
-  /** The `host:port` to listen on. Port 0 picks a free one. Default: the node connects to its `peers`, and has only relaxed mailboxes. */
+  /** The `host:port` to listen on. Port 0 picks a free one. Default: peers can only answer, on relaxed mailboxes. */
   readonly listen?: string | undefined;
   /** The `host:port` at which peers reach the node, if that is not `listen`. Port 0 stands for the port of `listen`. */
   readonly advertise?: string | undefined;
@@ -109,7 +109,6 @@ export async function openNode<Self extends Plain = string>(
     formerSelf: formerSelf === undefined ? undefined : toValue(formerSelf, 'formerSelf'),
   };
   const addressOf = addressBookOf(options.peers ?? (self === undefined ? String : {}));
-  const peerIds = listedIdsOf(options.peers ?? {});
   const transport = options.transport ?? secureTransport(options, environment);
   const scheduler = new Scheduler(environment, options.scheduler);
   if (options.strict === true) strictSchedulers.add(scheduler);
@@ -141,7 +140,7 @@ export async function openNode<Self extends Plain = string>(
       hub,
       store,
       addressOf,
-      peerIds,
+      hasPeers: options.peers !== undefined,
       limit,
     });
   } catch (error) {

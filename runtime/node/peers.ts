@@ -42,13 +42,6 @@ export function addressBookOf(peers: Peers): AddressBook {
   return (id) => addresses.get(!isMap && typeof id === 'number' ? String(id) : id);
 }
 
-/** The ids that `peers` lists. A function lists none. */
-export function listedIdsOf(peers: Peers): readonly Value[] {
-  if (typeof peers === 'function') return [];
-  const keys = peers instanceof Map ? (peers as ReadonlyMap<Plain, string>).keys() : Object.keys(peers);
-  return Array.from(keys, (key) => toValue(key, 'the id of a peer'));
-}
-
 export function isAddress(text: unknown): text is string {
   try {
     return typeof text === 'string' && parseAddress(text).port > 0;

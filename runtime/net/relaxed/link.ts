@@ -56,15 +56,17 @@ export class RelaxedLink {
 
   constructor(context: HubContext, address: Address | undefined, limits: LinkLimits) {
     this.context = context;
-    // The dialer and the life check share this copy, so that `limitUnlessUsed` reaches them too.
-    this.limits = { ...limits };
+    this.limits = limits;
     this.id = address && randomId(context.environment);
-    this.lifeCheck = new LifeCheck(context.environment, this.limits, () => this.dialer.fail('stalled'));
+    const { writeTimeoutMilliseconds } = limits;
+    this.lifeCheck = new LifeCheck(context.environment, writeTimeoutMilliseconds, () =>
+      this.dialer.fail('stalled'),
+    );
     this.dialer = new Dialer(
       context,
       address,
       protocols.relaxed,
-      this.limits,
+      limits,
       {
         onReady: (wire) => {
           this.connections += 1;
@@ -81,11 +83,6 @@ export class RelaxedLink {
       },
       limits.isUrgent,
     );
-  }
-
-  /** The first sender decides the limits, even if a reader has created the link. */
-  limitUnlessUsed(limits: LinkLimits): void {
-    if (this.channelCount === 0) Object.assign(this.limits, limits);
   }
 
   open(id: Value, admits?: Admits): ProbedChannel {
@@ -121,13 +118,6 @@ export class RelaxedLink {
       this.expectations -= 1;
       if (this.expectations === 0) this.context.replyConnections.delete(this.dialer);
     };
-  }
-
-  /** Like `expectReplies` on a hub that does not listen, but readers also open the first connection. */
-  expectMessages(): () => void {
-    const cancel = this.expectReplies(false);
-    if (this.established === undefined) this.context.replyConnections.add(this.dialer);
-    return cancel;
   }
 
   /** Offers a connection that the peer opened and accepts messages on. */

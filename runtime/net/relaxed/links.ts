@@ -23,7 +23,6 @@ export class RelaxedLinks {
     const address = formatAddress(target);
     const key = linkKey(address, limits.isUrgent === true);
     const known = this.byAddress.get(key);
-    known?.limitUnlessUsed(limits);
     if (known !== undefined) return known;
     const link = new RelaxedLink(this.context, target, limits);
     this.byAddress.set(key, link);
@@ -31,11 +30,6 @@ export class RelaxedLinks {
     const duplex = caller();
     if (duplex !== undefined) link.offer(duplex);
     return link;
-  }
-
-  /** The same link, for a hub that does not listen and only wants to receive on it. */
-  from(source: Address, limits: LinkLimits): RelaxedLink {
-    return this.to(source, limits, () => undefined);
   }
 
   /** The channel to a mailbox that has no address. */

@@ -1,7 +1,7 @@
 /**
  * A peer that has no address for this process can reach it only on a connection that we have dialled. Sending opens
- * that connection. If this process only reads, nobody would open it, or open it again after a break. Every message
- * would then be lost, however often the peer repeats it. So readers ask for connections too.
+ * that connection. If it breaks while this process only reads, nobody would open it again, and every later message
+ * would be lost, however often the peer repeats it. So readers ask for connections too.
  */
 import type { Dialer } from '../wire/dialer.ts';
 
@@ -16,7 +16,7 @@ export class ReplyConnections {
   /** The number of mailboxes at which a step waits. */
   private awaitedMailboxes = 0;
 
-  /** Call whenever such a link is left without a connection, or an attempt to open one fails. */
+  /** Call whenever the connection of such a link ends, or an attempt to open it fails. */
   add(dialer: Dialer): void {
     this.broken.add(dialer);
     if (this.awaitedMailboxes > 0) dialer.redial();

@@ -1,5 +1,4 @@
 import { setLongTimer } from '../../timers.ts';
-import type { LinkTimeouts } from './dialer.ts';
 import { frameKinds } from './protocol.ts';
 import type { NetEnvironment, NetTimer } from '../transport.ts';
 import type { Wire } from './wire.ts';
@@ -14,15 +13,15 @@ const shortestPatienceMilliseconds = 3_000;
  */
 export class LifeCheck {
   private readonly environment: NetEnvironment;
-  private readonly timeouts: LinkTimeouts;
+  private readonly patienceMilliseconds: number;
   private readonly onSilence: () => void;
   private timer: NetTimer | undefined = undefined;
   private hasAsked = false;
   private answers = false;
 
-  constructor(environment: NetEnvironment, timeouts: LinkTimeouts, onSilence: () => void) {
+  constructor(environment: NetEnvironment, timeoutMilliseconds: number, onSilence: () => void) {
     this.environment = environment;
-    this.timeouts = timeouts;
+    this.patienceMilliseconds = Math.max(shortestPatienceMilliseconds, timeoutMilliseconds);
     this.onSilence = onSilence;
   }
 
@@ -43,10 +42,6 @@ export class LifeCheck {
     this.timer?.cancel();
     this.timer = undefined;
     this.hasAsked = false;
-  }
-
-  private get patienceMilliseconds(): number {
-    return Math.max(shortestPatienceMilliseconds, this.timeouts.writeTimeoutMilliseconds);
   }
 
   private ask(wire: Wire): void {

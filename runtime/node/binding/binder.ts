@@ -34,7 +34,6 @@ import { missingKeysWarning } from './missing-keys.ts';
 import { isResource, mapDepthOf, planOf, refusalText } from './plan.ts';
 import type { Plan, Start } from './plan.ts';
 import { Pool } from './pool.ts';
-import { expectSenders } from './senders.ts';
 import { registerName, defaultName, isNamedByProcess, otherModelWarning } from './stored-names.ts';
 import type { Method, NodeMailboxesOptions } from './types.ts';
 
@@ -137,7 +136,6 @@ export class Binder {
         opening.catch(() => undefined);
       }
     }
-    expectSenders(start, binding.resources);
     return binding;
   }
 

@@ -95,8 +95,9 @@ const rulesOfMailboxes = new WeakMap<Resource, object>();
 const mailboxes: MakerOf<'TcpMailbox'> = {
   options: mailboxesOptionNames.filter((name) => name !== 'hub' && name !== 'schema'),
   make(request, options) {
-    // These five options concern single mailboxes. All users of the set must agree on the others.
+    // These six options concern single mailboxes. All users of the set must agree on the others.
     const {
+      connectTo,
       local: _l,
       senderOf: _s,
       isAcceptable: _a,
@@ -113,6 +114,7 @@ const mailboxes: MakerOf<'TcpMailbox'> = {
       if (known === undefined) set.openLocal(id, rules);
       rulesOfMailboxes.set(set.localMailbox(id) as Resource, rules);
     }
+    if (connectTo !== undefined) set.addSenders(connectTo);
     return set;
   },
 };

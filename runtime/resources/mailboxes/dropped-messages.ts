@@ -11,7 +11,7 @@ export class DroppedMessages extends NetworkError {
   constructor(mailbox: Value, mayBeClient: boolean) {
     const problem = `${unknownMailbox(mailbox)}, so messages to it are dropped.`;
     const forClient = mayBeClient
-      ? ' A node that does not listen must list this one in its own peers instead.'
+      ? ' If that node does not listen, list this one in its option connectTo instead.'
       : '';
     super('UNKNOWN_MAILBOX', `${problem} If it is a node of the system, add it to the peers.${forClient}`);
     this.problem = problem;

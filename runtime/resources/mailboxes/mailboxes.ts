@@ -9,13 +9,12 @@ import { rule } from '../../option-faults.ts';
 import type { Rules } from '../../option-faults.ts';
 import type { Schema } from '../../schema/index.ts';
 import { abbreviate } from '../../tla/errors.ts';
-import { ValueMap, makeTuple, requireValue, toValue } from '../../tla/index.ts';
+import { ValueMap, makeTuple, requireValue, sameValue, toValue } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
 import { clocksFeature } from '../../tracing/index.ts';
 import { closedError, requireNumber } from '../errors.ts';
 import { checkResourceOptions } from '../options.ts';
 import { DroppedMessages, unknownMailbox } from './dropped-messages.ts';
-import { ExpectedSenders } from './expected-senders.ts';
 import { LocalMailbox } from './local-mailbox.ts';
 import type { Reception } from './local-mailbox.ts';
 import { RemoteMailboxes } from './remote-mailboxes.ts';
@@ -28,7 +27,7 @@ export const mailboxesRules: Rules<MailboxesOptions<unknown>> = {
   receiveChanSize: true, sendChanSize: true, receiveChanBytes: true, sendChanBytes: true, isUrgent: true,
   urgentSkipsDisk: true, schema: true, senderOf: rule.vital, isAcceptable: rule.vital, onReceived: true,
   keepsReceived: true, onSent: true, dialTimeoutMilliseconds: true, writeTimeoutMilliseconds: true,
-  forgetAfterMilliseconds: true,
+  forgetAfterMilliseconds: true, connectTo: true,
   hub: rule.required('a hub, such as node.hub'),
   local: rule.required('the ids of the mailboxes of this process'),
 };
@@ -45,8 +44,8 @@ export interface MailboxesOptions<T = Plain> {
    */
   readonly name?: string;
   /**
-   * Returns the `host:port` of the hub with mailbox `id`, or undefined for an unknown id. The set keeps the answer
-   * (see `readdress`).
+   * Returns the `host:port` of the hub with mailbox `id`, or undefined for an unknown id. Called once per id (see
+   * `readdress`).
    */
   readonly addressOf: (id: Value) => string | undefined;
   /**
@@ -55,6 +54,11 @@ export interface MailboxesOptions<T = Plain> {
    * `messagesDroppedNoRoute`. By default, writing to an id without an address fails with UNKNOWN_MAILBOX.
    */
   readonly replyRoutes?: boolean;
+  /**
+   * Relaxed mailboxes only. The ids of the peers that may send to this process before it has sent to them. The set
+   * connects to them at once, because they cannot dial a process that does not listen. Default: none.
+   */
+  readonly connectTo?: readonly Plain[];
   /**
    * Treats an id without an address as a process that is down for ever: messages to it are dropped, with a warning. A peer
    * that gives a wrong id for its answer then cannot end the archetype. With `replyRoutes`, it only adds the warning,
@@ -142,13 +146,14 @@ export const mailboxesOptionNames: readonly (keyof MailboxesOptions)[] = [
   'hub', 'local', 'name', 'addressOf', 'replyRoutes', 'dropsUnaddressed', 'blockWhenUnreachable', 'receiveChanSize',
   'sendChanSize', 'receiveChanBytes', 'sendChanBytes', 'isUrgent', 'urgentSkipsDisk', 'schema', 'senderOf', 'isAcceptable',
   'onReceived', 'keepsReceived', 'onSent', 'dialTimeoutMilliseconds', 'writeTimeoutMilliseconds', 'forgetAfterMilliseconds',
+  'connectTo',
 ];
 
 /** Peers can make up any number of ids. */
 const mostUnaddressedWarnings = 10;
 const connectionWaitMilliseconds = 5_000;
 
-const relaxedOptions = ['replyRoutes', 'isUrgent', 'blockWhenUnreachable'] as const;
+const relaxedOptions = ['replyRoutes', 'connectTo', 'isUrgent', 'blockWhenUnreachable'] as const;
 
 /**
  * A system's mailboxes, indexed by node id. Any of them can be written, and local ones can be read in arrival order. A
@@ -184,9 +189,10 @@ export class Mailboxes<T = Plain> extends Resource {
   private readonly localIds: Value[] = [];
   private readonly usual: RemoteMailboxes;
   private readonly urgent: RemoteMailboxes;
-  private readonly senders: ExpectedSenders;
   /** Ends the subscription that wakes blocked writers when the hub closes. */
   private readonly unsubscribe: () => void;
+  /** The ids from `connectTo`. Undefined until that option is given, or `connect` is called. */
+  private senders: ValueMap<true> | undefined = undefined;
   private unaddressedWarnings = 0;
   private patience: { cancel(): void } | undefined = undefined;
   private closed = false;
@@ -231,12 +237,23 @@ export class Mailboxes<T = Plain> extends Resource {
     };
     this.usual = this.newGroup(channelOptions);
     this.urgent = this.newGroup({ ...channelOptions, isUrgent: true }, options.urgentSkipsDisk);
-    this.senders = new ExpectedSenders(options.hub, options.addressOf, channelOptions);
     this.unsubscribe = options.hub.onClose(() => {
       for (const mailbox of this.others()) mailbox.wake();
     });
     this.capacity = { messages: receiveChanSize, bytes: receiveChanBytes };
+    const senders = options.connectTo && this.sendersIn(options.connectTo, localIds);
     for (const id of localIds) this.openLocal(id);
+    if (senders !== undefined) this.keepConnected(senders);
+  }
+
+  /** Node only: true if the host has said who may send to this set, in `connectTo` or by calling `connect`. */
+  get hasNamedSenders(): boolean {
+    return this.senders !== undefined;
+  }
+
+  /** Node only: applies the option `connectTo` of a further start that uses this set. */
+  addSenders(connectTo: readonly Plain[]): void {
+    this.keepConnected(this.sendersIn(connectTo, this.localIds));
   }
 
   /** Node only: adds a mailbox of this process. `rules` replace the set's options on incoming messages. */
@@ -258,17 +275,6 @@ export class Mailboxes<T = Plain> extends Resource {
       new LocalMailbox(this.options.hub, this.hubIdOf(id), addressOf, this.capacity, this.isRelaxed, receive),
     );
     this.localIds.push(id);
-    this.senders.delete(id);
-  }
-
-  /**
-   * Node only: names processes that may send to this set. If they cannot dial this hub, it connects to them while a step
-   * reads. Otherwise `ids` is not iterated.
-   */
-  expectFrom(ids: Iterable<Value>): void {
-    if (!this.isRelaxed || !this.senders.needsNames) return;
-    for (const id of ids) this.senders.add(id);
-    for (const id of this.localIds) this.senders.delete(id);
   }
 
   /** Urgent messages overtake others, which neither model allows. Forgetting a peer loses messages. */
@@ -329,14 +335,18 @@ export class Mailboxes<T = Plain> extends Resource {
   /** Relaxed mailboxes: tries to connect to the process with mailbox `id` without sending a message, so that its features become known. */
   connect(id: Value): void {
     if (!this.isRelaxed) throw new NetworkError('OPTION_INVALID', 'connect is for relaxed mailboxes only');
+    this.senders ??= new ValueMap();
     if (this.locals.get(id) === undefined) (this.usual.get(id) ?? this.openRemote(id, this.usual)).connect();
   }
 
-  /** Calls `addressOf` again before the next message to `id`. Earlier messages still go to the old address. */
+  /**
+   * Calls `addressOf` again before the next message to `id`, or at once for an id in `connectTo`. Earlier messages still
+   * go to the old address.
+   */
   readdress(id: Value): void {
     this.usual.forget(id);
     this.urgent.forget(id);
-    if (!this.closed) this.senders.readdress(id);
+    if (this.senders?.get(id) === true && !this.closed && !this.options.hub.isClosed) this.connect(id);
   }
 
   /** Calls `listener` whenever a result of `featuresOf` may have changed. Returns a function that unsubscribes. */
@@ -360,7 +370,6 @@ export class Mailboxes<T = Plain> extends Resource {
     this.closed = true;
     this.unsubscribe();
     this.patience?.cancel();
-    this.senders.close();
     const mailboxes = [...this.locals.values(), ...this.others()];
     await Promise.all(mailboxes.map((mailbox) => mailbox.close()));
   }
@@ -368,6 +377,27 @@ export class Mailboxes<T = Plain> extends Resource {
   private *others(): Generator<RemoteMailbox> {
     yield* this.usual.values();
     yield* this.urgent.values();
+  }
+
+  /** Checks the option `connectTo`, and returns its ids. Throws NetworkError `OPTION_INVALID`. */
+  private sendersIn(connectTo: readonly Plain[], localIds: readonly Value[]): readonly Value[] {
+    if (!this.isRelaxed) throw new NetworkError('OPTION_INVALID', 'connectTo is for relaxed mailboxes only');
+    if (!Array.isArray(connectTo))
+      throw new NetworkError('OPTION_INVALID', 'connectTo must be a list of ids, such as [1, 2]');
+    const ids = connectTo.map((id: Plain) => toValue(id, 'an id in connectTo'));
+    const remote = ids.filter((id) => !localIds.some((local) => sameValue(local, id)));
+    const unknown = remote.find((id) => this.options.addressOf(id) === undefined);
+    if (unknown !== undefined)
+      throw new NetworkError('OPTION_INVALID', `connectTo: ${unknownMailbox(unknown)}. Add it to the peers.`);
+    return remote;
+  }
+
+  private keepConnected(ids: readonly Value[]): void {
+    this.senders ??= new ValueMap();
+    for (const id of ids) {
+      this.senders.set(id, true);
+      this.connect(id);
+    }
   }
 
   private openRemote(id: Value, group: RemoteMailboxes): RemoteMailbox {
@@ -403,13 +433,18 @@ export class Mailboxes<T = Plain> extends Resource {
 
   private newGroup(limits: ChannelOptions, skipsDisk?: () => boolean): RemoteMailboxes {
     const { hub } = this.options;
+    // Each lasts until its id has another address. Closing ends none, since the replies may go to another set.
+    const expectations = new ValueMap<() => void>();
     const open: OpenWay = (id, address) => {
       const hubId = this.hubIdOf(id);
       const channelOptions: ChannelOptions = { ...limits, admits: (peer) => peer.mayActAs(id) };
       if (address === undefined) return hub.openRouted(hubId, channelOptions);
       if (!this.isRelaxed) return hub.openReliable(address, hubId, channelOptions);
       const channel = hub.openRelaxed(address, hubId, channelOptions);
-      this.senders.noteAsked(id, address, limits.isUrgent === true);
+      const stopExpecting = hub.expectReplies(address, limits.isUrgent === true);
+      expectations.get(id)?.();
+      if (stopExpecting === undefined) expectations.delete(id);
+      else expectations.set(id, stopExpecting);
       return channel;
     };
     const readsClocks = (id: Value): boolean => this.featuresOf(id)?.includes(clocksFeature) === true;

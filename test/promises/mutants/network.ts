@@ -604,36 +604,24 @@ export const networkMutants: readonly CodeMutant[] = [
     ],
   },
   {
-    name: 'listed-peers-not-dialled',
-    promise: 'A node that does not listen connects to the peers in its list.',
-    file: 'runtime/node/node.ts',
-    edit: ['mailboxes.expectFrom(this.parts.peerIds)', 'mailboxes.expectFrom([])'],
+    name: 'named-senders-not-dialled',
+    promise: 'A server in connectTo reaches a client that has not sent to it.',
+    file: 'runtime/node/binding/makers.ts',
+    edit: ['set.addSenders(connectTo)', 'set.addSenders([])'],
     caughtBy: [
       [
-        'runtime/node/unlisted.test.ts',
-        'gets the message of a server to which it has not sent, if its peers are %s',
+        'runtime/node/unreachable-mailboxes.test.ts',
+        'lets a late server send first, if the %s creates the mailboxes',
       ],
     ],
   },
   {
-    name: 'senders-of-spec-not-dialled',
-    promise: 'A node that does not listen asks a function of peers for the senders in the spec.',
-    file: 'runtime/node/binding/binder.ts',
-    edit: ['expectSenders(start, binding.resources);', ''],
+    name: 'restarted-client-unwarned',
+    promise: 'A node that stores its state and does not listen warns unless it has connectTo.',
+    file: 'runtime/node/binding/unreachable-mailboxes.ts',
+    edit: ['if (start.hasStorage)', 'if (false)'],
     caughtBy: [
-      [
-        'runtime/node/unlisted.test.ts',
-        'asks a function only for the other archetypes that write to its mailboxes',
-      ],
-    ],
-  },
-  {
-    name: 'reader-limits-sender',
-    promise: 'The first set that writes to a peer decides the limits of the link.',
-    file: 'runtime/net/relaxed/links.ts',
-    edit: ['known?.limitUnlessUsed(limits);', ''],
-    caughtBy: [
-      ['runtime/node/unlisted.test.ts', 'leaves the size of a send buffer to the first set that writes'],
+      ['runtime/node/unreachable-mailboxes.test.ts', 'warns once that a step may wait for ever, because %s'],
     ],
   },
   {
