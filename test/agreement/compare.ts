@@ -118,12 +118,15 @@ async function ofRun(
   return difference;
 }
 
-function storyOf({ options, nodes, ending, calls, outcome }: Trial): string {
+function storyOf({ options, nodes, client, ending, calls, outcome }: Trial): string {
   const requests = calls.map(
     ({ self, request, givesUp }) => `${request} to ${self}${givesUp ? ' (gives up)' : ''}`,
   );
   return [
     `Rounds: ${options.rounds}. Nodes: ${JSON.stringify(nodes)}. Requests: ${requests.join(', ') || 'none'}.`,
+    ...(client === undefined
+      ? []
+      : [`Node n${client.name} does not listen. Its peers are a ${client.peersForm}.`]),
     `The end: ${ending.facts.text}`,
     ...outcome.schedule,
     ...outcome.output.slice(0, 10),

@@ -2,8 +2,9 @@
  * Systems in which the checker and the program once disagreed, or do with a planted defect. A change of the grammar would
  * lose their seeds.
  */
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { LogReader } from '../../checker/index.ts';
+import { Mailboxes } from '../../runtime/resources/mailboxes/mailboxes.ts';
 import { sized } from '../bulk.ts';
 import { compare } from './compare.ts';
 import type { KindName } from './grammar/kinds.ts';
@@ -91,4 +92,37 @@ it('no TCP message is lost when its connection breaks', async () => {
   };
   for (const seed of [1, 2, 3, 4])
     expect(await compare(system, seed)).toMatchObject({ verdict: 'passed', difference: undefined });
+});
+
+/** Process 1 only sends, and process 2 takes this step. Under stress, some messages leave long after the faults. */
+function subscription(step: string): System {
+  const system = systemWith('RelaxedMailbox', 'volatile', 'r0[2] := [from |-> 1];');
+  const [sender] = system.processes as [Process];
+  return {
+    ...system,
+    processes: [sender, { ...sender, id: 2, sections: [{ label: 's2_0', body: [statement(step)] }] }],
+    stress: {
+      durableIds: [],
+      addsTwin: false,
+      joinsNodes: false,
+      limit: 'none',
+      hasPadding: false,
+      ballast: undefined,
+    },
+  };
+}
+
+it('a node that does not listen gets the messages of a node to which it has not sent', async () => {
+  const system = subscription('with (v = r0[self]) { skip; };');
+  expect((await compare(system, 5)).difference).toBeUndefined();
+  const spy = vi.spyOn(Mailboxes.prototype, 'expectFrom').mockReturnValue(undefined);
+  onTestFinished(() => spy.mockRestore());
+  const { difference } = await compare(system, 5);
+  expect(difference?.kind).toBe('undelivered');
+  expect(difference?.text).toContain('Node n2 does not listen.');
+});
+
+it('a node that does not listen may miss messages while no step reads', async () => {
+  const system = subscription('await a2 = 1; with (v = r0[self]) { skip; };');
+  expect((await compare(system, 5)).difference).toBeUndefined();
 });

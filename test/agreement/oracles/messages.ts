@@ -11,6 +11,8 @@ import type { Entry, Ledger } from './ledger.ts';
 const recoveryMilliseconds = 3000;
 /** On a quick link, a sender can prove that a restart came before its write if so much time lies between them. */
 const restartMilliseconds = 20;
+/** Without faults, a client has connected and announced its mailboxes within this time. */
+const connectMilliseconds = 10;
 /** The default buffers hold far more messages. */
 const fewMessages = 200;
 
@@ -67,14 +69,21 @@ export function missingMessageIn(ledger: Ledger): Complaint | undefined {
 }
 
 function unreadBy(reader: number, ledger: Ledger): readonly Entry[] {
-  const since = reliableSince(ledger.hostOf(reader), ledger);
+  const host = ledger.hostOf(reader);
+  const since = reliableSince(host, ledger);
+  const connected = connectedSince(host, since);
+  const hasRoute = ({ self, milliseconds }: Entry): boolean =>
+    host.ids.includes(self) || milliseconds >= connected;
   const counts = ({ index, milliseconds }: Entry): boolean => index === reader && milliseconds >= since;
   const reads = ledger.reads.filter(counts).map(messageOf);
-  return ledger.dueWrites.filter(counts).filter((write) => {
-    const place = reads.indexOf(messageOf(write));
-    if (place >= 0) reads.splice(place, 1);
-    return place < 0;
-  });
+  return ledger.dueWrites
+    .filter(counts)
+    .filter(hasRoute)
+    .filter((write) => {
+      const place = reads.indexOf(messageOf(write));
+      if (place >= 0) reads.splice(place, 1);
+      return place < 0;
+    });
 }
 
 /** The time from which a node has no excuse for missing a message. */
@@ -83,6 +92,15 @@ function reliableSince(host: Host, { trial, variable }: Ledger): number {
   if (variable.kind !== 'RelaxedMailbox') return host.lives === 1 ? 0 : recognisedSince(host, trial);
   const mayOverflow = !hasDefaultBuffers(system) || options.rounds > fewMessages;
   return mayOverflow ? Infinity : examination.healMilliseconds + recoveryMilliseconds;
+}
+
+/**
+ * The time from which other nodes can reach a node, if its links are sound from `since` on. One that does not listen dials
+ * only while a step reads or waits at a relaxed mailbox. An earlier read proves nothing, because a fault may have ended its
+ * connection, or the pause after a fault may have kept it from dialling.
+ */
+function connectedSince({ client }: Host, since: number): number {
+  return client === undefined ? since : client.firstVisitFrom(since) + connectMilliseconds;
 }
 
 /**

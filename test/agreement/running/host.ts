@@ -9,8 +9,9 @@ import type { ResourceMaker } from '../../../runtime/launch/types.ts';
 import { modelsOfInstances } from '../../../runtime/node/binding/types.ts';
 import type { World } from '../../../simulation/index.ts';
 import { currentTenant } from '../../../simulation/tenant.ts';
-import { processOf } from '../grammar/system.ts';
+import { idsOf, processOf } from '../grammar/system.ts';
 import type { System, Variable } from '../grammar/system.ts';
+import type { Client } from './client.ts';
 import type { Outside } from './outside.ts';
 import type { Pace } from './pace.ts';
 import type { Factory, Program } from './program.ts';
@@ -26,6 +27,8 @@ export interface Cluster {
   readonly wiring: Wiring;
   readonly outside: Outside;
   readonly pace: Pace;
+  /** The node that does not listen, if the run has one. */
+  readonly client: Client | undefined;
   /** Waits for the moment at which a host starts its next process. */
   beforeStart(): Promise<void> | undefined;
   onAttempt(context: rt.MPCalContext): void;
@@ -51,6 +54,8 @@ const withoutOwner = (label: string): string => label.slice(label.lastIndexOf('.
 export class Host {
   readonly planned: PlannedNode;
   readonly ids: readonly number[];
+  /** Present if it does not listen. */
+  readonly client: Client | undefined;
   /** By the id of the process and the name of the parameter, as in `1 r0`. */
   readonly resources = new Map<string, rt.Resource>();
   readonly instances = new Map<number, rt.Instances>();
@@ -82,6 +87,7 @@ export class Host {
     this.cluster = cluster;
     this.planned = planned;
     this.ids = planned.processes.map(({ self }) => self as number);
+    this.client = cluster.client?.name === planned.name ? cluster.client : undefined;
   }
 
   async boot(): Promise<void> {
@@ -93,6 +99,7 @@ export class Host {
     this.started.clear();
     this.isClosing = false;
     this.lives += 1;
+    this.client?.beginLife();
     this.bootMilliseconds = cluster.world.nowMilliseconds;
     pace.install((context) => {
       this.contexts.set(context.self as number, context);
@@ -106,7 +113,7 @@ export class Host {
       directory: planned.directory,
       strict: true,
       listen: addresses.address,
-      peers: (id) => wiring.addressesOf(id)?.address,
+      peers: this.peers(),
     });
     this.openMilliseconds = cluster.world.nowMilliseconds;
     cluster.onOpen(this);
@@ -143,6 +150,14 @@ export class Host {
     return this.node.close();
   }
 
+  private peers(): rt.Peers {
+    const { system, wiring } = this.cluster;
+    const addressOf = (id: rt.Plain): string | undefined => wiring.addressesOf(id)?.address;
+    if (this.client?.peersForm !== 'list') return addressOf;
+    const others = system.processes.flatMap(idsOf).filter((id) => !this.ids.includes(id));
+    return new Map(others.map((id) => [id, addressOf(id) as string]));
+  }
+
   private async start(process: BoundProcess, monitor: rt.Monitor | undefined): Promise<void> {
     const { title, values, references, durable } = process;
     const self = process.self as number;
@@ -164,8 +179,11 @@ export class Host {
         this.interrupted.add(self);
       },
     );
-    for (const [name, resource] of Object.entries(resources))
+    for (const [name, resource] of Object.entries(resources)) {
       this.resources.set(`${self} ${name}`, resource as rt.Resource);
+      const mailbox = resource instanceof rt.Mailboxes ? resource.localMailbox(self) : undefined;
+      if (mailbox !== undefined) this.client?.watch(mailbox);
+    }
   }
 
   /** An instance gets resources of its own, and only of some kinds. Its endpoints have no index. */
@@ -203,6 +221,8 @@ export class Host {
     const { system, wiring, outside } = this.cluster;
     if (plan === undefined) return (given as ResourceMaker).create({ node: this.node, self, constants: {} });
     const options = wiring.optionsOf(plan, this.planned);
+    // The launcher's addresses would replace the `peers`, and they lack the processes that only send.
+    if (this.client !== undefined) delete options['addressOf'];
     if (stream !== 'output') return options;
     const variable = system.variables.find((one) => one.name === name) as Variable;
     return { ...options, consumer: outside.consumerOf(variable, self) };

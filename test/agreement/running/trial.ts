@@ -15,6 +15,8 @@ import { idsOf, processOf, usersOf } from '../grammar/system.ts';
 import type { System, Variable } from '../grammar/system.ts';
 import { startCallers } from './callers.ts';
 import type { Call } from './callers.ts';
+import { clientAmong } from './client.ts';
+import type { Client } from './client.ts';
 import { deploymentOf } from './deployment.ts';
 import { Ending } from './ending.ts';
 import { Host, standingOf } from './host.ts';
@@ -43,6 +45,8 @@ export class Trial {
   readonly examination: Examination;
   outcome!: RunResult;
   outside!: Outside;
+  /** The node that does not listen, if there is one. */
+  client: Client | undefined;
   calls: readonly Call[] = [];
   lags: readonly Lag[] = [];
   private readonly program: Program;
@@ -112,8 +116,13 @@ export class Trial {
     const { system, program, world, outside, options } = this;
     const deployment = deploymentOf(system, program, options.rounds, outside);
     const wiring = new Wiring(deployment);
+    const client = clientAmong(deployment.nodes, system, world);
+    this.client = client;
     wiring.addresses = new Map(
-      deployment.nodes.map(({ name }) => [name, { address: `n${name}:7000`, monitor: `n${name}:7001` }]),
+      deployment.nodes.map(({ name }) => [
+        name,
+        { address: name === client?.name ? undefined : `n${name}:7000`, monitor: `n${name}:7001` },
+      ]),
     );
     const isStaggered = world.random() < 0.35;
     const cluster: Cluster = {
@@ -124,6 +133,7 @@ export class Trial {
       wiring,
       outside,
       pace: new Pace(world, system, options.rounds),
+      client,
       beforeStart: () => (isStaggered ? world.sleep(200 * world.random() ** 2) : undefined),
       onAttempt: (context) => this.observers.forEach((observe) => observe(context)),
       onOpen: (host) => {
