@@ -124,9 +124,7 @@ function storyOf({ options, nodes, client, ending, calls, outcome }: Trial): str
   );
   return [
     `Rounds: ${options.rounds}. Nodes: ${JSON.stringify(nodes)}. Requests: ${requests.join(', ') || 'none'}.`,
-    ...(client === undefined
-      ? []
-      : [`Node n${client.name} does not listen. Its peers are a ${client.peersForm}.`]),
+    ...(client === undefined ? [] : [`Node n${client.name} does not listen.`]),
     `The end: ${ending.facts.text}`,
     ...outcome.schedule,
     ...outcome.output.slice(0, 10),

@@ -115,7 +115,7 @@ function subscription(step: string): System {
 it('a node that does not listen gets the messages of a node to which it has not sent', async () => {
   const system = subscription('with (v = r0[self]) { skip; };');
   expect((await compare(system, 5)).difference).toBeUndefined();
-  const spy = vi.spyOn(Mailboxes.prototype, 'expectFrom').mockReturnValue(undefined);
+  const spy = vi.spyOn(Mailboxes.prototype, 'addSenders').mockReturnValue(undefined);
   onTestFinished(() => spy.mockRestore());
   const { difference } = await compare(system, 5);
   expect(difference?.kind).toBe('undelivered');

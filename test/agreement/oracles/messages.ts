@@ -96,7 +96,7 @@ function reliableSince(host: Host, { trial, variable }: Ledger): number {
 
 /**
  * The time from which other nodes can reach a node, if its links are sound from `since` on. One that does not listen dials
- * only while a step reads or waits at a relaxed mailbox. An earlier read proves nothing, because a fault may have ended its
+ * again only while a step reads or waits at a relaxed mailbox. An earlier read proves nothing, because a fault may have ended its
  * connection, or the pause after a fault may have kept it from dialling.
  */
 function connectedSince({ client }: Host, since: number): number {

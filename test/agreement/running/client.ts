@@ -1,22 +1,21 @@
 /**
  * `mpcal-ts run` lets every node listen, but a host program need not. So some runs have a *client*: a node that does not
- * listen, and for which the others have no address. Their messages reach it only on connections that it has opened.
+ * listen, and for which the others have no address. Their messages reach it only on the connections that it opens for
+ * the option `connectTo`.
  */
 import type * as rt from '../../../runtime/index.ts';
 import { DryRun } from '../../../runtime/kernel/dry-runs/dry-run.ts';
 import type { PlannedNode } from '../../../runtime/launch/planning/deployment.ts';
 import type { World } from '../../../simulation/index.ts';
 import { kinds } from '../grammar/kinds.ts';
-import { idsOf, processOf, usersOf } from '../grammar/system.ts';
+import { idsOf, usersOf } from '../grammar/system.ts';
 import type { System } from '../grammar/system.ts';
 
-type PeersForm = 'function' | 'list';
-
 /**
- * Consecutive seeds take these in turn, so that the choice needs no random number. Undefined stands for a run without a
- * client. The length shares no factor with the number of weathers.
+ * True for a run with a client. Consecutive seeds take these in turn, so that the choice needs no random number. The
+ * length shares no factor with the number of weathers.
  */
-const turns: readonly (PeersForm | undefined)[] = [undefined, 'function', undefined, 'list', undefined];
+const turns: readonly boolean[] = [false, true, false, true, false];
 
 /** A time in which a step reads or waits at a mailbox. The end is Infinity while it waits. */
 interface Visit {
@@ -36,27 +35,27 @@ export function needNotListen(system: System, ids: readonly number[]): boolean {
 /** Undefined if all nodes listen in this run. */
 export function clientAmong(nodes: readonly PlannedNode[], system: System, world: World): Client | undefined {
   const idsOn = ({ processes }: PlannedNode): number[] => processes.map(({ self }) => self as number);
-  const form = turns[world.seed % turns.length];
   const candidates = nodes.filter((node) => needNotListen(system, idsOn(node)));
-  if (form === undefined || nodes.length === 1 || candidates.length === 0) return undefined;
+  if (turns[world.seed % turns.length] !== true || nodes.length === 1 || candidates.length === 0)
+    return undefined;
   const node = candidates[Math.floor(world.seed / turns.length) % candidates.length] as PlannedNode;
-  // A node does not ask a function for the other processes of its own archetypes, so the manual wants a list.
-  const hasTwin = idsOn(node).some((self) => processOf(system, self).hasTwin === true);
-  return new Client(world, node.name, hasTwin ? 'list' : form);
+  const others = nodes.filter((other) => other !== node);
+  return new Client(world, node.name, others.flatMap(idsOn));
 }
 
 export class Client {
   /** The name of its node. */
   readonly name: string;
-  readonly peersForm: PeersForm;
+  /** The processes on the other nodes. */
+  readonly connectTo: readonly number[];
   private readonly world: World;
   /** Those of its present life, in the order of their beginnings. */
   private visits: Visit[] = [];
 
-  constructor(world: World, name: string, peersForm: PeersForm) {
+  constructor(world: World, name: string, connectTo: readonly number[]) {
     this.world = world;
     this.name = name;
-    this.peersForm = peersForm;
+    this.connectTo = connectTo;
   }
 
   /** The first time from `milliseconds` on at which a step reads or waits at one of its mailboxes, or Infinity. */

@@ -9,7 +9,7 @@ import type { ResourceMaker } from '../../../runtime/launch/types.ts';
 import { modelsOfInstances } from '../../../runtime/node/binding/types.ts';
 import type { World } from '../../../simulation/index.ts';
 import { currentTenant } from '../../../simulation/tenant.ts';
-import { idsOf, processOf } from '../grammar/system.ts';
+import { processOf } from '../grammar/system.ts';
 import type { System, Variable } from '../grammar/system.ts';
 import type { Client } from './client.ts';
 import type { Outside } from './outside.ts';
@@ -113,7 +113,7 @@ export class Host {
       directory: planned.directory,
       strict: true,
       listen: addresses.address,
-      peers: this.peers(),
+      peers: (id) => wiring.addressesOf(id)?.address,
     });
     this.openMilliseconds = cluster.world.nowMilliseconds;
     cluster.onOpen(this);
@@ -148,14 +148,6 @@ export class Host {
   close(): Promise<void> {
     this.isClosing = true;
     return this.node.close();
-  }
-
-  private peers(): rt.Peers {
-    const { system, wiring } = this.cluster;
-    const addressOf = (id: rt.Plain): string | undefined => wiring.addressesOf(id)?.address;
-    if (this.client?.peersForm !== 'list') return addressOf;
-    const others = system.processes.flatMap(idsOf).filter((id) => !this.ids.includes(id));
-    return new Map(others.map((id) => [id, addressOf(id) as string]));
   }
 
   private async start(process: BoundProcess, monitor: rt.Monitor | undefined): Promise<void> {
@@ -222,7 +214,8 @@ export class Host {
     if (plan === undefined) return (given as ResourceMaker).create({ node: this.node, self, constants: {} });
     const options = wiring.optionsOf(plan, this.planned);
     // The launcher's addresses would replace the `peers`, and they lack the processes that only send.
-    if (this.client !== undefined) delete options['addressOf'];
+    if (this.client !== undefined && isMailbox(plan.model))
+      return { ...options, addressOf: undefined, connectTo: this.client.connectTo };
     if (stream !== 'output') return options;
     const variable = system.variables.find((one) => one.name === name) as Variable;
     return { ...options, consumer: outside.consumerOf(variable, self) };
