@@ -7,6 +7,9 @@
  *
  * The model has no locks, and does not even say which parameter the host binds to the nested archetype. So this rule looks at
  * each step that also uses a parameter which could be bound so.
+ *
+ * The answer may also depend on a *helper*: a process for which the nested archetype waits, such as a worker that empties
+ * its queue. A lock that blocks the helper delays the answer just as well.
  */
 import { hasBehaviour, stepsWithin } from '../../../compiler/internals.ts';
 import type { Section, Step } from '../../../compiler/internals.ts';
@@ -38,6 +41,14 @@ interface Use {
   readonly keys: number | undefined;
 }
 
+/** An access that a lock may block, and that an answer may need. */
+interface Need extends Use {
+  /** The name of the nested archetype that has to answer. */
+  readonly nested: string;
+  /** The locks that do not block it: none, that of a step which only reads too, or any. */
+  readonly passes: 'none' | 'readers' | 'all';
+}
+
 export function lockedResourceNotes(program: CheckedProgram): readonly Note[] {
   if (!program.builtInMacros.includes('Nested')) return [];
   const uses = program.model.spec.layout.declarations.map((_, declaration) => usesOf(program, declaration));
@@ -49,10 +60,64 @@ export function lockedResourceNotes(program: CheckedProgram): readonly Note[] {
       .filter(({ variable }) => variable === channel.variable)
       .map(({ declaration }) => declaration);
     const inner = uses[channel.declaration] ?? [];
-    for (const outer of uses.filter((_, declaration) => !servers.includes(declaration)))
-      for (const text of conflictsBetween(program, outer, inner)) texts.add(text);
+    const nested = channel.instance.archetype;
+    const own = inner.map((use): Need => ({ ...use, nested, passes: passesOf(program, use, inner) }));
+    for (const [declaration, outer] of uses.entries()) {
+      if (servers.includes(declaration)) continue;
+      // Another process of the user's declaration can be a helper too.
+      const isAlone = program.processesOf(declaration).length === 1;
+      const others = uses.filter((some) => some !== inner && (some !== outer || !isAlone));
+      const ofHelpers = helpersOf(program, inner, others).map((use): Need => ({
+        ...use,
+        nested,
+        passes: 'none',
+      }));
+      for (const text of conflictsBetween(program, outer, inner, [...own, ...ofHelpers])) texts.add(text);
+    }
   }
   return [...texts].map((text) => note('no-answer', text));
+}
+
+/**
+ * A read passes the lock of a written variable only if it answers the request of that very step. If the spec has several
+ * nested processes, the step may be waiting for another one.
+ */
+function passesOf(program: CheckedProgram, use: Use, inner: readonly Use[]): Need['passes'] {
+  if (!isMereRead(use)) return 'none';
+  return hasOneNestedProcess(program) && followsRequest(use, inner) ? 'all' : 'readers';
+}
+
+/**
+ * The accesses of the processes for which a nested archetype may wait, directly or through each other.
+ * @param others The accesses of each declaration that could be such a helper.
+ */
+function helpersOf(
+  program: CheckedProgram,
+  inner: readonly Use[],
+  others: readonly (readonly Use[])[],
+): readonly Use[] {
+  const helpers = new Set<readonly Use[]>();
+  const waits = inner.filter((use) => mayWait(use, inner));
+  // The loop also visits the waits that it appends.
+  for (const wait of waits) {
+    const endsWait = (use: Use): boolean => !isMereRead(use) && isSameResource(program, use, wait);
+    for (const helper of others.filter((some) => !helpers.has(some) && some.some(endsWait))) {
+      helpers.add(helper);
+      waits.push(...helper.filter((use) => mayWait(use, helper)));
+    }
+  }
+  return [...helpers].flat();
+}
+
+/**
+ * True if the access may make its process wait for another. A variable that is read with the request does not, unless
+ * that step has a guard. A read at another label may be part of a loop that polls.
+ */
+function mayWait(use: Use, uses: readonly Use[]): boolean {
+  if (!isLockable(use.argument)) return false;
+  if (!variables.includes(use.argument.model)) return true;
+  const hasGuard = stepsWithin(use.section.body).some(({ kind }) => kind === 'await' || kind === 'choose');
+  return !use.isWrite && (hasGuard || !followsRequest(use, uses));
 }
 
 function usesOf(program: CheckedProgram, declaration: number): readonly Use[] {
@@ -74,17 +139,19 @@ function usesOf(program: CheckedProgram, declaration: number): readonly Use[] {
  * One text for each label and resource.
  * @param outer The accesses of a process that may use the nested resource.
  * @param inner Those of a nested archetype.
+ * @param needs Those of the nested archetype and of its helpers.
  */
 function conflictsBetween(
   program: CheckedProgram,
   outer: readonly Use[],
   inner: readonly Use[],
+  needs: readonly Need[],
 ): readonly string[] {
-  const passes = (lock: Use, use: Use): boolean =>
-    isMereRead(use) && (isMereRead(lock) || followsRequest(use, inner));
+  const passes = (lock: Use, need: Need): boolean =>
+    need.passes === 'all' || (need.passes === 'readers' && isMereRead(lock));
   const texts = new Map<string, string>();
   for (const lock of outer.filter((use) => isLockable(use.argument))) {
-    const need = inner.find(
+    const need = needs.find(
       (use) => isLockable(use.argument) && !passes(lock, use) && isSameResource(program, lock, use),
     );
     if (need === undefined) continue;
@@ -93,23 +160,26 @@ function conflictsBetween(
       .filter((use) => use.argument !== lock.argument && mayBeNested(use.argument))
       .filter((use) => !inner.some((one) => isSameResource(program, use, one)));
     const key = `${lock.label} ${lock.argument.name}`;
-    if (further.length > 0 && !texts.has(key)) texts.set(key, textOf(lock, need, further));
+    if (further.length > 0 && !texts.has(key)) texts.set(key, textOf(program, lock, need, further));
   }
   return [...texts.values()];
 }
 
-function textOf(lock: Use, need: Use, further: readonly Use[]): string {
+function textOf(program: CheckedProgram, lock: Use, need: Need, further: readonly Use[]): string {
   const candidates = [...new Set(further.map(({ argument }) => argument.name))].join(' or ');
   const { name } = lock.argument.variable;
-  const nested = need.argument.instance.archetype;
+  const { nested } = need;
+  const isOfHelper = need.argument.instance.archetype !== nested;
+  const consequence = isOfHelper ? `${nested} may wait for that` : 'may need that to answer';
+  const mayPass = !isOfHelper && hasOneNestedProcess(program) && variables.includes(need.argument.model);
   const access = ({ isWrite, step }: Use, object: string): string =>
     `${isWrite ? 'writes' : 'reads'} ${object} (${placeTextOf(step.span)})`;
-  const alternative = variables.includes(need.argument.model)
+  const alternative = mayPass
     ? `, or let ${nested} only read it, after the request and in the same step`
     : '';
   return (
     `${lock.label} may wait for ever if ${candidates} is bound to the nested archetype ${nested}. ` +
-    `The step ${access(lock, name)}, and locks it until COMMIT_ACK. But ${need.label} ${access(need, 'it')}, and may need that to answer. ` +
+    `The step ${access(lock, name)}, and locks it until COMMIT_ACK. But ${need.label} ${access(need, 'it')}, and ${consequence}. ` +
     `Use ${name} in another step than the nested resource${alternative}`
   );
 }
@@ -118,6 +188,11 @@ function textOf(lock: Use, need: Use, further: readonly Use[]): string {
 function usesBeside({ section, step }: Use, uses: readonly Use[]): readonly Use[] {
   const beside = stepsBeside(section.body, step);
   return uses.filter((one) => beside.includes(one.step));
+}
+
+function hasOneNestedProcess(program: CheckedProgram): boolean {
+  const declarations = program.parameters.filter(isChannel).map(({ declaration }) => declaration);
+  return new Set(declarations.flatMap((declaration) => program.processesOf(declaration))).size === 1;
 }
 
 function isChannel({ mapping }: ProgramParameter): boolean {

@@ -483,4 +483,16 @@ export const verdictMutants: readonly CodeMutant[] = [
     edit: ['!isWrite && variables.includes(argument.model)', 'variables.includes(argument.model)'],
     caughtBy: [['checker/report/assumed/locked-resources.test.ts', 'a step is doubted if %s']],
   },
+  {
+    name: 'locked-helper-unseen',
+    promise: 'An ok says if a step may lock out a process for which its nested archetype waits.',
+    file: 'checker/report/assumed/locked-resources.ts',
+    edit: ['[...own, ...ofHelpers]', 'own'],
+    caughtBy: [
+      [
+        'checker/report/assumed/locked-resources.test.ts',
+        'a step is doubted if its lock may block a helper: %s',
+      ],
+    ],
+  },
 ];

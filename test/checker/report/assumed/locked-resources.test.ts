@@ -17,6 +17,8 @@ const usual = {
   userMacro: undefined as string | undefined,
   meterMacro: '',
   meterInitial: '0',
+  /** The ids of the nested processes. */
+  meters: '{1}',
 };
 
 /** The nested archetype 1 and the user 2 share `x`. The user also has `meter`. */
@@ -32,6 +34,7 @@ function sharing(changes: Partial<typeof usual>, options?: Case['options']): Cas
     userMacro = macro,
     meterMacro,
     meterInitial,
+    meters,
   } = { ...usual, ...changes };
   const via = (subject: string, name: string): string => name && `mapping ${subject} via ${name}`;
   return {
@@ -46,7 +49,7 @@ function sharing(changes: Partial<typeof usual>, options?: Case['options']): Cas
           else { out := [tpe |-> ABORT_ACK] } }; ${end} } }
       archetype AUser(ref meter, ref x${index}) variables got = 1; { use: ${step} }
       variables steps = NewNested({1}, 1), shared = ${initial};
-      process (Meter = 1) == instance AMeter(ref steps, ref steps, ref shared${index})
+      process (Meter \\in ${meters}) == instance AMeter(ref steps, ref steps, ref shared${index})
         mapping @1 via Nested mapping @2 via Nested ${via(`@3${index}`, macro)};
       process (User = 2) == instance AUser(${meterInitial}, ref shared${index}) ${via('@1', meterMacro)} ${via(`@2${index}`, userMacro)};`,
     options,
@@ -80,6 +83,10 @@ it.each([
   ['it reads what a later label writes', { step: 'meter := x', commit: 'skip', end: 'publish: x := 3' }],
   ['the nested archetype reads its variable in a later step', { commit: 'skip', end: 'look: seen := x' }],
   ['the nested archetype reads its variable before the request', { commit: 'skip', start: 'seen := x;' }],
+  [
+    'a second nested process may read its variable for another request',
+    { commit: 'seen := x', meters: '{1, 3}' },
+  ],
   ['it only reads the further parameter', { step: 'x := meter' }],
   ["the further parameter has a user's macro", { meterMacro: 'Own' }],
   ['the further parameter is a SharedVariable', { meterMacro: 'SharedVariable' }],
@@ -101,6 +108,10 @@ it.each([
 it.each([
   ['both only read the variable', { step: 'meter := x', commit: 'skip', end: 'look: seen := x' }],
   ['the nested archetype only reads the variable with the request', { commit: 'seen := x' }],
+  [
+    'it only reads what two nested processes read',
+    { step: 'meter := x', commit: 'seen := x', meters: '{1, 3}' },
+  ],
   ['the nested archetype does not use the variable', { commit: 'skip' }],
   ['it uses no further parameter', { step: 'x := 1' }],
   ['it uses the two in separate steps', { step: 'meter := 1; later: x := 1' }],
@@ -120,4 +131,67 @@ it.each([
 it('a parameter that the settings claim is no nested resource', async () => {
   const options = await withSettings('macros: { Own: SharedVariable }');
   expect(await doubtsOf(sharing({ meterMacro: 'Own' }, options))).toEqual([]);
+});
+
+/** The nested archetype shares `busy` with a worker, which shares `filed` with a clerk. It does not have `sold` itself. */
+function helped(commit: string, work: string, file = 'skip'): Case {
+  return {
+    algorithm: `archetype AMeter(ref in, ref out, ref busy) variables seen = FALSE; {
+        serve: while (TRUE) { with (request = in) {
+          if (request.tpe = READ_REQ) { out := [tpe |-> READ_ACK, value |-> 0] }
+          else if (request.tpe = WRITE_REQ) { out := [tpe |-> WRITE_ACK] }
+          else if (request.tpe = PRECOMMIT_REQ) { out := [tpe |-> PRECOMMIT_ACK] }
+          else if (request.tpe = COMMIT_REQ) { ${commit} }
+          else { out := [tpe |-> ABORT_ACK] } } };
+        finish: ${commit.includes('goto') ? 'await ~busy;' : ''} out := [tpe |-> COMMIT_ACK]; goto serve }
+      archetype AWorker(ref busy, ref filed, ref sold) { work: while (TRUE) { ${work}; busy := FALSE } }
+      archetype AClerk(ref filed, ref sold) { file: ${file}; filed := TRUE }
+      archetype AUser(ref meter, ref sold) { use: meter := 1; sold := 1 }
+      variables steps = NewNested({1}, 1), isBusy = FALSE, isFiled = FALSE, count = 0;
+      process (Meter = 1) == instance AMeter(ref steps, ref steps, ref isBusy) mapping @1 via Nested mapping @2 via Nested;
+      process (Worker = 2) == instance AWorker(ref isBusy, ref isFiled, ref count);
+      process (Clerk = 3) == instance AClerk(ref isFiled, ref count);
+      process (User = 4) == instance AUser(0, ref count);`,
+  };
+}
+
+const waitsForWorker = 'busy := TRUE; goto finish';
+
+it.each([
+  ['AWorker.work writes it', helped(waitsForWorker, 'sold := 0')],
+  ['AWorker.work reads it', helped(waitsForWorker, 'await sold >= 0')],
+  ['AClerk.file writes it', helped(waitsForWorker, 'await filed', 'sold := 0')],
+  ['AWorker.work writes it', helped('await ~busy; out := [tpe |-> COMMIT_ACK]', 'sold := 0')],
+])('a step is doubted if its lock may block a helper: %s', async (access, given) => {
+  const doubts = (await doubtsOf(given)).filter((text) => text.startsWith('AUser.use'));
+  expect(doubts).toEqual([
+    expect.stringMatching(`But ${access} .*, and AMeter may wait for that. Use count in`),
+  ]);
+});
+
+it.each([
+  ['{2, 3}', 1],
+  ['{2}', 0],
+])('a user is a helper only for the other users in %s', async (users, count) => {
+  const step = 'meter := 1; y := 1; refill: y := 0; x := 1';
+  const { algorithm } = sharing({ step, commit: 'await x > 0' });
+  const changed = algorithm
+    .replace('(ref meter, ref x)', '(ref meter, ref x, ref y)')
+    .replace('shared = 0', 'shared = 0, other = 0')
+    .replace(
+      '(User = 2) == instance AUser(0, ref shared)',
+      `(User \\in ${users}) == instance AUser(0, ref shared, ref other)`,
+    );
+  const doubts = await doubtsOf({ algorithm: changed });
+  expect(doubts.filter((text) => text.startsWith('AUser.use'))).toHaveLength(count);
+});
+
+it.each([
+  [
+    'only compares its variable with each request',
+    helped('seen := busy; out := [tpe |-> COMMIT_ACK]', 'sold := 0'),
+  ],
+  ['waits for a process that does not wait for it', helped(waitsForWorker, 'skip', 'sold := 0')],
+])('a process is no helper if the nested archetype %s', async (_, given) => {
+  expect((await doubtsOf(given)).filter((text) => text.startsWith('AUser.use'))).toEqual([]);
 });
