@@ -150,6 +150,8 @@ export class SystemNode<Self = Plain> {
   /** The results of `instances`, by name. An entry is undefined while it opens, which reserves the name. */
   private readonly allInstances = new Map<string, Instances | undefined>();
   private readonly hostEnds = new HostEnds();
+  /** True once a set of mailboxes has an `addressOf` in place of the `peers`. */
+  private hasOwnAddresses = false;
   private readonly binder: Binder = new Binder(this, (resource) => this.own(resource));
   private readonly metricsPorts: Promise<MetricsPort>[] = [];
   private readonly nestedResources = new Set<Pick<resources.NestedArchetype, 'inspect' | 'close'>>();
@@ -566,6 +568,11 @@ export class SystemNode<Self = Plain> {
     if (this.failure !== undefined) throw this.failure.error;
   }
 
+  /** True if the node talks to other nodes, but does not listen. */
+  private get isClient(): boolean {
+    return this.address === undefined && (this.parts.hasPeers || this.hasOwnAddresses);
+  }
+
   private recoverFiles({ refParams }: MPCalContext): void {
     if (this.store === undefined) return;
     for (const part of [...refParams.values()].flatMap(partsOf))
@@ -587,11 +594,10 @@ export class SystemNode<Self = Plain> {
     if (archetype === undefined) return false;
     this.binder.requireOneSource(archetype, given.params);
     const isBinding = unboundParameters(archetype, given.params ?? {}).length > 0;
-    const isClient = this.address === undefined && this.parts.hasPeers;
-    if (!isBinding && !isClient) return false;
+    if (!isBinding && !this.isClient) return false;
     const start = startOf(archetype, method, given, this.store !== undefined, configs);
     if (isBinding) this.binder.bind(start, binding);
-    const warning = isClient ? unreachableMailboxWarning(start, binding.resources) : undefined;
+    const warning = this.isClient ? unreachableMailboxWarning(start, binding.resources) : undefined;
     if (warning !== undefined) this.environment.warn?.(warning);
     return isBinding;
   }
@@ -721,6 +727,7 @@ export class SystemNode<Self = Plain> {
   ): resources.MailboxesOptions<Message> {
     checkResourceOptions('mailboxes', options, nodeMailboxesRules, lenient, this.environment);
     const { hub, addressOf } = this.parts;
+    if (options?.addressOf !== undefined) this.hasOwnAddresses = true;
     return {
       local: [this.self as Plain],
       ...options,

@@ -23,7 +23,7 @@ interface MailboxParameter {
 const warnedOf = new WeakSet<Mailboxes>();
 
 /**
- * The warning about a start on a node that has peers, but does not listen.
+ * The warning about a start on a node that knows the addresses of peers, but does not listen.
  * @param created By parameter, the resources that the node has created for this start.
  */
 export function unreachableMailboxWarning(
@@ -38,11 +38,13 @@ export function unreachableMailboxWarning(
   const cause = causeOf(start, parameters);
   if (cause === undefined) return undefined;
   warnedOf.add(read.mailboxes);
+  // The servers have their ids in the set to which the client writes.
+  const { name } = parameters.find(({ mapping }) => mapping.uses.includes('w')) ?? read;
   return new NetworkError(
     'MAILBOX_UNREACHABLE',
     `${read.mapping.place}: this node does not listen, so only the peers to which it has sent can reach ${start.archetype.name}. ` +
       `But ${cause}, so it may wait for ever. ` +
-      `List the possible senders in the option connectTo of ${read.name}, or give openNode the option listen. ` +
+      `List the possible senders in the option connectTo of ${name}. Or give openNode the option listen, and add this node to their peers. ` +
       'If the node always sends first, pass connectTo: [].',
   );
 }

@@ -14,6 +14,7 @@ import type { Plain, Value } from '../../tla/index.ts';
 import { clocksFeature } from '../../tracing/index.ts';
 import { closedError, requireNumber } from '../errors.ts';
 import { checkResourceOptions } from '../options.ts';
+import { AwaitedClients } from './awaited-clients.ts';
 import { DroppedMessages, unknownMailbox } from './dropped-messages.ts';
 import { LocalMailbox } from './local-mailbox.ts';
 import type { Reception } from './local-mailbox.ts';
@@ -151,7 +152,6 @@ export const mailboxesOptionNames: readonly (keyof MailboxesOptions)[] = [
 
 /** Peers can make up any number of ids. */
 const mostUnaddressedWarnings = 10;
-const connectionWaitMilliseconds = 5_000;
 
 const relaxedOptions = ['replyRoutes', 'connectTo', 'isUrgent', 'blockWhenUnreachable'] as const;
 
@@ -194,7 +194,7 @@ export class Mailboxes<T = Plain> extends Resource {
   /** The ids from `connectTo`. Undefined until that option is given, or `connect` is called. */
   private senders: ValueMap<true> | undefined = undefined;
   private unaddressedWarnings = 0;
-  private patience: { cancel(): void } | undefined = undefined;
+  private readonly awaitedClients: AwaitedClients;
   private closed = false;
 
   constructor(options: MailboxesOptions<T>, isRelaxed: boolean) {
@@ -237,6 +237,9 @@ export class Mailboxes<T = Plain> extends Resource {
     };
     this.usual = this.newGroup(channelOptions);
     this.urgent = this.newGroup({ ...channelOptions, isUrgent: true }, options.urgentSkipsDisk);
+    this.awaitedClients = new AwaitedClients(options.hub.environment.clock, (id) => {
+      if (this.featuresOf(id) === undefined) this.reportUnaddressed(id);
+    });
     this.unsubscribe = options.hub.onClose(() => {
       for (const mailbox of this.others()) mailbox.wake();
     });
@@ -369,7 +372,7 @@ export class Mailboxes<T = Plain> extends Resource {
   override async close(): Promise<void> {
     this.closed = true;
     this.unsubscribe();
-    this.patience?.cancel();
+    this.awaitedClients.close();
     const mailboxes = [...this.locals.values(), ...this.others()];
     await Promise.all(mailboxes.map((mailbox) => mailbox.close()));
   }
@@ -385,11 +388,16 @@ export class Mailboxes<T = Plain> extends Resource {
     if (!Array.isArray(connectTo))
       throw new NetworkError('OPTION_INVALID', 'connectTo must be a list of ids, such as [1, 2]');
     const ids = connectTo.map((id: Plain) => toValue(id, 'an id in connectTo'));
-    const remote = ids.filter((id) => !localIds.some((local) => sameValue(local, id)));
-    const unknown = remote.find((id) => this.options.addressOf(id) === undefined);
+    const own = ids.find((id) => localIds.some((local) => sameValue(local, id)));
+    if (own !== undefined)
+      throw new NetworkError(
+        'OPTION_INVALID',
+        `connectTo: ${abbreviate(own)} is a mailbox of this process. If a server has that id in another set of mailboxes, give the option to that set.`,
+      );
+    const unknown = ids.find((id) => this.options.addressOf(id) === undefined);
     if (unknown !== undefined)
       throw new NetworkError('OPTION_INVALID', `connectTo: ${unknownMailbox(unknown)}. Add it to the peers.`);
-    return remote;
+    return ids;
   }
 
   private keepConnected(ids: readonly Value[]): void {
@@ -409,18 +417,9 @@ export class Mailboxes<T = Plain> extends Resource {
     return group.add(id, address);
   }
 
-  /** A client may be reconnecting, so it gets some time before the warning. */
   private expectConnection(id: Value): void {
-    if (
-      this.options.dropsUnaddressed !== true ||
-      this.patience !== undefined ||
-      this.featuresOf(id) !== undefined
-    )
-      return;
-    this.patience = this.options.hub.environment.clock.setTimer(connectionWaitMilliseconds, () => {
-      this.patience = undefined;
-      if (this.featuresOf(id) === undefined) this.reportUnaddressed(id);
-    });
+    if (this.options.dropsUnaddressed === true && this.featuresOf(id) === undefined)
+      this.awaitedClients.add(id);
   }
 
   private reportUnaddressed(id: Value): void {

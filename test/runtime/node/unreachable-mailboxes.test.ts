@@ -65,7 +65,7 @@ describe('the option connectTo', () => {
     async (maker) => {
       const scene = new Scene();
       const node = await scene.client();
-      const options = { connectTo: [1, 3] };
+      const options = { connectTo: [3] };
       const net = maker === 'node' ? options : node.relaxedMailboxes(undefined, options);
       await node.start(newSubscriber, { params: { net, out: scene.out } });
       scene.time.advance(1_000);
@@ -95,6 +95,7 @@ describe('the option connectTo', () => {
 
   it.each<[unknown, string]>([
     [[3, 5], 'connectTo: no address is known for mailbox 5. Add it to the peers.'],
+    [[1], 'connectTo: 1 is a mailbox of this process.'],
     [3, 'connectTo must be a list of ids, such as [1, 2]'],
   ])('refuses %j, and leaves the mailbox free', async (connectTo, message) => {
     const node = await new Scene().client();
@@ -131,6 +132,13 @@ describe('a node that does not listen, without connectTo', () => {
     expect(scene.warnings).toMatchObject([{ code: 'MAILBOX_UNREACHABLE' }]);
   });
 
+  it('warns if its mailboxes have the addresses', async () => {
+    const scene = new Scene();
+    const node = await scene.client({ peers: undefined });
+    await node.start(newSubscriber, { params: { net: { addressOf: () => serverAddress }, out: scene.out } });
+    expect(scene.warnings).toMatchObject([{ code: 'MAILBOX_UNREACHABLE' }]);
+  });
+
   it('connects only to the peers to which it sends, since another client may have its id', async () => {
     const scene = new Scene();
     await (await scene.client()).start(newAsker, { params: { out: scene.out } });
@@ -158,4 +166,22 @@ it('a client whose host has called connect gets no warning', async () => {
   net.connect(3);
   await node.start(newSubscriber, { params: { net, out: scene.out } });
   expect([await scene.isReachedFrom(serverAddress), scene.warnings]).toEqual([true, []]);
+});
+
+it('a server names each client that stays away, and not one that connects in time', async () => {
+  const scene = new Scene();
+  const node = await scene.client({
+    self: 3,
+    peers: {},
+    listen: serverAddress,
+    transport: scene.network.from('10.0.0.2'),
+  });
+  const net = node.relaxedMailboxes();
+  for (const id of [1, 2, 5]) send(scene, net, id, 'job');
+  (await scene.client()).relaxedMailboxes(undefined, { connectTo: [3] });
+  scene.time.advance(6_000);
+  expect(scene.warnings.map(({ message }) => message)).toEqual([
+    expect.stringMatching(/mailbox 2, .* its option connectTo/),
+    expect.stringMatching(/mailbox 5, .* its option connectTo/),
+  ]);
 });
