@@ -479,15 +479,15 @@ export const verdictMutants: readonly CodeMutant[] = [
   {
     name: 'locked-write-unseen',
     promise: 'An ok says if a step may lock a resource that its nested archetype needs.',
-    file: 'checker/report/assumed/locked-resources.ts',
-    edit: ['!isWrite && variables.includes(argument.model)', 'variables.includes(argument.model)'],
+    file: 'checker/report/assumed/resource-uses.ts',
+    edit: ['!isWrite && isVariable(argument)', 'isVariable(argument)'],
     caughtBy: [['checker/report/assumed/locked-resources.test.ts', 'a step is doubted if %s']],
   },
   {
     name: 'locked-helper-unseen',
     promise: 'An ok says if a step may lock out a process for which its nested archetype waits.',
     file: 'checker/report/assumed/locked-resources.ts',
-    edit: ['[...own, ...ofHelpers]', 'own'],
+    edit: ['ofHelpers: helpers.flat()', 'ofHelpers: []'],
     caughtBy: [
       [
         'checker/report/assumed/locked-resources.test.ts',

@@ -102,7 +102,8 @@ it.each([
   ['both send to one mailbox', { ...mailboxes, step: 'meter := 1; x[self + 1] := 1', commit: 'x[3] := 1' }],
   ['it sends to an unknown mailbox', { ...mailboxes, step: 'x[meter + 2] := 1', commit: 'x[3] := 1' }],
 ])('a step is doubted if %s', async (_, changes) => {
-  expect(await doubtsOf(sharing(changes))).toEqual([expect.stringContaining('if AUser.meter is bound to')]);
+  const doubts = (await doubtsOf(sharing(changes))).filter((text) => text.includes('locks it'));
+  expect(doubts).toEqual([expect.stringContaining('if AUser.meter is bound to')]);
 });
 
 it.each([
@@ -170,23 +171,6 @@ it.each([
 });
 
 it.each([
-  ['{2, 3}', 1],
-  ['{2}', 0],
-])('a user is a helper only for the other users in %s', async (users, count) => {
-  const step = 'meter := 1; y := 1; refill: y := 0; x := 1';
-  const { algorithm } = sharing({ step, commit: 'await x > 0' });
-  const changed = algorithm
-    .replace('(ref meter, ref x)', '(ref meter, ref x, ref y)')
-    .replace('shared = 0', 'shared = 0, other = 0')
-    .replace(
-      '(User = 2) == instance AUser(0, ref shared)',
-      `(User \\in ${users}) == instance AUser(0, ref shared, ref other)`,
-    );
-  const doubts = await doubtsOf({ algorithm: changed });
-  expect(doubts.filter((text) => text.startsWith('AUser.use'))).toHaveLength(count);
-});
-
-it.each([
   [
     'only compares its variable with each request',
     helped('seen := busy; out := [tpe |-> COMMIT_ACK]', 'sold := 0'),
@@ -195,3 +179,28 @@ it.each([
 ])('a process is no helper if the nested archetype %s', async (_, given) => {
   expect((await doubtsOf(given)).filter((text) => text.startsWith('AUser.use'))).toEqual([]);
 });
+
+it('a helper may map the variable of the wait via its own macro', async () => {
+  const { algorithm } = helped(waitsForWorker, 'sold := 0');
+  const mapped = algorithm.replace('ref isFiled, ref count);', 'ref isFiled, ref count) mapping @1 via Own;');
+  const macro = 'mapping macro Own { read { yield $variable } write { yield $value } }';
+  expect(await doubtsOf({ algorithm: `${macro} ${mapped}` })).toContainEqual(
+    expect.stringMatching(/^AUser.use .* But AWorker.work writes it/),
+  );
+});
+
+it.each([
+  ['has a guard', { commit: 'await x > 0' }, 1],
+  ['polls', { commit: 'skip', end: 'poll: while (x = 0) { skip }' }, 1],
+  ['reads once after each request', { commit: 'skip', end: 'look: seen := x' }, 0],
+])(
+  'a user that is its own helper is doubted only if the nested archetype waits: it %s',
+  async (_, changes, count) => {
+    const text =
+      'AUser may wait for ever if AUser.meter is bound to the nested archetype AMeter. ' +
+      'AMeter may need a step of AUser before it answers, while AUser waits for that answer or for its turn. ' +
+      'Let AMeter answer without waiting for a process that uses it';
+    const doubts = await doubtsOf(sharing({ ...changes, step: 'meter := 1; later: x := 1' }));
+    expect(doubts).toEqual(Array<string>(count).fill(text));
+  },
+);

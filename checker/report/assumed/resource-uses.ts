@@ -1,0 +1,123 @@
+/** The accesses of each process to its resources, as the rules on nested archetypes see them. */
+import { hasBehaviour, stepsWithin } from '../../../compiler/internals.ts';
+import type { Section, Step } from '../../../compiler/internals.ts';
+import { asEvaluationError, elements, TlaEvaluationError, toTlaString } from '../../../runtime/tla/index.ts';
+import type { Value } from '../../../runtime/tla/index.ts';
+import { constantEvaluator } from '../../model/machine/placement.ts';
+import type { ProgramParameter } from '../../model/plan/program-plan.ts';
+import { inSilence } from '../outside-search.ts';
+import type { CheckedProgram } from './checked-program.ts';
+
+/** These have no state that a step could lock. */
+const neverLocked: readonly unknown[] = ['Clock', 'FailureDetector', 'Dummy', 'Placeholder'];
+const variables: readonly unknown[] = ['SharedVariable', 'Immutable', 'Persistent'];
+
+/** One access to a `ref` argument, in a section. */
+export interface Use {
+  readonly argument: ProgramParameter;
+  readonly isWrite: boolean;
+  readonly step: Step;
+  readonly section: Section;
+  /** Such as `AClerk.sell`. */
+  readonly label: string;
+  /** The expression for the set of its first indices. Undefined if it may be any. */
+  readonly keys: number | undefined;
+}
+
+export function usesOf(program: CheckedProgram, declaration: number): readonly Use[] {
+  const own = program.parameters.filter((one) => one.declaration === declaration);
+  const planned = program.model.placement?.uses[declaration] ?? [];
+  return program.bodiesOf(declaration).flatMap(({ name, sections }) =>
+    sections.flatMap((section) =>
+      planned.flatMap(({ step, parameter, isWrite, keys }): Use[] => {
+        const argument = own.find((one) => one.parameter === parameter);
+        if (argument === undefined || step === undefined || !stepsWithin(section.body).includes(step))
+          return [];
+        return [{ argument, isWrite, step, section, label: `${name}.${section.label}`, keys }];
+      }),
+    ),
+  );
+}
+
+export function isChannel({ mapping }: ProgramParameter): boolean {
+  return mapping.macro === 'Nested' && mapping.isOwnMacro !== true;
+}
+
+export function isRequest({ argument, isWrite }: Use): boolean {
+  return isChannel(argument) && !isWrite;
+}
+
+/** A read of a variable changes nothing, and a nested archetype may be able to make it despite a lock. */
+export function isVariable({ model }: ProgramParameter): boolean {
+  return variables.includes(model);
+}
+
+export function isMereRead({ argument, isWrite }: Use): boolean {
+  return !isWrite && isVariable(argument);
+}
+
+export function isLockable(argument: ProgramParameter): boolean {
+  return !isChannel(argument) && !neverLocked.includes(argument.model);
+}
+
+/**
+ * The uses of parameters that a host could bind to a nested resource. One that the nested archetype uses too is not the
+ * resource that it implements.
+ * @param inner The accesses of the nested archetype.
+ */
+export function mayBeOfNested(
+  program: CheckedProgram,
+  uses: readonly Use[],
+  inner: readonly Use[],
+): readonly Use[] {
+  return uses.filter(
+    (use) => mayBeNested(use.argument) && !inner.some((one) => sharesLock(program, use, one)),
+  );
+}
+
+/** A claim of the settings says that the resource is a built-in one. */
+function mayBeNested({ mapping, model }: ProgramParameter): boolean {
+  return mapping.claim === undefined && (mapping.isOwnMacro === true || hasBehaviour(model, 'holdsValue'));
+}
+
+/** Like `isSameResource`, for the access of a possible user of the nested resource, and one that an answer needs. */
+export function sharesLock(program: CheckedProgram, outer: Use, inner: Use): boolean {
+  // A user's macro on the variable of a nested archetype says what that archetype promises. It stands for the nested resource.
+  const isPromise = outer.argument.mapping.isOwnMacro === true && isVariable(inner.argument);
+  return !isPromise && isSameResource(program, outer, inner);
+}
+
+/** True if accesses of two processes may reach one resource. */
+export function isSameResource(program: CheckedProgram, one: Use, other: Use): boolean {
+  const { variable, mapping, model } = one.argument;
+  if (mapping.variable === undefined || variable !== other.argument.variable) return false;
+  // A variable is one resource with one lock, unless each process has only its own element.
+  if (isVariable(one.argument) || model === 'Replicated') return mapping.isOwnElement !== true;
+  const keys = keysOf(program, one);
+  const otherKeys = keysOf(program, other);
+  return keys === undefined || otherKeys === undefined || keys.some((key) => otherKeys.includes(key));
+}
+
+/** Such as `AUser.stock or AUser.meter`. */
+export function parametersText(uses: readonly Use[]): string {
+  return [...new Set(uses.map(({ argument }) => argument.name))].join(' or ');
+}
+
+/** The first indices that any process may use for an access, as text. Undefined if they are unknown. */
+function keysOf(program: CheckedProgram, { argument, keys }: Use): readonly string[] | undefined {
+  if (keys === undefined) return undefined;
+  const { model } = program;
+  const keysFor = (): readonly Value[] => {
+    const evaluate = constantEvaluator(model.spec.newMachine(model.parts), model.parts.program);
+    return program
+      .processesOf(argument.declaration)
+      .flatMap((process) => elements(evaluate(keys, model.processes[process]?.self)));
+  };
+  try {
+    return inSilence(model, keysFor).map((key) => toTlaString(key));
+  } catch (error) {
+    // Some process never reaches the access, or else the search would have reported the error.
+    if (asEvaluationError(error) instanceof TlaEvaluationError) return undefined;
+    throw error;
+  }
+}
