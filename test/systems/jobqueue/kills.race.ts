@@ -6,6 +6,8 @@ import { JobQueue } from './programs.ts';
 const seed = Number(process.env['SEED'] ?? 1);
 const jobs = 1000;
 const kills = 50;
+/** A `fetch` may never settle if the broker is killed during it, even though its connection has ended. */
+const requestMilliseconds = 5_000;
 
 it(`the job queue loses none of ${jobs} jobs in ${kills} kills (seed ${seed})`, async () => {
   const random = seededRandom(seed);
@@ -16,10 +18,12 @@ it(`the job queue loses none of ${jobs} jobs in ${kills} kills (seed ${seed})`, 
   /** Repeats a request until it is answered, and never after that. */
   const submit = async (number: number): Promise<void> => {
     const isAccepted = (): Promise<boolean> =>
-      queue.post({ id: `job-${number}`, payload: `text ${number}` }).then(
-        ({ ok }) => ok,
-        () => false,
-      );
+      queue
+        .post({ id: `job-${number}`, payload: `text ${number}` }, AbortSignal.timeout(requestMilliseconds))
+        .then(
+          ({ ok }) => ok,
+          () => false,
+        );
     while (!(await isAccepted())) await sleep(20);
   };
 

@@ -17,9 +17,9 @@ export class JobQueue extends Programs<'broker' | 'worker'> {
     return child;
   }
 
-  post(body: unknown): Promise<Response> {
+  post(body: unknown, signal: AbortSignal | null = null): Promise<Response> {
     const headers = { 'content-type': 'application/json' };
-    return fetch(this.url, { method: 'POST', headers, body: JSON.stringify(body) });
+    return fetch(this.url, { method: 'POST', headers, body: JSON.stringify(body), signal });
   }
 
   async status(id: string): Promise<Status> {
