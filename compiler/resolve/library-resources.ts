@@ -231,8 +231,12 @@ LOCAL RelaxedMailbox_Restart(mailbox, crash) ==
       ELSE {[mailbox EXCEPT !.unread = {queue \in queues : queue.messages # <<>>}]}
 LOCAL RelaxedMailbox_Validate(mailbox, access) ==
   LET First(places) == IF places = {} THEN {} ELSE {CHOOSE i \in places : \A j \in places : i <= j}
-      Places(messages) == IF "value" \notin DOMAIN access THEN DOMAIN messages
-                          ELSE First({i \in DOMAIN messages : Same(messages[i], access.value)})
+      \* Of several equal messages, the first leaves the most for later reads. But different messages may have one digest.
+      WithoutRepeats(messages, places) ==
+        IF \E first \in First(places) : \A i \in places \ {first} : Same(messages[i], messages[first])
+        THEN First(places) ELSE places
+      Places(messages) == IF "value" \in DOMAIN access THEN First({i \in DOMAIN messages : Same(messages[i], access.value)})
+                          ELSE WithoutRepeats(messages, {i \in DOMAIN messages : messages[i] \in access.candidates})
       Skipping(queue) == {[mailbox EXCEPT !.unread = (@ \ {queue}) \cup Part(queue, i, Len(queue.messages))] :
                             i \in Places(queue.messages)}
   IN  IF access.kind = "write" THEN {[unread |-> mailbox.unread, lossless |-> TRUE]}

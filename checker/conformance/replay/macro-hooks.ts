@@ -15,9 +15,9 @@
 import type { ModelLayout } from '../../../compiler/internals.ts';
 import { stepsWithin } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
-import { elements, makeRecordFromObject } from '../../../runtime/tla/index.ts';
+import { Any, elements, makeRecordFromObject, setFilter } from '../../../runtime/tla/index.ts';
 import type { MappingBodies, Program, ReferenceMachine } from '../../model/internals.ts';
-import { Digest } from '../logs/log.ts';
+import { Digest, isLogged } from '../logs/log.ts';
 import type { ScriptedMachine } from './scripted-machine.ts';
 
 type MappingMacro = ModelLayout['mappingMacros'][number];
@@ -78,7 +78,7 @@ export function withValidateOperators(program: Program): Program {
         kind: access.kind,
         self: machine.self,
         ...access.facts,
-        ...(value instanceof Digest ? {} : { value }),
+        ...(value instanceof Digest ? { candidates: valuesWith(value) } : { value }),
       };
       const values = elements(validate(machine, target, makeRecordFromObject(fields)));
       if (values.length > 0) target.set(machine, values[choices.choose(values.length)] as Value);
@@ -96,6 +96,11 @@ export function withValidateOperators(program: Program): Program {
     ];
   });
   return { ...program, mappings };
+}
+
+/** The infinite set of the values that have a digest. */
+function valuesWith(digest: Digest): Value {
+  return setFilter(Any, (value) => isLogged(value, digest));
 }
 
 /** As in the checker, a write that a crash loses blocks or fails like any other, and then has the effect of `M_Unsent`. */
