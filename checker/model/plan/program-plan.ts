@@ -49,6 +49,11 @@ export interface ProgramPlan {
   readonly uses: readonly (readonly PlannedUse[])[];
 }
 
+/** True for the parameter from which a nested archetype reads its requests, and for the one to which it writes its answers. */
+export function isNestedChannel({ mapping }: Pick<ProgramParameter, 'mapping'>): boolean {
+  return mapping.macro === 'Nested' && mapping.isOwnMacro !== true;
+}
+
 /** The spec must have an algorithm. */
 export function planProgram(
   spec: LoweredSpec,
@@ -60,7 +65,7 @@ export function planProgram(
     ...one,
     elements: one.elements?.map((set) => expressions.addOnce(set)),
   }));
-  const hasNested = parameters.some(({ mapping }) => mapping.macro === 'Nested');
+  const hasNested = parameters.some(isNestedChannel);
   return { settings, parameters, uses: hasNested ? planUses(spec, layout, expressions) : [] };
 }
 

@@ -11,6 +11,7 @@
  * A lock that blocks one of the archetype's helpers delays the answer just as well; see nested-helpers.ts.
  */
 import { stepsWithin } from '../../../compiler/internals.ts';
+import { isNestedChannel } from '../../model/plan/program-plan.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { placeTextOf } from './checked-program.ts';
@@ -18,7 +19,6 @@ import type { CheckedProgram } from './checked-program.ts';
 import { stepsAfter, stepsBeside } from './control-flow.ts';
 import { helpersOf, usingHelperText } from './nested-helpers.ts';
 import {
-  isChannel,
   isLockable,
   isMereRead,
   isRequest,
@@ -40,7 +40,7 @@ interface Answerer {
 export function lockedResourceNotes(program: CheckedProgram): readonly Note[] {
   if (!program.builtInMacros.includes('Nested')) return [];
   const uses = program.model.spec.layout.declarations.map((_, declaration) => usesOf(program, declaration));
-  const channels = program.parameters.filter(isChannel);
+  const channels = program.parameters.filter(isNestedChannel);
   const texts = new Set<string>();
   for (const channel of channels) {
     // The processes that serve one nested resource are not among its users.
@@ -127,7 +127,7 @@ function usesBeside({ section, step }: Use, uses: readonly Use[]): readonly Use[
 }
 
 function hasOneNestedProcess(program: CheckedProgram): boolean {
-  const declarations = program.parameters.filter(isChannel).map(({ declaration }) => declaration);
+  const declarations = program.parameters.filter(isNestedChannel).map(({ declaration }) => declaration);
   return new Set(declarations.flatMap((declaration) => program.processesOf(declaration))).size === 1;
 }
 

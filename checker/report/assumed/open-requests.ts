@@ -10,6 +10,7 @@ import { hasBehaviour } from '../../../compiler/internals.ts';
 import { fieldOf, TlaRecord, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { elementsOf } from '../../model/machine/callers.ts';
+import { isNestedChannel } from '../../model/plan/program-plan.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
@@ -21,9 +22,7 @@ const MOST_STATES = 10_000;
 
 export function openRequestNotes(program: CheckedProgram): readonly Note[] {
   if (!program.builtInMacros.includes('Nested')) return [];
-  const readers = program.parameters.filter(
-    ({ mapping }) => mapping.macro === 'Nested' && mapping.uses.includes('r'),
-  );
+  const readers = program.parameters.filter((one) => isNestedChannel(one) && one.mapping.uses.includes('r'));
   return readers.flatMap((reader) => noteOn(program, reader) ?? []);
 }
 

@@ -24,6 +24,7 @@ import type { TlaRecord, Value } from '../../../runtime/tla/index.ts';
 import { isInsideConstraints } from '../../model/index.ts';
 import type { ModelStep, SlotValues, State } from '../../model/index.ts';
 import { elementsOf } from '../../model/machine/callers.ts';
+import { isNestedChannel } from '../../model/plan/program-plan.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { isFailureOfSpec } from '../../model/reduction/visibility.ts';
 import { note } from '../notes.ts';
@@ -46,7 +47,7 @@ interface KeptVariable {
 
 export function openTransactionNotes(program: CheckedProgram): readonly Note[] {
   if (!program.builtInMacros.includes('Nested')) return [];
-  const channels = program.parameters.filter(({ mapping }) => mapping.macro === 'Nested');
+  const channels = program.parameters.filter(isNestedChannel);
   const declarations = new Set(channels.map(({ declaration }) => declaration));
   return [...declarations].flatMap((declaration) =>
     notesOn(

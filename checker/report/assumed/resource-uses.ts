@@ -4,6 +4,7 @@ import type { Section, Step } from '../../../compiler/internals.ts';
 import { asEvaluationError, elements, TlaEvaluationError, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { constantEvaluator } from '../../model/machine/placement.ts';
+import { isNestedChannel } from '../../model/plan/program-plan.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { inSilence } from '../outside-search.ts';
 import type { CheckedProgram } from './checked-program.ts';
@@ -39,12 +40,8 @@ export function usesOf(program: CheckedProgram, declaration: number): readonly U
   );
 }
 
-export function isChannel({ mapping }: ProgramParameter): boolean {
-  return mapping.macro === 'Nested' && mapping.isOwnMacro !== true;
-}
-
 export function isRequest({ argument, isWrite }: Use): boolean {
-  return isChannel(argument) && !isWrite;
+  return isNestedChannel(argument) && !isWrite;
 }
 
 /** A read of a variable changes nothing, and a nested archetype may be able to make it despite a lock. */
@@ -57,7 +54,7 @@ export function isMereRead({ argument, isWrite }: Use): boolean {
 }
 
 export function isLockable(argument: ProgramParameter): boolean {
-  return !isChannel(argument) && !neverLocked.includes(argument.model);
+  return !isNestedChannel(argument) && !neverLocked.includes(argument.model);
 }
 
 /**

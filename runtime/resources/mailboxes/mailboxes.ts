@@ -191,8 +191,9 @@ export class Mailboxes<T = Plain> extends Resource {
   private readonly urgent: RemoteMailboxes;
   /** Ends the subscription that wakes blocked writers when the hub closes. */
   private readonly unsubscribe: () => void;
-  /** The ids from `connectTo`. Undefined until that option is given, or `connect` is called. */
-  private senders: ValueMap<true> | undefined = undefined;
+  /** The ids from `connectTo`. */
+  private readonly senders = new ValueMap<true>();
+  private areSendersNamed = false;
   private unaddressedWarnings = 0;
   private readonly awaitedClients: AwaitedClients;
   private closed = false;
@@ -251,7 +252,7 @@ export class Mailboxes<T = Plain> extends Resource {
 
   /** Node only: true if the host has said who may send to this set, in `connectTo` or by calling `connect`. */
   get hasNamedSenders(): boolean {
-    return this.senders !== undefined;
+    return this.areSendersNamed;
   }
 
   /** Node only: applies the option `connectTo` of a further start that uses this set. */
@@ -338,7 +339,7 @@ export class Mailboxes<T = Plain> extends Resource {
   /** Relaxed mailboxes: tries to connect to the process with mailbox `id` without sending a message, so that its features become known. */
   connect(id: Value): void {
     if (!this.isRelaxed) throw new NetworkError('OPTION_INVALID', 'connect is for relaxed mailboxes only');
-    this.senders ??= new ValueMap();
+    this.areSendersNamed = true;
     if (this.locals.get(id) === undefined) (this.usual.get(id) ?? this.openRemote(id, this.usual)).connect();
   }
 
@@ -349,7 +350,7 @@ export class Mailboxes<T = Plain> extends Resource {
   readdress(id: Value): void {
     this.usual.forget(id);
     this.urgent.forget(id);
-    if (this.senders?.get(id) === true && !this.closed && !this.options.hub.isClosed) this.connect(id);
+    if (this.senders.get(id) === true && !this.closed && !this.options.hub.isClosed) this.connect(id);
   }
 
   /** Calls `listener` whenever a result of `featuresOf` may have changed. Returns a function that unsubscribes. */
@@ -401,7 +402,7 @@ export class Mailboxes<T = Plain> extends Resource {
   }
 
   private keepConnected(ids: readonly Value[]): void {
-    this.senders ??= new ValueMap();
+    this.areSendersNamed = true;
     for (const id of ids) {
       this.senders.set(id, true);
       this.connect(id);
