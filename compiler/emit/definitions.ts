@@ -60,14 +60,17 @@ export function stepsWithin(steps: readonly Step[]): readonly Step[] {
   allSteps.set(steps, found);
   const add = (step: Step): void => {
     found.push(step);
-    if (step.kind === 'if') {
-      step.then.forEach(add);
-      step.else.forEach(add);
-    } else if (step.kind === 'either') step.branches.forEach((branch) => branch.forEach(add));
-    else if (step.kind === 'bind' || step.kind === 'choose') step.body.forEach(add);
+    for (const block of blocksOf(step)) block.forEach(add);
   };
   steps.forEach(add);
   return found;
+}
+
+/** The branches or the body of a step. */
+export function blocksOf(step: Step): readonly (readonly Step[])[] {
+  if (step.kind === 'if') return [step.then, step.else];
+  if (step.kind === 'either') return step.branches;
+  return step.kind === 'bind' || step.kind === 'choose' ? [step.body] : [];
 }
 
 /** The expressions of steps, including those of the steps inside them. */

@@ -34,7 +34,13 @@ export type {
 } from './model/layout.ts';
 export { beginningRoots } from './model/roots.ts';
 export type { NotedChoice } from './program/section-context.ts';
-export { archetypeExpressions, hasInitialReads, stepExpressions, stepsWithin } from './definitions.ts';
+export {
+  archetypeExpressions,
+  blocksOf,
+  hasInitialReads,
+  stepExpressions,
+  stepsWithin,
+} from './definitions.ts';
 export { withCalled, withPassedOn } from './program/called-procedures.ts';
 export type { Transition, TransitionRange } from './model/transitions.ts';
 export { hasEffects, impureDefinitions, impureUses } from './impurity.ts';

@@ -1,5 +1,5 @@
 /** The ways from label to label in an archetype and its procedures. A `return` may lead to every caller of its procedure. */
-import { stepsWithin } from '../../../compiler/internals.ts';
+import { blocksOf, stepsWithin } from '../../../compiler/internals.ts';
 import type { CallStep, JumpTarget, LoweredArchetype, Section, Step } from '../../../compiler/internals.ts';
 import { allStepsOf } from './checked-program.ts';
 
@@ -105,10 +105,4 @@ function alwaysLeaves(steps: readonly Step[]): boolean {
 
 export function endsSection({ kind }: Step): boolean {
   return kind === 'jump' || kind === 'call' || kind === 'return';
-}
-
-export function blocksOf(step: Step): readonly (readonly Step[])[] {
-  if (step.kind === 'if') return [step.then, step.else];
-  if (step.kind === 'either') return step.branches;
-  return step.kind === 'bind' || step.kind === 'choose' ? [step.body] : [];
 }

@@ -5,27 +5,24 @@
  *     the step:              stock := 1; sold := sold + 1
  *     the nested archetype:  if (request.tpe = COMMIT_REQ) { sold := 0; ... }
  *
- * The model has no locks, and does not even say which parameter the host binds to the nested archetype. So this rule looks at
- * each step that also uses a parameter which could be bound so.
+ * The model has no locks. Nor does it say which parameter the host binds to the nested archetype, or how many of those the
+ * host starts. This rule guesses neither: it doubts each step that locks such a resource and uses any further parameter.
  *
  * A lock that blocks one of the archetype's helpers delays the answer just as well; see nested-helpers.ts.
  */
-import { stepsWithin } from '../../../compiler/internals.ts';
 import { isNestedChannel } from '../../model/plan/program-plan.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { stepsAfter, stepsBeside } from './control-flow.ts';
+import { stepsBeside } from './control-flow.ts';
 import { helpersOf, usingHelperText } from './nested-helpers.ts';
 import {
   isLockable,
   isMereRead,
-  isRequest,
-  isVariable,
-  mayBeOfNested,
+  isSameResource,
+  mayBeNested,
   parametersText,
-  sharesLock,
   usesOf,
 } from './resource-uses.ts';
 import type { Use } from './resource-uses.ts';
@@ -40,28 +37,31 @@ interface Answerer {
 export function lockedResourceNotes(program: CheckedProgram): readonly Note[] {
   if (!program.builtInMacros.includes('Nested')) return [];
   const uses = program.model.spec.layout.declarations.map((_, declaration) => usesOf(program, declaration));
-  const channels = program.parameters.filter(isNestedChannel);
-  const texts = new Set<string>();
-  for (const channel of channels) {
-    // The processes that serve one nested resource are not among its users.
-    const servers = channels
-      .filter(({ variable }) => variable === channel.variable)
-      .map(({ declaration }) => declaration);
+  const doubts = new Set<string>();
+  const assumptions = new Set<string>();
+  for (const channel of program.parameters.filter(isNestedChannel)) {
     const name = channel.instance.archetype;
     const own = uses[channel.declaration] ?? [];
-    const helpers = helpersOf(
-      program,
-      own,
-      uses.filter((_, declaration) => declaration !== channel.declaration),
-    );
-    const nested: Answerer = { name, own, ofHelpers: helpers.flat() };
-    for (const outer of uses.filter((_, declaration) => !servers.includes(declaration))) {
-      for (const text of conflictsBetween(program, outer, nested)) texts.add(text);
-      const text = helpers.includes(outer) ? usingHelperText(program, name, own, outer) : undefined;
-      if (text !== undefined) texts.add(text);
-    }
+    const others = uses.filter((_, declaration) => declaration !== channel.declaration);
+    const helpers = helpersOf(program, own, others);
+    const nested: Answerer = { name, own, ofHelpers: helpers.flatMap((helper) => helper.uses) };
+    for (const text of others.flatMap((outer) => conflictsBetween(program, outer, nested))) doubts.add(text);
+    for (const text of helpers.flatMap((helper) => usingHelperText(name, helper) ?? [])) doubts.add(text);
+    const lockable = own.filter(isLockable);
+    if (lockable.length > 0) assumptions.add(assumptionText(name, lockable));
   }
-  return [...texts].map((text) => note('no-answer', text));
+  return [
+    ...[...doubts].map((text) => note('no-answer', text)),
+    ...[...assumptions].map((text) => note('host', text)),
+  ];
+}
+
+/** The rule sees only the processes of the spec. A host may run others, or give one resource to two of its variables. */
+function assumptionText(name: string, lockable: readonly Use[]): string {
+  return (
+    `Assumed: the host shares ${parametersText(lockable)} only as the spec does. ` +
+    `If a step locks it while it waits for the nested archetype ${name}, both may wait for ever`
+  );
 }
 
 /**
@@ -74,49 +74,33 @@ function conflictsBetween(
   nested: Answerer,
 ): readonly string[] {
   const texts = new Map<string, string>();
-  for (const lock of outer.filter((use) => isLockable(use.argument))) {
-    const meetsLock = (use: Use): boolean => isLockable(use.argument) && sharesLock(program, lock, use);
+  for (const lock of outer.filter(isLockable)) {
+    const meetsLock = (use: Use): boolean => isLockable(use) && isSameResource(program, lock, use);
+    // A nested archetype may read a variable that the step has only read. A helper may not.
+    const passesLock = (use: Use): boolean => isMereRead(lock) && isMereRead(use);
     const need =
-      nested.own.find((use) => meetsLock(use) && !passesLock(program, nested, use, lock)) ??
-      nested.ofHelpers.find(meetsLock);
+      nested.own.find((use) => meetsLock(use) && !passesLock(use)) ?? nested.ofHelpers.find(meetsLock);
     if (need === undefined) continue;
-    const beside = usesBeside(lock, outer).filter((use) => use.argument !== lock.argument);
-    const further = mayBeOfNested(program, beside, nested.own);
+    const further = usesBeside(lock, outer).filter(
+      (use) => use.argument !== lock.argument && mayBeNested(use),
+    );
     const key = `${lock.label} ${lock.argument.name}`;
-    if (further.length > 0 && !texts.has(key)) texts.set(key, textOf(program, nested, lock, need, further));
+    if (further.length > 0 && !texts.has(key)) texts.set(key, conflictText(nested, lock, need, further));
   }
   return [...texts.values()];
 }
 
-/**
- * A read passes the lock of a written variable only if it answers the request of that very step. If the spec has several
- * nested processes, the step may be waiting for another one.
- */
-function passesLock(program: CheckedProgram, nested: Answerer, use: Use, lock: Use): boolean {
-  if (!isMereRead(use)) return false;
-  return isMereRead(lock) || (hasOneNestedProcess(program) && followsRequest(use, nested.own));
-}
-
-function textOf(
-  program: CheckedProgram,
-  nested: Answerer,
-  lock: Use,
-  need: Use,
-  further: readonly Use[],
-): string {
+function conflictText(nested: Answerer, lock: Use, need: Use, further: readonly Use[]): string {
   const { name } = lock.argument.variable;
-  const isOwn = nested.own.includes(need);
   const access = ({ isWrite, step }: Use, object: string): string =>
     `${isWrite ? 'writes' : 'reads'} ${object} (${placeTextOf(step.span)})`;
-  const consequence = isOwn ? 'may need that to answer' : `${nested.name} may wait for that`;
-  const alternative =
-    isOwn && isVariable(need.argument) && hasOneNestedProcess(program)
-      ? `, or let ${nested.name} only read it, after the request and in the same step`
-      : '';
+  const consequence = nested.own.includes(need)
+    ? 'may need that to answer'
+    : `${nested.name} may wait for that`;
   return (
     `${lock.label} may wait for ever if ${parametersText(further)} is bound to the nested archetype ${nested.name}. ` +
     `The step ${access(lock, name)}, and locks it until COMMIT_ACK. But ${need.label} ${access(need, 'it')}, and ${consequence}. ` +
-    `Use ${name} in another step than the nested resource${alternative}`
+    `Use ${name} in another step than the nested resource`
   );
 }
 
@@ -124,16 +108,4 @@ function textOf(
 function usesBeside({ section, step }: Use, uses: readonly Use[]): readonly Use[] {
   const beside = stepsBeside(section.body, step);
   return uses.filter((one) => beside.includes(one.step));
-}
-
-function hasOneNestedProcess(program: CheckedProgram): boolean {
-  const declarations = program.parameters.filter(isNestedChannel).map(({ declaration }) => declaration);
-  return new Set(declarations.flatMap((declaration) => program.processesOf(declaration))).size === 1;
-}
-
-/** Only the step that has read COMMIT_REQ passes the lock of a written variable, so the order of the two reads matters. */
-function followsRequest({ section, step }: Use, uses: readonly Use[]): boolean {
-  return uses
-    .filter((one) => one.section === section && isRequest(one))
-    .some((request) => stepsWithin([request.step, ...stepsAfter(section.body, request.step)]).includes(step));
 }

@@ -7,23 +7,30 @@
  * In the model, the helper is free to run. In the program, it may be the very process that waits for the answer, or wait
  * for its own turn at the nested resource. A step's lock may block it too; see locked-resources.ts.
  */
-import { stepsWithin } from '../../../compiler/internals.ts';
-import type { Section } from '../../../compiler/internals.ts';
+import { blocksOf, stepsWithin } from '../../../compiler/internals.ts';
+import type { Section, Step } from '../../../compiler/internals.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { ControlFlow } from './control-flow.ts';
+import { ControlFlow, endsSection } from './control-flow.ts';
 import {
   isLockable,
   isMereRead,
   isRequest,
   isSameResource,
   isVariable,
-  mayBeOfNested,
+  mayBeNested,
   parametersText,
 } from './resource-uses.ts';
 import type { Use } from './resource-uses.ts';
 
+export interface Helper {
+  /** All its accesses. */
+  readonly uses: readonly Use[];
+  /** Those that may end a wait of the nested archetype, or of another helper. */
+  readonly endings: readonly Use[];
+}
+
 /**
- * The accesses of each helper, including those for which other helpers wait.
+ * The helpers, including those for which other helpers wait.
  * @param inner The accesses of the nested archetype.
  * @param candidates Those of each other declaration.
  */
@@ -31,30 +38,33 @@ export function helpersOf(
   program: CheckedProgram,
   inner: readonly Use[],
   candidates: readonly (readonly Use[])[],
-): readonly (readonly Use[])[] {
-  const helpers = new Set<readonly Use[]>();
+): readonly Helper[] {
+  const endingsOf = new Map<readonly Use[], readonly Use[]>();
   const waits = waitsAmong(program, inner);
   // The loop also visits the waits that it appends.
   for (const wait of waits) {
     // A reader waits for a writer, and the writer of a full buffer for a reader.
     const endsWait = (use: Use): boolean =>
-      use.isWrite !== wait.isWrite && isSameResource(program, use, wait);
-    for (const helper of candidates.filter((uses) => !helpers.has(uses) && uses.some(endsWait))) {
-      helpers.add(helper);
-      waits.push(...waitsAmong(program, helper));
+      use.argument.declaration !== wait.argument.declaration &&
+      use.isWrite !== wait.isWrite &&
+      isSameResource(program, use, wait);
+    for (const uses of candidates.filter((all) => all.some(endsWait))) {
+      const earlier = endingsOf.get(uses);
+      if (earlier === undefined) waits.push(...waitsAmong(program, uses));
+      endingsOf.set(uses, [...(earlier ?? []), ...uses.filter(endsWait)]);
     }
   }
-  return [...helpers];
+  return Array.from(endingsOf, ([uses, endings]) => ({ uses, endings }));
 }
 
-/** The doubt about a helper that may itself use the resource of the archetype `nested`, if it can. */
-export function usingHelperText(
-  program: CheckedProgram,
-  nested: string,
-  inner: readonly Use[],
-  helper: readonly Use[],
-): string | undefined {
-  const candidates = mayBeOfNested(program, helper, inner);
+/**
+ * The doubt about a helper that may itself use the resource of the archetype `nested`, if it can. That takes one parameter
+ * to help with, and another for the resource.
+ */
+export function usingHelperText(nested: string, { uses, endings }: Helper): string | undefined {
+  const candidates = uses.filter(
+    (use) => mayBeNested(use) && endings.some((ending) => ending.argument !== use.argument),
+  );
   const name = candidates[0]?.argument.instance.archetype;
   if (name === undefined) return undefined;
   return (
@@ -66,19 +76,29 @@ export function usingHelperText(
 
 /**
  * The accesses of one declaration that may make it wait for another process. A variable does so only if it is read in a
- * step with a guard, or in a loop that takes no request.
+ * step with a guard, or in a loop that can go round without a request.
  */
 function waitsAmong(program: CheckedProgram, uses: readonly Use[]): Use[] {
   const [first] = uses;
   if (first === undefined) return [];
   const flow = new ControlFlow(program.bodiesOf(first.argument.declaration));
-  const takesNoRequest = (section: Section): boolean =>
-    !uses.some((use) => use.section === section && isRequest(use));
+  const requests = uses.filter(isRequest).map(({ step }) => step);
+  const needsNoRequest = (section: Section): boolean => !alwaysReaches(section.body, requests);
   const mayWaitAt = (section: Section): boolean =>
     stepsWithin(section.body).some(({ kind }) => kind === 'await' || kind === 'choose') ||
-    flow.loopThrough(section, takesNoRequest).length > 0;
+    flow.loopThrough(section, needsNoRequest).length > 0;
   return uses.filter(
-    (use) =>
-      isLockable(use.argument) && (!isVariable(use.argument) || (isMereRead(use) && mayWaitAt(use.section))),
+    (use) => isLockable(use) && (!isVariable(use) || (isMereRead(use) && mayWaitAt(use.section))),
   );
+}
+
+/** True if each way through the statements has one of the `targets`. */
+function alwaysReaches(steps: readonly Step[], targets: readonly Step[]): boolean {
+  for (const step of steps) {
+    const blocks = blocksOf(step);
+    if (targets.includes(step)) return true;
+    if (blocks.length > 0 && blocks.every((block) => alwaysReaches(block, targets))) return true;
+    if (stepsWithin([step]).some(endsSection)) return false;
+  }
+  return false;
 }

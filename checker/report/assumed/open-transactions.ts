@@ -11,7 +11,7 @@
  * The text seldom shows which statements serve which request, as in `x := IF request.tpe = COMMIT_REQ THEN ...`. So this rule
  * follows transactions through the model, and looks for an abort that gives a kept variable its earlier value again.
  */
-import { coreNodes, hasBehaviour, stepExpressions } from '../../../compiler/internals.ts';
+import { blocksOf, coreNodes, hasBehaviour, stepExpressions } from '../../../compiler/internals.ts';
 import type {
   LoweredArchetype,
   ModelDeclaration,
@@ -32,7 +32,7 @@ import type { Note } from '../notes.ts';
 import { outsideSearch } from '../outside-search.ts';
 import { placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { blocksOf, ControlFlow } from './control-flow.ts';
+import { ControlFlow } from './control-flow.ts';
 import { partsOf, usersIn } from './open-requests.ts';
 
 const MOST_STEPS = 10_000;

@@ -1,5 +1,5 @@
 /** The accesses of each process to its resources, as the rules on nested archetypes see them. */
-import { hasBehaviour, stepsWithin } from '../../../compiler/internals.ts';
+import { stepsWithin } from '../../../compiler/internals.ts';
 import type { Section, Step } from '../../../compiler/internals.ts';
 import { asEvaluationError, elements, TlaEvaluationError, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
@@ -44,44 +44,25 @@ export function isRequest({ argument, isWrite }: Use): boolean {
   return isNestedChannel(argument) && !isWrite;
 }
 
-/** A read of a variable changes nothing, and a nested archetype may be able to make it despite a lock. */
-export function isVariable({ model }: ProgramParameter): boolean {
-  return variables.includes(model);
+export function isVariable({ argument }: Use): boolean {
+  return variables.includes(argument.model);
 }
 
-export function isMereRead({ argument, isWrite }: Use): boolean {
-  return !isWrite && isVariable(argument);
+/** A read of a variable changes nothing, unlike that of a channel. */
+export function isMereRead(use: Use): boolean {
+  return !use.isWrite && isVariable(use);
 }
 
-export function isLockable(argument: ProgramParameter): boolean {
+export function isLockable({ argument }: Use): boolean {
   return !isNestedChannel(argument) && !neverLocked.includes(argument.model);
 }
 
 /**
- * The uses of parameters that a host could bind to a nested resource. One that the nested archetype uses too is not the
- * resource that it implements.
- * @param inner The accesses of the nested archetype.
+ * True if a host could bind the parameter to a nested resource, which may implement any macro. A claim of the settings says
+ * that the resource is a built-in one.
  */
-export function mayBeOfNested(
-  program: CheckedProgram,
-  uses: readonly Use[],
-  inner: readonly Use[],
-): readonly Use[] {
-  return uses.filter(
-    (use) => mayBeNested(use.argument) && !inner.some((one) => sharesLock(program, use, one)),
-  );
-}
-
-/** A claim of the settings says that the resource is a built-in one. */
-function mayBeNested({ mapping, model }: ProgramParameter): boolean {
-  return mapping.claim === undefined && (mapping.isOwnMacro === true || hasBehaviour(model, 'holdsValue'));
-}
-
-/** Like `isSameResource`, for the access of a possible user of the nested resource, and one that an answer needs. */
-export function sharesLock(program: CheckedProgram, outer: Use, inner: Use): boolean {
-  // A user's macro on the variable of a nested archetype says what that archetype promises. It stands for the nested resource.
-  const isPromise = outer.argument.mapping.isOwnMacro === true && isVariable(inner.argument);
-  return !isPromise && isSameResource(program, outer, inner);
+export function mayBeNested({ argument }: Use): boolean {
+  return !isNestedChannel(argument) && argument.mapping.claim === undefined;
 }
 
 /** True if accesses of two processes may reach one resource. */
@@ -89,7 +70,7 @@ export function isSameResource(program: CheckedProgram, one: Use, other: Use): b
   const { variable, mapping, model } = one.argument;
   if (mapping.variable === undefined || variable !== other.argument.variable) return false;
   // A variable is one resource with one lock, unless each process has only its own element.
-  if (isVariable(one.argument) || model === 'Replicated') return mapping.isOwnElement !== true;
+  if (isVariable(one) || model === 'Replicated') return mapping.isOwnElement !== true;
   const keys = keysOf(program, one);
   const otherKeys = keysOf(program, other);
   return keys === undefined || otherKeys === undefined || keys.some((key) => otherKeys.includes(key));

@@ -2,14 +2,13 @@
  * The calls and inputs of a model end, so a timer that each of them restarts expires in the end. That is true of any finite
  * load, and may be just what the spec means. So the note names it, but does not doubt the verdict.
  */
-import { stepsWithin } from '../../../compiler/internals.ts';
+import { blocksOf, stepsWithin } from '../../../compiler/internals.ts';
 import type { Section, Step } from '../../../compiler/internals.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { isTimer } from '../../model/plan/timer-uses.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { blocksOf } from './control-flow.ts';
 
 const loads = [
   { resource: 'Endpoint', noun: 'call' },

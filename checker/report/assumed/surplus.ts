@@ -11,7 +11,7 @@
  * Many right programs have a surplus, such as each broadcast and each pipeline. So the note names the assumption, but does
  * not doubt the verdict.
  */
-import { grouped } from '../../../compiler/internals.ts';
+import { blocksOf, grouped } from '../../../compiler/internals.ts';
 import type { Section, Step } from '../../../compiler/internals.ts';
 import { defaultMailboxCapacity } from '../../../runtime/load-limits.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
@@ -19,7 +19,7 @@ import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { ControlFlow, blocksOf, endsSection } from './control-flow.ts';
+import { ControlFlow, endsSection } from './control-flow.ts';
 
 /** A step from one label to the next. `surplus` is the most messages that it sends beyond those that it reads. */
 interface Edge {

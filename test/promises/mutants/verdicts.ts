@@ -480,14 +480,14 @@ export const verdictMutants: readonly CodeMutant[] = [
     name: 'locked-write-unseen',
     promise: 'An ok says if a step may lock a resource that its nested archetype needs.',
     file: 'checker/report/assumed/resource-uses.ts',
-    edit: ['!isWrite && isVariable(argument)', 'isVariable(argument)'],
+    edit: ['!use.isWrite && isVariable(use)', 'isVariable(use)'],
     caughtBy: [['checker/report/assumed/locked-resources.test.ts', 'a step is doubted if %s']],
   },
   {
     name: 'locked-helper-unseen',
     promise: 'An ok says if a step may lock out a process for which its nested archetype waits.',
     file: 'checker/report/assumed/locked-resources.ts',
-    edit: ['ofHelpers: helpers.flat()', 'ofHelpers: []'],
+    edit: ['ofHelpers: helpers.flatMap((helper) => helper.uses)', 'ofHelpers: []'],
     caughtBy: [
       [
         'checker/report/assumed/locked-resources.test.ts',

@@ -68,7 +68,7 @@ it('the doubt names both places, the binding and the remedy, and fails a require
     'AUser.use may wait for ever if AUser.meter is bound to the nested archetype AMeter. ' +
       'The step writes shared (Spec.tla:13:79), and locks it until COMMIT_ACK. ' +
       'But AMeter.serve writes it (Spec.tla:11:48), and may need that to answer. ' +
-      'Use shared in another step than the nested resource, or let AMeter only read it, after the request and in the same step',
+      'Use shared in another step than the nested resource',
   ]);
   // The procedure never runs.
   const failed = await reportOf(sharing({}, { requireCoverage: true, accept: ['never-ran'] }));
@@ -83,13 +83,13 @@ it.each([
   ['it reads what a later label writes', { step: 'meter := x', commit: 'skip', end: 'publish: x := 3' }],
   ['the nested archetype reads its variable in a later step', { commit: 'skip', end: 'look: seen := x' }],
   ['the nested archetype reads its variable before the request', { commit: 'skip', start: 'seen := x;' }],
-  [
-    'a second nested process may read its variable for another request',
-    { commit: 'seen := x', meters: '{1, 3}' },
-  ],
+  ['the host may start a second nested archetype that reads its variable', { commit: 'seen := x' }],
   ['it only reads the further parameter', { step: 'x := meter' }],
   ["the further parameter has a user's macro", { meterMacro: 'Own' }],
   ['the further parameter is a SharedVariable', { meterMacro: 'SharedVariable' }],
+  ['the further parameter is an output', { meterMacro: 'OutputChannel', meterInitial: '<<>>' }],
+  ['the further parameter is replicated', { meterMacro: 'Replicated' }],
+  ['only it maps the variable via its own macro', { userMacro: 'Own' }],
   ['it is in a procedure', { step: 'call Put(ref meter, ref x)' }],
   ['both write an output', { macro: 'OutputChannel', initial: '<<>>' }],
   ['it reads a channel', { macro: 'Channel', initial: 'NewChannel(2)', step: 'meter := x' }],
@@ -108,7 +108,6 @@ it.each([
 
 it.each([
   ['both only read the variable', { step: 'meter := x', commit: 'skip', end: 'look: seen := x' }],
-  ['the nested archetype only reads the variable with the request', { commit: 'seen := x' }],
   [
     'it only reads what two nested processes read',
     { step: 'meter := x', commit: 'seen := x', meters: '{1, 3}' },
@@ -117,14 +116,12 @@ it.each([
   ['it uses no further parameter', { step: 'x := 1' }],
   ['it uses the two in separate steps', { step: 'meter := 1; later: x := 1' }],
   ['it uses the two in separate branches', { step: 'either { meter := 1 } or { x := 1 }' }],
-  ['the further parameter is an output', { meterMacro: 'OutputChannel', meterInitial: '<<>>' }],
   ['both read a clock', { macro: 'Clock', initial: 'NewClock(1)', step: 'meter := x', commit: 'seen := x' }],
   ['each writes its own element', { ...table, step: 'meter := 1; x[self] := 1', commit: 'x[self] := 1' }],
   [
     'they send to different mailboxes',
     { ...mailboxes, step: 'meter := 1; x[self] := 1', commit: 'x[3] := 1' },
   ],
-  ["its macro on the nested archetype's variable models that archetype", { userMacro: 'Own' }],
 ])('a step is not doubted if %s', async (_, changes) => {
   expect(await doubtsOf(sharing(changes))).toEqual([]);
 });
@@ -132,6 +129,69 @@ it.each([
 it('a parameter that the settings claim is no nested resource', async () => {
   const options = await withSettings('macros: { Own: SharedVariable }');
   expect(await doubtsOf(sharing({ meterMacro: 'Own' }, options))).toEqual([]);
+});
+
+it('the verdict names the resources that the host must not share further', async () => {
+  expect(await notesOf('host', sharing({ step: 'meter := 1' }))).toContain(
+    'Assumed: the host shares AMeter.x only as the spec does. ' +
+      'If a step locks it while it waits for the nested archetype AMeter, both may wait for ever',
+  );
+  expect((await notesOf('host', sharing({ commit: 'skip' }))).join()).not.toContain('the host shares');
+});
+
+/** The statements that answer `request`, with `commit` before COMMIT_ACK. */
+function answering(commit: string, out = 'out'): string {
+  return `if (request.tpe = READ_REQ) { ${out} := [tpe |-> READ_ACK, value |-> 0] }
+    else if (request.tpe = WRITE_REQ) { ${out} := [tpe |-> WRITE_ACK] }
+    else if (request.tpe = PRECOMMIT_REQ) { ${out} := [tpe |-> PRECOMMIT_ACK] }
+    else if (request.tpe = COMMIT_REQ) { ${commit}; ${out} := [tpe |-> COMMIT_ACK] }
+    else { ${out} := [tpe |-> ABORT_ACK] }`;
+}
+
+it("a parameter may be the nested resource even if the nested archetype's own state models it", async () => {
+  const algorithm = `archetype AMeter(ref in, ref out, ref level, ref sold) {
+      serve: while (TRUE) { with (request = in) { ${answering('level := 1; sold := 0')} } } }
+    archetype AUser(ref meter, ref sold) { use: meter := 1; sold := 1 }
+    variables steps = NewNested({1}, 1), state = 0, count = 0;
+    process (Meter = 1) == instance AMeter(ref steps, ref steps, ref state, ref count)
+      mapping @1 via Nested mapping @2 via Nested;
+    process (User = 2) == instance AUser(ref state, ref count);`;
+  expect(await doubtsOf({ algorithm })).toContainEqual(
+    expect.stringMatching(/^AUser.use may wait for ever if AUser.meter .* writes count/),
+  );
+});
+
+it('a nested archetype may use another one whose channels are in the same variable', async () => {
+  const serving = (commit: string): string =>
+    `serve: while (TRUE) { with (request = in[self]) { ${answering(commit, 'out[self]')} } }`;
+  const channels = 'mapping @1[_] via Nested mapping @2[_] via Nested';
+  const algorithm = `archetype AOuter(ref in[_], ref out[_], ref meter, ref sold) { ${serving('meter := 1; sold := 1')} }
+    archetype AMeter(ref in[_], ref out[_], ref sold) { ${serving('sold := 0')} }
+    variables steps = [id \\in {1, 2} |-> NewNested({1}, 1)], count = 0;
+    process (Outer = 1) == instance AOuter(ref steps[_], ref steps[_], 0, ref count) ${channels};
+    process (Meter = 2) == instance AMeter(ref steps[_], ref steps[_], ref count) ${channels};`;
+  expect(await doubtsOf({ algorithm })).toEqual([
+    expect.stringMatching(/^AOuter.serve may wait for ever if AOuter.meter is bound to .* AMeter/),
+  ]);
+});
+
+it('a nested archetype may poll in the label that takes its requests', async () => {
+  const algorithm = `archetype AMeter(ref in, ref out, ref busy) variables isPending = FALSE; {
+      serve: while (TRUE) {
+        if (isPending) { isPending := busy } else { with (request = in) { ${answering('isPending := TRUE')} } } } }
+    archetype AWorker(ref busy, ref sold) { work: while (TRUE) { busy := FALSE; sold := 0 } }
+    archetype AUser(ref meter, ref sold) { use: meter := 1; sold := 1 }
+    variables steps = NewNested({1}, 1), isBusy = TRUE, count = 0;
+    process (Meter = 1) == instance AMeter(ref steps, ref steps, ref isBusy) mapping @1 via Nested mapping @2 via Nested;
+    process (Worker = 2) == instance AWorker(ref isBusy, ref count);
+    process (User = 3) == instance AUser(0, ref count);`;
+  expect(await doubtsOf({ algorithm })).toContainEqual(
+    expect.stringMatching(/^AUser.use .* But AWorker.work writes it/),
+  );
+});
+
+it('a helper with a single parameter is no user of the nested resource', async () => {
+  expect(await doubtsOf(sharing({ commit: 'await x > 0', step: 'x := 1' }))).toEqual([]);
 });
 
 /** The nested archetype shares `busy` with a worker, which shares `filed` with a clerk. It does not have `sold` itself. */
