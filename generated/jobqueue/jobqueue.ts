@@ -690,6 +690,7 @@ const spec$system: MPCalSystem = {
       archetype: 'ABroker',
       place: `jobqueue.tla:${line$.TheBroker}`,
       ids: (iface) => makeSet([broker(iface)], $TheBroker_81c9),
+      waitsFirst: true,
       values: {
         leaseTime: { constant: 'LeaseTime', value: (iface) => leaseTime(iface) },
       },

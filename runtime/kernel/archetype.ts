@@ -231,6 +231,8 @@ export interface ProcessDeclaration {
   readonly archetype: string;
   readonly place: string;
   readonly ids: Computed | undefined;
+  /** It cannot send to a relaxed mailbox before it has read one. Older modules lack it. */
+  readonly waitsFirst?: boolean;
   /** By value parameter. `constant` is set if the argument is just that constant. */
   readonly values: Readonly<Record<string, { readonly constant?: string; readonly value?: Computed }>>;
   /** By `ref` parameter. */

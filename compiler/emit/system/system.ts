@@ -28,6 +28,7 @@ import type { AssumptionCode } from './assumptions.ts';
 import { Bindings, keyOf } from './bindings.ts';
 import type { BoundParameter } from './bindings.ts';
 import type { Computable } from './computable.ts';
+import { waitsFirst } from './first-wait.ts';
 import { archetypeOf } from './processes.ts';
 
 /** TLA+ names contain no `$`, so these names are always free. */
@@ -179,6 +180,7 @@ export class SystemEmitter {
         ['archetype', quote(body.name)],
         ['place', anchors.placeCode(placeOf(instance.span))],
         ['ids', computed(ids) ?? 'undefined'],
+        ...(waitsFirst(body, relaxedMailboxesAmong(parameters)) ? [['waitsFirst', 'true'] as const] : []),
         [
           'values',
           objectOf(
@@ -254,6 +256,13 @@ export class SystemEmitter {
       return [[`${keyText(parameter.name)}: `, membersDoc(members, ';'), ';']];
     });
   }
+}
+
+/** Only these let a node run without listening. */
+function relaxedMailboxesAmong(parameters: readonly BoundParameter[]): readonly object[] {
+  return parameters
+    .filter(({ mapping }) => mapping.macro === 'RelaxedMailbox')
+    .map(({ parameter }) => parameter);
 }
 
 /** A union type of string literals. Undefined if there are none. */

@@ -50,23 +50,30 @@ export function unreachableMailboxWarning(
 }
 
 function mailboxParametersOf(
-  { archetype, params }: Start,
+  start: Start,
   created: Readonly<Record<string, unknown>>,
 ): readonly MailboxParameter[] {
-  return (archetype.module.system?.().processes ?? [])
-    .filter((process) => process.archetype === archetype.name)
+  return declarationsOf(start)
     .flatMap(({ mappings }) => Object.entries(mappings))
     .flatMap(([name, mapping]) => {
-      const mailboxes = created[name] ?? params[name];
+      const mailboxes = created[name] ?? start.params[name];
       return mailboxes instanceof Mailboxes ? [{ name, mapping, mailboxes }] : [];
     });
 }
 
+function declarationsOf({ archetype }: Start): readonly ProcessDeclaration[] {
+  return (archetype.module.system?.().processes ?? []).filter(
+    (process) => process.archetype === archetype.name,
+  );
+}
+
 /** The reason why the archetype may wait for a peer to which it has not sent, if there is one. */
 function causeOf(start: Start, parameters: readonly MailboxParameter[]): string | undefined {
+  if (!parameters.some(({ mapping }) => mapping.uses.includes('w'))) return 'it sends nothing';
+  if (declarationsOf(start).some(({ waitsFirst }) => waitsFirst))
+    return 'it sends only after it has got a message';
   const partners = partnerCountOf(start, parameters);
   if (partners <= 0) return undefined;
-  if (!parameters.some(({ mapping }) => mapping.uses.includes('w'))) return 'it sends nothing';
   if (start.hasStorage) return 'it need not send again after a restart';
   return partners > 1 ? 'it need not send to every process that may answer' : undefined;
 }

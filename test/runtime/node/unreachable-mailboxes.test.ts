@@ -24,6 +24,7 @@ function clientWith(code: string, servers = '{3}'): Factory {
 }
 
 const asks = 'ask: net[3] := self; wait: out := net[self]';
+const works = 'take: while (TRUE) { out := net[self]; give: net[3] := self }';
 const newSubscriber = clientWith('wait: out := net[self]');
 const newAsker = clientWith(asks);
 const serverAddress = '10.0.0.2:7000';
@@ -112,6 +113,9 @@ describe('the option connectTo', () => {
 describe('a node that does not listen, without connectTo', () => {
   it.each<[string, Factory, rt.NodeOptions<number>]>([
     ['it sends nothing', newSubscriber, {}],
+    ['it sends nothing', clientWith('wait: out := net[self]', '{}'), {}],
+    ['it sends only after it has got a message', clientWith(works), {}],
+    ['it sends only after it has got a message', clientWith(`greet: out := 0; ${works}`), {}],
     ['it need not send again after a restart', newAsker, { storage: rt.newMemoryStorage() }],
     ['it need not send to every process that may answer', clientWith(asks, '{3, 4}'), {}],
     ['it need not send to every process that may answer', clientWith(asks, 'Servers'), {}],
@@ -149,6 +153,13 @@ describe('a node that does not listen, without connectTo', () => {
 
 it.each<[string, Factory, rt.NodeOptions<number>, object]>([
   ['asks its only server', newAsker, {}, {}],
+  ['asks in a loop', clientWith(`ask: while (self > 0) { net[3] := self }; ${works}`), {}, {}],
+  [
+    'may ask or read',
+    clientWith('act: while (TRUE) { either { out := net[self] } or { net[3] := self } }'),
+    {},
+    {},
+  ],
   ['reads nothing', clientWith('ask: net[3] := self', '{3, 4}'), {}, {}],
   ['listens', newSubscriber, { listen: '10.0.0.1:7000' }, {}],
   ['has no peers', newSubscriber, { peers: undefined }, {}],
