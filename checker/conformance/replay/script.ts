@@ -9,7 +9,8 @@
  *
  * The script also tells the search why an event failed. A read of a wrong value *blames* the part of the state that it
  * read, because another order of the earlier events may change that part. A write of a wrong value blames nothing: the
- * section has computed it from reads that all matched.
+ * section has computed it from reads that all matched. But a message that has matched only a digest may be the wrong one,
+ * so its mailbox shares the blame for any failure.
  */
 import { firstWhere } from '../../../compiler/internals.ts';
 import type { Site, Value } from '../../../runtime/tla/index.ts';
@@ -47,6 +48,8 @@ export class Script {
   /** All runs of the current event. `run` is the last of them. */
   private runs: Run[] = [];
   private run: Run = { path: '', progress: 0, blamed: undefined };
+  /** The parts from which some run has taken a message by its digest. */
+  private guessedParts: number[] = [];
   /** A mapping macro is running, possibly for a read that the log lacks. The log never has a macro's choices. */
   private isMapping = false;
   /** The logged access whose mapping macro is running. */
@@ -60,6 +63,7 @@ export class Script {
     this.accesses = event?.shared ?? [];
     this.isLenient = isLenient;
     this.runs = [];
+    this.guessedParts = [];
   }
 
   beginRun(): void {
@@ -86,7 +90,7 @@ export class Script {
     const furthest = new Map<string, number>();
     for (const { path, progress } of this.runs)
       furthest.set(path, Math.max(progress, furthest.get(path) ?? 0));
-    const parts = new Set<number>();
+    const parts = new Set(this.guessedParts);
     for (const { path, progress, blamed } of this.runs)
       if (
         blamed !== undefined &&
@@ -174,7 +178,10 @@ export class Script {
       this.mismatch = { kind: 'unlogged', access: { kind: 'read', variable, indices }, value };
       return undefined;
     }
-    if (value !== undefined && isLogged(value, access.value)) return this.done(at, value);
+    if (value !== undefined && isLogged(value, access.value)) {
+      if (access.isMessage === true && access.value instanceof Digest) this.guessedParts.push(access.part);
+      return this.done(at, value);
+    }
     if (this.isExcused(access) && (value !== undefined || !hasEffects))
       return this.done(at, this.excuse(access));
     this.run.blamed = access.part;

@@ -16,12 +16,13 @@ function specWithNumberAt(place: number): ReturnType<typeof specOf> {
     `---- MODULE pages ----
 EXTENDS Naturals, Resources
 (* --mpcal pages {
-  archetype ASender(ref net[_]) variables n = 0; {
-    send: while (TRUE) { n := n + 1; net[2] := [i \\in 1..${length} |-> IF i = ${place} THEN n ELSE 0] }
+  archetype ASender(ref net[_], ref in) {
+    send: while (TRUE) { with (n = in) { net[2] := [i \\in 1..${length} |-> IF i = ${place} THEN n ELSE 0] } }
   }
   archetype AReader(ref net[_], ref out) { take: while (TRUE) { out := net[2][${place}] } }
   variables network = NewMailboxes({2});
-  process (Sender = 1) == instance ASender(ref network[_]) mapping network[_] via RelaxedMailbox;
+  process (Sender = 1) == instance ASender(ref network[_], NewInputChannel({0}, 1))
+    mapping network[_] via RelaxedMailbox mapping @2 via InputChannel;
   process (Reader = 2) == instance AReader(ref network[_], <<>>)
     mapping network[_] via RelaxedMailbox mapping @2 via OutputChannel;
 } *)
@@ -29,24 +30,31 @@ EXTENDS Naturals, Resources
   );
 }
 
-/** Judges a run in which the messages 1 to `sent` are all sent before the first is read. */
-function resultOf(place: number, sent: number, read: readonly number[]): string {
+const specs = new Map([1, 2].map((place) => [place, specWithNumberAt(place)]));
+
+/** Judges a run in which all messages are sent before the first is read. */
+function resultOf(place: number, sent: readonly number[], read: readonly number[]): string {
   const digest = (number: number): string =>
     digestOf(makeTupleFrom(Array.from({ length }, (_, at) => (at + 1 === place ? number : 0))));
-  const sends = numbersUpTo(sent).map((number) => `send -> send: write net[2] = ${digest(number)}`);
+  const sends = sent.map((number) => `send -> send: read in = ${number}; write net[2] = ${digest(number)}`);
   const takes = read.map(
     (number) =>
-      `take -> take: receive net[2] = ${digest(number)}; write out = ${number} | ASender(1)@a:${sent}`,
+      `take -> take: receive net[2] = ${digest(number)}; write out = ${number} | ASender(1)@a:${sent.length}`,
   );
   const logs = recordings([
     { of: 'ASender(1)@a', lines: [...sends, end] },
     { of: 'AReader(2)@b', lines: [...takes, end] },
   ]);
-  return validateRun(specWithNumberAt(place), logs).result;
+  return validateRun(specs.get(place) as ReturnType<typeof specOf>, logs).result;
 }
 
 function numbersUpTo(count: number): readonly number[] {
   return Array.from({ length: count }, (_, at) => at + 1);
+}
+
+function bitSequences(count: number): readonly (readonly number[])[] {
+  if (count === 0) return [[]];
+  return bitSequences(count - 1).flatMap((rest) => [0, 1].map((bit) => [bit, ...rest]));
 }
 
 describe.each([
@@ -54,10 +62,20 @@ describe.each([
   ['one digest', 2],
 ])('long messages with %s', (_case, place) => {
   it('may be lost, but keep their order', () => {
-    expect(resultOf(place, 5, [2, 3, 5])).toBe('conforms');
-    expect(resultOf(place, 5, [3, 2])).toBe('differs');
-    expect(resultOf(place, 5, [2, 2])).toBe('differs');
-    expect(resultOf(place, 5, [6])).toBe('differs');
+    expect(resultOf(place, numbersUpTo(5), [2, 3, 5])).toBe('conforms');
+    expect(resultOf(place, numbersUpTo(5), [3, 2])).toBe('differs');
+    expect(resultOf(place, numbersUpTo(5), [2, 2])).toBe('differs');
+    expect(resultOf(place, numbersUpTo(5), [6])).toBe('differs');
+  });
+
+  it('conform exactly if the reads are a subsequence of the sends, also if some are equal', () => {
+    for (const sent of bitSequences(3))
+      for (const read of [...bitSequences(2), ...bitSequences(3)]) {
+        const isSubsequence = new RegExp(read.join('.*')).test(sent.join(''));
+        expect(resultOf(place, sent, read), `${sent.join()} read as ${read.join()}`).toBe(
+          isSubsequence ? 'conforms' : 'differs',
+        );
+      }
   });
 });
 
@@ -66,7 +84,7 @@ it('a backlog of long messages costs one pass for each read', () => {
   let visitedElements = 0;
   const result = withEnumerationMeter(
     (size) => (visitedElements += size),
-    () => resultOf(1, count, numbersUpTo(count)),
+    () => resultOf(1, numbersUpTo(count), numbersUpTo(count)),
   );
   expect(result).toBe('conforms');
   expect(visitedElements).toBeLessThan(4 * count ** 2);

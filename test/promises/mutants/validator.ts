@@ -332,4 +332,16 @@ export const validatorMutants: readonly CodeMutant[] = [
       ],
     ],
   },
+  {
+    name: 'digest-trusted',
+    promise: 'A right run conforms although two of its long messages have one digest.',
+    file: 'checker/conformance/replay/script.ts',
+    edit: ['new Set(this.guessedParts)', 'new Set<number>()'],
+    caughtBy: [
+      [
+        'checker/conformance/long-messages.test.ts',
+        'conform exactly if the reads are a subsequence of the sends, also if some are equal',
+      ],
+    ],
+  },
 ];
