@@ -516,7 +516,10 @@ export const kernelMutants: readonly CodeMutant[] = [
     file: 'runtime/kernel/scheduling/precedence.ts',
     edit: ['this.way.timeouts += 1;', ''],
     caughtBy: [
-      ['runtime/resources/nested/progress.test.ts', 'a step commits beside busy rivals, although %s'],
+      [
+        'runtime/kernel/precedence.test.ts',
+        'a step runs although the commit that it awaits always outlasts its first precedence',
+      ],
     ],
   },
   {

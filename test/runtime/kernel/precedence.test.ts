@@ -102,6 +102,12 @@ it.each([
   expect(await scene.finishes(stopperOf(scene), 200 * milliseconds)).toBe(true);
 });
 
+it('a step runs although the commit that it awaits always outlasts its first precedence', async () => {
+  const scene = new Scene();
+  await scene.startWorkers(600);
+  expect(await scene.finishes(stopperOf(scene), 60_000)).toBe(true);
+});
+
 it('a step runs although each commit comes from a new context', async () => {
   const scene = new Scene();
   for (const variable of [scene.x, scene.y]) {
