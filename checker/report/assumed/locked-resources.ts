@@ -44,8 +44,11 @@ export function lockedResourceNotes(program: CheckedProgram): readonly Note[] {
     const own = uses[channel.declaration] ?? [];
     const others = uses.filter((_, declaration) => declaration !== channel.declaration);
     const helpers = helpersOf(program, own, others);
-    const nested: Answerer = { name, own, ofHelpers: helpers.flatMap((helper) => helper.uses) };
-    for (const text of others.flatMap((outer) => conflictsBetween(program, outer, nested))) doubts.add(text);
+    for (const outer of others) {
+      // A helper that locks itself out gets the doubt below.
+      const ofHelpers = helpers.filter((helper) => helper.uses !== outer).flatMap((helper) => helper.uses);
+      for (const text of conflictsBetween(program, outer, { name, own, ofHelpers })) doubts.add(text);
+    }
     for (const text of helpers.flatMap((helper) => usingHelperText(name, helper) ?? [])) doubts.add(text);
     const lockable = own.filter(isLockable);
     if (lockable.length > 0) assumptions.add(assumptionText(name, lockable));
@@ -59,8 +62,8 @@ export function lockedResourceNotes(program: CheckedProgram): readonly Note[] {
 /** The rule sees only the processes of the spec. A host may run others, or give one resource to two of its variables. */
 function assumptionText(name: string, lockable: readonly Use[]): string {
   return (
-    `Assumed: the host shares ${parametersText(lockable)} only as the spec does. ` +
-    `If a step locks it while it waits for the nested archetype ${name}, both may wait for ever`
+    `Assumed: the host shares ${parametersText(lockable, 'and')} only as the spec does. ` +
+    `If a step locks such a resource while it waits for the nested archetype ${name}, both may wait for ever`
   );
 }
 
@@ -92,20 +95,21 @@ function conflictsBetween(
 
 function conflictText(nested: Answerer, lock: Use, need: Use, further: readonly Use[]): string {
   const { name } = lock.argument.variable;
-  const access = ({ isWrite, step }: Use, object: string): string =>
-    `${isWrite ? 'writes' : 'reads'} ${object} (${placeTextOf(step.span)})`;
+  const access = ({ isWrite, span }: Use, object: string): string =>
+    `${isWrite ? 'writes' : 'reads'} ${object} (${placeTextOf(span)})`;
   const consequence = nested.own.includes(need)
     ? 'may need that to answer'
     : `${nested.name} may wait for that`;
   return (
-    `${lock.label} may wait for ever if ${parametersText(further)} is bound to the nested archetype ${nested.name}. ` +
+    `${lock.label} may wait for ever if ${parametersText(further, 'or')} is bound to the nested archetype ${nested.name}, or to one that uses it. ` +
     `The step ${access(lock, name)}, and locks it until COMMIT_ACK. But ${need.label} ${access(need, 'it')}, and ${consequence}. ` +
     `Use ${name} in another step than the nested resource`
   );
 }
 
 /** The accesses that may belong to the same step. */
-function usesBeside({ section, step }: Use, uses: readonly Use[]): readonly Use[] {
-  const beside = stepsBeside(section.body, step);
-  return uses.filter((one) => beside.includes(one.step));
+function usesBeside({ statement }: Use, uses: readonly Use[]): readonly Use[] {
+  if (statement === undefined) return uses.filter((one) => one.statement === undefined);
+  const beside = stepsBeside(statement.section.body, statement.step);
+  return uses.filter((one) => one.statement !== undefined && beside.includes(one.statement.step));
 }

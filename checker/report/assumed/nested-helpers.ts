@@ -13,7 +13,6 @@ import type { CheckedProgram } from './checked-program.ts';
 import { ControlFlow, endsSection } from './control-flow.ts';
 import {
   isLockable,
-  isMereRead,
   isRequest,
   isSameResource,
   isVariable,
@@ -68,7 +67,7 @@ export function usingHelperText(nested: string, { uses, endings }: Helper): stri
   const name = candidates[0]?.argument.instance.archetype;
   if (name === undefined) return undefined;
   return (
-    `${name} may wait for ever if ${parametersText(candidates)} is bound to the nested archetype ${nested}. ` +
+    `${name} may wait for ever if ${parametersText(candidates, 'or')} is bound to the nested archetype ${nested}, or to one that uses it. ` +
     `${nested} may need a step of ${name} before it answers, while ${name} waits for that answer or for its turn. ` +
     `Let ${nested} answer without waiting for a process that uses it`
   );
@@ -82,14 +81,14 @@ function waitsAmong(program: CheckedProgram, uses: readonly Use[]): Use[] {
   const [first] = uses;
   if (first === undefined) return [];
   const flow = new ControlFlow(program.bodiesOf(first.argument.declaration));
-  const requests = uses.filter(isRequest).map(({ step }) => step);
+  const requests = uses.filter(isRequest).flatMap(({ statement }) => statement?.step ?? []);
   const needsNoRequest = (section: Section): boolean => !alwaysReaches(section.body, requests);
   const mayWaitAt = (section: Section): boolean =>
     stepsWithin(section.body).some(({ kind }) => kind === 'await' || kind === 'choose') ||
     flow.loopThrough(section, needsNoRequest).length > 0;
-  return uses.filter(
-    (use) => isLockable(use) && (!isVariable(use) || (isMereRead(use) && mayWaitAt(use.section))),
-  );
+  const mayAwaitValue = ({ isWrite, statement }: Use): boolean =>
+    !isWrite && statement !== undefined && mayWaitAt(statement.section);
+  return uses.filter((use) => isLockable(use) && (!isVariable(use) || mayAwaitValue(use)));
 }
 
 /** True if each way through the statements has one of the `targets`. */

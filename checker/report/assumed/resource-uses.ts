@@ -1,6 +1,6 @@
 /** The accesses of each process to its resources, as the rules on nested archetypes see them. */
 import { stepsWithin } from '../../../compiler/internals.ts';
-import type { Section, Step } from '../../../compiler/internals.ts';
+import type { Section, Span, Step } from '../../../compiler/internals.ts';
 import { asEvaluationError, elements, TlaEvaluationError, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { constantEvaluator } from '../../model/machine/placement.ts';
@@ -13,30 +13,42 @@ import type { CheckedProgram } from './checked-program.ts';
 const neverLocked: readonly unknown[] = ['Clock', 'FailureDetector', 'Dummy', 'Placeholder'];
 const variables: readonly unknown[] = ['SharedVariable', 'Immutable', 'Persistent'];
 
-/** One access to a `ref` argument, in a section. */
+/** One access to a `ref` argument. */
 export interface Use {
   readonly argument: ProgramParameter;
   readonly isWrite: boolean;
-  readonly step: Step;
-  readonly section: Section;
-  /** Such as `AClerk.sell`. */
+  /** Undefined for the initial value of an archetype's local. A program computes all of these in one step. */
+  readonly statement: { readonly step: Step; readonly section: Section } | undefined;
+  /** Its step, such as `AClerk.sell`. */
   readonly label: string;
+  readonly span: Span;
   /** The expression for the set of its first indices. Undefined if it may be any. */
   readonly keys: number | undefined;
 }
 
 export function usesOf(program: CheckedProgram, declaration: number): readonly Use[] {
   const own = program.parameters.filter((one) => one.declaration === declaration);
-  const planned = program.model.placement?.uses[declaration] ?? [];
-  return program.bodiesOf(declaration).flatMap(({ name, sections }) =>
-    sections.flatMap((section) =>
-      planned.flatMap(({ step, parameter, isWrite, keys }): Use[] => {
-        const argument = own.find((one) => one.parameter === parameter);
-        if (argument === undefined || step === undefined || !stepsWithin(section.body).includes(step))
-          return [];
-        return [{ argument, isWrite, step, section, label: `${name}.${section.label}`, keys }];
-      }),
-    ),
+  const bodies = program.bodiesOf(declaration);
+  return (program.model.placement?.uses[declaration] ?? []).flatMap(
+    ({ step, parameter, isWrite, keys }): Use[] => {
+      const argument = own.find((one) => one.parameter === parameter);
+      if (argument === undefined) return [];
+      const access = { argument, isWrite, keys };
+      if (step === undefined) {
+        const { archetype, span } = argument.instance;
+        return [{ ...access, statement: undefined, label: `${archetype}'s start`, span }];
+      }
+      return bodies.flatMap(({ name, sections }) =>
+        sections
+          .filter(({ body }) => stepsWithin(body).includes(step))
+          .map((section) => ({
+            ...access,
+            statement: { step, section },
+            label: `${name}.${section.label}`,
+            span: step.span,
+          })),
+      );
+    },
   );
 }
 
@@ -67,18 +79,23 @@ export function mayBeNested({ argument }: Use): boolean {
 
 /** True if accesses of two processes may reach one resource. */
 export function isSameResource(program: CheckedProgram, one: Use, other: Use): boolean {
-  const { variable, mapping, model } = one.argument;
+  const { variable, mapping } = one.argument;
   if (mapping.variable === undefined || variable !== other.argument.variable) return false;
-  // A variable is one resource with one lock, unless each process has only its own element.
-  if (isVariable(one) || model === 'Replicated') return mapping.isOwnElement !== true;
+  if (hasOneLock(one) || hasOneLock(other)) return mapping.isOwnElement !== true;
   const keys = keysOf(program, one);
   const otherKeys = keysOf(program, other);
   return keys === undefined || otherKeys === undefined || keys.some((key) => otherKeys.includes(key));
 }
 
+/** A variable has one lock for all its elements, and so may the resource behind a user's macro. */
+function hasOneLock(use: Use): boolean {
+  const { model } = use.argument;
+  return isVariable(use) || model === 'Replicated' || model === undefined;
+}
+
 /** Such as `AUser.stock or AUser.meter`. */
-export function parametersText(uses: readonly Use[]): string {
-  return [...new Set(uses.map(({ argument }) => argument.name))].join(' or ');
+export function parametersText(uses: readonly Use[], conjunction: 'and' | 'or'): string {
+  return [...new Set(uses.map(({ argument }) => argument.name))].join(` ${conjunction} `);
 }
 
 /** The first indices that any process may use for an access, as text. Undefined if they are unknown. */

@@ -25,6 +25,7 @@ export function waitsFirst({ sections }: LoweredArchetype, mailboxes: readonly o
       if (step.kind === 'jump' && step.target.kind === 'section') labels.add(step.target.label);
       if (step.kind === 'jump' || isReceive(step)) return false;
       const blocks = blocksOf(step);
+      // Each branch adds its statements, so all must be visited.
       return blocks.length === 0 || blocks.map(passes).includes(true);
     });
   // Iterating over a Set also visits the elements added on the way.

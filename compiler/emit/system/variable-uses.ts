@@ -25,7 +25,7 @@ export interface VariableUse {
   readonly macro: string | undefined;
   /** The archetype's parameter that leads to the variable. */
   readonly parameter?: { readonly name: string };
-  /** The statement with the access. Undefined for the initial value of a local. */
+  /** The statement with the access, or the call that gives a procedure's local its initial value. Otherwise undefined. */
   readonly step?: Step;
 }
 
@@ -64,6 +64,7 @@ export function variableUses(
     if (variable !== undefined)
       scope.targets.set(parameter, { variable, macro: instance?.mappings[position], parameter });
   });
+  finder.visitInitialValues(body, scope);
   finder.visit(body, scope, []);
   return finder.uses;
 }
@@ -117,13 +118,17 @@ class UseFinder {
     return anyCore(result, (node) => (size += 1) > mostNodes || varies(node)) ? undefined : result;
   }
 
-  /** Collects the accesses of a body. `callers` are the bodies whose calls lead here. */
-  visit(body: LoweredArchetype, scope: Scope, callers: readonly LoweredArchetype[]): void {
+  /** Collects the accesses with which the locals of a body start. Those of a procedure belong to its `call`. */
+  visitInitialValues(body: LoweredArchetype, scope: Scope, call?: Step): void {
     for (const { symbol, initial } of body.variables) {
       if (initial === undefined) continue;
-      this.expression(initial.value, scope);
+      this.expression(initial.value, scope, call);
       if (initial.relation === '=') this.bind(body, symbol, this.fixed(initial.value, scope), scope);
     }
+  }
+
+  /** Collects the accesses of a body's statements. `callers` are the bodies whose calls lead here. */
+  visit(body: LoweredArchetype, scope: Scope, callers: readonly LoweredArchetype[]): void {
     for (const step of stepsOf(body)) {
       for (const expression of stepExpressions(step)) this.expression(expression, scope, step);
       if (step.kind === 'call') this.call(step, scope, [...callers, body]);
@@ -176,8 +181,10 @@ class UseFinder {
           : this.global(argument.variable);
       if (target !== undefined) scope.targets.set(parameter, target);
     });
+    const hasKnownArguments = scope.values.size > 0;
+    this.visitInitialValues(procedure, scope, step);
     // Without known values, the targets determine all accesses, so one visit is enough. This also ends recursion.
-    if (scope.values.size === 0) {
+    if (!hasKnownArguments) {
       const targets = procedure.params.map((parameter) => scope.targets.get(parameter));
       const key = JSON.stringify([
         procedure.name,

@@ -224,7 +224,7 @@ export const checkerMutants: readonly CodeMutant[] = [
     name: 'recursive-index-fixed',
     promise: 'An index that depends on more than self and constants may be any element.',
     file: 'compiler/emit/system/variable-uses.ts',
-    edit: ['scope.values.size === 0', 'true'],
+    edit: ['!hasKnownArguments', 'true'],
     caughtBy: [['checker/restarts/guarantees.test.ts', 'if another node reads it %s']],
   },
   {

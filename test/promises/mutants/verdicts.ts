@@ -487,7 +487,7 @@ export const verdictMutants: readonly CodeMutant[] = [
     name: 'locked-helper-unseen',
     promise: 'An ok says if a step may lock out a process for which its nested archetype waits.',
     file: 'checker/report/assumed/locked-resources.ts',
-    edit: ['ofHelpers: helpers.flatMap((helper) => helper.uses)', 'ofHelpers: []'],
+    edit: ['{ name, own, ofHelpers }', '{ name, own, ofHelpers: [] }'],
     caughtBy: [
       [
         'checker/report/assumed/locked-resources.test.ts',

@@ -5,6 +5,8 @@ import type { Case } from './specs.ts';
 const usual = {
   /** The step of the user. */
   step: 'meter := 1; x := 1',
+  /** Its locals. */
+  locals: 'got = 1',
   /** The statements with which the nested archetype answers a commit. */
   commit: 'x := 2',
   /** Its statements before it reads a request, and after each answer. */
@@ -25,6 +27,7 @@ const usual = {
 function sharing(changes: Partial<typeof usual>, options?: Case['options']): Case {
   const {
     step,
+    locals,
     commit,
     start,
     end,
@@ -39,7 +42,7 @@ function sharing(changes: Partial<typeof usual>, options?: Case['options']): Cas
   const via = (subject: string, name: string): string => name && `mapping ${subject} via ${name}`;
   return {
     algorithm: `mapping macro Own { read { yield $variable } write { yield $value } }
-      procedure Put(ref a, ref b) { put: a := 1; b := 1; return }
+      procedure Put(ref a, ref b) { put: a := 1; b := 1; return } procedure Look(ref c) variables old = c; { look: return }
       archetype AMeter(ref in, ref out, ref x${index}) variables seen = 0; {
         serve: while (TRUE) { ${start} with (request = in) {
           if (request.tpe = READ_REQ) { out := [tpe |-> READ_ACK, value |-> 0] }
@@ -47,7 +50,7 @@ function sharing(changes: Partial<typeof usual>, options?: Case['options']): Cas
           else if (request.tpe = PRECOMMIT_REQ) { out := [tpe |-> PRECOMMIT_ACK] }
           else if (request.tpe = COMMIT_REQ) { ${commit}; out := [tpe |-> COMMIT_ACK] }
           else { out := [tpe |-> ABORT_ACK] } }; ${end} } }
-      archetype AUser(ref meter, ref x${index}) variables got = 1; { use: ${step} }
+      archetype AUser(ref meter, ref x${index}) variables ${locals}; { use: ${step} }
       variables steps = NewNested({1}, 1), shared = ${initial};
       process (Meter \\in ${meters}) == instance AMeter(ref steps, ref steps, ref shared${index})
         mapping @1 via Nested mapping @2 via Nested ${via(`@3${index}`, macro)};
@@ -65,7 +68,7 @@ const mailboxes = { index: '[_]', initial: 'NewMailboxes({1, 2, 3})', macro: 'Tc
 
 it('the doubt names both places, the binding and the remedy, and fails a required coverage', async () => {
   expect(await doubtsOf(sharing({}))).toEqual([
-    'AUser.use may wait for ever if AUser.meter is bound to the nested archetype AMeter. ' +
+    'AUser.use may wait for ever if AUser.meter is bound to the nested archetype AMeter, or to one that uses it. ' +
       'The step writes shared (Spec.tla:13:79), and locks it until COMMIT_ACK. ' +
       'But AMeter.serve writes it (Spec.tla:11:48), and may need that to answer. ' +
       'Use shared in another step than the nested resource',
@@ -91,6 +94,12 @@ it.each([
   ['the further parameter is replicated', { meterMacro: 'Replicated' }],
   ['only it maps the variable via its own macro', { userMacro: 'Own' }],
   ['it is in a procedure', { step: 'call Put(ref meter, ref x)' }],
+  ['its procedure starts with a read', { step: 'call Look(ref x); again: meter := 1; call Look(ref x)' }],
+  ['it is the start of the archetype', { locals: 'got = meter, old = x', step: 'skip' }],
+  [
+    'its own macro hides that the elements have one lock',
+    { ...table, userMacro: 'Own', step: 'meter := 1; x[2] := 1', commit: 'x[1] := 1' },
+  ],
   ['both write an output', { macro: 'OutputChannel', initial: '<<>>' }],
   ['it reads a channel', { macro: 'Channel', initial: 'NewChannel(2)', step: 'meter := x' }],
   ['both read a replicated variable', { macro: 'Replicated', step: 'meter := x', commit: 'seen := x' }],
@@ -134,7 +143,7 @@ it('a parameter that the settings claim is no nested resource', async () => {
 it('the verdict names the resources that the host must not share further', async () => {
   expect(await notesOf('host', sharing({ step: 'meter := 1' }))).toContain(
     'Assumed: the host shares AMeter.x only as the spec does. ' +
-      'If a step locks it while it waits for the nested archetype AMeter, both may wait for ever',
+      'If a step locks such a resource while it waits for the nested archetype AMeter, both may wait for ever',
   );
   expect((await notesOf('host', sharing({ commit: 'skip' }))).join()).not.toContain('the host shares');
 });
@@ -257,7 +266,7 @@ it.each([
   'a user that is its own helper is doubted only if the nested archetype waits: it %s',
   async (_, changes, count) => {
     const text =
-      'AUser may wait for ever if AUser.meter is bound to the nested archetype AMeter. ' +
+      'AUser may wait for ever if AUser.meter is bound to the nested archetype AMeter, or to one that uses it. ' +
       'AMeter may need a step of AUser before it answers, while AUser waits for that answer or for its turn. ' +
       'Let AMeter answer without waiting for a process that uses it';
     const doubts = await doubtsOf(sharing({ ...changes, step: 'meter := 1; later: x := 1' }));
