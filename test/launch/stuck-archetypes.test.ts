@@ -1,4 +1,5 @@
 /** An operator can get a durable archetype past a stored value that fails each start, without a change of the spec. */
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { itInBulk } from '../bulk.ts';
@@ -61,6 +62,19 @@ itInBulk('a process that fails on a value names the durable archetype that keeps
   expect((await new Run(folder, words).ends(75, '')).error).toMatch(/B.double[^]*--resume-at 'A\(1\).LABEL'/);
   const run = await new Run(folder, `${words} --resume-at A(1).take --validate`).ends(0, '{"input":4}');
   expect(run.values).toEqual([8]);
+});
+
+itInBulk('a stored path that no file can have gets the same advice', async () => {
+  const folder = folderWith({
+    ...specOf(`archetype A(ref in, ref files[_]) variables path; { take: while (TRUE) { path := in; put: files[path] := "x" } }
+      process (P = 1) == instance A(NewInputChannel({"a"}, 1), NewFiles({"a"}))
+        mapping @1 via InputChannel mapping @2[_] via FileSystem;`),
+    's.yaml': 'archetypes: { A: { durable: true, params: { files: notes } } }',
+  });
+  const { error } = await new Run(folder, words).ends(1, '{"input":"a"}\n{"input":"a/b"}');
+  expect(error).toContain("--resume-at 'A(1).LABEL'");
+  await new Run(folder, `${words} --resume-at A(1).take`).ends(0, '{"input":"b"}');
+  expect(['a', 'b'].map((name) => readFileSync(join(folder, 'notes', name), 'utf8'))).toEqual(['x', 'x']);
 });
 
 itInBulk('a wrong process or label is refused before anything runs', async () => {

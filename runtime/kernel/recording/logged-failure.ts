@@ -48,7 +48,13 @@ export function loggedFailureOf(error: unknown): LoggedFailure {
 function isRefusal(error: unknown): boolean {
   const { code, cause } = Object(error) as { code?: unknown; cause?: unknown };
   if (code === 'RESOURCE_NESTED_FAILED' || code === 'ARCHETYPE_FAILED') return isRefusal(cause);
-  if (code !== 'RESOURCE_FILE') return refusals.includes(code);
+  return refusals.includes(code) || isRefusedFile(error);
+}
+
+/** True if an access to a file has failed for its path or its content, and not for a fault of the disk. */
+export function isRefusedFile(error: unknown): boolean {
+  const { code, cause } = Object(error) as { code?: unknown; cause?: unknown };
+  if (code !== 'RESOURCE_FILE') return false;
   // Without a cause, the resource itself has refused the path or the content.
   return cause === undefined || missingFile.includes((Object(cause) as { code?: unknown }).code);
 }

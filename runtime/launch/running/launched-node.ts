@@ -16,6 +16,7 @@ import type { MPCalContext, Resource } from '../../kernel/index.ts';
 import { RecordedContext } from '../../kernel/recording/recorded-context.ts';
 import { partsOf } from '../../kernel/ending/owned-resources.ts';
 import { linkFactory, newBoundContext } from '../../kernel/setup/typed-bindings.ts';
+import { isRefusedFile } from '../../kernel/recording/logged-failure.ts';
 import { formatAddress, NetworkError, parseAddress } from '../../net/index.ts';
 import { isResource } from '../../node/binding/plan.ts';
 import { openNode } from '../../node/index.ts';
@@ -335,7 +336,8 @@ export class LaunchedNode implements NodeCalls {
    * it.
    */
   private fail(failed: RunningProcess, error: unknown): Promise<void> {
-    const isOfValue = error instanceof ArchetypeError && isCausedByValue(error.cause, failed);
+    const isOfValue =
+      error instanceof ArchetypeError && (isCausedByValue(error.cause, failed) || isRefusedFile(error.cause));
     const advice = isOfValue ? adviceAfter(failed, this.deployment) : [];
     return this.supervisor.fail([reasonOf(error), ...advice].join('\n'), exitCodeOf(error));
   }

@@ -72,7 +72,8 @@ export function nodeFileAccess(root: string): FileAccess {
       const levels = await makeDirectories(directory);
       const replaced = await lstat(path).catch(() => undefined);
       // Publishing would fail after the commit, and again at each start.
-      if (replaced?.isDirectory() === true) throw new Error('it is a directory');
+      if (replaced?.isDirectory() === true)
+        throw new ResourceError('RESOURCE_FILE', `the file ${path} cannot be written: it is a directory`);
       const name = [...basename(path)].slice(0, temporaryNameCharacters).join('');
       const temporary = join(directory, `.${name}.${randomUUID()}.tmp`);
       const discard = (): Promise<void> => rm(temporary, { force: true });

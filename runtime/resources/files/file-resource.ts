@@ -21,6 +21,7 @@ export class FileResource extends Resource implements Outlet {
   private readonly path: string;
   private readonly files: FileAccess;
   private readonly recovery: Recovery;
+  private readonly requireFolders: () => void;
   /** The content read from disk. Cached until the sections that read it have ended, or the file changes. */
   private content: string | undefined = undefined;
   private loading: Promise<unknown> | undefined = undefined;
@@ -45,11 +46,18 @@ export class FileResource extends Resource implements Outlet {
   private readonly broken = new FailureSignal<ResourceError>();
   private closed = false;
 
-  constructor(path: string, files: FileAccess, recovery: Recovery) {
+  /** @param requireFolders Throws if a folder on the path is about to become a file. */
+  constructor(path: string, files: FileAccess, recovery: Recovery, requireFolders: () => void) {
     super();
     this.path = path;
     this.files = files;
     this.recovery = recovery;
+    this.requireFolders = requireFolders;
+  }
+
+  /** True while a write is on its way to the disk. */
+  get isBeingWritten(): boolean {
+    return (this.written ?? this.unpublished) !== undefined;
   }
 
   override get mayVeto(): boolean {
@@ -228,6 +236,7 @@ export class FileResource extends Resource implements Outlet {
   }
 
   private async stage(content: string, section: number): Promise<boolean> {
+    this.requireFolders();
     let staged: StagedFile;
     try {
       staged = await this.files.stage(this.path, content);

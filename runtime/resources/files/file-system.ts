@@ -1,4 +1,4 @@
-import { resolve, sep } from 'node:path';
+import { dirname, resolve, sep } from 'node:path';
 import type { Readable, Writable } from '../../kernel/contract/directions.ts';
 import type { DurableStore } from '../../kernel/durability/durable-store.ts';
 import type { Attempt, CommitScope, Resource } from '../../kernel/resource.ts';
@@ -59,13 +59,20 @@ export class FileSystem extends ResourceMap<Readable<string> & Writable<string>>
     const known = this.files.get(path);
     if (known !== undefined) return known;
     if (this.isClosed) throw closedError(`file system ${this.root}`);
-    const file = new FileResource(path, this.access, this.recovery);
+    const file = new FileResource(path, this.access, this.recovery, () => this.requireFolders(path));
     this.files.set(path, file);
     return file;
   }
 
   protected override elements(): Iterable<Resource> {
     return this.files.values();
+  }
+
+  /** A write creates its folders. One in the place of a committed file would keep that from being published, at each start. */
+  private requireFolders(path: string): void {
+    for (let folder = dirname(path); folder !== this.root; folder = dirname(folder))
+      if (this.files.get(folder)?.isBeingWritten === true)
+        throw new ResourceError('RESOURCE_FILE', `the file ${path} cannot be written: ${folder} is a file`);
   }
 
   private pathOf(index: Value): string {

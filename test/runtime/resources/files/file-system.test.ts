@@ -90,6 +90,13 @@ describe('a file system', () => {
     expect(await readFile(join(root, 'a'), 'utf8')).toBe('text');
   });
 
+  it('creates no folder in the place of a file that is being written', async () => {
+    const attempt = harness.attempt();
+    for (const path of ['a', 'a/b/c']) files.writeAt(attempt, path, 'text');
+    await expect(attempt.commit()).rejects.toThrow(`${join(root, 'a')} is a file`);
+    expect(await readdir(root)).not.toContain('a');
+  });
+
   it('preserves text exactly', async () => {
     const text = 'línea\n\u{1f600}\u0000\r\n';
     await write('a', text);
