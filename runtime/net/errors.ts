@@ -8,6 +8,7 @@ import type { OptionCheck } from '../option-faults.ts';
  * - `UNKNOWN_MAILBOX`: an id is not local and has no address.
  * - `MAILBOX_TAKEN`: the hub already has a mailbox with this id.
  * - `MAILBOXES_SHARED` (a warning): two specs on one node use the same set of mailboxes by default.
+ * - `MAILBOX_COPIED` (a warning): a node opens the mailbox of a process that may run on another node.
  * - `MAILBOX_UNREACHABLE` (a warning): a node does not listen, and may wait for a peer to which it has not connected.
  * - `MESSAGE_REFUSED` (a warning): a mailbox rejected an incoming message.
  * - `MESSAGES_UNDELIVERED` (a warning): the hub closed or gave up on a peer before all messages arrived.
@@ -30,6 +31,7 @@ export type NetworkErrorCode =
   | 'UNKNOWN_MAILBOX'
   | 'MAILBOX_TAKEN'
   | 'MAILBOXES_SHARED'
+  | 'MAILBOX_COPIED'
   | 'MAILBOX_UNREACHABLE'
   | 'MESSAGE_REFUSED'
   | 'MESSAGES_UNDELIVERED'

@@ -152,7 +152,11 @@ export class SystemNode<Self = Plain> {
   private readonly hostEnds = new HostEnds();
   /** True once a set of mailboxes has an `addressOf` in place of the `peers`. */
   private hasOwnAddresses = false;
-  private readonly binder: Binder = new Binder(this, (resource) => this.own(resource));
+  private readonly binder: Binder = new Binder(
+    this,
+    (resource) => this.own(resource),
+    () => this.address === undefined && !this.isClient,
+  );
   private readonly metricsPorts: Promise<MetricsPort>[] = [];
   private readonly nestedResources = new Set<Pick<resources.NestedArchetype, 'inspect' | 'close'>>();
   /** The resources and states that are still being read from the storage. `shutDown` waits for them. */

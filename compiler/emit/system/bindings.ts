@@ -313,14 +313,6 @@ export class Bindings {
     if (isMailbox(model) && variable === undefined) return 'its mailboxes are no global variable';
     if (model === 'MailboxLength' && !users.some(({ mapping }) => isMailbox(bindableModelOf(mapping))))
       return 'no parameter maps its variable via TcpMailbox or RelaxedMailbox';
-    // Only the launcher reads claims, and it puts the process on the node that reads the mailbox.
-    if (model === 'MailboxLength' && !(claim !== undefined && hasKnownKeys)) {
-      const own = users
-        .filter((user) => user !== one && user.instance === one.instance)
-        .flatMap((user) => this.readsOf(user));
-      if (this.usesOf(one).some(({ keys }) => !isOnlySelf(keys) && !own.includes(keys && keyOf(keys))))
-        return 'it counts a mailbox that the process does not read';
-    }
     if (hasBehaviour(model, 'onlyObserves') || (model === 'Dummy' && claim !== undefined)) return undefined;
     if (model === 'Endpoint' && users.length > 1 && users.some(({ mapping }) => mapping.uses === 'w'))
       return `one parameter reads the calls of ${variable}, and another answers them`;

@@ -214,6 +214,8 @@ export class LaunchedNode implements NodeCalls {
   /** Receives the runtime's warnings. Those about a lost message also spoil the exit code. */
   private warn(problem: Error): void {
     const { name } = this.planned;
+    // The planner has put all readers of a mailbox on one node.
+    if (problem instanceof NetworkError && problem.code === 'MAILBOX_COPIED') return;
     if (problem instanceof NetworkError && problem.code === 'MESSAGE_REFUSED')
       return this.reportLostMessage(
         problem.message,

@@ -28,6 +28,7 @@ import type { Schema } from '../../schema/index.ts';
 import { applyFunction, sameValue, toTlaString, toValue } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
 import { claimOptionsOf } from './claimed-state.ts';
+import { copiedMailboxWarning } from './copied-mailboxes.ts';
 import { makers } from './makers.ts';
 import type { Maker, ResourceRequest, NodeServices } from './makers.ts';
 import { missingKeysWarning } from './missing-keys.ts';
@@ -85,6 +86,7 @@ export function startOf(
 export class Binder {
   private readonly node: NodeServices;
   private readonly keep: (resource: Resource) => void;
+  private readonly isAlone: () => boolean;
   /** The resources that outlive a start: mailboxes, replicas, and variables that are shared or stored for the whole node. */
   private readonly lasting = new Pool();
   /** The stored variables of processes with ids of their own. There may be any number, and a later start reads them again. */
@@ -98,10 +100,14 @@ export class Binder {
   /** The mappings of which the node has warned. */
   private readonly warnedOf = new Set<string>();
 
-  /** @param keep Leaves a resource for the node to close. The context closes all others. */
-  constructor(node: NodeServices, keep: (resource: Resource) => void) {
+  /**
+   * @param keep Leaves a resource for the node to close. The context closes all others.
+   * @param isAlone True if the node neither listens nor has peers.
+   */
+  constructor(node: NodeServices, keep: (resource: Resource) => void, isAlone: () => boolean) {
     this.node = node;
     this.keep = keep;
+    this.isAlone = isAlone;
   }
 
   /**
@@ -213,7 +219,11 @@ export class Binder {
       reads: (mapping.reads?.(iface) ?? anyValue) as Schema<Plain>,
       writes: (mapping.writes?.(iface) ?? anyValue) as Schema<Plain>,
       isTyped: mapping.reads !== undefined,
-      mailboxes: (common) => shared(common, () => this.newMailboxes(archetype.module, mapping, common)),
+      mailboxes: (common) => {
+        const set = shared(common, () => this.newMailboxes(archetype.module, mapping, common));
+        this.warnIfCopied(start, plan, set);
+        return set;
+      },
       alongside: (work) => void binding.work.push(work),
     };
     const forMaker = Object.entries(options).filter(([key]) => !claimOptionsOf(model, mapping).includes(key));
@@ -288,6 +298,13 @@ export class Binder {
     return isTcp
       ? this.node.tcpMailboxes(undefined, options)
       : this.node.relaxedMailboxes(undefined, options);
+  }
+
+  /** Call before the plan's mailboxes open. With the option `local`, the host has said that they belong here. */
+  private warnIfCopied(start: Start, plan: Plan, set: Mailboxes): void {
+    if (this.isAlone() || plan.options['local'] !== undefined) return;
+    const opened = plan.ids.filter((id) => set.localMailbox(id) === undefined && !sameValue(id, this.id));
+    this.warnOnce(plan, () => copiedMailboxWarning(start, plan, opened));
   }
 
   /**

@@ -227,7 +227,8 @@ function planFor(start: Start, parameter: string, mapping: CompiledMapping): Pla
       return {
         lack: 'setting',
         cause: 'the spec does not tell which mailboxes this process alone reads',
-        remedy: 'List the ids of the mailboxes of this process in the option local.',
+        remedy:
+          'List the ids of the mailboxes of this process in the option local. All readers of a mailbox must run on one node.',
       };
     const isUniform = claimed !== undefined || mapping.initial === undefined;
     return { parameter, model, mapping, options, initial, isUniform, index, ids, isStored };
