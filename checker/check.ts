@@ -36,6 +36,7 @@ import { NondeterministicModel, unguarded } from './search/index.ts';
 import type { Checkpoint, SearchOutcome, StateGraph } from './search/index.ts';
 import type { TraceExpression } from './trace/index.ts';
 import { translationNotes } from './translation.ts';
+import { unlistedErrorNotes } from './unlisted-errors.ts';
 import { withoutNeedlessStrongFairness } from './weak-fairness.ts';
 
 /** The result of `checkModel`. */
@@ -183,6 +184,7 @@ async function notesOnProgram(
     ...(hasRace ? [] : await endlessTimeNotes(judged.model, judged.outcome, options)),
     ...(await largerMailboxNotes(model, outcome, options)),
     ...(await realStartNotes(model, exploration, notes, options)),
+    ...(await unlistedErrorNotes(model, exploration, notes, options)),
   ];
 }
 

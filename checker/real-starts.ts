@@ -23,7 +23,7 @@ import type { ProgramFacts } from './report/assumed/index.ts';
 import { note } from './report/notes.ts';
 import type { Note, NoteKind } from './report/notes.ts';
 import { effectOf } from './report/outside-search.ts';
-import { trialWith } from './start-trials.ts';
+import { lostUpdatesIn, trialWith } from './start-trials.ts';
 import type { Symptom, Trial } from './start-trials.ts';
 
 /** As a time, January 2027 in milliseconds since 1970. */
@@ -121,20 +121,6 @@ export async function realStartNotes(
     } else if (!trial.isEnough) unchecked.push(start);
   }
   return unchecked.length === 0 ? notes : [...notes, uncheckedNote(unchecked)];
-}
-
-/** An update outside its table does not fail. It is a symptom unless it also misses with the model's own numbers. */
-async function lostUpdatesIn(
-  { warnedAt }: Trial,
-  facts: ProgramFacts,
-  unchanged: () => Promise<Trial>,
-): Promise<readonly Symptom[]> {
-  if (warnedAt.size === 0) return [];
-  const usual = (await unchanged()).warnedAt;
-  return facts
-    .placesOfUpdates()
-    .filter((place) => warnedAt.has(place) && !usual.has(place))
-    .map((place) => ({ kind: 'lost-update', text: `an update (${place}) misses its table` }));
 }
 
 async function doubtedWithRealTimes(

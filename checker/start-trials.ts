@@ -1,4 +1,4 @@
-/** Searches a model again from changed initial values, and lists what then goes wrong. real-starts.ts judges the result. */
+/** Searches a model again from changed initial values, and lists what then goes wrong. Its caller judges the result. */
 import { withWarningListener } from '../runtime/tla/hooks.ts';
 import type { WarningListener } from '../runtime/tla/hooks.ts';
 import { TlaEvaluationError } from '../runtime/tla/index.ts';
@@ -8,6 +8,7 @@ import { endsWithin } from './host.ts';
 import type { ExecutableModel } from './model/executable-model.ts';
 import { withChanges } from './model/index.ts';
 import type { StepFailure } from './model/index.ts';
+import type { ProgramFacts } from './report/assumed/index.ts';
 import { inSilence } from './report/outside-search.ts';
 import { boundsOf } from './report/unreached/bounds.ts';
 import { Scout, effortAfter, stepText } from './report/unreached/scout.ts';
@@ -66,6 +67,20 @@ export async function trialWith(
     isEnough: isEnough && !claimsProgress && !isConstrained,
     warnedAt,
   };
+}
+
+/** An update outside its table does not fail. It is a symptom unless it also misses with the model's own values. */
+export async function lostUpdatesIn(
+  { warnedAt }: Trial,
+  facts: ProgramFacts,
+  unchanged: () => Promise<Trial>,
+): Promise<readonly Symptom[]> {
+  if (warnedAt.size === 0) return [];
+  const usual = (await unchanged()).warnedAt;
+  return facts
+    .placesOfUpdates()
+    .filter((place) => warnedAt.has(place) && !usual.has(place))
+    .map((place) => ({ kind: 'lost-update', text: `an update (${place}) misses its table` }));
 }
 
 function notingWarnings(model: ExecutableModel, places: Set<string>): ExecutableModel {

@@ -20,7 +20,7 @@ import { clockEndNotes } from './clock-ends.ts';
 import { clockSkewNotes, largeTimeNotes, lateDecisionNotes } from './clocks.ts';
 import { deciderNotes } from './deciders.ts';
 import { fileContentNotes } from './file-contents.ts';
-import { existingFileNotes, filePathNotes } from './file-paths.ts';
+import { existingFileNotes, filePathNotes, givenPathNotes } from './file-paths.ts';
 import { forcedTimerNotes } from './forced-timers.ts';
 import { heldCallNotes } from './held-calls.ts';
 import { lateStartNotes, sharedTaskNotes } from './late-starts.ts';
@@ -36,9 +36,10 @@ import { raceNotes } from './races.ts';
 import { readerNotes } from './readers.ts';
 import { sharedBufferNotes } from './shared-buffers.ts';
 import { sharedInputNotes } from './shared-input.ts';
+import { sharedMailboxNotes } from './shared-mailboxes.ts';
 import { steadyLoadNotes } from './steady-load.ts';
 import { strongFairnessNotes } from './strong-fairness.ts';
-import { addedFailureNotes, errorTextNotes } from './task-errors.ts';
+import { addedFailureNotes, errorTextNotes, tasksWithErrors } from './task-errors.ts';
 import { dividesTime, spansAllTimes, variablesWithoutTimes } from './times.ts';
 import { unreadVariablesOf } from './unread-variables.ts';
 import { untypedInputNotes } from './untyped-inputs.ts';
@@ -71,11 +72,13 @@ const rules: readonly Rule[] = [
   answerIdNotes,
   mixedIdNotes,
   filePathNotes,
+  givenPathNotes,
   existingFileNotes,
   fileContentNotes,
   backlogNotes,
   sharedBufferNotes,
   readerNotes,
+  sharedMailboxNotes,
   claimedReadNotes,
   obstacleNotes,
 ];
@@ -98,6 +101,8 @@ export interface ProgramFacts {
   slotsWith(resource: NonNullable<ProgramParameter['model']>): readonly number[];
   /** The same for mailboxes of either kind. */
   mailboxSlots(): readonly number[];
+  /** The same for the tasks that list errors. The macro itself adds one to any other. */
+  slotsOfTasksWithErrors(): readonly number[];
   /** The places of the archetypes' updates, such as `table[key] := 1` and `[table EXCEPT ![key] = 1]`. */
   placesOfUpdates(): readonly string[];
   /** See unread-variables.ts. */
@@ -112,13 +117,15 @@ export interface ProgramFacts {
 export function programFactsOf(model: BuiltModel): ProgramFacts | undefined {
   const program = programOf(model);
   if (program === undefined) return undefined;
-  const slotsWith = (resource: NonNullable<ProgramParameter['model']>): readonly number[] => {
-    const names = program.parametersWith(resource).map(({ variable }) => variable.name);
+  const slotsOf = (parameters: readonly ProgramParameter[]): readonly number[] => {
+    const names = parameters.map(({ variable }) => variable.name);
     return model.slots.flatMap(({ variable }, slot) => (names.includes(variable) ? slot : []));
   };
+  const slotsWith: ProgramFacts['slotsWith'] = (resource) => slotsOf(program.parametersWith(resource));
   return {
     slotsWith,
     mailboxSlots: () => [...slotsWith('TcpMailbox'), ...slotsWith('RelaxedMailbox')],
+    slotsOfTasksWithErrors: () => slotsOf(tasksWithErrors(program)),
     placesOfUpdates: () =>
       [...program.steps, ...program.expressions].flatMap((node) =>
         node.kind === 'write' || node.kind === 'except' ? [placeTextOf(node.span)] : [],

@@ -81,6 +81,12 @@ export function addedFailureNotes(program: CheckedProgram): readonly Note[] {
   return [...texts].map((text) => note('counterexample', text));
 }
 
+export function tasksWithErrors(program: CheckedProgram): readonly ProgramParameter[] {
+  return [...listedResults(program)]
+    .filter(([, results]) => results.some((result) => typeof fieldIn(result, 'error') === 'string'))
+    .map(([task]) => task);
+}
+
 function fieldIn(record: Value, name: string): Value | undefined {
   return isFunctionLike(record) ? record.get(name) : undefined;
 }

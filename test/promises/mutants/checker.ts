@@ -210,7 +210,7 @@ export const checkerMutants: readonly CodeMutant[] = [
     name: 'initial-reads-unseen',
     promise: 'A part is shared if another node can read it.',
     file: 'compiler/emit/system/variable-uses.ts',
-    edit: ['this.expression(initial.value, scope);', ''],
+    edit: ['this.expression(initial.value, scope, call);', ''],
     caughtBy: [['checker/restarts/guarantees.test.ts', 'if another node reads it %s']],
   },
   {

@@ -495,4 +495,11 @@ export const verdictMutants: readonly CodeMutant[] = [
       ],
     ],
   },
+  {
+    name: 'unlisted-error-untried',
+    promise: 'An ok says if a step fails at an error that its task does not list.',
+    file: 'checker/unlisted-errors.ts',
+    edit: ['[...listed, unlistedFailure]', '[...listed]'],
+    caughtBy: [['checker/report/assumed/tasks.test.ts', 'is doubted if %s']],
+  },
 ];

@@ -67,3 +67,21 @@ it('tells the host to create the files that the model starts with', async () => 
   ]);
   expect(await notesOf('host', starting('NewFiles({"f"})'))).toEqual([]);
 });
+
+describe('a path from the host', () => {
+  const storing = (path: string): Case => ({
+    algorithm: tla`archetype A(ref api, ref files[_]) variables c; { take: c := api; put: files[${path}] := c.request.key }
+      process (P = 1) == instance A(NewEndpoint({[key |-> "a"]}, 1), NewFiles({"a", "keys/a", "1"}))
+        mapping @1 via Endpoint mapping @2[_] via FileSystem;`,
+  });
+
+  it.each(['c.request.key', tla`"keys/" \o c.request.key`])('is named in the verdict: %s', async (path) => {
+    expect(await notesOf('host', storing(path))).toEqual([
+      expect.stringContaining('each path that A.files gets from a call'),
+    ]);
+  });
+
+  it.each(['"a"', 'ToString(Len(c.request.key))'])('is not %s', async (path) => {
+    expect(await notesOf('host', storing(path))).toEqual([]);
+  });
+});

@@ -76,6 +76,44 @@ describe('a task that lists failures', () => {
   });
 });
 
+describe('an error that no task lists', () => {
+  const listed = '{Ok(3), Failed("declined"), Failed("down")}';
+  const paying = (annotation: string, use: string, task = 'NewTask(Outcomes)', index = ''): Case => ({
+    algorithm: tla`define { Outcomes == ${listed}  Status == [declined |-> 402] }
+      \* ${annotation}
+      archetype A(ref work${index && '[_]'}, ref out) variables r = Ok(0), counts = [declined |-> 0, down |-> 0]; {
+        start: work${index} := 1; take: r := work${index}; use: ${use}; }
+      fair process (P = 1) == instance A(${task}, <<>>) mapping @1${index && '[_]'} via Task mapping @2 via OutputChannel;`,
+    options: { properties: ['Termination'] },
+  });
+
+  it.each([
+    ['the list is also a type', paying('@writes A.out: Outcomes', 'out := r'), /A.use .* fails/],
+    [
+      'it belongs to a map of tasks',
+      paying('@writes A.out: Outcomes', 'out := r', tla`[i \in 1..2 |-> NewTask(Outcomes)]`, '[2]'),
+      /A.use .* fails/,
+    ],
+    [
+      'a table has the errors that the code does not test for',
+      paying('', tla`out := IF r.ok THEN 200 ELSE IF r.error = "down" THEN 504 ELSE Status[r.error]`),
+      /A.use .* fails/,
+    ],
+    [
+      'an update misses its table',
+      paying('', tla`if (~r.ok /\ r.error # "down") { counts[r.error] := 1 }`),
+      /misses its table/,
+    ],
+    ['the process then waits for ever', paying('', tla`await r \in Outcomes`), /Termination fails/],
+  ])('is doubted if %s', async (_, given, symptom) => {
+    expect(await notesOf('task-error', given)).toEqual([expect.stringMatching(symptom)]);
+  });
+
+  it('needs no note if the type accepts any string', async () => {
+    expect((await reportOf(paying('@writes A.out: Results(Nat)', 'out := r'))).notes).toEqual([]);
+  });
+});
+
 describe('@fair', () => {
   const racing = (afterTimeout: string): Case => ({
     algorithm: tla`archetype A(ref work, ref timer) variables r = Ok(0); {

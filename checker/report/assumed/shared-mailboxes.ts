@@ -1,0 +1,45 @@
+/**
+ * In the model, any process can read or count any mailbox. A real mailbox is on one node, and only the processes there can.
+ * `run` puts them together if the spec tells which mailboxes they read. That is no doubt, because a host can do so too.
+ */
+import { toTlaString } from '../../../runtime/tla/index.ts';
+import type { Resource } from '../../model/machine/placement.ts';
+import { notesOfKind } from '../notes.ts';
+import type { Note } from '../notes.ts';
+import type { CheckedProgram } from './checked-program.ts';
+
+const readingModels: readonly unknown[] = ['TcpMailbox', 'RelaxedMailbox', 'MailboxLength'];
+
+export function sharedMailboxNotes(program: CheckedProgram): readonly Note[] {
+  const readers = (program.model.placement?.resources ?? []).filter(
+    ({ parameter }) => readingModels.includes(parameter.model) && parameter.mapping.uses.includes('r'),
+  );
+  return notesOfKind('host', [...commonMailboxTexts(program, readers), ...unknownMailboxTexts(readers)]);
+}
+
+/** One example for each variable. */
+function commonMailboxTexts(program: CheckedProgram, readers: readonly Resource[]): Iterable<string> {
+  const firstReaders = new Map<string, number>();
+  const texts = new Map<object, string>();
+  for (const { process, parameter, indices = [] } of readers)
+    for (const index of indices) {
+      const mailbox = `${parameter.variable.name}[${toTlaString(index)}]`;
+      const first = firstReaders.get(mailbox) ?? process;
+      firstReaders.set(mailbox, first);
+      if (first === process || texts.has(parameter.variable)) continue;
+      texts.set(
+        parameter.variable,
+        `Assumed: ${program.processName(first)} and ${program.processName(process)} run on one node, because both read or count ${mailbox}`,
+      );
+    }
+  return texts.values();
+}
+
+function unknownMailboxTexts(readers: readonly Resource[]): readonly string[] {
+  const names = readers.filter(({ indices }) => indices === undefined).map(({ parameter }) => parameter.name);
+  if (names.length === 0) return [];
+  return [
+    `Assumed: each mailbox that is read or counted through ${[...new Set(names)].join(' or ')} is on the node of that process. ` +
+      'A mailbox is on one node only, so all its readers must run there',
+  ];
+}

@@ -1,0 +1,73 @@
+/**
+ * The model of a task lists a few errors, but its function may throw any. A spec can depend on the list in too many ways
+ * for a rule on its text:
+ *
+ *     @writes APay.api: Replies(Outcomes)      the list is also the type of a reply
+ *     Status[result.error]                     a table has only the listed errors
+ *
+ * So the model is searched once more, with one further error for each task (start-trials.ts).
+ */
+import { TlaRecord, elements, except, isSet, makeRecordFromObject, makeSet } from '../runtime/tla/index.ts';
+import type { Value } from '../runtime/tla/index.ts';
+import type { Exploration, ExploreOptions } from './explore.ts';
+import { ExecutableModel } from './model/executable-model.ts';
+import type { BuiltModel } from './model/index.ts';
+import { withResults } from './model/machine/parts-of-values.ts';
+import { programFactsOf } from './report/assumed/index.ts';
+import { note } from './report/notes.ts';
+import type { Note } from './report/notes.ts';
+import { effectOf } from './report/outside-search.ts';
+import { lostUpdatesIn, trialWith } from './start-trials.ts';
+import type { Trial } from './start-trials.ts';
+
+const unlistedFailure = makeRecordFromObject({ ok: false, error: 'an error that the spec does not list' });
+
+const uncheckedText =
+  'Assumed: the listed errors of each task stand for all others. The spec could not be checked in full with a further one';
+
+/**
+ * @param first The search that has found no violation.
+ * @param known The notes so far. If one of them doubts the errors already, no search is needed.
+ */
+export async function unlistedErrorNotes(
+  model: BuiltModel,
+  first: Exploration,
+  known: readonly Note[],
+  options: ExploreOptions,
+): Promise<readonly Note[]> {
+  const { isContinuation = false } = model;
+  const facts = programFactsOf(model);
+  if (facts === undefined || !(model instanceof ExecutableModel)) return [];
+  const slots = facts.slotsOfTasksWithErrors();
+  if (slots.length === 0 || known.some(({ kind }) => kind === 'task-error')) return [];
+  // An INIT of the spec's own would keep the list.
+  if (isContinuation || model.parts.plan.specification.initial !== undefined || effectOf(model) !== undefined)
+    return [note('scope', uncheckedText)];
+
+  const trialOf = (changed: (value: Value) => Value): Promise<Trial> =>
+    trialWith((value, slot) => (slots.includes(slot) ? changed(value) : value), model, first, options);
+  const trial = await trialOf(withUnlistedError);
+  const lostUpdates = await lostUpdatesIn(trial, facts, () => trialOf((value) => value));
+  const symptom = [...trial.symptoms, ...lostUpdates].find(({ kind }) =>
+    ['failure', 'violation', 'lost-update'].includes(kind),
+  );
+  if (symptom === undefined) return trial.isEnough ? [] : [note('scope', uncheckedText)];
+  const text =
+    `Assumed: a task fails only with its listed errors. Its function may throw another, and then ${symptom.text}. ` +
+    'Let the code handle any error, and let each type that holds one accept any string, as Results(S) does';
+  return [note('task-error', text)];
+}
+
+/** The value may be a map of tasks. A task without results never ends, and so it stays. */
+function withUnlistedError(value: Value): Value {
+  const results = value instanceof TlaRecord ? value.get('results') : undefined;
+  if (results === undefined || !isSet(results)) return withResults(value, withUnlistedError);
+  const listed = elements(results);
+  return listed.some(isFailureWithText)
+    ? except(value, 'results', makeSet([...listed, unlistedFailure]))
+    : value;
+}
+
+function isFailureWithText(result: Value): boolean {
+  return result instanceof TlaRecord && typeof result.get('error') === 'string';
+}
