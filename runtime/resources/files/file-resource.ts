@@ -21,7 +21,7 @@ export class FileResource extends Resource implements Outlet {
   private readonly path: string;
   private readonly files: FileAccess;
   private readonly recovery: Recovery;
-  private readonly requireFolders: () => void;
+  private readonly claimPath: () => void;
   /** The content read from disk. Cached until the sections that read it have ended, or the file changes. */
   private content: string | undefined = undefined;
   private loading: Promise<unknown> | undefined = undefined;
@@ -46,13 +46,13 @@ export class FileResource extends Resource implements Outlet {
   private readonly broken = new FailureSignal<ResourceError>();
   private closed = false;
 
-  /** @param requireFolders Throws if a folder on the path is about to become a file. */
-  constructor(path: string, files: FileAccess, recovery: Recovery, requireFolders: () => void) {
+  /** @param claimPath Throws if another write needs this path as a folder, or one of its folders as a file. */
+  constructor(path: string, files: FileAccess, recovery: Recovery, claimPath: () => void) {
     super();
     this.path = path;
     this.files = files;
     this.recovery = recovery;
-    this.requireFolders = requireFolders;
+    this.claimPath = claimPath;
   }
 
   /** True while a write is on its way to the disk. */
@@ -236,7 +236,7 @@ export class FileResource extends Resource implements Outlet {
   }
 
   private async stage(content: string, section: number): Promise<boolean> {
-    this.requireFolders();
+    this.claimPath();
     let staged: StagedFile;
     try {
       staged = await this.files.stage(this.path, content);

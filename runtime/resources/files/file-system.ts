@@ -17,6 +17,8 @@ export class FileSystem extends ResourceMap<Readable<string> & Writable<string>>
   private readonly root: string;
   private readonly access: FileAccess;
   private readonly files = new Map<string, FileResource>();
+  /** The folders of all writes so far. Only a write to one of these paths must look at the other files. */
+  private readonly folders = new Set<string>();
   private readonly recovery: Recovery;
 
   constructor(directory: string, access?: FileAccess) {
@@ -59,7 +61,7 @@ export class FileSystem extends ResourceMap<Readable<string> & Writable<string>>
     const known = this.files.get(path);
     if (known !== undefined) return known;
     if (this.isClosed) throw closedError(`file system ${this.root}`);
-    const file = new FileResource(path, this.access, this.recovery, () => this.requireFolders(path));
+    const file = new FileResource(path, this.access, this.recovery, () => this.claimPath(path));
     this.files.set(path, file);
     return file;
   }
@@ -68,11 +70,20 @@ export class FileSystem extends ResourceMap<Readable<string> & Writable<string>>
     return this.files.values();
   }
 
-  /** A write creates its folders. One in the place of a committed file would keep that from being published, at each start. */
-  private requireFolders(path: string): void {
-    for (let folder = dirname(path); folder !== this.root; folder = dirname(folder))
-      if (this.files.get(folder)?.isBeingWritten === true)
-        throw new ResourceError('RESOURCE_FILE', `the file ${path} cannot be written: ${folder} is a file`);
+  /**
+   * A write creates its folders before its commit, but its file only afterwards. If one path became both meanwhile, the
+   * committed file could not be published, at any start. So the later of two such writes fails.
+   */
+  private claimPath(path: string): void {
+    const refusal = (cause: string): ResourceError =>
+      new ResourceError('RESOURCE_FILE', `the file ${path} cannot be written: ${cause}`);
+    const isWrittenBelow = ([other, file]: readonly [string, FileResource]): boolean =>
+      file.isBeingWritten && other.startsWith(path + sep);
+    if (this.folders.has(path) && [...this.files].some(isWrittenBelow)) throw refusal('it is a directory');
+    for (let folder = dirname(path); folder !== this.root; folder = dirname(folder)) {
+      if (this.files.get(folder)?.isBeingWritten === true) throw refusal(`${folder} is a file`);
+      this.folders.add(folder);
+    }
   }
 
   private pathOf(index: Value): string {

@@ -97,6 +97,23 @@ describe('a file system', () => {
     expect(await readdir(root)).not.toContain('a');
   });
 
+  it('writes no file in the place of a folder that is being created', async () => {
+    const access = nodeFileAccess(root);
+    const staged: string[] = [];
+    const stage: typeof access.stage = (path, content) => {
+      staged.push(path);
+      return access.stage(path, content);
+    };
+    const watched = newFileSystem(root, { ...access, stage });
+    const [inner, outer] = ['a/b', 'a'].map((path) => {
+      const attempt = harness.attempt();
+      watched.writeAt(attempt, path, 'text');
+      return attempt.commit();
+    });
+    await expect(outer).rejects.toThrow('it is a directory');
+    expect([await inner, staged]).toEqual([true, [join(root, 'a/b')]]);
+  });
+
   it('preserves text exactly', async () => {
     const text = 'línea\n\u{1f600}\u0000\r\n';
     await write('a', text);
