@@ -7,7 +7,15 @@
  *
  * So the model is searched once more, with one further error for each task (start-trials.ts).
  */
-import { TlaRecord, elements, except, isSet, makeRecordFromObject, makeSet } from '../runtime/tla/index.ts';
+import {
+  TlaRecord,
+  elements,
+  except,
+  isModelValue,
+  isSet,
+  makeRecordFromObject,
+  makeSet,
+} from '../runtime/tla/index.ts';
 import type { Value } from '../runtime/tla/index.ts';
 import type { Exploration, ExploreOptions } from './explore.ts';
 import { ExecutableModel } from './model/executable-model.ts';
@@ -52,22 +60,24 @@ export async function unlistedErrorNotes(
     ['failure', 'violation', 'lost-update'].includes(kind),
   );
   if (symptom === undefined) return trial.isEnough ? [] : [note('scope', uncheckedText)];
-  const text =
-    `Assumed: a task fails only with its listed errors. Its function may throw another, and then ${symptom.text}. ` +
-    'Let the code handle any error, and let each type that holds one accept any string, as Results(S) does';
+  const remedy =
+    symptom.kind === 'violation'
+      ? 'List one more, such as Failed("other"), to see the trace. Processes and properties must allow any error'
+      : 'Let the code handle any error, and let each type that holds one accept any string, as Results(S) does';
+  const text = `Assumed: a task fails only with its listed errors. Its function may throw another, and then ${symptom.text}. ${remedy}`;
   return [note('task-error', text)];
 }
 
 /** The value may be a map of tasks. A task without results never ends, and so it stays. */
 function withUnlistedError(value: Value): Value {
-  const results = value instanceof TlaRecord ? value.get('results') : undefined;
-  if (results === undefined || !isSet(results)) return withResults(value, withUnlistedError);
-  const listed = elements(results);
-  return listed.some(isFailureWithText)
-    ? except(value, 'results', makeSet([...listed, unlistedFailure]))
-    : value;
+  const listed = value instanceof TlaRecord ? value.get('results') : undefined;
+  if (listed === undefined || !isSet(listed)) return withResults(value, withUnlistedError);
+  if (listed.size === 0) return value;
+  return except(value, 'results', makeSet([...elements(listed).filter(mayBeReal), unlistedFailure]));
 }
 
-function isFailureWithText(result: Value): boolean {
-  return result instanceof TlaRecord && typeof result.get('error') === 'string';
+/** A real error is a string, for which a model value may stand. A set could not hold a number beside it. */
+function mayBeReal(result: Value): boolean {
+  const error = result instanceof TlaRecord ? result.get('error') : undefined;
+  return error === undefined || typeof error === 'string' || isModelValue(error);
 }

@@ -40,6 +40,6 @@ function unknownMailboxTexts(readers: readonly Resource[]): readonly string[] {
   if (names.length === 0) return [];
   return [
     `Assumed: each mailbox that is read or counted through ${[...new Set(names)].join(' or ')} is on the node of that process. ` +
-      'A mailbox is on one node only, so all its readers must run there',
+      'The spec does not tell run which those are, so put all readers of a mailbox under one of the nodes in the settings, or in your host',
   ];
 }

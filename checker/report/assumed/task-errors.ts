@@ -83,7 +83,7 @@ export function addedFailureNotes(program: CheckedProgram): readonly Note[] {
 
 export function tasksWithErrors(program: CheckedProgram): readonly ProgramParameter[] {
   return [...listedResults(program)]
-    .filter(([, results]) => results.some((result) => typeof fieldIn(result, 'error') === 'string'))
+    .filter(([, results]) => results.some((result) => fieldIn(result, 'ok') === false))
     .map(([task]) => task);
 }
 

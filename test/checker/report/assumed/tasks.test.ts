@@ -109,6 +109,14 @@ describe('an error that no task lists', () => {
     expect(await notesOf('task-error', given)).toEqual([expect.stringMatching(symptom)]);
   });
 
+  it('is also tried if the listed errors are numbers', async () => {
+    const { algorithm } = paying('@writes A.out: Outcomes', 'out := r');
+    const numbered = algorithm.replace(listed, '{Ok(3), Failed(402)}');
+    expect(await notesOf('task-error', { algorithm: numbered })).toEqual([
+      expect.stringMatching(/A.use .* fails/),
+    ]);
+  });
+
   it('needs no note if the type accepts any string', async () => {
     expect((await reportOf(paying('@writes A.out: Results(Nat)', 'out := r'))).notes).toEqual([]);
   });
