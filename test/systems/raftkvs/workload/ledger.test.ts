@@ -31,6 +31,14 @@ class Script {
     this.now += 1;
   }
 
+  /** A watch that starts at revision 2 is told that this one is gone. */
+  async loseSecondRevision(): Promise<void> {
+    const changes = (): Promise<Result> => Promise.resolve({ kind: 'history', revision: 2, first: 3 });
+    const operations = { changes } as unknown as Operations;
+    this.ledger.observe(operations);
+    await operations.changes(range, 2, new AbortController().signal);
+  }
+
   async leaseTwoKeys(): Promise<void> {
     await this.call({ op: 'grant', id, ttl: 1, at: 0 }, granted(1));
     await this.call(plainPut(key, 'x', id), done(2));
@@ -56,6 +64,24 @@ describe("the workload's ledger", () => {
     await script.call(plainPut(key, 'x'), new RaftkvsError(code, ''));
     await script.call(get, none(1));
     await script.call(get, some);
+    expect(script.verdict).toBe(verdict);
+  });
+
+  it.each([
+    [[1, 2], 'ok'],
+    [[2, 1], 'ok'],
+    [[1, 1], 'ExactWatches'],
+  ])('judges a lost revision after unanswered writes of %j keys as %s', async (sizes, verdict) => {
+    const script = new Script();
+    for (const size of sizes) {
+      const success = ['b', 'c'].slice(0, size).map((other) => plainPut(other, 'x'));
+      await script.call(
+        { op: 'txn', compare: [], success, failure: [] },
+        new RaftkvsError('RAFTKVS_NO_ANSWER', ''),
+      );
+    }
+    await script.call(get, none(2));
+    await script.loseSecondRevision();
     expect(script.verdict).toBe(verdict);
   });
 

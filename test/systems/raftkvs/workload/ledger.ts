@@ -8,8 +8,8 @@ import type {
 } from '../../../../systems/raftkvs/protocol/operations.ts';
 import { revisionsAfter } from './reference-store.ts';
 import type { KeyChange, Revision } from './reference-store.ts';
-import { changesAfter, findOrder } from './revision-order.ts';
-import type { Call, Sighting } from './revision-order.ts';
+import { findOrder, mayBeLost } from './revision-order.ts';
+import type { Call, Loss, Sighting } from './revision-order.ts';
 
 /** Holders write their fencing revision under this key, guarded by the lock. */
 export const fencedKey = 'fenced';
@@ -40,8 +40,7 @@ export class Ledger {
   private readonly promises = new Map<string, number>();
   private readonly calls: Call[] = [];
   private readonly sightings: Sighting[] = [];
-  /** The watches that were told at `revision` that the changes from `start` on are gone. */
-  private readonly losses: { readonly start: number; readonly revision: number }[] = [];
+  private readonly losses: Loss[] = [];
   private readonly now: () => number;
 
   constructor(now: () => number) {
@@ -121,29 +120,41 @@ export class Ledger {
    * @param keptChanges The history must have at least this many of the latest changes.
    */
   judge(keptChanges: number): void {
-    const search = (sightings: readonly Sighting[], expiries: readonly Call[]): Revision | string =>
-      findOrder({ calls: [...this.calls.filter(mayMatter), ...expiries], sightings, keptChanges });
+    const search = (
+      sightings: readonly Sighting[],
+      expiries: readonly Call[],
+      losses: readonly Loss[] = [],
+    ): Revision | string =>
+      findOrder({ calls: [...this.calls.filter(mayMatter), ...expiries], sightings, losses, keptChanges });
     // An expiry is a revocation that nobody answers.
     const expiries = [...this.promises].map(([id, startMilliseconds]): Call => ({
       operation: { op: 'revoke', id },
       startMilliseconds,
       endMilliseconds: Infinity,
     }));
-    const last = search(this.sightings, expiries);
-    if (typeof last === 'string') {
+    const first = search(this.sightings, expiries);
+    if (typeof first === 'string') {
       const anyTime = expiries.map((expiry) => ({ ...expiry, startMilliseconds: -Infinity }));
-      demand('NoEarlyExpiry', typeof search(this.sightings, anyTime) === 'string', last);
+      demand('NoEarlyExpiry', typeof search(this.sightings, anyTime) === 'string', first);
       const unwatched = search([], anyTime);
       assert.fail(
-        typeof unwatched === 'string' ? verdict('Linearizability', unwatched) : verdict('ExactWatches', last),
+        typeof unwatched === 'string'
+          ? verdict('Linearizability', unwatched)
+          : verdict('ExactWatches', first),
       );
     }
+    // Where no watcher has seen a revision, another call in doubt may have made it, with more changes.
+    const loss = this.losses.find((one) => !mayBeLost(one, first, keptChanges));
+    const last = loss === undefined ? first : search(this.sightings, expiries, this.losses);
+    if (typeof last === 'string')
+      assert.fail(
+        verdict(
+          'ExactWatches',
+          `at revision ${loss?.revision}, a watch lost the changes from ${loss?.start} on`,
+        ),
+      );
     const revisions = revisionsAfter(last, 0).reverse();
     const at = (revision: number): Revision => revisions[revision - 1] ?? last;
-    for (const { start, revision } of this.losses) {
-      const text = `at revision ${revision}, a watch lost the changes from ${start} on`;
-      demand('ExactWatches', changesAfter(at(revision), start - 1) > keptChanges, text);
-    }
     for (const hold of this.holds) this.judgeHold(hold, at);
     const fences = revisions.map(({ pairs }) => Number(pairs.get(fencedKey)?.value ?? 0));
     const isFenced = fences.every((fence, position) => fence >= (fences[position - 1] ?? 0));

@@ -26,9 +26,16 @@ export interface Sighting {
   readonly milliseconds: number;
 }
 
+/** A watch was told at `revision` that the changes from `start` on are gone. */
+export interface Loss {
+  readonly start: number;
+  readonly revision: number;
+}
+
 export interface Evidence {
   readonly calls: readonly Call[];
   readonly sightings: readonly Sighting[];
+  readonly losses: readonly Loss[];
   /** The history must have at least this many of the latest changes. */
   readonly keptChanges: number;
 }
@@ -90,7 +97,7 @@ class Search {
       const prefix = this.withReads(top);
       const { store, open, next, guesses } = prefix;
       const isWhole = open.length === 0 && next === this.answered.length;
-      if (isWhole && store.latest.number >= this.knownBy.length - 1) return store.latest;
+      if (isWhole && this.explainsWatches(store.latest)) return store.latest;
       const name = `${next} ${open.map((call) => this.names.get(call)).join()} ${guesses}`;
       if (seen.has(name)) continue;
       if (seen.add(name).size > mostPrefixes) return `The search gave up. ${this.describe(best)}`;
@@ -99,6 +106,13 @@ class Search {
         stack.push(...this.withGuess(prefix), ...this.withWrite(prefix));
     }
     return this.describe(best);
+  }
+
+  private explainsWatches(last: Revision): boolean {
+    const { losses, keptChanges } = this.evidence;
+    return (
+      last.number >= this.knownBy.length - 1 && losses.every((loss) => mayBeLost(loss, last, keptChanges))
+    );
   }
 
   /** The next call must have started by this time. */
@@ -185,7 +199,13 @@ class Search {
   }
 }
 
-export function changesAfter(latest: Revision, number: number): number {
+/** True if the order that ends in `last` has so many changes that the history may lack those of the loss. */
+export function mayBeLost({ start, revision }: Loss, last: Revision, keptChanges: number): boolean {
+  const then = revisionsAfter(last, 0).find(({ number }) => number === revision) ?? last;
+  return changesAfter(then, start - 1) > keptChanges;
+}
+
+function changesAfter(latest: Revision, number: number): number {
   return revisionsAfter(latest, number).reduce((sum, { changes }) => sum + changes.length, 0);
 }
 
