@@ -16,6 +16,7 @@ export function waitsFirst({ sections }: LoweredArchetype, mailboxes: readonly o
   const maySend = (step: Step): boolean =>
     step.kind === 'call' || (step.kind === 'write' && mailboxes.includes(step.parameter));
 
+  const bodies = new Map(sections.map(({ label, body }) => [label, body]));
   const labels = new Set(sections.slice(0, 1).map(({ label }) => label));
   const early: Step[] = [];
   /** Collects the statements that can run without a message. True if the one after them can too. */
@@ -29,6 +30,6 @@ export function waitsFirst({ sections }: LoweredArchetype, mailboxes: readonly o
       return blocks.length === 0 || blocks.map(passes).includes(true);
     });
   // Iterating over a Set also visits the elements added on the way.
-  for (const label of labels) passes(sections.find((section) => section.label === label)?.body ?? []);
+  for (const label of labels) passes(bodies.get(label) ?? []);
   return early.some(isReceive) && !early.some(maySend);
 }
