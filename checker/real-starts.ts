@@ -22,8 +22,7 @@ import { programFactsOf } from './report/assumed/index.ts';
 import type { ProgramFacts } from './report/assumed/index.ts';
 import { note } from './report/notes.ts';
 import type { Note, NoteKind } from './report/notes.ts';
-import { effectOf } from './report/outside-search.ts';
-import { lostUpdatesIn, trialWith } from './start-trials.ts';
+import { allowsTrials, lostUpdatesIn, trialWith } from './start-trials.ts';
 import type { Symptom, Trial } from './start-trials.ts';
 
 /** As a time, January 2027 in milliseconds since 1970. */
@@ -94,9 +93,7 @@ export async function realStartNotes(
   if (starts.length === 0) return [];
   if (isContinuation)
     return [uncheckedNote(starts, "Only a check from the spec's own start tries real ones")];
-  // An INIT of the spec's own would keep the small numbers.
-  if (model.parts.plan.specification.initial !== undefined || effectOf(model) !== undefined)
-    return [uncheckedNote(starts)];
+  if (!allowsTrials(model)) return [uncheckedNote(starts)];
 
   const trialFrom = ({ resource, changed }: Start): Promise<Trial> =>
     trialWith(

@@ -9,7 +9,7 @@ import type { ExecutableModel } from './model/executable-model.ts';
 import { withChanges } from './model/index.ts';
 import type { StepFailure } from './model/index.ts';
 import type { ProgramFacts } from './report/assumed/index.ts';
-import { inSilence } from './report/outside-search.ts';
+import { effectOf, inSilence } from './report/outside-search.ts';
 import { boundsOf } from './report/unreached/bounds.ts';
 import { Scout, effortAfter, stepText } from './report/unreached/scout.ts';
 import type { Lookout } from './report/unreached/scout.ts';
@@ -31,6 +31,11 @@ export interface Trial {
   readonly isEnough: boolean;
   /** The places at which a step has caused a warning, as an update outside its table does. */
   readonly warnedAt: ReadonlySet<string>;
+}
+
+/** An INIT of the spec's own would keep the unchanged values, and a second search would repeat the spec's effects. */
+export function allowsTrials(model: ExecutableModel): boolean {
+  return model.parts.plan.specification.initial === undefined && effectOf(model) === undefined;
 }
 
 /**

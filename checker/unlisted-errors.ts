@@ -24,8 +24,7 @@ import { withResults } from './model/machine/parts-of-values.ts';
 import { programFactsOf } from './report/assumed/index.ts';
 import { note } from './report/notes.ts';
 import type { Note } from './report/notes.ts';
-import { effectOf } from './report/outside-search.ts';
-import { lostUpdatesIn, trialWith } from './start-trials.ts';
+import { allowsTrials, lostUpdatesIn, trialWith } from './start-trials.ts';
 import type { Trial } from './start-trials.ts';
 
 const unlistedFailure = makeRecordFromObject({ ok: false, error: 'an error that the spec does not list' });
@@ -48,9 +47,7 @@ export async function unlistedErrorNotes(
   if (facts === undefined || !(model instanceof ExecutableModel)) return [];
   const slots = facts.slotsOfTasksWithErrors();
   if (slots.length === 0 || known.some(({ kind }) => kind === 'task-error')) return [];
-  // An INIT of the spec's own would keep the list.
-  if (isContinuation || model.parts.plan.specification.initial !== undefined || effectOf(model) !== undefined)
-    return [note('scope', uncheckedText)];
+  if (isContinuation || !allowsTrials(model)) return [note('scope', uncheckedText)];
 
   const trialOf = (changed: (value: Value) => Value): Promise<Trial> =>
     trialWith((value, slot) => (slots.includes(slot) ? changed(value) : value), model, first, options);
