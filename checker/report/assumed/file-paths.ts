@@ -26,8 +26,8 @@ export function filePathNotes(program: CheckedProgram): readonly Note[] {
 }
 
 /**
- * The model has only examples of the host's data, so their paths say nothing about the real ones. That is no doubt, because
- * the spec or the host may test each path.
+ * The model has only examples of the host's data, so their paths say nothing about the real ones. A host may test each
+ * path. But settings say that the program is `run`, which passes on whatever it gets, so with them this is a doubt.
  */
 export function givenPathNotes(program: CheckedProgram): readonly Note[] {
   const systems = program.parametersWith('FileSystem');
@@ -46,7 +46,8 @@ export function givenPathNotes(program: CheckedProgram): readonly Note[] {
       ({ name }) =>
         `Assumed: each path that ${name} gets from a call, an input or a task names a file of its own. "./a" is the file "a", and a step fails at "../a", or at "a/b" beside "a". Test such paths before they reach the step`,
     );
-  return [...new Set(texts)].map((text) => note('host', text));
+  const kind = program.model.lowered.settings === undefined ? 'host' : 'file-path';
+  return [...new Set(texts)].map((text) => note(kind, text));
 }
 
 /** A node creates no file from the initial state of the model. */

@@ -1,9 +1,13 @@
 /**
  * In the model, any process can read or count any mailbox. A real mailbox is on one node, and only the processes there can.
  * `run` puts them together if the spec tells which mailboxes they read. That is no doubt, because a host can do so too.
+ *
+ * If the spec does not tell, `run` refuses a reader until the settings list its mailboxes. But it starts a process that
+ * only counts, as in `await queued[next] < 5`, and that step fails if the mailbox is elsewhere. So settings that leave
+ * such a process apart from any reader get a doubt.
  */
 import { toTlaString } from '../../../runtime/tla/index.ts';
-import type { Resource } from '../../model/machine/placement.ts';
+import type { Placement, Resource } from '../../model/machine/placement.ts';
 import { notesOfKind } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import type { CheckedProgram } from './checked-program.ts';
@@ -11,10 +15,15 @@ import type { CheckedProgram } from './checked-program.ts';
 const readingModels: readonly unknown[] = ['TcpMailbox', 'RelaxedMailbox', 'MailboxLength'];
 
 export function sharedMailboxNotes(program: CheckedProgram): readonly Note[] {
-  const readers = (program.model.placement?.resources ?? []).filter(
+  const { placement } = program.model;
+  if (placement === undefined) return [];
+  const readers = placement.resources.filter(
     ({ parameter }) => readingModels.includes(parameter.model) && parameter.mapping.uses.includes('r'),
   );
-  return notesOfKind('host', [...commonMailboxTexts(program, readers), ...unknownMailboxTexts(readers)]);
+  return [
+    ...notesOfKind('host', [...commonMailboxTexts(program, readers), ...unknownMailboxTexts(readers)]),
+    ...notesOfKind('other-program', distantMailboxTexts(program, placement, readers)),
+  ];
 }
 
 /** One example for each variable. */
@@ -42,4 +51,30 @@ function unknownMailboxTexts(readers: readonly Resource[]): readonly string[] {
     `Assumed: each mailbox that is read or counted through ${[...new Set(names)].join(' or ')} is on the node of that process. ` +
       'The spec does not tell run which those are, so put all readers of a mailbox under one of the nodes in the settings, or in your host',
   ];
+}
+
+/** One example for each parameter that may count a mailbox of another node. */
+function distantMailboxTexts(
+  program: CheckedProgram,
+  { settings, nodes }: Placement,
+  readers: readonly Resource[],
+): readonly string[] {
+  if (settings === undefined) return [];
+  const nodeOf = new Map(nodes.flatMap((node) => node.map((process) => [process, node] as const)));
+  const texts = new Map<string, string>();
+  for (const { process, parameter, indices } of readers) {
+    if (parameter.model !== 'MailboxLength' || indices !== undefined || texts.has(parameter.name)) continue;
+    const distant = readers.find(
+      (other) =>
+        other.parameter.variable === parameter.variable && nodeOf.get(other.process) !== nodeOf.get(process),
+    );
+    if (distant === undefined) continue;
+    const [counter, reader] = [process, distant.process].map((one) => program.processName(one));
+    texts.set(
+      parameter.name,
+      `${settings.file} puts ${counter} and ${reader} on two nodes, but ${parameter.name} may count any mailbox of ${parameter.variable.name}. ` +
+        'A step fails if it counts a mailbox of another node. List the two under one of the nodes',
+    );
+  }
+  return [...texts.values()];
 }

@@ -502,4 +502,28 @@ export const verdictMutants: readonly CodeMutant[] = [
     edit: ['(mayBeReal), unlistedFailure]', '(mayBeReal)]'],
     caughtBy: [['checker/report/assumed/tasks.test.ts', 'is doubted if %s']],
   },
+  {
+    name: 'distant-count-undoubted',
+    promise: 'An ok says if the settings leave a process apart from a mailbox that it may count.',
+    file: 'checker/report/assumed/shared-mailboxes.ts',
+    edit: ["notesOfKind('other-program',", "notesOfKind('host',"],
+    caughtBy: [
+      [
+        'checker/report/assumed/shared-mailboxes.test.ts',
+        'is doubted if the settings leave a reader on another node: %s',
+      ],
+    ],
+  },
+  {
+    name: 'given-path-undoubted',
+    promise: 'An ok with settings says if callers choose the paths of files.',
+    file: 'checker/report/assumed/file-paths.ts',
+    edit: ["? 'host' : 'file-path'", "? 'host' : 'host'"],
+    caughtBy: [
+      [
+        'checker/report/assumed/files.test.ts',
+        'is a doubt with settings, since run has no host that could test it',
+      ],
+    ],
+  },
 ];

@@ -81,6 +81,14 @@ describe('a path from the host', () => {
     ]);
   });
 
+  it('is a doubt with settings, since run has no host that could test it', async () => {
+    const options = await withSettings('{}');
+    expect(await notesOf('file-path', storing('c.request.key'))).toEqual([]);
+    expect(await notesOf('file-path', { ...storing('c.request.key'), options })).toEqual([
+      expect.stringContaining('each path that A.files gets from a call'),
+    ]);
+  });
+
   it.each(['"a"', 'ToString(Len(c.request.key))'])('is not %s', async (path) => {
     expect(await notesOf('host', storing(path))).toEqual([]);
   });

@@ -1,16 +1,21 @@
-import { expect, it } from 'vitest';
-import { notesOf } from './specs.ts';
+import { describe, expect, it } from 'vitest';
+import { notesOf, withSettings } from './specs.ts';
+import type { Case } from './specs.ts';
 
 /** Process 2 reads its own mailbox. Process 1 takes the given step. */
-function hostNotesWith(step: string): Promise<readonly string[]> {
-  return notesOf('host', {
+function taking(step: string): Case {
+  return {
     algorithm: `archetype AFirst(ref net[_], ref queued[_]) variables x = 1, next = 1; { send: net[2] := 1; next := 2; act: ${step} }
       archetype ASecond(ref net[_]) variables x = 0; { take: x := net[self] }
       variables network = NewMailboxes({1, 2});
       process (First = 1) == instance AFirst(ref network[_], ref network[_])
         mapping @1[_] via TcpMailbox mapping @2[_] via MailboxLength;
       process (Second = 2) == instance ASecond(ref network[_]) mapping @1[_] via TcpMailbox;`,
-  });
+  };
+}
+
+function hostNotesWith(step: string): Promise<readonly string[]> {
+  return notesOf('host', taking(step));
 }
 
 it.each(['x := net[2]', 'x := queued[2]'])(
@@ -31,4 +36,31 @@ it.each([
 
 it('processes that use only their own mailboxes get no note', async () => {
   expect(await hostNotesWith('await queued[self] > 0; x := net[self]')).toEqual([]);
+});
+
+describe('a count of a mailbox that the spec does not tell', () => {
+  const apart = 'nodes: { first: { processes: [First] } }';
+  const doubtsWith = async (step: string, yaml: string): Promise<readonly string[]> =>
+    notesOf('other-program', { ...taking(step), options: await withSettings(yaml) });
+
+  it.each(['{}', apart])('is doubted if the settings leave a reader on another node: %s', async (yaml) => {
+    expect(await doubtsWith('x := queued[next]', yaml)).toEqual([
+      expect.stringContaining(
+        'app.yaml puts First(1) and Second(2) on two nodes, but AFirst.queued may count',
+      ),
+    ]);
+  });
+
+  it('is not doubted if they put all on one node', async () => {
+    const together = 'nodes: { main: { processes: [First, Second] } }';
+    expect(await doubtsWith('x := queued[next]', together)).toEqual([]);
+  });
+
+  it('is not doubted without settings, since a host may do that', async () => {
+    expect(await notesOf('other-program', taking('x := queued[next]'))).toEqual([]);
+  });
+
+  it.each(['x := queued[self]', 'x := queued[2]'])('is not %s, which run places itself', async (step) => {
+    expect(await doubtsWith(step, '{}')).toEqual([]);
+  });
 });
