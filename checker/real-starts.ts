@@ -23,7 +23,7 @@ import type { ProgramFacts } from './report/assumed/index.ts';
 import { note } from './report/notes.ts';
 import type { Note, NoteKind } from './report/notes.ts';
 import { allowsTrials, lostUpdatesIn, trialWith } from './start-trials.ts';
-import type { Symptom, Trial } from './start-trials.ts';
+import type { Change, Symptom, Trial } from './start-trials.ts';
 
 /** As a time, January 2027 in milliseconds since 1970. */
 const REAL_START = 1_800_000_000_000;
@@ -95,20 +95,15 @@ export async function realStartNotes(
     return [uncheckedNote(starts, "Only a check from the spec's own start tries real ones")];
   if (!allowsTrials(model)) return [uncheckedNote(starts)];
 
+  const trialOf = (change: Change): Promise<Trial> => trialWith(change, model, first, options);
   const trialFrom = ({ resource, changed }: Start): Promise<Trial> =>
-    trialWith(
-      (value, slot) => (slots[resource].includes(slot) ? changed(value) : value),
-      model,
-      first,
-      options,
-    );
+    trialOf({ slots: slots[resource], changed });
   const notes: Note[] = [];
   const unchecked: RealStart[] = [];
   // Each gets its own search. With a real time, `if (clock < Noon)` would hide the code that fails with a real id.
   for (const start of starts) {
     const trial = await trialFrom(start);
-    const unchanged = (): Promise<Trial> => trialFrom({ ...start, changed: (value) => value });
-    const symptoms = [...trial.symptoms, ...(await lostUpdatesIn(trial, facts, unchanged))];
+    const symptoms = [...trial.symptoms, ...(await lostUpdatesIn(trial, facts, trialOf))];
     const doubted = await start.doubtedAmong(symptoms, facts, trialFrom);
     const symptom = doubted ?? symptoms[0];
     if (symptom !== undefined) {

@@ -33,6 +33,14 @@ export interface Trial {
   readonly warnedAt: ReadonlySet<string>;
 }
 
+/** The initial values in which a trial differs from the first search. */
+export interface Change {
+  readonly slots: readonly number[];
+  readonly changed: (value: Value) => Value;
+}
+
+const noChange: Change = { slots: [], changed: (value) => value };
+
 /** An INIT of the spec's own would keep the unchanged values, and a second search would repeat the spec's effects. */
 export function allowsTrials(model: ExecutableModel): boolean {
   return model.parts.plan.specification.initial === undefined && effectOf(model) === undefined;
@@ -40,16 +48,16 @@ export function allowsTrials(model: ExecutableModel): boolean {
 
 /**
  * A small model gets a whole search. If that does not pass, or the model is large, a scout looks for steps that fail.
- * @param replace Changes the initial value of a slot.
  * @param first The search of `model`, which has found no violation.
  */
 export async function trialWith(
-  replace: (value: Value, slot: number) => Value,
+  { slots, changed }: Change,
   model: ExecutableModel,
   first: Exploration,
   options: ExploreOptions,
 ): Promise<Trial> {
   const warnedAt = new Set<string>();
+  const replace = (value: Value, slot: number): Value => (slots.includes(slot) ? changed(value) : value);
   const newVariant = (): ExecutableModel =>
     notingWarnings(
       variantOf(model, (copy, visit) => copy.initialStatesWith(replace, visit)),
@@ -78,10 +86,10 @@ export async function trialWith(
 export async function lostUpdatesIn(
   { warnedAt }: Trial,
   facts: ProgramFacts,
-  unchanged: () => Promise<Trial>,
+  trialOf: (change: Change) => Promise<Trial>,
 ): Promise<readonly Symptom[]> {
   if (warnedAt.size === 0) return [];
-  const usual = (await unchanged()).warnedAt;
+  const usual = (await trialOf(noChange)).warnedAt;
   return facts
     .placesOfUpdates()
     .filter((place) => warnedAt.has(place) && !usual.has(place))

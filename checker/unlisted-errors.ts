@@ -25,7 +25,7 @@ import { programFactsOf } from './report/assumed/index.ts';
 import { note } from './report/notes.ts';
 import type { Note } from './report/notes.ts';
 import { allowsTrials, lostUpdatesIn, trialWith } from './start-trials.ts';
-import type { Trial } from './start-trials.ts';
+import type { Change, Trial } from './start-trials.ts';
 
 const unlistedFailure = makeRecordFromObject({ ok: false, error: 'an error that the spec does not list' });
 
@@ -49,10 +49,9 @@ export async function unlistedErrorNotes(
   if (slots.length === 0 || known.some(({ kind }) => kind === 'task-error')) return [];
   if (isContinuation || !allowsTrials(model)) return [note('scope', uncheckedText)];
 
-  const trialOf = (changed: (value: Value) => Value): Promise<Trial> =>
-    trialWith((value, slot) => (slots.includes(slot) ? changed(value) : value), model, first, options);
-  const trial = await trialOf(withUnlistedError);
-  const lostUpdates = await lostUpdatesIn(trial, facts, () => trialOf((value) => value));
+  const trialOf = (change: Change): Promise<Trial> => trialWith(change, model, first, options);
+  const trial = await trialOf({ slots, changed: withUnlistedError });
+  const lostUpdates = await lostUpdatesIn(trial, facts, trialOf);
   const symptom = [...trial.symptoms, ...lostUpdates].find(({ kind }) =>
     ['failure', 'violation', 'lost-update'].includes(kind),
   );

@@ -39,10 +39,11 @@ export function lockedResourceNotes(program: CheckedProgram): readonly Note[] {
   const uses = program.model.spec.layout.declarations.map((_, declaration) => usesOf(program, declaration));
   const doubts = new Set<string>();
   const assumptions = new Set<string>();
-  for (const channel of program.parameters.filter(isNestedChannel)) {
-    const name = channel.instance.archetype;
-    const own = uses[channel.declaration] ?? [];
-    const others = uses.filter((_, declaration) => declaration !== channel.declaration);
+  const channels = program.parameters.filter(isNestedChannel);
+  const nested = new Map(channels.map(({ declaration, instance }) => [declaration, instance.archetype]));
+  for (const [declaration, name] of nested) {
+    const own = uses[declaration] ?? [];
+    const others = uses.filter((_, other) => other !== declaration);
     const helpers = helpersOf(program, own, others);
     for (const outer of others) {
       // A helper that locks itself out gets the doubt below.

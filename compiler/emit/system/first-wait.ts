@@ -12,6 +12,7 @@ import { blocksOf } from '../definitions.ts';
 
 /** @param mailboxes The archetype's parameters that are mapped to mailboxes. */
 export function waitsFirst({ sections }: LoweredArchetype, mailboxes: readonly object[]): boolean {
+  if (mailboxes.length === 0) return false;
   const isReceive = (step: Step): boolean => step.kind === 'read' && mailboxes.includes(step.parameter);
   const maySend = (step: Step): boolean =>
     step.kind === 'call' || (step.kind === 'write' && mailboxes.includes(step.parameter));

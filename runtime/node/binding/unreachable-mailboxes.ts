@@ -53,7 +53,7 @@ function mailboxParametersOf(
   start: Start,
   created: Readonly<Record<string, unknown>>,
 ): readonly MailboxParameter[] {
-  return declarationsOf(start)
+  return allDeclarationsOf(start)
     .flatMap(({ mappings }) => Object.entries(mappings))
     .flatMap(([name, mapping]) => {
       const mailboxes = created[name] ?? start.params[name];
@@ -61,7 +61,8 @@ function mailboxParametersOf(
     });
 }
 
-function declarationsOf({ archetype }: Start): readonly ProcessDeclaration[] {
+/** The `instance` lines of the archetype, whatever their ids. */
+function allDeclarationsOf({ archetype }: Start): readonly ProcessDeclaration[] {
   return (archetype.module.system?.().processes ?? []).filter(
     (process) => process.archetype === archetype.name,
   );
@@ -70,7 +71,7 @@ function declarationsOf({ archetype }: Start): readonly ProcessDeclaration[] {
 /** The reason why the archetype may wait for a peer to which it has not sent, if there is one. */
 function causeOf(start: Start, parameters: readonly MailboxParameter[]): string | undefined {
   if (!parameters.some(({ mapping }) => mapping.uses.includes('w'))) return 'it sends nothing';
-  if (declarationsOf(start).some(({ waitsFirst }) => waitsFirst))
+  if (allDeclarationsOf(start).some(({ waitsFirst }) => waitsFirst))
     return 'it sends only after it has got a message';
   const partners = partnerCountOf(start, parameters);
   if (partners <= 0) return undefined;
