@@ -34,6 +34,9 @@ export class Scalars {
 /** A mismatch that only names the expected type. A narrower type may name itself instead. */
 export class WrongType extends Mismatch {}
 
+/** A value with the right structure that is not among the elements of its set. */
+export class NoElement extends WrongType {}
+
 /** Implements `Schema` on three steps that each kind of set supplies: `check`, `convertPlain` and `plainOf`. */
 export abstract class CheckedType<T = unknown> implements Schema<T> {
   readonly '~standard': Schema<T>['~standard'] = {

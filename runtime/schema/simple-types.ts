@@ -5,7 +5,7 @@ import { convertAny } from '../tla/host/to-value.ts';
 import { TlaEvaluationError, asSet, fromValue, lazy, sameValue } from '../tla/index.ts';
 import type { Plain, TlaSet, Value } from '../tla/index.ts';
 import { Ambiguous } from './ambiguous.ts';
-import { CheckedType, Scalars, WrongType } from './checked-type.ts';
+import { CheckedType, NoElement, Scalars, WrongType } from './checked-type.ts';
 import { described, listed } from './wording.ts';
 
 /** A set, or a function that computes it at first use. */
@@ -172,7 +172,7 @@ export class MemberType<T> extends CheckedType<T> {
   override check(value: Value): Mismatch | undefined {
     const mismatch = this.#base.check(value);
     if (mismatch !== undefined) return this.#reworded(mismatch, value);
-    return this.#has(value) ? undefined : this.mismatch(value);
+    return this.#has(value) ? undefined : this.#noElement(value);
   }
 
   override plainOf(value: Value): T {
@@ -182,7 +182,13 @@ export class MemberType<T> extends CheckedType<T> {
   protected override convertPlain(input: unknown, depth: number, allowsJson: boolean): Value | Mismatch {
     const value = this.#base.convert(input, depth, allowsJson);
     if (value instanceof Mismatch) return this.#reworded(value, input);
-    return this.#has(value) ? value : this.mismatch(input);
+    return this.#has(value) ? value : this.#noElement(input);
+  }
+
+  /** If the base takes any value, nothing says that this one has the right structure. */
+  #noElement(found: unknown): Mismatch {
+    const mismatch = this.mismatch(found);
+    return this.#base instanceof AnyType ? mismatch : new NoElement(mismatch.problem);
   }
 
   /** Advice from the base type could lead to another wrong value, such as 0 for `Nat \ {0}`. A wrong part keeps its own. */

@@ -3,7 +3,7 @@ import { TlaObject, TlaRecord, isModelValue } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import { leavesOf } from '../tla/leaves.ts';
 import { Ambiguous } from './ambiguous.ts';
-import { CheckedType } from './checked-type.ts';
+import { CheckedType, NoElement } from './checked-type.ts';
 import { RecordType, hasFields } from './record-type.ts';
 import { LiteralType } from './simple-types.ts';
 import { listed } from './wording.ts';
@@ -137,10 +137,15 @@ function markerCount(value: Value): number {
   return leavesOf(value).filter(isModelValue).length;
 }
 
-/** The alternative that went deepest into the input is most likely the intended one. */
+/** The intended alternative is most likely one whose structure fits the whole input, or else the one that went deepest. */
 function nearer(first: Mismatch | undefined, second: Mismatch): Mismatch {
-  if (first === undefined) return second;
+  if (first === undefined || fitsStructure(second)) return second;
+  if (fitsStructure(first)) return first;
   return (second.steps.length - first.steps.length || first.distance - second.distance) > 0 ? second : first;
+}
+
+function fitsStructure(mismatch: Mismatch): boolean {
+  return mismatch instanceof NoElement && mismatch.steps.length === 0;
 }
 
 /** Chooses the field that has tags in the most alternatives, and among those the one that leaves the fewest candidates. */

@@ -204,6 +204,23 @@ describe('an error names the whole type', () => {
     expect(() => box.parse({ contents: { note: null } })).toThrow('Leave it out');
   });
 
+  describe('for a record outside a listed set', () => {
+    const done = within(record({ ok: oneOf(true), value: any }), makeSet([]), 'Done');
+    const failed = within(record({ ok: oneOf(false), error: any }), makeSet([]), 'Failed');
+
+    it.each([union(done, failed), union(failed, done)])('and not the fields of another record', (type) => {
+      const whole = /^is (an object|a record), but must be an element of .* or an element of /;
+      expect(refusal(type, { ok: false, error: 'other' })).toMatch(whole);
+      expect(type.problemWith(parseTlaValue('[ok |-> FALSE, error |-> "other"]'), 'x')?.problem).toMatch(
+        whole,
+      );
+    });
+
+    it('unless the set has no known structure', () => {
+      expect(refusal(union(account, record({ id: string })), { id: 1 })).toContain('at .id is 1');
+    });
+  });
+
   it('unless a part is wrong', () => {
     const list = schema.where(schema.sequence(schema.natural), () => true, 'Sorted');
     expect(() => list.parse([-1])).toThrow('at [0] is -1, but must be an integer of at least 0.');
