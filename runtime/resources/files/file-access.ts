@@ -8,6 +8,7 @@ import { basename, dirname, join, relative, sep } from 'node:path';
 import { reasonOf } from '../../kernel/errors.ts';
 import { nodeEnvironment } from '../../kernel/node-environment.ts';
 import { ResourceError } from '../errors.ts';
+import { claimPath } from './claimed-paths.ts';
 import { watchFile } from './file-watch.ts';
 
 /** A file's new content, synced to a temporary file next to it. */
@@ -59,6 +60,39 @@ export function nodeFileAccess(root: string): FileAccess {
     return levels;
   }
 
+  async function writeTemporary(path: string, content: string): Promise<StagedFile> {
+    const directory = dirname(path);
+    const levels = await makeDirectories(directory);
+    const replaced = await lstat(path).catch(() => undefined);
+    // Publishing would fail after the commit, and again at each start.
+    if (replaced?.isDirectory() === true)
+      throw new ResourceError('RESOURCE_FILE', `the file ${path} cannot be written: it is a directory`);
+    const name = [...basename(path)].slice(0, temporaryNameCharacters).join('');
+    const temporary = join(directory, `.${name}.${randomUUID()}.tmp`);
+    const discard = (): Promise<void> => rm(temporary, { force: true });
+    try {
+      const file = await open(temporary, 'wx');
+      try {
+        if (replaced?.isFile() === true) await copyPermissions(replaced, file);
+        await file.writeFile(content, 'utf8');
+        await file.sync();
+      } finally {
+        await file.close();
+      }
+    } catch (error) {
+      await discard();
+      throw error;
+    }
+    return {
+      discard,
+      publish() {
+        renameSync(temporary, path);
+        // The new name is durable only once its directory is, and that may be new too.
+        for (const level of levels) syncDirectory(level);
+      },
+    };
+  }
+
   return {
     async read(path) {
       await requireInside(path);
@@ -68,34 +102,20 @@ export function nodeFileAccess(root: string): FileAccess {
     },
 
     async stage(path, content) {
-      const directory = dirname(path);
-      const levels = await makeDirectories(directory);
-      const replaced = await lstat(path).catch(() => undefined);
-      // Publishing would fail after the commit, and again at each start.
-      if (replaced?.isDirectory() === true)
-        throw new ResourceError('RESOURCE_FILE', `the file ${path} cannot be written: it is a directory`);
-      const name = [...basename(path)].slice(0, temporaryNameCharacters).join('');
-      const temporary = join(directory, `.${name}.${randomUUID()}.tmp`);
-      const discard = (): Promise<void> => rm(temporary, { force: true });
-      try {
-        const file = await open(temporary, 'wx');
-        try {
-          if (replaced?.isFile() === true) await copyPermissions(replaced, file);
-          await file.writeFile(content, 'utf8');
-          await file.sync();
-        } finally {
-          await file.close();
-        }
-      } catch (error) {
-        await discard();
+      const endClaim = claimPath(path);
+      const staged = await writeTemporary(path, content).catch((error: unknown) => {
+        endClaim();
         throw error;
-      }
+      });
       return {
-        discard,
+        // Publishing is synchronous, so no other write can come in between.
         publish() {
-          renameSync(temporary, path);
-          // The new name is durable only once its directory is, and that may be new too.
-          for (const level of levels) syncDirectory(level);
+          endClaim();
+          staged.publish();
+        },
+        discard() {
+          endClaim();
+          return staged.discard();
         },
       };
     },

@@ -21,7 +21,6 @@ export class FileResource extends Resource implements Outlet {
   private readonly path: string;
   private readonly files: FileAccess;
   private readonly recovery: Recovery;
-  private readonly claimPath: () => void;
   /** The content read from disk. Cached until the sections that read it have ended, or the file changes. */
   private content: string | undefined = undefined;
   private loading: Promise<unknown> | undefined = undefined;
@@ -46,18 +45,11 @@ export class FileResource extends Resource implements Outlet {
   private readonly broken = new FailureSignal<ResourceError>();
   private closed = false;
 
-  /** @param claimPath Throws if another write needs this path as a folder, or one of its folders as a file. */
-  constructor(path: string, files: FileAccess, recovery: Recovery, claimPath: () => void) {
+  constructor(path: string, files: FileAccess, recovery: Recovery) {
     super();
     this.path = path;
     this.files = files;
     this.recovery = recovery;
-    this.claimPath = claimPath;
-  }
-
-  /** True while a write is on its way to the disk. */
-  get isBeingWritten(): boolean {
-    return (this.written ?? this.unpublished) !== undefined;
   }
 
   override get mayVeto(): boolean {
@@ -236,7 +228,6 @@ export class FileResource extends Resource implements Outlet {
   }
 
   private async stage(content: string, section: number): Promise<boolean> {
-    this.claimPath();
     let staged: StagedFile;
     try {
       staged = await this.files.stage(this.path, content);

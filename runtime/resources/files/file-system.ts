@@ -1,4 +1,4 @@
-import { dirname, resolve, sep } from 'node:path';
+import { resolve, sep } from 'node:path';
 import type { Readable, Writable } from '../../kernel/contract/directions.ts';
 import type { DurableStore } from '../../kernel/durability/durable-store.ts';
 import type { Attempt, CommitScope, Resource } from '../../kernel/resource.ts';
@@ -17,8 +17,6 @@ export class FileSystem extends ResourceMap<Readable<string> & Writable<string>>
   private readonly root: string;
   private readonly access: FileAccess;
   private readonly files = new Map<string, FileResource>();
-  /** The folders of all writes so far. Only a write to one of these paths must look at the other files. */
-  private readonly folders = new Set<string>();
   private readonly recovery: Recovery;
 
   constructor(directory: string, access?: FileAccess) {
@@ -61,29 +59,13 @@ export class FileSystem extends ResourceMap<Readable<string> & Writable<string>>
     const known = this.files.get(path);
     if (known !== undefined) return known;
     if (this.isClosed) throw closedError(`file system ${this.root}`);
-    const file = new FileResource(path, this.access, this.recovery, () => this.claimPath(path));
+    const file = new FileResource(path, this.access, this.recovery);
     this.files.set(path, file);
     return file;
   }
 
   protected override elements(): Iterable<Resource> {
     return this.files.values();
-  }
-
-  /**
-   * A write creates its folders before its commit, but its file only afterwards. If one path became both meanwhile, the
-   * committed file could not be published, at any start. So the later of two such writes fails.
-   */
-  private claimPath(path: string): void {
-    const refusal = (cause: string): ResourceError =>
-      new ResourceError('RESOURCE_FILE', `the file ${path} cannot be written: ${cause}`);
-    const isWrittenBelow = ([other, file]: readonly [string, FileResource]): boolean =>
-      file.isBeingWritten && other.startsWith(path + sep);
-    if (this.folders.has(path) && [...this.files].some(isWrittenBelow)) throw refusal('it is a directory');
-    for (let folder = dirname(path); folder !== this.root; folder = dirname(folder)) {
-      if (this.files.get(folder)?.isBeingWritten === true) throw refusal(`${folder} is a file`);
-      this.folders.add(folder);
-    }
   }
 
   private pathOf(index: Value): string {

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import {
   chmod,
   mkdir,
@@ -97,21 +98,57 @@ describe('a file system', () => {
     expect(await readdir(root)).not.toContain('a');
   });
 
-  it('writes no file in the place of a folder that is being created', async () => {
-    const access = nodeFileAccess(root);
-    const staged: string[] = [];
-    const stage: typeof access.stage = (path, content) => {
-      staged.push(path);
-      return access.stage(path, content);
-    };
-    const watched = newFileSystem(root, { ...access, stage });
-    const [inner, outer] = ['a/b', 'a'].map((path) => {
+  it.each([
+    ['a/b', 'a', 'it is a directory'],
+    ['a', 'a/b', 'a is a file'],
+  ])('keeps the path %s, while another file system writes %s', async (early, late, cause) => {
+    const commitOf = (system: FileSystem, path: string): Promise<boolean> => {
       const attempt = harness.attempt();
-      watched.writeAt(attempt, path, 'text');
+      system.writeAt(attempt, path, 'text');
       return attempt.commit();
+    };
+    const first = commitOf(files, early);
+    const second = commitOf(newFileSystem(root), late);
+    await expect(second).rejects.toThrow(cause);
+    expect(await first).toBe(true);
+    expect(await readFile(join(root, early), 'utf8')).toBe('text');
+  });
+
+  it('refuses a file before the folder of an earlier write exists', async () => {
+    const access = nodeFileAccess(root);
+    const inner = access.stage(join(root, 'a/b'), 'text');
+    await expect(access.stage(join(root, 'a'), 'text')).rejects.toThrow('it is a directory');
+    // A refusal that has waited for the disk could have lost the race.
+    expect(existsSync(join(root, 'a'))).toBe(false);
+    await (await inner).discard();
+  });
+
+  it.each(['published', 'discarded', 'failed'])('frees the path of a write that has %s', async (end) => {
+    const access = nodeFileAccess(root);
+    const path = join(root, 'a');
+    if (end === 'failed') await mkdir(path);
+    const staged = await access.stage(path, 'text').catch(() => undefined);
+    if (end === 'published') staged?.publish();
+    else await staged?.discard();
+    await rm(path, { recursive: true, force: true });
+    await write('a/b', 'text');
+    expect(await readdir(path)).toEqual(['b']);
+  });
+
+  it("leaves it to the host's own file access whether a and a/b exclude each other", async () => {
+    const contents = new Map<string, string>();
+    const flat = newFileSystem(root, {
+      ...nodeFileAccess(root),
+      stage: (path, content) =>
+        Promise.resolve({
+          publish: () => void contents.set(path, content),
+          discard: () => Promise.resolve(),
+        }),
     });
-    await expect(outer).rejects.toThrow('it is a directory');
-    expect([await inner, staged]).toEqual([true, [join(root, 'a/b')]]);
+    const attempt = harness.attempt();
+    for (const path of ['a', 'a/b']) flat.writeAt(attempt, path, 'text');
+    expect(await attempt.commit()).toBe(true);
+    expect([...contents.keys()]).toEqual([join(root, 'a'), join(root, 'a/b')]);
   });
 
   it('preserves text exactly', async () => {
