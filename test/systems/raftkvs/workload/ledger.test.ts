@@ -31,12 +31,21 @@ class Script {
     this.now += 1;
   }
 
+  async writeUnanswered(keyCount: 1 | 2): Promise<void> {
+    const success = ['b', 'c'].slice(0, keyCount).map((other) => plainPut(other, 'x'));
+    await this.call(
+      { op: 'txn', compare: [], success, failure: [] },
+      new RaftkvsError('RAFTKVS_NO_ANSWER', ''),
+    );
+  }
+
   /** A watch that starts at revision 2 is told that this one is gone. */
   async loseSecondRevision(): Promise<void> {
     const changes = (): Promise<Result> => Promise.resolve({ kind: 'history', revision: 2, first: 3 });
     const operations = { changes } as unknown as Operations;
     this.ledger.observe(operations);
     await operations.changes(range, 2, new AbortController().signal);
+    this.now += 1;
   }
 
   async leaseTwoKeys(): Promise<void> {
@@ -67,19 +76,22 @@ describe("the workload's ledger", () => {
     expect(script.verdict).toBe(verdict);
   });
 
-  it.each([
+  it('explains no lost revision by a write that starts later', async () => {
+    const script = new Script();
+    await script.writeUnanswered(1);
+    await script.loseSecondRevision();
+    await script.writeUnanswered(2);
+    expect(script.verdict).toBe('ExactWatches');
+  });
+
+  it.each<[(1 | 2)[], string]>([
+    [[2, 1, 1, 1, 1, 1, 1, 1, 1, 1], 'ok'],
     [[1, 2], 'ok'],
     [[2, 1], 'ok'],
     [[1, 1], 'ExactWatches'],
   ])('judges a lost revision after unanswered writes of %j keys as %s', async (sizes, verdict) => {
     const script = new Script();
-    for (const size of sizes) {
-      const success = ['b', 'c'].slice(0, size).map((other) => plainPut(other, 'x'));
-      await script.call(
-        { op: 'txn', compare: [], success, failure: [] },
-        new RaftkvsError('RAFTKVS_NO_ANSWER', ''),
-      );
-    }
+    for (const size of sizes) await script.writeUnanswered(size);
     await script.call(get, none(2));
     await script.loseSecondRevision();
     expect(script.verdict).toBe(verdict);

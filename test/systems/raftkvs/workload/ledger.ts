@@ -8,7 +8,7 @@ import type {
 } from '../../../../systems/raftkvs/protocol/operations.ts';
 import { revisionsAfter } from './reference-store.ts';
 import type { KeyChange, Revision } from './reference-store.ts';
-import { findOrder, mayBeLost } from './revision-order.ts';
+import { findOrder } from './revision-order.ts';
 import type { Call, Loss, Sighting } from './revision-order.ts';
 
 /** Holders write their fencing revision under this key, guarded by the lock. */
@@ -71,7 +71,8 @@ export class Ledger {
     };
     operations.changes = async (range, start, signal, isUrgent, isLean) => {
       const result = await changes(range, start, signal, isUrgent, isLean);
-      if (result.kind === 'history') this.losses.push({ start, revision: result.revision });
+      if (result.kind === 'history')
+        this.losses.push({ start, revision: result.revision, milliseconds: this.now() });
       else this.sight('a watch request', range, start, result.revision, result.changes, isLean);
       return result;
     };
@@ -132,27 +133,21 @@ export class Ledger {
       startMilliseconds,
       endMilliseconds: Infinity,
     }));
-    const first = search(this.sightings, expiries);
-    if (typeof first === 'string') {
+    const last = search(this.sightings, expiries, this.losses);
+    if (typeof last === 'string') {
+      // Each further search asks for less. The first that succeeds shows which guarantee is broken.
+      const lossless = search(this.sightings, expiries);
+      if (typeof lossless !== 'string')
+        assert.fail(verdict('ExactWatches', `a watch lost changes that the history must keep. ${last}`));
       const anyTime = expiries.map((expiry) => ({ ...expiry, startMilliseconds: -Infinity }));
-      demand('NoEarlyExpiry', typeof search(this.sightings, anyTime) === 'string', first);
+      demand('NoEarlyExpiry', typeof search(this.sightings, anyTime) === 'string', lossless);
       const unwatched = search([], anyTime);
       assert.fail(
         typeof unwatched === 'string'
           ? verdict('Linearizability', unwatched)
-          : verdict('ExactWatches', first),
+          : verdict('ExactWatches', lossless),
       );
     }
-    // Where no watcher has seen a revision, another call in doubt may have made it, with more changes.
-    const loss = this.losses.find((one) => !mayBeLost(one, first, keptChanges));
-    const last = loss === undefined ? first : search(this.sightings, expiries, this.losses);
-    if (typeof last === 'string')
-      assert.fail(
-        verdict(
-          'ExactWatches',
-          `at revision ${loss?.revision}, a watch lost the changes from ${loss?.start} on`,
-        ),
-      );
     const revisions = revisionsAfter(last, 0).reverse();
     const at = (revision: number): Revision => revisions[revision - 1] ?? last;
     for (const hold of this.holds) this.judgeHold(hold, at);

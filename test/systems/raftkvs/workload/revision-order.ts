@@ -26,10 +26,11 @@ export interface Sighting {
   readonly milliseconds: number;
 }
 
-/** A watch was told at `revision` that the changes from `start` on are gone. */
+/** By this time, a watch was told at `revision` that the changes from `start` on are gone. */
 export interface Loss {
   readonly start: number;
   readonly revision: number;
+  readonly milliseconds: number;
 }
 
 export interface Evidence {
@@ -69,17 +70,18 @@ class Search {
   private mismatch = { revision: 0, text: '' };
 
   constructor(evidence: Evidence) {
-    const { calls, sightings } = evidence;
+    const { calls, sightings, losses } = evidence;
     this.evidence = evidence;
     this.names = new Map(calls.map((call, position) => [call, position]));
     this.answered = calls
       .filter(({ result }) => result)
       .sort((a, b) => a.startMilliseconds - b.startMilliseconds);
     for (const sighting of sightings) {
-      const { revision, milliseconds } = sighting;
+      const { revision } = sighting;
       this.sightings.set(revision, [...(this.sightings.get(revision) ?? []), sighting]);
-      this.knownBy[revision] = Math.min(milliseconds, this.knownBy[revision] ?? Infinity);
     }
+    for (const { revision, milliseconds } of [...sightings, ...losses])
+      this.knownBy[revision] = Math.min(milliseconds, this.knownBy[revision] ?? Infinity);
     for (let revision = this.knownBy.length - 2; revision >= 0; revision -= 1)
       this.knownBy[revision] = Math.min(
         this.knownBy[revision] ?? Infinity,
@@ -94,10 +96,11 @@ class Search {
     const seen = new Set<string>();
     const lengthOf = ({ store, open, next }: Prefix): number => store.latest.number + next - open.length;
     for (let top = stack.pop(); top !== undefined; top = stack.pop()) {
+      if (!this.explainsLosses(top.store.latest)) continue;
       const prefix = this.withReads(top);
       const { store, open, next, guesses } = prefix;
       const isWhole = open.length === 0 && next === this.answered.length;
-      if (isWhole && this.explainsWatches(store.latest)) return store.latest;
+      if (isWhole && store.latest.number >= this.knownBy.length - 1) return store.latest;
       const name = `${next} ${open.map((call) => this.names.get(call)).join()} ${guesses}`;
       if (seen.has(name)) continue;
       if (seen.add(name).size > mostPrefixes) return `The search gave up. ${this.describe(best)}`;
@@ -108,10 +111,11 @@ class Search {
     return this.describe(best);
   }
 
-  private explainsWatches(last: Revision): boolean {
+  /** True if the history may by now lack all that a watch has lost at this revision. */
+  private explainsLosses(latest: Revision): boolean {
     const { losses, keptChanges } = this.evidence;
-    return (
-      last.number >= this.knownBy.length - 1 && losses.every((loss) => mayBeLost(loss, last, keptChanges))
+    return losses.every(
+      ({ start, revision }) => revision !== latest.number || changesAfter(latest, start - 1) > keptChanges,
     );
   }
 
@@ -197,12 +201,6 @@ class Search {
       ...open.map((call) => `${show(call)} would get ${show(execute(store, call.operation)[0])}`),
     ].join('\n  ');
   }
-}
-
-/** True if the order that ends in `last` has so many changes that the history may lack those of the loss. */
-export function mayBeLost({ start, revision }: Loss, last: Revision, keptChanges: number): boolean {
-  const then = revisionsAfter(last, 0).find(({ number }) => number === revision) ?? last;
-  return changesAfter(then, start - 1) > keptChanges;
 }
 
 function changesAfter(latest: Revision, number: number): number {
