@@ -58,18 +58,22 @@ export async function unlistedErrorNotes(
   if (symptom === undefined) return trial.isEnough ? [] : [note('scope', uncheckedText)];
   const remedy =
     symptom.kind === 'violation'
-      ? 'List one more, such as Failed("other"), to see the trace. Processes and properties must allow any error'
+      ? 'To see the trace, list the errors as strings, and give the task one more, as in NewTask(Listed \\cup {Failed("other")}). Processes and properties must allow any error'
       : 'Let the code handle any error, and let each type that holds one accept any string, as Results(S) does';
   const text = `Assumed: a task fails only with its listed errors. Its function may throw another, and then ${symptom.text}. ${remedy}`;
   return [note('task-error', text)];
 }
 
-/** The value may be a map of tasks. A task without results never ends, and so it stays. */
+/** The value may be a map of tasks. One that lists no failure stays, because the macro adds one itself. */
 function withUnlistedError(value: Value): Value {
   const listed = value instanceof TlaRecord ? value.get('results') : undefined;
   if (listed === undefined || !isSet(listed)) return withResults(value, withUnlistedError);
-  if (listed.size === 0) return value;
+  if (!elements(listed).some(isFailure)) return value;
   return except(value, 'results', makeSet([...elements(listed).filter(mayBeReal), unlistedFailure]));
+}
+
+function isFailure(result: Value): boolean {
+  return result instanceof TlaRecord && result.get('ok') === false;
 }
 
 /** A real error is a string, for which a model value may stand. A set could not hold a number beside it. */

@@ -49,7 +49,7 @@ function unknownMailboxTexts(readers: readonly Resource[]): readonly string[] {
   if (names.length === 0) return [];
   return [
     `Assumed: each mailbox that is read or counted through ${[...new Set(names)].join(' or ')} is on the node of that process. ` +
-      'The spec does not tell run which those are, so put all readers of a mailbox under one of the nodes in the settings, or in your host',
+      'The spec does not tell run which those are, so put all readers of a mailbox on one node, and list its mailboxes in the settings or in your host',
   ];
 }
 

@@ -95,6 +95,11 @@ describe('an error that no task lists', () => {
       /A.use .* fails/,
     ],
     [
+      'another task of its map lists a result that is no record',
+      paying('@writes A.out: Outcomes', 'out := r', '<<NewTask(Outcomes), NewTask({1})>>', '[1]'),
+      /A.use .* fails/,
+    ],
+    [
       'a table has the errors that the code does not test for',
       paying('', tla`out := IF r.ok THEN 200 ELSE IF r.error = "down" THEN 504 ELSE Status[r.error]`),
       /A.use .* fails/,
@@ -115,6 +120,13 @@ describe('an error that no task lists', () => {
     expect(await notesOf('task-error', { algorithm: numbered })).toEqual([
       expect.stringMatching(/A.use .* fails/),
     ]);
+  });
+
+  it('gives a trace if it is added as the note says', async () => {
+    const waiting = (task: string): Case => paying('', tla`await r \in Outcomes`, task);
+    const [text = ''] = await notesOf('task-error', waiting('NewTask(Outcomes)'));
+    const [advised = ''] = /NewTask\(.*\}\)/.exec(text) ?? [];
+    expect((await reportOf(waiting(advised.replace('Listed', 'Outcomes')))).result).toBe('property');
   });
 
   it('needs no note if the type accepts any string', async () => {
