@@ -137,15 +137,18 @@ function markerCount(value: Value): number {
   return leavesOf(value).filter(isModelValue).length;
 }
 
-/** The intended alternative is most likely one whose structure fits the whole input, or else the one that went deepest. */
+/** The alternative that went deepest into the input is most likely the intended one. */
 function nearer(first: Mismatch | undefined, second: Mismatch): Mismatch {
-  if (first === undefined || fitsStructure(second)) return second;
-  if (fitsStructure(first)) return first;
+  if (first === undefined || isOfOtherRecord(first, second)) return second;
+  if (isOfOtherRecord(second, first)) return first;
   return (second.steps.length - first.steps.length || first.distance - second.distance) > 0 ? second : first;
 }
 
-function fitsStructure(mismatch: Mismatch): boolean {
-  return mismatch instanceof NoElement && mismatch.steps.length === 0;
+/** True if the mismatch blames the fields of a record, although those are right for the rival's alternative. */
+function isOfOtherRecord(mismatch: Mismatch, rival: Mismatch): boolean {
+  return (
+    mismatch.distance > 0 && rival instanceof NoElement && rival.steps.length === mismatch.steps.length - 1
+  );
 }
 
 /** Chooses the field that has tags in the most alternatives, and among those the one that leaves the fewest candidates. */

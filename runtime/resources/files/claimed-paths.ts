@@ -4,7 +4,8 @@
  *
  * Several file systems may share a directory, so the claims are those of the whole process.
  */
-import { dirname } from 'node:path';
+import { realpathSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { ResourceError } from '../errors.ts';
 
 /** For each absolute path, the number of unfinished writes that need it as their file, or as one of their folders. */
@@ -20,20 +21,31 @@ const folders: Claims = new Map();
 export function claimPath(path: string): () => void {
   const refusal = (cause: string): ResourceError =>
     new ResourceError('RESOURCE_FILE', `the file ${path} cannot be written: ${cause}`);
-  const above = foldersAbove(path);
-  if (folders.has(path)) throw refusal('it is a directory');
+  // A symbolic link gives a file a second path. One at its end is replaced, and not followed.
+  const names = [path, join(withoutLinks(dirname(path)), basename(path))];
+  const above = names.flatMap(foldersAbove);
+  if (names.some((name) => folders.has(name))) throw refusal('it is a directory');
   const taken = above.find((folder) => files.has(folder));
   if (taken !== undefined) throw refusal(`${taken} is a file`);
 
-  count(files, [path], 1);
+  count(files, names, 1);
   count(folders, above, 1);
   let hasEnded = false;
   return () => {
     if (hasEnded) return;
     hasEnded = true;
-    count(files, [path], -1);
+    count(files, names, -1);
     count(folders, above, -1);
   };
+}
+
+/** Resolves as much of the path as exists. It must not wait, or another claim could come in between. */
+function withoutLinks(folder: string): string {
+  try {
+    return realpathSync.native(folder);
+  } catch {
+    return dirname(folder) === folder ? folder : join(withoutLinks(dirname(folder)), basename(folder));
+  }
 }
 
 function foldersAbove(path: string): readonly string[] {

@@ -11,7 +11,7 @@ import { ResourceError } from '../errors.ts';
 import { claimPath } from './claimed-paths.ts';
 import { watchFile } from './file-watch.ts';
 
-/** A file's new content, synced to a temporary file next to it. */
+/** A file's new content, synced to a temporary file next to it. Each must be published or discarded. */
 export interface StagedFile {
   /** Replaces the file atomically and durably. */
   publish(): void;
@@ -108,7 +108,7 @@ export function nodeFileAccess(root: string): FileAccess {
         throw error;
       });
       return {
-        // Publishing is synchronous, so no other write can come in between.
+        // The claim can end first, since no other write starts before this synchronous call has renamed the file.
         publish() {
           endClaim();
           staged.publish();

@@ -205,8 +205,13 @@ describe('an error names the whole type', () => {
   });
 
   describe('for a record outside a listed set', () => {
-    const done = within(record({ ok: oneOf(true), value: any }), makeSet([]), 'Done');
-    const failed = within(record({ ok: oneOf(false), error: any }), makeSet([]), 'Failed');
+    const setOf = (element: string) => makeSet([parseTlaValue(element)]);
+    const done = within(record({ ok: oneOf(true), value: any }), setOf('[ok |-> TRUE, value |-> 1]'), 'Done');
+    const failed = within(
+      record({ ok: oneOf(false), error: any }),
+      setOf('[ok |-> FALSE, error |-> "late"]'),
+      'Failed',
+    );
 
     it.each([union(done, failed), union(failed, done)])('and not the fields of another record', (type) => {
       const whole = /^is (an object|a record), but must be an element of .* or an element of /;
@@ -214,6 +219,16 @@ describe('an error names the whole type', () => {
       expect(type.problemWith(parseTlaValue('[ok |-> FALSE, error |-> "other"]'), 'x')?.problem).toMatch(
         whole,
       );
+    });
+
+    it('also inside another record', () => {
+      const type = union(record({ result: done }), record({ result: failed }));
+      expect(refusal(type, { result: { ok: false, error: 'other' } })).toMatch(/^at .result is .* Failed/);
+    });
+
+    it('unless another record has its fields, and can name the wrong one', () => {
+      const counted = record({ ok: oneOf(true), value: natural });
+      expect(refusal(union(done, counted), { ok: true, value: 'x' })).toContain('at .value is "x"');
     });
 
     it('unless the set has no known structure', () => {

@@ -114,6 +114,16 @@ describe('a file system', () => {
     expect(await readFile(join(root, early), 'utf8')).toBe('text');
   });
 
+  it('knows a file that is being written behind a symbolic link too', async () => {
+    await mkdir(join(root, 'v1'));
+    await symlink('v1', join(root, 'current'));
+    const access = nodeFileAccess(root);
+    const staged = await access.stage(join(root, 'v1/a'), 'text');
+    await expect(access.stage(join(root, 'current/a/b'), 'text')).rejects.toThrow('a is a file');
+    staged.publish();
+    expect(await readFile(join(root, 'current/a'), 'utf8')).toBe('text');
+  });
+
   it('refuses a file before the folder of an earlier write exists', async () => {
     const access = nodeFileAccess(root);
     const inner = access.stage(join(root, 'a/b'), 'text');
@@ -123,10 +133,10 @@ describe('a file system', () => {
     await (await inner).discard();
   });
 
-  it.each(['published', 'discarded', 'failed'])('frees the path of a write that has %s', async (end) => {
+  it.each(['published', 'discarded', 'refused'])('frees the path of a write that was %s', async (end) => {
     const access = nodeFileAccess(root);
     const path = join(root, 'a');
-    if (end === 'failed') await mkdir(path);
+    if (end === 'refused') await mkdir(path);
     const staged = await access.stage(path, 'text').catch(() => undefined);
     if (end === 'published') staged?.publish();
     else await staged?.discard();
