@@ -58,7 +58,7 @@ export async function unlistedErrorNotes(
   if (symptom === undefined) return trial.isEnough ? [] : [note('scope', uncheckedText)];
   const remedy =
     symptom.kind === 'violation'
-      ? 'To see the trace, list the errors as strings, and give the task one more, as in NewTask(Listed \\cup {Failed("other")}). Processes and properties must allow any error'
+      ? 'To see the trace, list the errors as strings, and give the task one more, by \\cup {Failed("other")} inside NewTask. Processes and properties must allow any error'
       : 'Let the code handle any error, and let each type that holds one accept any string, as Results(S) does';
   const text = `Assumed: a task fails only with its listed errors. Its function may throw another, and then ${symptom.text}. ${remedy}`;
   return [note('task-error', text)];

@@ -1,16 +1,12 @@
 /** The model of a file system treats its paths as independent keys. On a disk, some are invalid, and some exclude each other. */
-import type { CoreArgument, Step } from '../../../compiler/internals.ts';
 import { TlaRecord, isModelValue, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { elementsOf } from '../../model/machine/callers.ts';
-import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { DataFlow } from './data-flow.ts';
 
 const longestNameBytes = 255;
-const sourcesOfHost: readonly unknown[] = ['Endpoint', 'InputChannel', 'Task'];
 
 export function filePathNotes(program: CheckedProgram): readonly Note[] {
   const texts = new Set<string>();
@@ -23,31 +19,6 @@ export function filePathNotes(program: CheckedProgram): readonly Note[] {
       );
   }
   return [...texts].map((text) => note('file-path', text));
-}
-
-/**
- * The model has only examples of the host's data, so their paths say nothing about the real ones. A host may test each
- * path. But settings say that the program is `run`, which passes on whatever it gets, so with them this is a doubt.
- */
-export function givenPathNotes(program: CheckedProgram): readonly Note[] {
-  const systems = program.parametersWith('FileSystem');
-  if (systems.length === 0) return [];
-  const given = new DataFlow(program, {
-    resources: program.parameters.filter(({ model }) => sourcesOfHost.includes(model)),
-    decide: (core, flow) => (core.kind === 'field' && flow.carries(core.record)) || undefined,
-  });
-  const isAtGivenPath = (access: Step | CoreArgument, files: ProgramParameter): boolean =>
-    (access.kind === 'read' || access.kind === 'write' || access.kind === 'nestedRead') &&
-    program.symbolsOf(files).has(access.parameter) &&
-    access.indices.some((index) => given.carries(index));
-  const texts = systems
-    .filter((files) => [...program.steps, ...program.expressions].some((one) => isAtGivenPath(one, files)))
-    .map(
-      ({ name }) =>
-        `Assumed: each path that ${name} gets from a call, an input or a task names a file of its own. "./a" is the file "a", and a step fails at "../a", or at "a/b" beside "a". Test such paths before they reach the step`,
-    );
-  const kind = program.model.lowered.settings === undefined ? 'host' : 'file-path';
-  return [...new Set(texts)].map((text) => note(kind, text));
 }
 
 /** A node creates no file from the initial state of the model. */

@@ -6,8 +6,11 @@
  * only counts, as in `await queued[next] < 5`, and that step fails if the mailbox is elsewhere. So settings that leave
  * such a process apart from any reader get a doubt.
  */
+import type { ModelDeclaration } from '../../../compiler/internals.ts';
 import { toTlaString } from '../../../runtime/tla/index.ts';
+import type { ProgramSettings } from '../../config/index.ts';
 import type { Placement, Resource } from '../../model/machine/placement.ts';
+import { isLeftOut } from '../../model/plan/program-plan.ts';
 import { notesOfKind } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import type { CheckedProgram } from './checked-program.ts';
@@ -22,7 +25,7 @@ export function sharedMailboxNotes(program: CheckedProgram): readonly Note[] {
   );
   return [
     ...notesOfKind('host', [...commonMailboxTexts(program, readers), ...unknownMailboxTexts(readers)]),
-    ...notesOfKind('other-program', distantMailboxTexts(program, placement, readers)),
+    ...notesOfKind('distant-mailbox', distantMailboxTexts(program, placement, readers)),
   ];
 }
 
@@ -53,7 +56,7 @@ function unknownMailboxTexts(readers: readonly Resource[]): readonly string[] {
   ];
 }
 
-/** One example for each parameter that may count a mailbox of another node. */
+/** One text for each parameter that may count a mailbox of another node. */
 function distantMailboxTexts(
   program: CheckedProgram,
   { settings, nodes }: Placement,
@@ -64,17 +67,33 @@ function distantMailboxTexts(
   const texts = new Map<string, string>();
   for (const { process, parameter, indices } of readers) {
     if (parameter.model !== 'MailboxLength' || indices !== undefined || texts.has(parameter.name)) continue;
-    const distant = readers.find(
-      (other) =>
-        other.parameter.variable === parameter.variable && nodeOf.get(other.process) !== nodeOf.get(process),
-    );
-    if (distant === undefined) continue;
-    const [counter, reader] = [process, distant.process].map((one) => program.processName(one));
-    texts.set(
-      parameter.name,
-      `${settings.file} puts ${counter} and ${reader} on two nodes, but ${parameter.name} may count any mailbox of ${parameter.variable.name}. ` +
-        'A step fails if it counts a mailbox of another node. List the two under one of the nodes',
-    );
+    const risk = `A step fails if it counts a mailbox of another node, and run cannot tell which ones ${parameter.name} counts`;
+    const sharers = readers.filter((other) => other.parameter.variable === parameter.variable);
+    const distant = sharers.find((other) => nodeOf.get(other.process) !== nodeOf.get(process));
+    const absent = leftOutUserOf(parameter, program, settings);
+    if (absent !== undefined) {
+      texts.set(parameter.name, `${settings.file} leaves out ${absent}. ${risk}. Run both in one program`);
+    } else if (distant !== undefined) {
+      const pair = `${program.processName(process)} and ${program.processName(distant.process)}`;
+      // The program may have more ids than the model, so the remedy names declarations.
+      const declarations = new Set(sharers.map((one) => one.parameter.instance.name));
+      texts.set(
+        parameter.name,
+        `${settings.file} puts ${pair} on two nodes. ${risk}. Write nodes: { main: { processes: [${[...declarations].join(', ')}] } }`,
+      );
+    }
   }
   return [...texts.values()];
+}
+
+/** The name of a declaration that has the parameter's variable, and that runs elsewhere if at all. */
+function leftOutUserOf(
+  { variable }: Resource['parameter'],
+  program: CheckedProgram,
+  settings: ProgramSettings,
+): string | undefined {
+  const { declarations, bySymbol } = program.model.spec.layout;
+  const isUser = ({ instance }: ModelDeclaration): boolean =>
+    instance?.args.some((one) => one.kind === 'variable' && bySymbol.get(one.variable) === variable) === true;
+  return declarations.find((one) => isLeftOut(one.name, settings) && isUser(one))?.name;
 }

@@ -142,6 +142,23 @@ export function expressionsOf(types: readonly SpecType[]): readonly Core[] {
 }
 
 /**
+ * Those among the given types and their parts whose elements may be, or contain, any string. A constant counts as a list of
+ * chosen values.
+ */
+export function typesWithAnyText(types: readonly SpecType[]): readonly SpecType[] {
+  const found = new Set(types.filter(hasAnyText));
+  for (const type of found) for (const part of partsOf(type).filter(hasAnyText)) found.add(part);
+  return [...found];
+}
+
+function hasAnyText(type: SpecType): boolean {
+  const isConstant =
+    type.kind === 'narrowed' && type.condition.kind === 'within' && type.condition.set.kind === 'name';
+  if (isConstant) return false;
+  return type.kind === 'any' || type.kind === 'string' || partsOf(type).some(hasAnyText);
+}
+
+/**
  * True if the type is known to have infinitely many elements. A set that a constant or a computation supplies counts as
  * finite.
  */

@@ -506,7 +506,7 @@ export const verdictMutants: readonly CodeMutant[] = [
     name: 'distant-count-undoubted',
     promise: 'An ok says if the settings leave a process apart from a mailbox that it may count.',
     file: 'checker/report/assumed/shared-mailboxes.ts',
-    edit: ["notesOfKind('other-program',", "notesOfKind('host',"],
+    edit: ["notesOfKind('distant-mailbox',", "notesOfKind('host',"],
     caughtBy: [
       [
         'checker/report/assumed/shared-mailboxes.test.ts',
@@ -517,7 +517,7 @@ export const verdictMutants: readonly CodeMutant[] = [
   {
     name: 'given-path-undoubted',
     promise: 'An ok with settings says if callers choose the paths of files.',
-    file: 'checker/report/assumed/file-paths.ts',
+    file: 'checker/report/assumed/given-paths.ts',
     edit: ["? 'host' : 'file-path'", "? 'host' : 'host'"],
     caughtBy: [
       [

@@ -69,27 +69,49 @@ it('tells the host to create the files that the model starts with', async () => 
 });
 
 describe('a path from the host', () => {
-  const storing = (path: string): Case => ({
-    algorithm: tla`archetype A(ref api, ref files[_]) variables c; { take: c := api; put: files[${path}] := c.request.key }
-      process (P = 1) == instance A(NewEndpoint({[key |-> "a"]}, 1), NewFiles({"a", "keys/a", "1"}))
+  /** The model's only path is "a", so the step with the real one lies behind a false condition. */
+  const storing = (path: string, type?: string): Case => ({
+    constants: 'Keys',
+    config: 'CONSTANT Keys = {"a"}',
+    algorithm: tla`define { PathOf[key \in STRING] == "keys/" \o key  Within(key) == "keys/" \o key }
+      \* ${type === undefined ? '' : `@reads A.api: Calls(${type})`}
+      archetype A(ref api, ref files[_]) variables c, numbers = <<>>; {
+        take: c := api; numbers := c.request.key :> 1;
+        put: if (c.id = 0) { files[${path}] := c.request.text };
+      }
+      process (P = 1) == instance A(NewEndpoint({[key |-> "a", text |-> "x"]}, 1), NewFiles({"a"}))
         mapping @1 via Endpoint mapping @2[_] via FileSystem;`,
   });
+  const named = [expect.stringContaining('each path that A.files gets from a call')];
+  const free = '[key : STRING, text : STRING]';
 
-  it.each(['c.request.key', tla`"keys/" \o c.request.key`])('is named in the verdict: %s', async (path) => {
-    expect(await notesOf('host', storing(path))).toEqual([
-      expect.stringContaining('each path that A.files gets from a call'),
-    ]);
+  it.each([
+    'c.request.key',
+    tla`"keys/" \o c.request.key`,
+    'ToString(c.request.key)',
+    'Within(c.request.key)',
+    'PathOf[c.request.key]',
+    'c.request["key"]',
+    tla`CHOOSE key \in DOMAIN numbers : TRUE`,
+  ])('is named in the verdict: %s', async (path) => {
+    expect(await notesOf('host', storing(path))).toEqual(named);
+    expect(await notesOf('host', storing(path, free))).toEqual(named);
   });
 
   it('is a doubt with settings, since run has no host that could test it', async () => {
     const options = await withSettings('{}');
     expect(await notesOf('file-path', storing('c.request.key'))).toEqual([]);
-    expect(await notesOf('file-path', { ...storing('c.request.key'), options })).toEqual([
-      expect.stringContaining('each path that A.files gets from a call'),
-    ]);
+    expect(await notesOf('file-path', { ...storing('c.request.key'), options })).toEqual(named);
   });
 
-  it.each(['"a"', 'ToString(Len(c.request.key))'])('is not %s', async (path) => {
-    expect(await notesOf('host', storing(path))).toEqual([]);
+  it.each([
+    ['"a"', undefined],
+    ['ToString(Len(c.request.key))', undefined],
+    ['ToString(numbers[c.request.key])', free],
+    ['ToString(c.id)', free],
+    ['c.request.key', '[key : {"a", "b"}, text : STRING]'],
+    ['c.request.key', '[key : Keys, text : STRING]'],
+  ])('is not %s, with the type %s', async (path, type) => {
+    expect(await notesOf('host', storing(path, type))).toEqual([]);
   });
 });

@@ -41,23 +41,29 @@ it('processes that use only their own mailboxes get no note', async () => {
 describe('a count of a mailbox that the spec does not tell', () => {
   const apart = 'nodes: { first: { processes: [First] } }';
   const doubtsWith = async (step: string, yaml: string): Promise<readonly string[]> =>
-    notesOf('other-program', { ...taking(step), options: await withSettings(yaml) });
+    notesOf('distant-mailbox', { ...taking(step), options: await withSettings(yaml) });
 
   it.each(['{}', apart])('is doubted if the settings leave a reader on another node: %s', async (yaml) => {
     expect(await doubtsWith('x := queued[next]', yaml)).toEqual([
-      expect.stringContaining(
-        'app.yaml puts First(1) and Second(2) on two nodes, but AFirst.queued may count',
-      ),
+      expect.stringMatching(/^app.yaml puts First.1. and Second.2. on two nodes.* AFirst.queued counts/),
     ]);
   });
 
-  it('is not doubted if they put all on one node', async () => {
-    const together = 'nodes: { main: { processes: [First, Second] } }';
-    expect(await doubtsWith('x := queued[next]', together)).toEqual([]);
+  it('is not doubted with the settings that the note advises, which name no ids', async () => {
+    const [text = ''] = await doubtsWith('x := queued[next]', '{}');
+    const advised = text.slice(text.indexOf('nodes: '));
+    expect(advised).toBe('nodes: { main: { processes: [First, Second] } }');
+    expect(await doubtsWith('x := queued[next]', advised)).toEqual([]);
+  });
+
+  it('is doubted if they leave out a process with mailboxes', async () => {
+    expect(await doubtsWith('x := queued[next]', 'leaveOut: [Second]')).toEqual([
+      expect.stringContaining('app.yaml leaves out Second'),
+    ]);
   });
 
   it('is not doubted without settings, since a host may do that', async () => {
-    expect(await notesOf('other-program', taking('x := queued[next]'))).toEqual([]);
+    expect(await notesOf('distant-mailbox', taking('x := queued[next]'))).toEqual([]);
   });
 
   it.each(['x := queued[self]', 'x := queued[2]'])('is not %s, which run places itself', async (step) => {

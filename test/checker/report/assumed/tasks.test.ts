@@ -125,8 +125,8 @@ describe('an error that no task lists', () => {
   it('gives a trace if it is added as the note says', async () => {
     const waiting = (task: string): Case => paying('', tla`await r \in Outcomes`, task);
     const [text = ''] = await notesOf('task-error', waiting('NewTask(Outcomes)'));
-    const [advised = ''] = /NewTask\(.*\}\)/.exec(text) ?? [];
-    expect((await reportOf(waiting(advised.replace('Listed', 'Outcomes')))).result).toBe('property');
+    const [advised = ''] = /\\cup \{.*\}/.exec(text) ?? [];
+    expect((await reportOf(waiting(`NewTask(Outcomes ${advised})`))).result).toBe('property');
   });
 
   it('needs no note if the type accepts any string', async () => {
