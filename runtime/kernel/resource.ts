@@ -233,9 +233,10 @@ export type Verdict = boolean | Promise<boolean>;
 export class UnsupportedOperation extends Error {
   readonly code = 'RESOURCE_UNSUPPORTED_OPERATION';
 
-  constructor(resource: Resource, operation: 'read' | 'write' | 'index') {
+  constructor(resource: Resource, operation: 'read' | 'write' | 'index', message?: string) {
     super(
-      `${resource.constructor.name} does not support ${operation}; bind the parameter to another resource`,
+      message ??
+        `${resource.constructor.name} does not support ${operation}; bind the parameter to another resource`,
     );
     this.name = 'UnsupportedOperation';
   }

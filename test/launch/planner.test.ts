@@ -192,7 +192,9 @@ describe('a spec with several declarations', () => {
   });
 
   it('needs the mailboxes of a node in the settings if the spec does not tell them', async () => {
-    await expect(plan({ newA, newB }, { settings })).rejects.toThrow('List them as nodes.1.mailboxes');
+    await expect(plan({ newA, newB }, { settings })).rejects.toThrow(
+      /List them as nodes.1.mailboxes.* need one node/,
+    );
     const { nodes } = await plan({ newA, newB }, { settings, yaml: 'nodes: { 1: { mailboxes: [1, 2] } }' });
     expect(nodes[0]?.processes[0]?.references[0]?.elements).toEqual([1, 2]);
   });

@@ -173,7 +173,10 @@ function reportUnbound(
   if (given !== undefined) return add(remedy, given.place);
   if (mapping?.macro === 'Task') return needCode('async (input) => result');
   if (isMailbox(mapping?.macro))
-    return add(`List them as nodes.${placed.node}.mailboxes in the file of --settings.`);
+    return add(
+      `List them as nodes.${placed.node}.mailboxes in the file of --settings. ` +
+        `Processes that read the same mailbox need one node, as in nodes: { main: { processes: [${placed.declaration.name}], mailboxes: [ID] } }.`,
+    );
   if (needsSubfolders(placed, parameter, iface))
     return add(
       `Pass { directory: PATH, subfolders: true } as ${keyOf(placed, parameter)}. Each file system of the model then gets its own folder.`,

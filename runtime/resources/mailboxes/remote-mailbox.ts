@@ -1,4 +1,4 @@
-import { Resource } from '../../kernel/resource.ts';
+import { Resource, UnsupportedOperation } from '../../kernel/resource.ts';
 import type { CommitScope } from '../../kernel/resource.ts';
 import { NetworkError } from '../../net/index.ts';
 import type { Hub, OutgoingChannel } from '../../net/index.ts';
@@ -97,6 +97,15 @@ export class RemoteMailbox extends Resource {
       this.wake();
     }
     return Promise.resolve();
+  }
+
+  protected override readValue(): never {
+    throw new UnsupportedOperation(
+      this,
+      'read',
+      `${toTlaString(this.id)} is no local mailbox: only those of this node can be read here. ` +
+        "Run all its readers on one node, and list it among that node's mailboxes, or in the option local",
+    );
   }
 
   /** Only a section's first write checks for room. Its later writes may exceed the capacity. */

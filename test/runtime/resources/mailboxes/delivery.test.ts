@@ -200,6 +200,7 @@ describe.each([
     expect(codeOf(() => world.near.readAt(world.harness.attempt(), 2))).toBe(
       'RESOURCE_UNSUPPORTED_OPERATION',
     );
+    expect(() => world.near.readAt(world.harness.attempt(), 2)).toThrow('2 is no local mailbox');
   });
 
   it('name the id that has no address', async () => {
