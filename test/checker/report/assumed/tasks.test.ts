@@ -122,6 +122,47 @@ describe('an error that no task lists', () => {
     ]);
   });
 
+  describe('and a claim on states', () => {
+    const shipping = (options: Case['options']): Case => ({
+      ...paying('', tla`if (r.ok \/ r.error \notin DOMAIN counts) { out := "shipped" }`),
+      units: tla`PaidFirst == out # <<>> => r.ok
+        TypeOk == r \in Outcomes \cup {Ok(0)}
+        Partial == r.ok \/ counts[r.error] = 0
+        Harmless == Len(out) <= 1`,
+      options,
+    });
+
+    it.each([
+      { invariants: ['PaidFirst'] },
+      { invariants: ['TypeOk', 'PaidFirst'] },
+      { properties: ['[]PaidFirst'] },
+    ])('is doubted if it breaks the claim: %j', async (options) => {
+      expect(await notesOf('task-error', shipping(options))).toEqual([
+        expect.stringMatching(/PaidFirst fails/),
+      ]);
+    });
+
+    it.each([tla`~r.ok /\ r.error = "down"`, 'r = Failed("down")'])(
+      'is not doubted because a type lists the errors beside %s',
+      async (test) => {
+        const { algorithm } = paying('', `if (${test}) { out := "later" }`);
+        expect(await notesOf('task-error', { ...shipping({ invariants: ['TypeOk'] }), algorithm })).toEqual(
+          [],
+        );
+      },
+    );
+
+    it.each([
+      ['TypeOk', [expect.stringContaining('the invariant TypeOk fails. It names listed errors')]],
+      ['Partial', [expect.stringContaining('could not be checked in full')]],
+      ['Harmless', []],
+    ])('is not doubted for %s', async (invariant, scope) => {
+      const given = shipping({ invariants: [invariant] });
+      expect(await notesOf('task-error', given)).toEqual([]);
+      expect(await notesOf('scope', given)).toEqual(scope);
+    });
+  });
+
   it('gives a trace if it is added as the note says', async () => {
     const waiting = (task: string): Case => paying('', tla`await r \in Outcomes`, task);
     const [text = ''] = await notesOf('task-error', waiting('NewTask(Outcomes)'));
