@@ -53,6 +53,11 @@ export function staysOnOneNode(mapping: Mapping, hasElements: boolean): boolean 
   return mapping.isShared === true;
 }
 
+/** True if each file system behind this mapping gets a folder of its own, unless the settings have the option `subfolders`. */
+export function hasSubfoldersByDefault({ claim, variable }: Mapping): boolean {
+  return claim !== undefined && variable === undefined;
+}
+
 /** The nodes on which the settings place the processes of a spec. */
 export interface Listing<Process> {
   /** The node of each process that it names. */

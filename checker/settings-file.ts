@@ -10,7 +10,13 @@ import { yamlLayer } from '../runtime/launch/planning/sources.ts';
 import { Refusal } from '../runtime/launch/refusal.ts';
 import { numberFault } from '../runtime/option-faults.ts';
 import { isPlainObject } from '../runtime/tla/host/plain.ts';
-import type { Capacity, ParameterSetting, ProgramSettings, SettingsName } from './config/index.ts';
+import type {
+  Capacity,
+  ParameterSetting,
+  ProgramSettings,
+  ResourceSettings,
+  SettingsName,
+} from './config/index.ts';
 import { CheckerError } from './errors.ts';
 
 const capacityOptions = ['capacity', 'receiveChanSize', 'sendChanSize', 'receiveChanBytes', 'sendChanBytes'];
@@ -40,7 +46,7 @@ function programSettingsOf(file: string, settings: Settings): ProgramSettings {
       model,
       place,
       capacities: capacitiesIn(options, place),
-      ...storedNameIn(options),
+      ...storageIn(options),
     })),
     parameters: [...parametersIn(settings, 'archetypes'), ...parametersIn(settings, 'nodes')],
     leaveOut: leftOut?.value.map((name) => ({ name, place: leftOut.place })) ?? [],
@@ -69,13 +75,21 @@ function parametersIn(settings: Settings, section: ParameterSetting['section']):
       section,
       owner,
       capacities: isPlainObject(value) ? capacitiesIn(value, place) : [],
-      ...storedNameIn(value),
+      ...storageIn(value),
     })),
   );
 }
 
-function storedNameIn(options: unknown): Pick<ParameterSetting, 'storedName'> {
-  return isPlainObject(options) && typeof options['name'] === 'string' ? { storedName: options['name'] } : {};
+/** The options that say where a resource keeps its data. For a file system, a string stands for the `directory`. */
+function storageIn(options: unknown): Omit<ResourceSettings, 'capacities'> {
+  if (typeof options === 'string') return { directory: options };
+  if (!isPlainObject(options)) return {};
+  const { name, directory, subfolders } = options;
+  return {
+    ...(typeof name === 'string' && { storedName: name }),
+    ...(typeof directory === 'string' && { directory }),
+    ...(typeof subfolders === 'boolean' && { hasSubfolders: subfolders }),
+  };
 }
 
 /** A value parameter may be a record with a field of such a name, so only the spec can tell that a wrong one is a mistake. */

@@ -8,7 +8,13 @@ export type { Assumptions } from './assumptions.ts';
 export { emptyConfig } from './config.ts';
 export type { Config, ConfigName, ConfigValue } from './config.ts';
 export { withConstants } from './override.ts';
-export type { Capacity, ParameterSetting, ProgramSettings, SettingsName } from './program-settings.ts';
+export type {
+  Capacity,
+  ParameterSetting,
+  ProgramSettings,
+  ResourceSettings,
+  SettingsName,
+} from './program-settings.ts';
 export { hasOwnConfig } from './block.ts';
 export { configTokens } from './tokens.ts';
 export { isKeyword as isConfigKeyword } from './parse.ts';

@@ -15,10 +15,14 @@ export interface ParameterSetting extends SettingsName, ResourceSettings {
 }
 
 /** The options of a resource that matter to a check. */
-interface ResourceSettings {
+export interface ResourceSettings {
   readonly capacities: readonly Capacity[];
   /** The option `name`. */
   readonly storedName?: string;
+  /** The option `directory` of a file system, as the file has it. */
+  readonly directory?: string;
+  /** Its option `subfolders`. */
+  readonly hasSubfolders?: boolean;
 }
 
 /** An option that limits a buffer, such as `receiveChanSize: 2`. */

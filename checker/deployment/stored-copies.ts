@@ -2,7 +2,6 @@
  * The variables that nodes keep on their disks. A node finds such a variable by its name, and loads it whole. It stores
  * nothing until a step changes the value, so the next program may still start from its own initial value.
  */
-import { claimFor } from '../../compiler/internals.ts';
 import {
   domain,
   elements,
@@ -15,6 +14,7 @@ import type { Value } from '../../runtime/tla/index.ts';
 import { partIn } from '../model/internals.ts';
 import type { SlotValues } from '../model/internals.ts';
 import type { Placement, Resource } from '../model/machine/placement.ts';
+import { optionOf } from '../model/machine/resource-options.ts';
 import { withAnyResource } from '../model/plan/program-plan.ts';
 import type { Binding, Process } from './processes.ts';
 import type { Release } from './release.ts';
@@ -61,20 +61,18 @@ export function storedCopiesOf(release: Release): readonly StoredCopy[] {
 
 /** Undefined unless the resource is stored under a name. */
 function useOf(
-  { process: number, parameter, indices }: Resource,
-  { nodes, nodeNames, settings }: Placement,
+  resource: Resource,
+  placement: Placement,
   release: Release,
 ): (StoredCopy & { readonly node: string | undefined }) | undefined {
+  const { process: number, parameter, indices } = resource;
+  const { nodes, nodeNames } = placement;
   const { model, mapping } = withAnyResource({ ...parameter, elements: undefined });
   const process = release.processes[number] as Process;
   const binding = process.bindings.find(({ name }) => name === parameter.parameter.name);
   if (model === undefined || !namedModels.includes(model) || binding === undefined) return undefined;
   const node = nodeNames[nodes.findIndex((processes) => processes.includes(number))];
-  const given = settings?.parameters.filter(({ name }) => name === binding.name) ?? [];
-  const setting =
-    given.find(({ section, owner }) => section === 'nodes' && owner === node) ??
-    given.find(({ section, owner }) => section === 'archetypes' && owner === parameter.instance.archetype);
-  const name = setting?.storedName ?? claimFor(settings?.claims ?? [], parameter.name, mapping)?.storedName;
+  const name = optionOf('storedName', resource, placement);
   const defaultName = mapping.variable ?? parameter.name;
   const isOfHost = parameter.model === undefined || (process.isDurable && release.isInstance(process));
   return {

@@ -97,6 +97,9 @@ function ofSettings(model: BuiltModel, settings: ProgramSettings, placement: Pla
   const { parameters, strangers } = placement;
   const unbound = parameters.filter((one) => one.model === undefined);
   const inBytes = parameters.flatMap((one) => capacitiesOf(one, settings)).filter(isInBytes);
+  const fileWriters = parameters
+    .filter((one) => one.model === 'FileSystem' && one.mapping.uses.includes('w'))
+    .map(({ instance }) => instance.archetype);
   const hasCrashes = model.crashes !== undefined;
   return [
     ...sentence(
@@ -130,7 +133,10 @@ function ofSettings(model: BuiltModel, settings: ProgramSettings, placement: Pla
       inBytes.map(({ option, place }) => `${option} (${place})`),
       (names) => `The model does not count bytes, so the check ignored ${names}.`,
     ),
-    ...sentence(hasCrashes ? [] : durable, (names) => `No crash of ${names} was explored. Add --restarts 1.`),
+    ...sentence(
+      hasCrashes ? [] : [...durable, ...fileWriters],
+      (names) => `No crash of ${names} was explored. Add --restarts 1.`,
+    ),
   ];
 }
 

@@ -30,7 +30,7 @@ export function givenPathNotes(program: CheckedProgram): readonly Note[] {
   const hasHost = program.model.lowered.settings === undefined;
   const remedy = hasHost
     ? 'Test such paths before they reach the step'
-    : 'Let @reads list the possible texts, or name the files yourself, for example by a counter';
+    : 'Let @reads list the possible texts, or name the files yourself, for example by a persistent counter';
   return notesOfKind(
     hasHost ? 'host' : 'file-path',
     [...new Set(names)].map(

@@ -36,6 +36,7 @@ import { powerNotes } from './powers.ts';
 import { raceNotes } from './races.ts';
 import { readerNotes } from './readers.ts';
 import { sharedBufferNotes } from './shared-buffers.ts';
+import { sharedDirectoryNotes } from './shared-directories.ts';
 import { sharedInputNotes } from './shared-input.ts';
 import { sharedMailboxNotes } from './shared-mailboxes.ts';
 import { steadyLoadNotes } from './steady-load.ts';
@@ -76,6 +77,7 @@ const rules: readonly Rule[] = [
   givenPathNotes,
   existingFileNotes,
   fileContentNotes,
+  sharedDirectoryNotes,
   backlogNotes,
   sharedBufferNotes,
   readerNotes,

@@ -9,6 +9,7 @@
  * Addresses and the standard streams exist only once the node runs, so the options have a placeholder for them.
  */
 import { join, resolve } from 'node:path';
+import { hasSubfoldersByDefault } from '../../../catalogue/placement.ts';
 import { bindableModelOf, claimFor, isMailbox } from '../../../catalogue/resource-models.ts';
 import { millisecondsIn } from '../../amounts.ts';
 import type { CompiledMapping } from '../../kernel/archetype.ts';
@@ -131,13 +132,13 @@ export function optionsOf(
 
 /** The option `subfolders` of a file system, or its default. It may be malformed. */
 export function subfoldersOption(
-  { claim, variable }: CompiledMapping,
+  mapping: CompiledMapping,
   setting: Setting | undefined,
   ofClaim: Setting | undefined,
 ): unknown {
   for (const options of [setting?.value, ofClaim?.value])
     if (isPlainObject(options) && options['subfolders'] !== undefined) return options['subfolders'];
-  return claim !== undefined && variable === undefined;
+  return hasSubfoldersByDefault(mapping);
 }
 
 type Options = Record<string, unknown>;

@@ -515,6 +515,22 @@ export const verdictMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'unlisted-error-without-invariants',
+    promise: 'An ok says if an invariant breaks at an error that its task does not list.',
+    file: 'checker/unlisted-errors.ts',
+    edit: ['keepsSafety: () => true', 'keepsSafety: () => false'],
+    caughtBy: [['checker/report/assumed/tasks.test.ts', 'is doubted if it breaks the claim: %j']],
+  },
+  {
+    name: 'shared-directory-undoubted',
+    promise: 'An ok says if the settings give two file systems one directory.',
+    file: 'checker/report/assumed/shared-directories.ts',
+    edit: ['variable === undefined ? one === other :', 'variable === undefined ? true :'],
+    caughtBy: [
+      ['checker/report/assumed/files.test.ts', 'are doubted if two file systems get one: %s with %s'],
+    ],
+  },
+  {
     name: 'given-path-undoubted',
     promise: 'An ok with settings says if callers choose the paths of files.',
     file: 'checker/report/assumed/given-paths.ts',

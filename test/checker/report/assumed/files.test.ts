@@ -115,3 +115,39 @@ describe('a path from the host', () => {
     expect(await notesOf('host', storing(path, type))).toEqual([]);
   });
 });
+
+describe('the directories in the settings', () => {
+  const copying = async (args: string, params: string, ids = '= 1'): Promise<Case> => ({
+    algorithm: tla`archetype A(ref live[_], ref old[_]) { save: live["f"] := "1"; copy: old["f"] := live["f"] }
+      variables disk = NewFiles({"f"}), tape = NewFiles({"f"});
+      process (P ${ids}) == instance A(${args}) mapping @1[_] via FileSystem mapping @2[_] via FileSystem;`,
+    options: await withSettings(`archetypes: { A: { params: { ${params} } } }`),
+  });
+  const globals = 'ref disk[_], ref tape[_]';
+  const own = 'NewFiles({"f"}), ref tape[_]';
+  const twins = tla`\in 1..2`;
+
+  it.each([
+    [globals, 'live: notes, old: notes', '= 1', 'live of P(1) and old of P(1)'],
+    [globals, 'live: ./notes, old: { directory: notes/ }', '= 1', 'live of P(1) and old of P(1)'],
+    [own, 'live: notes, old: copies', twins, 'live of P(1) and live of P(2)'],
+  ])('are doubted if two file systems get one: %s with %s', async (args, params, ids, pair) => {
+    expect(await notesOf('other-program', await copying(args, params, ids))).toEqual([
+      expect.stringContaining(`keeps ${pair} apart, but app.yaml gives both the directory notes.`),
+    ]);
+  });
+
+  it.each([
+    [globals, 'live: notes, old: copies'],
+    ['ref disk[_], ref disk[_]', 'live: notes, old: notes'],
+    [own, 'live: { directory: notes, subfolders: true }, old: copies'],
+  ])('are not doubted for %s with %s', async (args, params) => {
+    expect(await notesOf('other-program', await copying(args, params, twins))).toEqual([]);
+  });
+
+  it('outlive a crash, so the verdict says if it has explored none', async () => {
+    expect(await notesOf('host', await copying(globals, 'live: notes, old: copies'))).toEqual([
+      'No crash of A was explored. Add --restarts 1.',
+    ]);
+  });
+});
