@@ -24,7 +24,7 @@ it('the checker and the program agree on random systems', { timeout: 900_000 }, 
 });
 
 itInBulk('draws every pair of resources', () => {
-  const pairs = seeds(20_000).flatMap((seed) => pairsOf(resourcesOf(randomSystem(seed))));
+  const pairs = seeds(25_000).flatMap((seed) => pairsOf(resourcesOf(randomSystem(seed))));
   expect(new Set(pairs)).toEqual(new Set(pairsOf(Object.keys(kinds))));
 });
 

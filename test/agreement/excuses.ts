@@ -13,6 +13,9 @@ const usually: readonly Symptom[] = ['failure', 'wrong state', 'no progress'];
 /** A note that doubts a verdict excuses only the symptoms that it is about. Other kinds excuse the usual ones. */
 const excusedBy: Readonly<Partial<Record<NoteKind, readonly Symptom[]>>> = {
   'two-deciders': ['failure'],
+  'distant-mailbox': ['failure'],
+  // No two paths of the campaign name the same file, so a path can only fail its step.
+  'file-path': ['failure'],
   'strong-fairness': ['no progress'],
   majority: ['no progress'],
   suspicion: ['no progress'],
@@ -22,7 +25,7 @@ const excusedBy: Readonly<Partial<Record<NoteKind, readonly Symptom[]>>> = {
   excused: ['no progress'],
   'late-start': [...usually, 'no behaviour'],
   'late-decision': [...usually, 'no behaviour'],
-  // The campaign's hosts send only the inputs of the model.
+  // The campaign's hosts send only the inputs of the model, unless an input has a type.
   'untyped-input': [],
   // All its nodes have the same time.
   'clock-skew': [],

@@ -4,6 +4,7 @@
  */
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { LogReader } from '../../checker/index.ts';
+import type { CheckReport } from '../../checker/index.ts';
 import { Mailboxes } from '../../runtime/resources/mailboxes/mailboxes.ts';
 import { sized } from '../bulk.ts';
 import { compare } from './compare.ts';
@@ -11,6 +12,7 @@ import type { KindName } from './grammar/kinds.ts';
 import { specText } from './grammar/spec-text.ts';
 import { statement } from './grammar/system.ts';
 import type { Process, System } from './grammar/system.ts';
+import { SystemModel } from './model.ts';
 import { programOf } from './running/program.ts';
 import { Trial } from './running/trial.ts';
 
@@ -125,4 +127,57 @@ it('a node that does not listen gets the messages of a node to which it has not 
 it('a node that does not listen may miss messages while no step reads', async () => {
   const system = subscription('await a2 = 1; with (v = r0[self]) { skip; };');
   expect((await compare(system, 5)).difference).toBeUndefined();
+});
+
+/** Process 1 counts the mailbox of process 2. It assigns a1, because a local that never changes counts as a constant. */
+function counting(index: string, hasTwin: boolean): System {
+  const system = systemWith('MailboxLength', 'volatile', `await r0x[${index}] < 5; r0[2] := 0; a1 := 1;`);
+  const [sender] = system.processes as [Process];
+  const sections = [{ label: 's2_0', body: [statement('a2 := r0[self];')] }];
+  return {
+    ...system,
+    processes: [
+      { ...sender, hasTwin },
+      { ...sender, id: 2, sections },
+    ],
+  };
+}
+
+const givenPath: System = {
+  ...systemWith('FileSystem', 'volatile', 'r0[r1] := "1";', 'r0[r1] := "0";'),
+  variables: [
+    { name: 'r0', kind: 'FileSystem', variant: 0, form: 'global' },
+    { name: 'r1', kind: 'InputChannel', variant: 0, form: 'global', carries: 'paths' },
+  ],
+};
+
+const listAsType: System = {
+  ...systemWith('Task', 'volatile', 'r0 := 0;', 'r1 := r0;'),
+  variables: [
+    { name: 'r0', kind: 'Task', variant: 1, form: 'global' },
+    { name: 'r1', kind: 'OutputChannel', variant: 0, form: 'global', carries: 'results' },
+  ],
+};
+
+it.each([
+  {
+    fault: 'twins count the mailbox of another node',
+    system: counting('2', true),
+    doubt: 'distant-mailbox',
+    seed: 1,
+  },
+  {
+    fault: 'a local names the counted mailbox',
+    system: counting('2 - a1', false),
+    doubt: 'distant-mailbox',
+    seed: 1,
+  },
+  { fault: 'an input is a path outside the directory', system: givenPath, doubt: 'file-path', seed: 1 },
+  { fault: 'a type lacks the error of a task', system: listAsType, doubt: 'task-error', seed: 4 },
+])('only a doubt excuses a run that fails because $fault', async ({ system, doubt, seed }) => {
+  expect(await compare(system, seed)).toMatchObject({ verdict: doubt, difference: undefined });
+  const undoubted = { result: 'ok', noteDetails: [] } as unknown as CheckReport;
+  const spy = vi.spyOn(SystemModel.prototype, 'check').mockResolvedValue(undoubted);
+  onTestFinished(() => spy.mockRestore());
+  expect((await compare(system, seed)).difference?.kind).toBe('fails');
 });

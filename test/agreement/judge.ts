@@ -10,6 +10,7 @@ import type { System, Variable } from './grammar/system.ts';
 import { RunLogs } from './logs.ts';
 import type { Question, SystemModel } from './model.ts';
 import { complaintAbout } from './oracles/audit.ts';
+import { strangePath } from './running/callers.ts';
 import type { Trial } from './running/trial.ts';
 import { Validator } from './validator.ts';
 
@@ -87,6 +88,8 @@ export class Judge implements RunJudge {
     const objection = mustConform ? this.validator.objectionTo(trial, logs.files, this.invariant) : undefined;
     if (objection?.kind === 'rejected') return objection;
     if (!isModelled) return this.confirmed(isLoaded ? this.congestionIn(trial) : []);
+    // The type allows that path, so it does not excuse a failure. But the model has no state with it.
+    if (trial.calls.some(({ request }) => request === strangePath)) return undefined;
     if (this.model.extent !== 'whole' || logs.isFillingMailbox(this.system)) return undefined;
     this.ends += 1;
     for (const mailbox of logs.unreadMailboxes(this.system))

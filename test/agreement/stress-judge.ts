@@ -1,4 +1,5 @@
 /** Judges the runs of a stressed system, which has no model. */
+import { TlaValueError } from '../../runtime/tla/host/refusal.ts';
 import { excuseOf } from './excuses.ts';
 import type { Verdict } from './excuses.ts';
 import type { System } from './grammar/system.ts';
@@ -23,7 +24,7 @@ export class StressJudge implements RunJudge {
 
   private judge(trial: Trial): Difference | undefined {
     const { problem } = trial.outcome;
-    if (problem !== undefined && (problem.code !== 'NODE_FAILED' || isDefect(problem)))
+    if (problem !== undefined && (problem.code !== 'NODE_FAILED' || isDefect(problem, trial.system)))
       return { kind: 'throws', text: problem.message };
     const logs = new RunLogs(trial);
     if (logs.failure !== undefined) return undefined;
@@ -31,9 +32,16 @@ export class StressJudge implements RunJudge {
   }
 }
 
-/** More laps may reach an assertion or a misuse that the model does not. But no spec can cause these errors. */
-function isDefect({ cause }: { readonly cause?: unknown }): boolean {
+/**
+ * More laps may reach an assertion or a misuse that the model does not. But no spec can cause these errors, except by a
+ * write that its `@writes` refuses.
+ */
+function isDefect({ cause }: { readonly cause?: unknown }, system: System): boolean {
+  if (cause instanceof TlaValueError && system.variables.some(({ carries }) => carries === 'results'))
+    return false;
   return (
-    cause instanceof TypeError || cause instanceof RangeError || (cause instanceof Error && isDefect(cause))
+    cause instanceof TypeError ||
+    cause instanceof RangeError ||
+    (cause instanceof Error && isDefect(cause, system))
   );
 }

@@ -1,4 +1,5 @@
 /** A system while it is drawn. */
+import { drawFrom } from '../../checker/model/rows/random-algorithms.ts';
 import type { Draw } from '../../checker/model/rows/random-algorithms.ts';
 import { randomFeatures } from './features.ts';
 import type { Feature } from './features.ts';
@@ -23,9 +24,9 @@ export class Draft {
   private readonly features: ReadonlySet<Feature>;
   private numbers = 0;
 
-  constructor(draw: Draw) {
-    this.draw = draw;
-    this.features = randomFeatures(draw);
+  constructor(seed: number) {
+    this.draw = drawFrom(seed);
+    this.features = randomFeatures(this.draw, drawFrom(-seed));
     const needsPeer = (['conversations', 'locks', 'streams', 'replicas', 'watches'] as const).some(
       (feature) => this.has(feature),
     );
@@ -78,6 +79,15 @@ export class Draft {
   /** Adds a variable that only one idiom uses. */
   addReserved(kind: KindName, ids: readonly number[], variant?: number): Variable {
     const variable = this.addVariable(kind, ids, variant);
+    this.users.set(variable, []);
+    return variable;
+  }
+
+  /** Adds a reserved variable of one process, which carries something other than bits. */
+  addCarrier(kind: KindName, id: number, carries: Variable['carries']): Variable {
+    const plain = this.addReserved(kind, [id]);
+    const variable = { ...plain, carries };
+    this.users.delete(plain);
     this.users.set(variable, []);
     return variable;
   }

@@ -48,7 +48,17 @@ const percentages = {
   load: 5,
 } as const;
 
-export type Feature = keyof typeof percentages;
+/** These have random numbers of their own. So a further entry at the end changes only the systems that get it. */
+const rarePercentages = {
+  /** A process counts the mailbox of another. */
+  foreignCounts: 5,
+  /** A process takes the path of a file from a call or an input. */
+  givenPaths: 3,
+  /** The listed results of a task are also a type, or the domain of a table. */
+  listedResults: 3,
+} as const;
+
+export type Feature = keyof typeof percentages | keyof typeof rarePercentages;
 
 /** A feature that does nothing by itself brings along one feature of each of its lists. */
 const needs: readonly (readonly [Feature, ...(readonly Feature[])[]])[] = [
@@ -56,11 +66,17 @@ const needs: readonly (readonly [Feature, ...(readonly Feature[])[]])[] = [
   ['timeouts', ['conversations', 'errands']],
   ['load', ['conversations', 'conversations', 'loops']],
   ['strongFairness', ['cycles'], ['locks', 'locks', 'guards']],
+  // Half of these get twins.
+  ['foreignCounts', ['streams'], ['twins', 'streams']],
+  ['listedResults', ['errands']],
 ];
 
-export function randomFeatures(draw: Draw): ReadonlySet<Feature> {
-  const all = Object.keys(percentages) as Feature[];
-  const features = new Set(all.filter((feature) => draw(100) < percentages[feature]));
+function someOf(shares: Readonly<Partial<Record<Feature, number>>>, draw: Draw): readonly Feature[] {
+  return Object.entries(shares).flatMap(([name, percent]) => (draw(100) < percent ? (name as Feature) : []));
+}
+
+export function randomFeatures(draw: Draw, drawRare: Draw): ReadonlySet<Feature> {
+  const features = new Set([...someOf(percentages, draw), ...someOf(rarePercentages, drawRare)]);
   for (const [feature, ...lists] of needs)
     if (features.has(feature)) for (const list of lists) features.add(list[draw(list.length)] as Feature);
   return features;

@@ -15,6 +15,8 @@ interface Exchange {
   readonly peer: number;
 }
 
+const tla = String.raw;
+
 const mailboxKinds: readonly KindName[] = ['TcpMailbox', 'TcpMailbox', 'RelaxedMailbox'];
 const timeoutKinds: readonly KindName[] = ['Timer', 'Timer', 'ElectionTimer', 'Clock', 'FailureDetector'];
 
@@ -81,7 +83,10 @@ export class Idioms {
   streams(processes: readonly DraftProcess[]): void {
     const { draft, statements } = this;
     const ids = processes.map(({ id }) => id);
-    const mailbox = draft.addReserved(draft.pick([...mailboxKinds, 'MailboxLength']), ids);
+    const kind = draft.has('foreignCounts')
+      ? 'MailboxLength'
+      : draft.pick<KindName>([...mailboxKinds, 'MailboxLength']);
+    const mailbox = draft.addReserved(kind, ids);
     const senders = processes.filter(({ id }) => id === 1 || draft.chance(60));
     const receivers = new Set<number>();
     for (const sender of senders) {
@@ -94,7 +99,8 @@ export class Idioms {
         ...statement(`await round${id} < Rounds; round${id} := round${id} + 1;`),
         stressedText: `await round${id} < Rounds * Laps; round${id} := round${id} + 1;`,
       };
-      sender.services.push([count, ...sends]);
+      const guard = draft.uses('foreignCounts') ? [this.awaitRoom(mailbox, id, draft.pick(peers))] : [];
+      sender.services.push([count, ...guard, ...sends]);
       for (const peer of peers) receivers.add(peer);
     }
     for (const receiver of processes.filter(({ id }) => receivers.has(id))) {
@@ -131,15 +137,46 @@ export class Idioms {
   errand(process: DraftProcess): void {
     const { draft, statements } = this;
     const { id } = process;
-    const task = draft.addReserved('Task', [id]);
+    // These variants list a failure.
+    const task = draft.addReserved(
+      'Task',
+      [id],
+      draft.has('listedResults') ? draft.pick([1, 2, 3]) : undefined,
+    );
     const site = draft.siteOf(task, id, id);
     if (task.form !== 'element' && draft.chance(20)) this.retry(process, task);
     else
       this.exchange(process, {
         peer: draft.pick(draft.processes).id,
         ask: (scope) => statements.writing(task, site, scope),
-        receive: (scope) => statements.reading(task, site, scope),
+        receive: (scope) =>
+          statements.reading(task, site, scope, (inner, result) => [
+            ...(draft.has('listedResults') ? [this.relyOnList(id, result)] : []),
+            ...statements.reaction(inner),
+          ]),
       });
+  }
+
+  /** A process takes a path from its host. It reads or writes that file at once, or in its next step. */
+  fileRequest(process: DraftProcess): void {
+    const { draft, statements } = this;
+    const { id } = process;
+    const scope = scopeOf(process);
+    const source = draft.addCarrier(draft.pick(['Endpoint', 'InputChannel']), id, 'paths');
+    const files = draft.addReserved('FileSystem', [id]);
+    const access = (path: string): Statement =>
+      statements[draft.pick(['reading', 'writing'] as const)](
+        files,
+        { ...draft.siteOf(files, id, id), path },
+        scope,
+      );
+    const isAtOnce = draft.chance(50);
+    const take = (_: Scope, name: string): Block => {
+      const path = source.kind === 'Endpoint' ? `${name}.request` : name;
+      return [isAtOnce ? access(path) : statement(`path${id} := ${path};`)];
+    };
+    this.add(process, [statements.reading(source, draft.siteOf(source, id, id), scope, take)]);
+    if (!isAtOnce) this.add(process, [access(`path${id}`)]);
   }
 
   /** Each process takes a lock, works, and releases it. */
@@ -176,6 +213,21 @@ export class Idioms {
       const body = services.length > 1 ? [this.statements.either(...services)] : (services[0] as Block);
       this.add(process, [statement('while (TRUE) { § };', body)]);
     } else if (isCyclic && first !== undefined) this.add(process, [statement(`goto ${first.label};`)]);
+  }
+
+  /** A sender waits until a mailbox is short. A constant names that of its peer, or a local decides whose it is. */
+  private awaitRoom({ name }: Variable, id: number, peer: number): Statement {
+    const { pick } = this.draft;
+    return statement(`await ${name}x[${pick([`${peer}`, `${peer}`, `2 - a${id}`])}] < ${pick([1, 2, 5])};`);
+  }
+
+  /** Handles the failure of a task in a way that works only for the listed errors. */
+  private relyOnList(id: number, result: string): Statement {
+    const { draft } = this;
+    const onFailure = (text: string): Statement => statement(`if (~${result}.ok) { ${text} };`);
+    if (draft.chance(50)) return onFailure(tla`b${id} := [one \in Outcomes |-> 1][${result}];`);
+    const output = draft.addCarrier('OutputChannel', id, 'results');
+    return onFailure(`${draft.siteOf(output, id, id).at} := ${result};`);
   }
 
   private loop(scope: Scope, label: string): Block {

@@ -12,6 +12,14 @@ export const sharedKinds: readonly KindName[] = ['Replicated', 'SharedVariable',
 /** The calls or inputs that a model allows. */
 export const mostRequests = 2;
 
+/** The values of the calls or inputs in the model. */
+export function requestsOf({ carries }: Variable): readonly (number | string)[] {
+  return carries === 'paths' ? ['f', 'g'] : [0, 1];
+}
+
+/** The results of a task whose model lists a failure. A spec names them `Outcomes`. */
+export const listedResults = '{Ok(1), Failed("refused")}';
+
 /** The place of an access. */
 export interface Site {
   /** The parameter, with `[self]` if it is an element. */
@@ -23,6 +31,8 @@ export interface Site {
   readonly peer: number;
   /** An expression that distinguishes this write from others, so that validation notices a lost message. */
   readonly tag: string;
+  /** An expression for the path of a file. Default: a constant. */
+  readonly path?: string;
   pick<T>(items: readonly T[]): T;
 }
 
@@ -30,7 +40,8 @@ export interface Kind {
   readonly weight: number;
   /** The share of the variables that several processes use, in percent. */
   readonly sharing: number;
-  initial(variant: number): string;
+  /** `requests` is the set of the calls or inputs in the model. */
+  initial(variant: number, requests: string): string;
   /** Default: the name of the kind. */
   macro?(variant: number): string;
   /** The macro of a second parameter for the same variable. Its name ends in `x`. */
@@ -42,8 +53,8 @@ export interface Kind {
   readonly isQueue?: true;
   /** True if writes in an endless loop make the model infinite. */
   grows?(variant: number): boolean;
-  /** The type of its reads, for `@reads`. */
-  readonly reads?: string;
+  /** The type of its reads, for `@reads`, given that of its requests. */
+  reads?(requests: string): string;
   /** The options in the settings that leave it hardly any room. */
   tinyBuffer?(variant: number): object;
   /**
@@ -61,6 +72,7 @@ export interface Kind {
 const bitOf = (test: string): string => `(IF ${test} THEN 1 ELSE 0)`;
 const read: NonNullable<Kind['read']> = ({ at }, name) => [at, `(${name} % 2)`];
 const write: NonNullable<Kind['write']> = ({ at }, bit) => `${at} := ${bit};`;
+const fileAt = ({ at, path, pick }: Site): string => `${at}[${path ?? `"${pick([...'ffg'])}"`}]`;
 const always = (): boolean => true;
 const stamped = { write, stampedWrite: write };
 const cell = { sharing: 90, initial: (variant: number): string => `${variant % 2}`, read, ...stamped };
@@ -144,8 +156,8 @@ export const kinds: Readonly<Record<KindName, Kind>> = {
   Endpoint: {
     weight: 5,
     sharing: 30,
-    reads: 'Calls({0, 1})',
-    initial: () => `NewEndpoint({0, 1}, ${mostRequests})`,
+    reads: (requests) => `Calls(${requests})`,
+    initial: (_, requests) => `NewEndpoint(${requests}, ${mostRequests})`,
     read: ({ at, id, variant }, name) => [
       at,
       `${name}.request`,
@@ -157,8 +169,7 @@ export const kinds: Readonly<Record<KindName, Kind>> = {
     weight: 2,
     sharing: 10,
     isQueue: true,
-    initial: (variant) =>
-      listsFailure(variant) ? 'NewTask({Ok(1), Failed("refused")})' : 'NewTask({Ok(1)})',
+    initial: (variant) => (listsFailure(variant) ? `NewTask(${listedResults})` : 'NewTask({Ok(1)})'),
     read: ({ at, variant, pick }, name) => [
       at,
       listsFailure(variant) ? bitOf(`${name}.ok`) : pick([bitOf(`${name}.ok`), `(${name}.value % 2)`]),
@@ -172,8 +183,8 @@ export const kinds: Readonly<Record<KindName, Kind>> = {
   InputChannel: {
     weight: 3,
     sharing: 15,
-    reads: '{0, 1}',
-    initial: () => `NewInputChannel({0, 1}, ${mostRequests})`,
+    reads: (requests) => requests,
+    initial: (_, requests) => `NewInputChannel(${requests}, ${mostRequests})`,
     tinyBuffer: () => ({ capacity: 1 }),
     read,
   },
@@ -240,9 +251,9 @@ export const kinds: Readonly<Record<KindName, Kind>> = {
     sharing: 50,
     hasIndex: true,
     initial: () => tla`[path \in {"f", "g"} |-> [exists |-> TRUE, content |-> "0"]]`,
-    read: ({ at, pick }, name) => [`${at}["${pick([...'ffg'])}"]`, bitOf(`${name} = "1"`)],
-    stampedWrite: ({ at, pick }, stamp) => `${at}["${pick([...'ffg'])}"] := ToString(${stamp});`,
-    write: ({ at, pick }, bit) => `${at}["${pick([...'ffg'])}"] := ToString(${bit});`,
+    read: (site, name) => [fileAt(site), bitOf(`${name} = "1"`)],
+    stampedWrite: (site, stamp) => `${fileAt(site)} := ToString(${stamp});`,
+    write: (site, bit) => `${fileAt(site)} := ToString(${bit});`,
   },
   Replicated: { ...cell, weight: 6, needsNetwork: true },
   Crdt: {

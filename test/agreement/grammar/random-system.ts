@@ -1,5 +1,4 @@
 /** Draws a whole system: its variables, its steps, the traits of its processes, and what its check claims. */
-import { drawFrom } from '../../checker/model/rows/random-algorithms.ts';
 import { Draft } from './draft.ts';
 import type { DraftProcess } from './draft.ts';
 import { Idioms } from './idioms.ts';
@@ -16,13 +15,13 @@ const weightedKinds = Object.entries(kinds).flatMap(([name, { weight }]) =>
 /** A prime above the sum of the weights. */
 const kindStride = 101;
 
-const idiomFeatures = ['conversations', 'errands', 'locks', 'streams', 'replicas'] as const;
+const idiomFeatures = ['conversations', 'errands', 'locks', 'streams', 'replicas', 'givenPaths'] as const;
 
 /** These are more than the default buffers of a sender and a receiver hold, there and back. */
 const heavyRounds = 4500;
 
 export function randomSystem(seed: number): System {
-  const draft = new Draft(drawFrom(seed));
+  const draft = new Draft(seed);
   const isPlain = !idiomFeatures.some((feature) => draft.has(feature));
   addVariables(draft, seed, draft.pick(isPlain ? [1, 2, 2, 3] : [0, 1, 1, 2]));
   addSections(draft, draft.pick(isPlain ? [2, 3, 3, 4] : [0, 1, 2]));
@@ -80,6 +79,7 @@ function addSections(draft: Draft, steps: number): void {
   if (draft.has('errands')) idioms.errand(pick(processes));
   if (draft.has('locks')) idioms.turns(processes);
   if (draft.has('replicas')) idioms.replicas(processes);
+  if (draft.has('givenPaths')) idioms.fileRequest(pick(processes));
   addSteps(early, steps);
   if (draft.has('watches')) idioms.watch(pick(others), first);
   if (draft.has('streams')) idioms.streams(processes);

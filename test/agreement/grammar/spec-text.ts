@@ -1,5 +1,5 @@
 /** Writes a system as a spec. */
-import { kinds, ownMacros } from './kinds.ts';
+import { kinds, listedResults, ownMacros, requestsOf } from './kinds.ts';
 import { stressDefinitions } from './stress.ts';
 import { blockText, idsOf, mentions, processOf } from './system.ts';
 import type { Code, LocalValue, Process, System, Variable } from './system.ts';
@@ -7,7 +7,7 @@ import type { Code, LocalValue, Process, System, Variable } from './system.ts';
 const tla = String.raw;
 
 /** The other locals start at 0. */
-const initialValues: Readonly<Record<string, string>> = { result: 'Ok(0)', ballast: 'Ballast' };
+const initialValues: Readonly<Record<string, string>> = { result: 'Ok(0)', ballast: 'Ballast', path: '"f"' };
 
 export interface Parameter {
   readonly name: string;
@@ -45,8 +45,9 @@ export function localText({ id, hasTwin }: Process, local: string, self: number 
 export function specText(system: System, definitions = ''): string {
   const { processes, variables } = system;
   const macros = processes.flatMap((process) => parametersOf(system, process)).map(({ macro }) => macro);
-  const globals = variables.flatMap(({ name, kind, variant, form }) => {
-    const initial = kinds[kind].initial(variant);
+  const globals = variables.flatMap((variable) => {
+    const { name, form } = variable;
+    const initial = initialText(variable);
     if (form === 'expression') return [];
     if (form === 'table') return tla`${name} = [n \in 0..1 |-> ${initial}]`;
     return `${name} = ${form === 'global' ? initial : tla`[p \in ${idsText(processes)} |-> ${initial}]`}`;
@@ -57,6 +58,7 @@ export function specText(system: System, definitions = ''): string {
     'CONSTANTS Twins, Rounds, Origin, Unit, Pause, Slack, Overtime',
     tla`Ids == (1..3) \cup Twins`,
     tla`Ticks(time) == (time - Origin) \div Unit`,
+    variables.some(({ kind }) => kind === 'Task') ? `Outcomes == ${listedResults}` : [],
     stressDefinitions(system),
     '(* --mpcal Spec {',
     Object.entries(ownMacros).flatMap(([name, body]) =>
@@ -73,6 +75,25 @@ export function specText(system: System, definitions = ''): string {
   return lines.flat().join('\n');
 }
 
+function requestsText(variable: Variable): string {
+  return `{${requestsOf(variable)
+    .map((request) => JSON.stringify(request))
+    .join(', ')}}`;
+}
+
+function initialText(variable: Variable): string {
+  return kinds[variable.kind].initial(variable.variant, requestsText(variable));
+}
+
+/** The annotation that gives a parameter a type, if it has one. The type of paths is wider than the model. */
+function typeLines({ id }: Process, { name, variable }: Parameter): readonly string[] {
+  const { kind, variant, carries } = variable;
+  if (carries === 'results') return [tla`  \* @writes A${id}.${name}: Outcomes`];
+  const type = kinds[kind].reads?.(carries === 'paths' ? 'STRING' : requestsText(variable));
+  const isUntyped = type === undefined || (carries === undefined && variant % 3 === 0);
+  return isUntyped ? [] : [tla`  \* @reads A${id}.${name}: ${type}`];
+}
+
 function indexOf({ kind, form }: Variable): string {
   return kinds[kind].hasIndex || form === 'element' || form === 'table' ? '[_]' : '';
 }
@@ -81,7 +102,7 @@ function archetypeLines(system: System, process: Process): readonly string[] {
   const { id, sections, hasParameter, initial = '0' } = process;
   const references = (user: Code): string[] =>
     parametersOf(system, user).map(({ name, variable }) => `ref ${name}${indexOf(variable)}`);
-  const others = ['round', 'stamp', 'open', 'result', 'serial', 'lap', 'ballast']
+  const others = ['round', 'stamp', 'open', 'result', 'serial', 'lap', 'ballast', 'path']
     .map((name) => `${name}${id}`)
     .filter((name) => mentions(process, name));
   const procedures: string[] = [];
@@ -103,10 +124,7 @@ function archetypeLines(system: System, process: Process): readonly string[] {
     ...(hasParameter ? [] : [`b${id} = 0`]),
     ...others.map((name) => `${name} = ${initialValues[name.slice(0, -1)] ?? 0}`),
   ];
-  const types = parametersOf(system, process).flatMap(({ name, variable: { kind, variant } }) => {
-    const { reads } = kinds[kind];
-    return reads === undefined || variant % 3 === 0 ? [] : tla`  \* @reads A${id}.${name}: ${reads}`;
-  });
+  const types = parametersOf(system, process).flatMap((parameter) => typeLines(process, parameter));
   return [
     ...procedures,
     ...types,
@@ -120,9 +138,7 @@ function instanceText(system: System, process: Process): string {
   const { id, hasTwin, hasParameter, fairness } = process;
   const parameters = parametersOf(system, process);
   const args = parameters.map(({ variable }) =>
-    variable.form === 'expression'
-      ? kinds[variable.kind].initial(variable.variant)
-      : `ref ${variable.name}${indexOf(variable)}`,
+    variable.form === 'expression' ? initialText(variable) : `ref ${variable.name}${indexOf(variable)}`,
   );
   const mappings = parameters.map(
     ({ macro, variable }, place) => ` mapping @${place + 1}${indexOf(variable)} via ${macro}`,

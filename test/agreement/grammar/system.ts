@@ -46,6 +46,8 @@ export interface Variable {
    * with two elements that all processes use.
    */
   readonly form: 'global' | 'element' | 'expression' | 'table';
+  /** The requests of a call or an input may be paths, and an output may get the results of a task. Default: bits. */
+  readonly carries?: 'paths' | 'results' | undefined;
 }
 
 export interface LocalValue {

@@ -1,7 +1,7 @@
 /** The calls and inputs of a run. */
 import type * as rt from '../../../runtime/index.ts';
 import type { World } from '../../../simulation/index.ts';
-import { mostRequests } from '../grammar/kinds.ts';
+import { mostRequests, requestsOf } from '../grammar/kinds.ts';
 import { idsOf, usersOf } from '../grammar/system.ts';
 import type { System, Variable } from '../grammar/system.ts';
 import type { Host } from './host.ts';
@@ -9,7 +9,7 @@ import type { Host } from './host.ts';
 export interface Call {
   readonly variable: Variable;
   readonly self: number;
-  readonly request: number;
+  readonly request: number | string;
   readonly givesUp: boolean;
   reply?: number;
   isSettled?: true;
@@ -19,6 +19,9 @@ export interface Call {
 export type OnNodeOf = (self: number, action: (host: Host) => Promise<void>) => Promise<void>;
 
 const stressedRequests = 10;
+
+/** It has the type STRING, but no model has it, and it names no file inside the directory. */
+export const strangePath = '../f';
 
 const expectedCodes = ['NODE_CRASHED', 'RESOURCE_CLOSED', 'INSTANCE_ENDED', 'INSTANCE_IN_DOUBT'];
 
@@ -33,12 +36,17 @@ export function startCallers(system: System, world: World, on: OnNodeOf): readon
       .flatMap(idsOf)
       .flatMap((self) =>
         Array.from({ length }, (_, number): Call => {
-          return { variable, self, request: Math.round(world.random()), givesUp: number >= patient };
+          return { variable, self, request: randomRequest(variable, world), givesUp: number >= patient };
         }),
       );
   });
   for (const call of calls) void make(call, world, on);
   return calls;
+}
+
+function randomRequest(variable: Variable, world: World): Call['request'] {
+  if (variable.carries === 'paths' && world.random() < 0.2) return strangePath;
+  return requestsOf(variable)[Math.round(world.random())] as Call['request'];
 }
 
 async function make(call: Call, world: World, on: OnNodeOf): Promise<void> {

@@ -1,5 +1,6 @@
 /** Describes the end of a run in the terms of its spec. */
 import * as rt from '../../../runtime/index.ts';
+import { requestsOf } from '../grammar/kinds.ts';
 import { localText } from '../grammar/spec-text.ts';
 import { processOf } from '../grammar/system.ts';
 import type { System, Variable } from '../grammar/system.ts';
@@ -62,20 +63,20 @@ export class Ending {
     this.limits.push(`Len(${place}) <= ${outputs.length}`);
   }
 
-  addCalls(place: string, calls: readonly Call[]): void {
-    for (const request of [0, 1]) {
+  addCalls(variable: Variable, place: string, calls: readonly Call[]): void {
+    for (const request of requestsOf(variable)) {
       const lost = calls.filter(
         (call) => call.request === request && call.reply === undefined && call.isSettled,
       );
-      const isLost = tla`${place}.calls[c.id].status = "lost" /\ c.request = ${request}`;
+      const isLost = tla`${place}.calls[c.id].status = "lost" /\ c.request = ${textOf(request)}`;
       this.limits.push(tla`Cardinality({c \in CallsSoFar(${place}) : ${isLost}}) <= ${lost.length}`);
     }
     // The model may count an answer to a caller that has left.
     if (calls.some(({ givesUp, reply }) => givesUp && reply === undefined)) return;
     const answered = calls.filter(({ reply }) => reply !== undefined);
-    const pairs = new Set(answered.map(({ request, reply }) => 2 * request + Number(reply)));
+    const pairs = new Set(answered.map(({ request, reply }) => [request, reply]));
     this.facts.add(`Cardinality(AnsweredCalls(${place}))`, `${answered.length}`);
-    this.facts.add(tla`{2 * c.request + c.reply : c \in AnsweredCalls(${place})}`, textOf(pairs));
+    this.facts.add(tla`{<<c.request, c.reply>> : c \in AnsweredCalls(${place})}`, textOf(pairs));
   }
 
   /** Ignores a resource that does not show its value. */

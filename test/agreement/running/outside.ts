@@ -46,7 +46,8 @@ export class Outside {
     const { world } = this;
     this.see(variable, input);
     await world.sleep(this.areTasksSlow ? slowTaskMilliseconds : 200 * world.random() ** 2);
-    if (world.random() < this.failureChance) throw new Error('refused');
+    const luck = world.random();
+    if (luck < this.failureChance) throw new Error(luck < this.failureChance / 2 ? 'refused' : 'unlisted');
     return isStamp(input) ? input : 1;
   }
 

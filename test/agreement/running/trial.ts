@@ -220,7 +220,7 @@ export class Trial {
       const isHere = (call: Call): boolean =>
         call.variable === variable && placeOf(variable, call.self) === place;
       if (kind === 'OutputChannel') ending.addOutputs(place, this.outside.outputs.get(place) ?? []);
-      else if (kind === 'Endpoint') ending.addCalls(place, this.calls.filter(isHere));
+      else if (kind === 'Endpoint') ending.addCalls(variable, place, this.calls.filter(isHere));
       else ending.addValue(variable, place, this.hostOf(self).resources.get(`${self} ${name}`) as Resource);
     }
   }
