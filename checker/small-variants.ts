@@ -21,24 +21,18 @@ const WORK_OF_STATE = 50;
 const TOO_COSTLY = new Error('checker: a costly variant');
 
 /**
- * A copy of the model with other initial states.
+ * A copy of the model with other initial states. It has no invariants, since one may just describe the model's bounds.
  * @param initialStates Gets the copy, whose states it must visit.
- * @param keepsSafety Chooses by their names the invariants that stay, and the properties that keep their parts on single
- * states and steps. By default none does, since such a claim may just describe the model's bounds.
  */
 export function variantOf(
   model: ExecutableModel,
   initialStates: (copy: ExecutableModel, visit: (state: State) => void) => void,
-  keepsSafety: (claim: string) => boolean = () => false,
 ): ExecutableModel {
   const copy = unpackedCopyOf(model);
   return withChanges(copy, {
-    invariants: copy.invariants.filter(({ name }) => keepsSafety(name)),
+    invariants: [],
     possible: [],
-    properties: [
-      ...copy.properties.filter(({ name }) => keepsSafety(name)),
-      ...safetyChecksOf(copy).temporal.filter(({ name }) => !keepsSafety(name)),
-    ],
+    properties: safetyChecksOf(copy).temporal,
     initialStates: (visit) => initialStates(copy, visit),
   });
 }

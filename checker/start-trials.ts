@@ -19,29 +19,24 @@ import { checkSmallVariant, isSmall, variantOf } from './small-variants.ts';
 import { placeText } from './trace/index.ts';
 
 export interface Symptom {
-  /** A `violation` is a deadlock, or an invariant or a property that fails. */
+  /** A `violation` is a deadlock, or a temporal property that fails. */
   readonly kind: 'overflow' | 'failure' | 'violation' | 'lost-update' | 'long-loop' | 'costly-step';
   /** Such as `A.serve (shop.tla:4:5) fails`. */
   readonly text: string;
-  /** The name of that invariant or property. */
-  readonly claim?: string | undefined;
 }
 
 export interface Trial {
   readonly symptoms: readonly Symptom[];
-  /** False if it has left out deadlocks, claims that it should test, or steps that it could not take. */
+  /** False if it has left out deadlocks, temporal properties, or steps that it could not take. */
   readonly isEnough: boolean;
   /** The places at which a step has caused a warning, as an update outside its table does. */
   readonly warnedAt: ReadonlySet<string>;
 }
 
-/** The ways in which a trial differs from the first search. */
+/** The initial values in which a trial differs from the first search. */
 export interface Change {
   readonly slots: readonly number[];
-  /** Gives the initial value of each of those slots. */
   readonly changed: (value: Value) => Value;
-  /** See `variantOf`. */
-  readonly keepsSafety?: (claim: string) => boolean;
 }
 
 const noChange: Change = { slots: [], changed: (value) => value };
@@ -56,24 +51,21 @@ export function allowsTrials(model: ExecutableModel): boolean {
  * @param first The search of `model`, which has found no violation.
  */
 export async function trialWith(
-  { slots, changed, keepsSafety }: Change,
+  { slots, changed }: Change,
   model: ExecutableModel,
   first: Exploration,
   options: ExploreOptions,
 ): Promise<Trial> {
   const warnedAt = new Set<string>();
   const replace = (value: Value, slot: number): Value => (slots.includes(slot) ? changed(value) : value);
-  const newVariant = (keeps?: Change['keepsSafety']): ExecutableModel =>
+  const newVariant = (): ExecutableModel =>
     notingWarnings(
-      variantOf(model, (copy, visit) => copy.initialStatesWith(replace, visit), keeps),
+      variantOf(model, (copy, visit) => copy.initialStatesWith(replace, visit)),
       warnedAt,
     );
   const checked = isSmall(first.outcome)
-    ? await checkSmallVariant(newVariant(keepsSafety), first.outcome, options)
+    ? await checkSmallVariant(newVariant(), first.outcome, options)
     : undefined;
-  // A formula that cannot be evaluated has ended the search, and may have hidden a symptom.
-  if (keepsSafety !== undefined && checked !== undefined && hasFailedInFormula(checked))
-    return { ...(await trialWith({ slots, changed }, model, first, options)), isEnough: false };
   // A constraint such as `deadline <= 3` may exclude all states with the new values.
   const isConstrained = model.constraints.length + model.actionConstraints.length > 0;
   if (checked?.finding.result === 'ok') {
@@ -83,10 +75,9 @@ export async function trialWith(
 
   const { symptoms, isEnough } = scouted(newVariant(), first);
   const claimsProgress = model.checksDeadlock || safetyChecksOf(model).temporal.length > 0;
-  const claimsSafety = [...model.invariants, ...model.properties].some(({ name }) => keepsSafety?.(name));
   return {
     symptoms: [...symptoms, ...(checked === undefined ? [] : symptomsIn(checked, model, first))],
-    isEnough: isEnough && !claimsProgress && !claimsSafety && !isConstrained,
+    isEnough: isEnough && !claimsProgress && !isConstrained,
     warnedAt,
   };
 }
@@ -103,10 +94,6 @@ export async function lostUpdatesIn(
     .placesOfUpdates()
     .filter((place) => warnedAt.has(place) && !usual.has(place))
     .map((place) => ({ kind: 'lost-update', text: `an update (${place}) misses its table` }));
-}
-
-function hasFailedInFormula({ outcome: { verdict } }: CheckedVariant): boolean {
-  return verdict.kind === 'error' && verdict.step === undefined;
 }
 
 function notingWarnings(model: ExecutableModel, places: Set<string>): ExecutableModel {
@@ -127,9 +114,8 @@ function symptomsIn(
 ): readonly Symptom[] {
   if (verdict.kind === 'assert' || verdict.kind === 'error') return symptomsOfFailure(model, verdict);
   if (verdict.kind === 'deadlock') return [{ kind: 'violation', text: 'there is a deadlock' }];
-  const { result, violated } = finding;
-  if (result === 'invariant' || result === 'property')
-    return [{ kind: 'violation', text: `the ${result} ${violated} fails`, claim: violated }];
+  if (finding.result === 'property')
+    return [{ kind: 'violation', text: `the property ${finding.violated} fails` }];
   // A reduced search merges steps, so its depth is no measure.
   return isTooDeep && isReduced !== true
     ? [{ kind: 'long-loop', text: 'a loop runs far longer than in the model' }]

@@ -41,7 +41,7 @@ import { sharedInputNotes } from './shared-input.ts';
 import { sharedMailboxNotes } from './shared-mailboxes.ts';
 import { steadyLoadNotes } from './steady-load.ts';
 import { strongFairnessNotes } from './strong-fairness.ts';
-import { addedFailureNotes, claimsAboutErrors, errorTextNotes, tasksWithErrors } from './task-errors.ts';
+import { addedFailureNotes, errorTextNotes, tasksWithErrors } from './task-errors.ts';
 import { dividesTime, spansAllTimes, variablesWithoutTimes } from './times.ts';
 import { unreadVariablesOf } from './unread-variables.ts';
 import { untypedInputNotes } from './untyped-inputs.ts';
@@ -106,8 +106,6 @@ export interface ProgramFacts {
   mailboxSlots(): readonly number[];
   /** The same for the tasks that list errors. The macro itself adds one to any other. */
   slotsOfTasksWithErrors(): readonly number[];
-  /** The names of the invariants and properties that mention one of those errors. */
-  claimsAboutErrors(): ReadonlySet<string>;
   /** The places of the archetypes' updates, such as `table[key] := 1` and `[table EXCEPT ![key] = 1]`. */
   placesOfUpdates(): readonly string[];
   /** See unread-variables.ts. */
@@ -131,7 +129,6 @@ export function programFactsOf(model: BuiltModel): ProgramFacts | undefined {
     slotsWith,
     mailboxSlots: () => [...slotsWith('TcpMailbox'), ...slotsWith('RelaxedMailbox')],
     slotsOfTasksWithErrors: () => slotsOf(tasksWithErrors(program)),
-    claimsAboutErrors: () => claimsAboutErrors(program),
     placesOfUpdates: () =>
       [...program.steps, ...program.expressions].flatMap((node) =>
         node.kind === 'write' || node.kind === 'except' ? [placeTextOf(node.span)] : [],

@@ -11,12 +11,10 @@ import {
   stepExpressions,
   stepsWithin,
 } from '../../../compiler/internals.ts';
-import type { Core, CoreArgument } from '../../../compiler/internals.ts';
+import type { Core } from '../../../compiler/internals.ts';
 import { elements, isFunctionLike, isSet, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
-import { leavesOf } from '../../../runtime/tla/leaves.ts';
 import { elementsOf } from '../../model/machine/callers.ts';
-import { bodyOf } from '../../model/plan/plan.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { constantOf, nodesBehind } from '../../model/plan/time-uses.ts';
 import { note } from '../notes.ts';
@@ -90,28 +88,6 @@ export function tasksWithErrors(program: CheckedProgram): readonly ProgramParame
     .map(([task]) => task);
 }
 
-/** Such a claim may be a type that only repeats the list, as in `result \in Outcomes`. */
-export function claimsAboutErrors(program: CheckedProgram): ReadonlySet<string> {
-  const { spec, lowered } = program.model;
-  const errors = [...listedResults(program).values()].flat().map((result) => fieldIn(result, 'error'));
-  const isError = (value: Value): boolean => errors.includes(value);
-  const namesError = (node: CoreArgument): boolean => {
-    if (node.kind === 'string') return isError(node.value);
-    if (node.kind === 'record') return node.fields.some(({ name }) => isError(name));
-    const constant = node.kind === 'name' ? constantOf(spec, node) : undefined;
-    return constant === undefined
-      ? definitionUsedBy(node)?.name === 'Failed'
-      : leavesOf(constant).some(isError);
-  };
-  return new Set(
-    spec.bound.added.flatMap((claim, position) =>
-      nodesBehind(spec, [bodyOf(claim)]).some(namesError)
-        ? (lowered.roles[position]?.expression.name ?? [])
-        : [],
-    ),
-  );
-}
-
 function fieldIn(record: Value, name: string): Value | undefined {
   return isFunctionLike(record) ? record.get(name) : undefined;
 }
@@ -172,7 +148,7 @@ function treatsEachSpecially(
     const isOfResult = operands.some((one) => results.carries(one)) && operands.some(isFailure);
     return isOfResult || operands.some((one) => texts.carries(one)) ? operands : [];
   });
-  // An invariant may pass every error to `Failed`. Its parameter and the field `error` then have them all, without any test.
+  // The body of `Failed` does not count, because an invariant may pass every listed error to it.
   const parts = nodesBehind(spec, compared)
     .filter(isExpression)
     .filter(({ span }) => !isOfLibrary(span.source));
@@ -181,6 +157,7 @@ function treatsEachSpecially(
     const isError = (core: Core): boolean =>
       (core.kind === 'string' ? core.value : constantOf(spec, core)) === error;
     const flow = new DataFlow(program, {
+      // `r.error` is what the code tests, and not the constant against which it does so.
       decide: (core) => (core.kind === 'field' && texts.carries(core) ? false : isError(core) || undefined),
     });
     return parts.some((part) => flow.carries(part));

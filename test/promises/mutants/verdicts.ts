@@ -498,8 +498,8 @@ export const verdictMutants: readonly CodeMutant[] = [
   {
     name: 'unlisted-error-untried',
     promise: 'An ok says if a step fails at an error that its task does not list.',
-    file: 'checker/unlisted-errors.ts',
-    edit: ['(mayBeReal), unlistedFailure]', '(mayBeReal)]'],
+    file: 'checker/task-results.ts',
+    edit: ['(mayBeReal), failure]', '(mayBeReal)]'],
     caughtBy: [['checker/report/assumed/tasks.test.ts', 'is doubted if %s']],
   },
   {
@@ -517,8 +517,8 @@ export const verdictMutants: readonly CodeMutant[] = [
   {
     name: 'unlisted-error-without-invariants',
     promise: 'An ok says if an invariant breaks at an error that its task does not list.',
-    file: 'checker/unlisted-errors.ts',
-    edit: ['keepsSafety: () => true', 'keepsSafety: () => false'],
+    file: 'checker/unlisted-error-claims.ts',
+    edit: ["result === 'invariant' ? violated : undefined", 'undefined'],
     caughtBy: [['checker/report/assumed/tasks.test.ts', 'is doubted if it breaks the claim: %j']],
   },
   {

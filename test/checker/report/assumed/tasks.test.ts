@@ -127,18 +127,57 @@ describe('an error that no task lists', () => {
       ...paying('', tla`if (r.ok \/ r.error \notin DOMAIN counts) { out := "shipped" }`),
       units: tla`PaidFirst == out # <<>> => r.ok
         TypeOk == r \in Outcomes \cup {Ok(0)}
+        Both == TypeOk /\ PaidFirst
+        Asserted == Assert(TypeOk, "type")
         Partial == r.ok \/ counts[r.error] = 0
-        Harmless == Len(out) <= 1`,
+        OfOneError == r.ok \/ r.error = "down" \/ r.error = "declined"`,
       options,
     });
 
     it.each([
       { invariants: ['PaidFirst'] },
-      { invariants: ['TypeOk', 'PaidFirst'] },
+      { invariants: ['TypeOk', 'Partial', 'PaidFirst'] },
+      { invariants: ['Both'] },
       { properties: ['[]PaidFirst'] },
     ])('is doubted if it breaks the claim: %j', async (options) => {
       expect(await notesOf('task-error', shipping(options))).toEqual([
-        expect.stringMatching(/PaidFirst fails/),
+        expect.stringMatching(/then \S*(PaidFirst|Both) is violated/),
+      ]);
+    });
+
+    it('is doubted in a model that is too large for a whole second search', async () => {
+      const given = shipping({ invariants: ['PaidFirst'] });
+      const algorithm = tla`${given.algorithm} process (Q \in 2..3) variables n = 0; { count: while (n < 20) { n := n + 1 } }`;
+      const report = await reportOf({ ...given, algorithm });
+      expect(report.statistics?.generated).toBeGreaterThan(5_000);
+      expect(report.notes).toContainEqual(expect.stringContaining('PaidFirst is violated'));
+    });
+
+    it.each(['TypeOk', 'Asserted', 'Partial', 'OfOneError'])(
+      'needs no note if %s only repeats the list',
+      async (invariant) => {
+        expect((await reportOf(shipping({ invariants: [invariant] }))).notes).toEqual([]);
+      },
+    );
+
+    it('needs no note if a table or a set only grows by the error', async () => {
+      const counting = paying('', tla`if (~r.ok) { counts := r.error :> 1 @@ counts }`);
+      const invariants = [tla`counts \in [declined : Nat, down : Nat]`, 'Cardinality(DOMAIN counts) <= 2'];
+      expect((await reportOf({ ...counting, options: { invariants } })).notes).toEqual([]);
+    });
+
+    it('needs no note if each of two tasks has a type with its own list', async () => {
+      const algorithm = tla`archetype A(ref work) variables r = Ok(0); { start: work := 1; take: r := work }
+        process (P \in 1..2) == instance A(NewTask(Outcomes(self))) mapping @1 via Task;`;
+      const invariants = [tla`\A p \in 1..2 : r[p] \in Outcomes(p)`];
+      const define = tla`define { Outcomes(p) == {Ok(0), Failed(<<"late", "lost">>[p])} }`;
+      const report = await reportOf({ algorithm: `${define} ${algorithm}`, options: { invariants } });
+      expect(report.notes).toEqual([]);
+    });
+
+    it('says that a property of steps was not tried', async () => {
+      expect(await notesOf('scope', shipping({ properties: ["[][counts' = counts]_counts"] }))).toEqual([
+        expect.stringContaining('could not be checked in full'),
       ]);
     });
 
@@ -151,16 +190,6 @@ describe('an error that no task lists', () => {
         );
       },
     );
-
-    it.each([
-      ['TypeOk', [expect.stringContaining('the invariant TypeOk fails. It names listed errors')]],
-      ['Partial', [expect.stringContaining('could not be checked in full')]],
-      ['Harmless', []],
-    ])('is not doubted for %s', async (invariant, scope) => {
-      const given = shipping({ invariants: [invariant] });
-      expect(await notesOf('task-error', given)).toEqual([]);
-      expect(await notesOf('scope', given)).toEqual(scope);
-    });
   });
 
   it('gives a trace if it is added as the note says', async () => {
