@@ -1,4 +1,5 @@
 /** Reads a file of settings with the launcher's own code, so that a check and a run accept the same files. */
+import { relative, resolve, sep } from 'node:path';
 import {
   claimsIn,
   durableIn,
@@ -46,7 +47,7 @@ function programSettingsOf(file: string, settings: Settings): ProgramSettings {
       model,
       place,
       capacities: capacitiesIn(options, place),
-      ...storageIn(options),
+      ...storageIn(options, settings.get('macros', subject)?.folder),
     })),
     parameters: [...parametersIn(settings, 'archetypes'), ...parametersIn(settings, 'nodes')],
     leaveOut: leftOut?.value.map((name) => ({ name, place: leftOut.place })) ?? [],
@@ -69,25 +70,27 @@ function versionIn(settings: Settings, archetype: string): ProgramSettings['vers
 
 function parametersIn(settings: Settings, section: ParameterSetting['section']): ParameterSetting[] {
   return settings.entries(section).flatMap(([owner]) =>
-    settings.entries(section, owner, 'params').map(([name, { value, place }]) => ({
+    settings.entries(section, owner, 'params').map(([name, { value, place, folder }]) => ({
       name,
       place,
       section,
       owner,
       capacities: isPlainObject(value) ? capacitiesIn(value, place) : [],
-      ...storageIn(value),
+      ...storageIn(value, folder),
     })),
   );
 }
 
 /** The options that say where a resource keeps its data. For a file system, a string stands for the `directory`. */
-function storageIn(options: unknown): Omit<ResourceSettings, 'capacities'> {
-  if (typeof options === 'string') return { directory: options };
+function storageIn(options: unknown, folder = ''): Omit<ResourceSettings, 'capacities'> {
+  const normalised = (path: string): string =>
+    relative(folder, resolve(folder, path)).split(sep).join('/') || '.';
+  if (typeof options === 'string') return { directory: normalised(options) };
   if (!isPlainObject(options)) return {};
   const { name, directory, subfolders } = options;
   return {
     ...(typeof name === 'string' && { storedName: name }),
-    ...(typeof directory === 'string' && { directory }),
+    ...(typeof directory === 'string' && { directory: normalised(directory) }),
     ...(typeof subfolders === 'boolean' && { hasSubfolders: subfolders }),
   };
 }

@@ -33,6 +33,6 @@ export { isOfLibrary } from './resolve/index.ts';
 export { Bindings } from './emit/system/bindings.ts';
 export type { BoundParameter } from './emit/system/bindings.ts';
 export { isSelf } from './emit/system/computable.ts';
-export { typesWithAnyText } from './emit/types/spec-type.ts';
+export { typesWithText } from './emit/types/spec-type.ts';
 export type { SpecType } from './emit/types/spec-type.ts';
 export { withinStack } from './recovery/depth.ts';

@@ -19,7 +19,7 @@ export interface ResourceSettings {
   readonly capacities: readonly Capacity[];
   /** The option `name`. */
   readonly storedName?: string;
-  /** The option `directory` of a file system, as the file has it. */
+  /** The option `directory` of a file system, relative to the folder of the settings, with `/` between its names. */
   readonly directory?: string;
   /** Its option `subfolders`. */
   readonly hasSubfolders?: boolean;

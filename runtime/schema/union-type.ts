@@ -144,7 +144,10 @@ function nearer(first: Mismatch | undefined, second: Mismatch): Mismatch {
   return (second.steps.length - first.steps.length || first.distance - second.distance) > 0 ? second : first;
 }
 
-/** True if the mismatch blames the fields of a record, although those are right for the rival's alternative. */
+/**
+ * True if the mismatch blames the fields of a record, although those are right for the rival's alternative. Its path
+ * is that of the record, and then the name of a field.
+ */
 function isOfOtherRecord(mismatch: Mismatch, rival: Mismatch): boolean {
   return (
     mismatch.distance > 0 && rival instanceof NoElement && rival.steps.length === mismatch.steps.length - 1

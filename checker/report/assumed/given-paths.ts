@@ -5,48 +5,69 @@
  *     files["notes/" \o call.request.title] := call.request.text
  *
  * A host may test each text. But settings say that the program is `run`, which passes on whatever fits the type. So with
- * settings, the note doubts the verdict.
+ * settings, the note doubts the verdict, unless the type lists the texts.
  */
-import { definitionUsedBy, isOfLibrary, typesWithAnyText } from '../../../compiler/internals.ts';
-import type { Core, CoreArgument, SpecType, Step } from '../../../compiler/internals.ts';
+import { coreNodes, definitionUsedBy, isOfLibrary, typesWithText } from '../../../compiler/internals.ts';
+import type { Core, CoreArgument, CoreDefinition, SpecType, Step } from '../../../compiler/internals.ts';
+import type { ProgramSettings } from '../../config/index.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
-import { notesOfKind } from '../notes.ts';
+import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { DataFlow, isComparison, operandsOf, operatorOf } from './data-flow.ts';
 
+type TypeTest = (type: SpecType) => boolean;
+
 export function givenPathNotes(program: CheckedProgram): readonly Note[] {
-  const systems = program.parametersWith('FileSystem');
-  if (systems.length === 0) return [];
-  const texts = givenTextsIn(program);
+  if (program.parametersWith('FileSystem').length === 0) return [];
+  const { settings } = program.model.lowered;
+  const given = systemsWithGivenPaths(program, () => false);
+  const doubted =
+    settings === undefined ? [] : systemsWithGivenPaths(program, (type) => isListed(type, settings));
+  return given.map((name) => {
+    const text =
+      `Assumed: each path that ${name} gets from a call, an input or a task names a file of its own. ` +
+      '"./a" is the file "a", and a step fails at "../a", or at "a/b" beside "a"';
+    return doubted.includes(name)
+      ? note(
+          'file-path',
+          `${text}. List the possible texts in the spec, as their type under @reads. Or name the files yourself, for example by a persistent counter`,
+        )
+      : note('host', `${text}. Make sure that no such path reaches the step`);
+  });
+}
+
+/** True for a type whose elements the spec or its configuration lists. The settings may give a constant other elements. */
+function isListed(type: SpecType, { constants }: ProgramSettings): boolean {
+  if (type.kind !== 'narrowed' || type.condition.kind !== 'within') return type.kind === 'oneOf';
+  const { set } = type.condition;
+  const isReplaced = (node: CoreArgument): boolean =>
+    node.kind === 'name' && constants.some(({ name }) => name === node.symbol.name);
+  return (set.kind === 'name' || set.kind === 'set') && !coreNodes([set]).some(isReplaced);
+}
+
+/** The names of the parameters with such a path. */
+function systemsWithGivenPaths(program: CheckedProgram, isIgnored: TypeTest): readonly string[] {
+  const texts = givenTextsIn(program, isIgnored);
   const isAtGivenPath = (access: Step | CoreArgument, files: ProgramParameter): boolean =>
     (access.kind === 'read' || access.kind === 'write' || access.kind === 'nestedRead') &&
     program.symbolsOf(files).has(access.parameter) &&
     access.indices.some((index) => texts.carries(index));
   const accesses = [...program.steps, ...program.expressions];
-  const names = systems
-    .filter((files) => accesses.some((access) => isAtGivenPath(access, files)))
-    .map(({ name }) => name);
-  const hasHost = program.model.lowered.settings === undefined;
-  const remedy = hasHost
-    ? 'Test such paths before they reach the step'
-    : 'Let @reads list the possible texts, or name the files yourself, for example by a persistent counter';
-  return notesOfKind(
-    hasHost ? 'host' : 'file-path',
-    [...new Set(names)].map(
-      (name) =>
-        `Assumed: each path that ${name} gets from a call, an input or a task names a file of its own. ` +
-        `"./a" is the file "a", and a step fails at "../a", or at "a/b" beside "a". ${remedy}`,
-    ),
-  );
+  const systems = program
+    .parametersWith('FileSystem')
+    .filter((files) => accesses.some((access) => isAtGivenPath(access, files)));
+  return [...new Set(systems.map(({ name }) => name))];
 }
 
-/** Follows the texts that the host may choose freely. The keys of a table are such texts if any table gets one as a key. */
-function givenTextsIn(program: CheckedProgram): DataFlow {
-  const resources = program.parameters.filter((one) => typesWithAnyText(typesOfReads(one)).length > 0);
-  const isTextField = textFieldTest(resources.flatMap(typesOfReads));
-  const ownDefinitions = new Set<unknown>(
-    program.definitions.filter(({ body }) => !isOfLibrary(body.span.source)).map(({ symbol }) => symbol),
+/** Follows the texts that the host chooses. The keys of a table are such texts if any table gets one as a key. */
+function givenTextsIn(program: CheckedProgram, isIgnored: TypeTest): DataFlow {
+  const resources = program.parameters.filter(
+    (one) => typesWithText(typesOfReads(one), isIgnored).length > 0,
+  );
+  const isTextField = textFieldTest(typesWithText(resources.flatMap(typesOfReads), isIgnored));
+  const ownDefinitions = new Map<unknown, CoreDefinition>(
+    program.definitions.filter(({ body }) => !isOfLibrary(body.span.source)).map((one) => [one.symbol, one]),
   );
   const flowWith = (hasGivenKeys: boolean): DataFlow =>
     new DataFlow(program, {
@@ -54,6 +75,7 @@ function givenTextsIn(program: CheckedProgram): DataFlow {
       decide: (core, flow) => {
         if (core.kind === 'field') return (isTextField(core.name) && flow.carries(core.record)) || undefined;
         if (operatorOf(core) === 'DOMAIN' && hasGivenKeys) return true;
+        if (indicesAsFields(core).some((name) => flow.reaches(name))) return true;
         return textOperandsOf(core, ownDefinitions).some((operand) => flow.carries(operand)) || undefined;
       },
     });
@@ -78,9 +100,8 @@ function typesOfReads({ model, reads = { kind: 'any' } }: ProgramParameter): rea
   }
 }
 
-/** Tells by its name whether a field in a value of these types may have any text. */
-function textFieldTest(types: readonly SpecType[]): (name: string) => boolean {
-  const withText = typesWithAnyText(types);
+/** Tells by its name whether a field may have text, given all the types and parts of types that have some. */
+function textFieldTest(withText: readonly SpecType[]): (name: string) => boolean {
   if (withText.some(({ kind }) => kind === 'any' || kind === 'function')) return () => true;
   const fields = withText.flatMap((type) => (type.kind === 'record' ? type.fields : []));
   const names = new Set(fields.filter(([, type]) => withText.includes(type)).map(([name]) => name));
@@ -91,16 +112,29 @@ function textFieldTest(types: readonly SpecType[]): (name: string) => boolean {
  * The operands whose text may become part of the result, beyond those that `DataFlow` follows itself. That follows the
  * spec's own operators, but not ToString, the host's operators or the arguments of a function.
  */
-function textOperandsOf(core: Core, ownDefinitions: ReadonlySet<unknown>): readonly Core[] {
+function textOperandsOf(core: Core, ownDefinitions: ReadonlyMap<unknown, CoreDefinition>): readonly Core[] {
   if (core.kind === 'functionApplication') {
-    const isComputed = core.function.kind === 'function' || definitionUsedBy(core.function) !== undefined;
-    return isComputed ? core.args : [];
+    const used = definitionUsedBy(core.function);
+    const definition = ownDefinitions.get(used);
+    // The body of `f[i \in S] == ...` may apply `f` again, so only its names are followed.
+    const names = definition?.kind === 'function' ? coreNodes([definition.body]).filter(isName) : [];
+    return core.function.kind === 'function' || used !== undefined ? [...core.args, ...names] : [];
   }
   const operator = operatorOf(core);
   // The key of `key :> value` is no part of a lookup's result.
   if (operator === undefined || ['Len', 'Cardinality', ':>'].includes(operator) || isComparison(core))
     return [];
   return ownDefinitions.has(definitionUsedBy(core)) ? [] : operandsOf(core);
+}
+
+function isName(node: CoreArgument): node is Core {
+  return node.kind === 'name' || node.kind === 'temporary' || node.kind === 'nestedRead';
+}
+
+/** `message["path"]` is the field `message.path`. */
+function indicesAsFields(core: Core): readonly string[] {
+  if (core.kind !== 'functionApplication') return [];
+  return core.args.flatMap((index) => (index.kind === 'string' ? index.value : []));
 }
 
 /** The keys, or the sets of them, with which an expression makes a table. */

@@ -6,6 +6,7 @@
  * only counts, as in `await queued[next] < 5`, and that step fails if the mailbox is elsewhere. So settings that leave
  * such a process apart from any reader get a doubt.
  */
+import { variableUses } from '../../../compiler/internals.ts';
 import type { ModelDeclaration } from '../../../compiler/internals.ts';
 import { toTlaString } from '../../../runtime/tla/index.ts';
 import type { ProgramSettings } from '../../config/index.ts';
@@ -70,9 +71,12 @@ function distantMailboxTexts(
     const risk = `A step fails if it counts a mailbox of another node, and run cannot tell which ones ${parameter.name} counts`;
     const sharers = readers.filter((other) => other.parameter.variable === parameter.variable);
     const distant = sharers.find((other) => nodeOf.get(other.process) !== nodeOf.get(process));
-    const absent = leftOutUserOf(parameter, program, settings);
+    const absent = leftOutReaderOf(parameter, program, settings);
     if (absent !== undefined) {
-      texts.set(parameter.name, `${settings.file} leaves out ${absent}. ${risk}. Run both in one program`);
+      texts.set(
+        parameter.name,
+        `${settings.file} leaves out ${absent}. ${risk}. Run ${absent} on the node of ${parameter.instance.name}`,
+      );
     } else if (distant !== undefined) {
       const pair = `${program.processName(process)} and ${program.processName(distant.process)}`;
       // The program may have more ids than the model, so the remedy names declarations.
@@ -86,14 +90,14 @@ function distantMailboxTexts(
   return [...texts.values()];
 }
 
-/** The name of a declaration that has the parameter's variable, and that runs elsewhere if at all. */
-function leftOutUserOf(
+/** The name of a declaration that reads the parameter's variable, and that runs elsewhere if at all. */
+function leftOutReaderOf(
   { variable }: Resource['parameter'],
   program: CheckedProgram,
   settings: ProgramSettings,
 ): string | undefined {
-  const { declarations, bySymbol } = program.model.spec.layout;
-  const isUser = ({ instance }: ModelDeclaration): boolean =>
-    instance?.args.some((one) => one.kind === 'variable' && bySymbol.get(one.variable) === variable) === true;
-  return declarations.find((one) => isLeftOut(one.name, settings) && isUser(one))?.name;
+  const { layout } = program.model.spec;
+  const isReader = (declaration: ModelDeclaration): boolean =>
+    variableUses(declaration, layout, () => false).some((use) => use.variable === variable && !use.isWrite);
+  return layout.declarations.find((one) => isLeftOut(one.name, settings) && isReader(one))?.name;
 }

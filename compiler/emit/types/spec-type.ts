@@ -142,20 +142,21 @@ export function expressionsOf(types: readonly SpecType[]): readonly Core[] {
 }
 
 /**
- * Those among the given types and their parts whose elements may be, or contain, any string. A constant counts as a list of
- * chosen values.
+ * Those among the given types and their parts whose elements may be, or contain, a string.
+ * @param isIgnored Chooses the types whose strings do not count.
  */
-export function typesWithAnyText(types: readonly SpecType[]): readonly SpecType[] {
-  const found = new Set(types.filter(hasAnyText));
-  for (const type of found) for (const part of partsOf(type).filter(hasAnyText)) found.add(part);
+export function typesWithText(
+  types: readonly SpecType[],
+  isIgnored: (type: SpecType) => boolean,
+): readonly SpecType[] {
+  const hasText = (type: SpecType): boolean => {
+    if (isIgnored(type)) return false;
+    if (type.kind === 'oneOf') return type.values.some((value) => typeof value === 'string');
+    return type.kind === 'any' || type.kind === 'string' || partsOf(type).some(hasText);
+  };
+  const found = new Set(types.filter(hasText));
+  for (const type of found) for (const part of partsOf(type).filter(hasText)) found.add(part);
   return [...found];
-}
-
-function hasAnyText(type: SpecType): boolean {
-  const isConstant =
-    type.kind === 'narrowed' && type.condition.kind === 'within' && type.condition.set.kind === 'name';
-  if (isConstant) return false;
-  return type.kind === 'any' || type.kind === 'string' || partsOf(type).some(hasAnyText);
 }
 
 /**

@@ -43,8 +43,10 @@ export function claimPath(path: string): () => void {
 function withoutLinks(folder: string): string {
   try {
     return realpathSync.native(folder);
-  } catch {
-    return dirname(folder) === folder ? folder : join(withoutLinks(dirname(folder)), basename(folder));
+  } catch (error) {
+    // The write itself reports any other fault of the path.
+    const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT' && dirname(folder) !== folder;
+    return isMissing ? join(withoutLinks(dirname(folder)), basename(folder)) : folder;
   }
 }
 

@@ -534,7 +534,7 @@ export const verdictMutants: readonly CodeMutant[] = [
     name: 'given-path-undoubted',
     promise: 'An ok with settings says if callers choose the paths of files.',
     file: 'checker/report/assumed/given-paths.ts',
-    edit: ["? 'host' : 'file-path'", "? 'host' : 'host'"],
+    edit: ['return doubted.includes(name)', 'return false'],
     caughtBy: [
       [
         'checker/report/assumed/files.test.ts',

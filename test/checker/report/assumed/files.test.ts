@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { notesOf, withSettings } from './specs.ts';
 import type { Case } from './specs.ts';
@@ -73,7 +74,8 @@ describe('a path from the host', () => {
   const storing = (path: string, type?: string): Case => ({
     constants: 'Keys',
     config: 'CONSTANT Keys = {"a"}',
-    algorithm: tla`define { PathOf[key \in STRING] == "keys/" \o key  Within(key) == "keys/" \o key }
+    algorithm: tla`define { PathOf[key \in STRING] == "keys/" \o key  Within(key) == "keys/" \o key
+        Joined(s) == LET upTo[i \in 0..Len(s)] == IF i = 0 THEN "" ELSE upTo[i - 1] \o s[i] IN upTo[Len(s)] }
       \* ${type === undefined ? '' : `@reads A.api: Calls(${type})`}
       archetype A(ref api, ref files[_]) variables c, numbers = <<>>; {
         take: c := api; numbers := c.request.key :> 1;
@@ -92,6 +94,8 @@ describe('a path from the host', () => {
     'Within(c.request.key)',
     'PathOf[c.request.key]',
     'c.request["key"]',
+    'Joined(<<c.request.key>>)',
+    '[path |-> c.request.key]["path"]',
     tla`CHOOSE key \in DOMAIN numbers : TRUE`,
   ])('is named in the verdict: %s', async (path) => {
     expect(await notesOf('host', storing(path))).toEqual(named);
@@ -104,13 +108,26 @@ describe('a path from the host', () => {
     expect(await notesOf('file-path', { ...storing('c.request.key'), options })).toEqual(named);
   });
 
+  it.each(['{"a", "b"}', 'Keys'])('is named, but no doubt, if its type is %s', async (keys) => {
+    const given = {
+      ...storing('c.request.key', `[key : ${keys}, text : STRING]`),
+      options: await withSettings('{}'),
+    };
+    expect(await notesOf('file-path', given)).toEqual([]);
+    expect(await notesOf('host', given)).toEqual(expect.arrayContaining(named));
+  });
+
+  it('is a doubt if the settings replace the constant that lists the texts', async () => {
+    const options = await withSettings('constants: { Keys: [a, a/b] }');
+    const given = storing('c.request.key', '[key : Keys, text : STRING]');
+    expect(await notesOf('file-path', { ...given, options })).toEqual(named);
+  });
+
   it.each([
     ['"a"', undefined],
     ['ToString(Len(c.request.key))', undefined],
     ['ToString(numbers[c.request.key])', free],
     ['ToString(c.id)', free],
-    ['c.request.key', '[key : {"a", "b"}, text : STRING]'],
-    ['c.request.key', '[key : Keys, text : STRING]'],
   ])('is not %s, with the type %s', async (path, type) => {
     expect(await notesOf('host', storing(path, type))).toEqual([]);
   });
@@ -119,7 +136,7 @@ describe('a path from the host', () => {
 describe('the directories in the settings', () => {
   const copying = async (args: string, params: string, ids = '= 1'): Promise<Case> => ({
     algorithm: tla`archetype A(ref live[_], ref old[_]) { save: live["f"] := "1"; copy: old["f"] := live["f"] }
-      variables disk = NewFiles({"f"}), tape = NewFiles({"f"});
+      variables disk = NewFiles({"f", "old/f"}), tape = NewFiles({"f"});
       process (P ${ids}) == instance A(${args}) mapping @1[_] via FileSystem mapping @2[_] via FileSystem;`,
     options: await withSettings(`archetypes: { A: { params: { ${params} } } }`),
   });
@@ -130,19 +147,27 @@ describe('the directories in the settings', () => {
   it.each([
     [globals, 'live: notes, old: notes', '= 1', 'live of P(1) and old of P(1)'],
     [globals, 'live: ./notes, old: { directory: notes/ }', '= 1', 'live of P(1) and old of P(1)'],
+    [globals, `live: notes, old: ${JSON.stringify(resolve('notes'))}`, '= 1', 'live of P(1) and old of P(1)'],
     [own, 'live: notes, old: copies', twins, 'live of P(1) and live of P(2)'],
   ])('are doubted if two file systems get one: %s with %s', async (args, params, ids, pair) => {
     expect(await notesOf('other-program', await copying(args, params, ids))).toEqual([
-      expect.stringContaining(`keeps ${pair} apart, but app.yaml gives both the directory notes.`),
+      expect.stringContaining(`keeps ${pair} apart, but in app.yaml both have the directory notes.`),
     ]);
   });
 
   it.each([
     [globals, 'live: notes, old: copies'],
+    [globals, 'live: notes, old: notes/copies'],
     ['ref disk[_], ref disk[_]', 'live: notes, old: notes'],
     [own, 'live: { directory: notes, subfolders: true }, old: copies'],
   ])('are not doubted for %s with %s', async (args, params) => {
     expect(await notesOf('other-program', await copying(args, params, twins))).toEqual([]);
+  });
+
+  it('are doubted if a path of one file system leads into the directory of another', async () => {
+    expect(await notesOf('other-program', await copying(globals, 'live: notes, old: notes/old'))).toEqual([
+      expect.stringContaining('the path "old/f" of the first leads into notes/old'),
+    ]);
   });
 
   it('outlive a crash, so the verdict says if it has explored none', async () => {

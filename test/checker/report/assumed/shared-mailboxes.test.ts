@@ -62,6 +62,15 @@ describe('a count of a mailbox that the spec does not tell', () => {
     ]);
   });
 
+  it('is not doubted if they leave out a process that only sends', async () => {
+    const algorithm = `archetype AThird(ref net[_]) { send: net[2] := 3 } ${taking('x := queued[next]').algorithm}
+      process (Third = 3) == instance AThird(ref network[_]) mapping @1[_] via TcpMailbox;`;
+    const options = await withSettings(
+      '{ leaveOut: [Third], nodes: { main: { processes: [First, Second] } } }',
+    );
+    expect(await notesOf('distant-mailbox', { algorithm, options })).toEqual([]);
+  });
+
   it('is not doubted without settings, since a host may do that', async () => {
     expect(await notesOf('distant-mailbox', taking('x := queued[next]'))).toEqual([]);
   });
