@@ -6,7 +6,7 @@
  *     Status[result.error]                     a table has only the listed errors
  *
  * So the model is searched once more, with one further error for each task (start-trials.ts). A third search tests the
- * invariants (unlisted-error-claims.ts).
+ * invariants (unlisted-error-invariants.ts).
  */
 import type { Exploration, ExploreOptions } from './explore.ts';
 import { ExecutableModel } from './model/executable-model.ts';
@@ -17,11 +17,12 @@ import type { Note } from './report/notes.ts';
 import { allowsTrials, lostUpdatesIn, trialWith } from './start-trials.ts';
 import type { Change, Trial } from './start-trials.ts';
 import { withUnlistedError } from './task-results.ts';
-import { claimsTrialOf } from './unlisted-error-claims.ts';
+import { invariantTrialOf } from './unlisted-error-invariants.ts';
 
 const unlistedError = 'an error that the spec does not list';
 
-const remedyForClaim =
+const assumption = 'Assumed: a task fails only with its listed errors. Its function may throw another';
+const remedyForFormula =
   'To see the trace, list the errors as strings, and give the task one more, by \\cup {Failed("other")} inside NewTask. Processes and properties must allow any error';
 const remedyForStep =
   'Let the code handle any error, and let each type that holds one accept any string, as Results(S) does';
@@ -53,14 +54,20 @@ export async function unlistedErrorNotes(
     ['failure', 'violation', 'lost-update'].includes(kind),
   );
   if (symptom !== undefined)
-    return [doubt(symptom.text, symptom.kind === 'violation' ? remedyForClaim : remedyForStep)];
+    return [doubt(symptom.text, symptom.kind === 'violation' ? remedyForFormula : remedyForStep)];
 
-  const claims = await claimsTrialOf(model, slots, first, options);
-  if (claims.violated !== undefined) return [doubt(`${claims.violated} is violated`, remedyForClaim)];
-  return trial.isEnough && claims.isEnough ? [] : [note('scope', uncheckedText)];
+  const { violated, unclear, isEnough } = await invariantTrialOf(model, slots, first, options);
+  if (violated !== undefined) return [doubt(`${violated} is violated`, remedyForFormula)];
+  return [
+    ...(unclear.length === 0 ? [] : [note('scope', unclearText(unclear))]),
+    ...(trial.isEnough && isEnough ? [] : [note('scope', uncheckedText)]),
+  ];
+}
+
+function unclearText(invariants: readonly string[]): string {
+  return `${assumption}, and then ${invariants.join(' and ')} may not hold. The check cannot tell a fault from a formula that is only meant for the listed errors. List one more to see`;
 }
 
 function doubt(consequence: string, remedy: string): Note {
-  const text = `Assumed: a task fails only with its listed errors. Its function may throw another, and then ${consequence}. ${remedy}`;
-  return note('task-error', text);
+  return note('task-error', `${assumption}, and then ${consequence}. ${remedy}`);
 }

@@ -33,7 +33,7 @@ export function givenPathNotes(program: CheckedProgram): readonly Note[] {
           'file-path',
           `${text}. List the possible texts in the spec, as their type under @reads. Or name the files yourself, for example by a persistent counter`,
         )
-      : note('host', `${text}. Make sure that no such path reaches the step`);
+      : note('host', `${text}. Make sure that the step gets no such path`);
   });
 }
 
@@ -76,7 +76,10 @@ function givenTextsIn(program: CheckedProgram, isIgnored: TypeTest): DataFlow {
         if (core.kind === 'field') return (isTextField(core.name) && flow.carries(core.record)) || undefined;
         if (operatorOf(core) === 'DOMAIN' && hasGivenKeys) return true;
         if (indicesAsFields(core).some((name) => flow.reaches(name))) return true;
-        return textOperandsOf(core, ownDefinitions).some((operand) => flow.carries(operand)) || undefined;
+        const operands = textOperandsOf(core, ownDefinitions);
+        if (operands.some((operand) => flow.carries(operand))) return true;
+        // The usual rules would visit those operands again, which doubles the work for each operator of a chain.
+        return operands.length === 0 || core.kind === 'functionApplication' ? undefined : false;
       },
     });
   const flow = flowWith(false);

@@ -54,7 +54,9 @@ function overlapOf(
   if (!other.startsWith(prefix)) return undefined;
   const path = program
     .keysOf({ ...resource.parameter, elements: undefined })
-    .find((key) => typeof key === 'string' && `${prefix}${key}`.startsWith(`${other}/`));
+    .find(
+      (key) => typeof key === 'string' && `${prefix}${key.replace(/^(\.\/+)+/u, '')}`.startsWith(`${other}/`),
+    );
   return path === undefined
     ? undefined
     : `the path ${toTlaString(path)} of the first leads into ${other}, the directory of the second. Put their directories side by side`;

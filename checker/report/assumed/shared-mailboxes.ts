@@ -90,7 +90,7 @@ function distantMailboxTexts(
   return [...texts.values()];
 }
 
-/** The name of a declaration that reads the parameter's variable, and that runs elsewhere if at all. */
+/** The name of an instance that reads the parameter's variable, and that runs elsewhere if at all. */
 function leftOutReaderOf(
   { variable }: Resource['parameter'],
   program: CheckedProgram,
@@ -98,6 +98,7 @@ function leftOutReaderOf(
 ): string | undefined {
   const { layout } = program.model.spec;
   const isReader = (declaration: ModelDeclaration): boolean =>
+    declaration.instance !== undefined &&
     variableUses(declaration, layout, () => false).some((use) => use.variable === variable && !use.isWrite);
   return layout.declarations.find((one) => isLeftOut(one.name, settings) && isReader(one))?.name;
 }

@@ -117,6 +117,12 @@ describe('a path from the host', () => {
     expect(await notesOf('host', given)).toEqual(expect.arrayContaining(named));
   });
 
+  it('is followed through a long chain of operators', async () => {
+    const chain = Array.from({ length: 40 }, () => '"a"').join(tla` \o `);
+    expect(await notesOf('host', storing(chain))).toEqual([]);
+    expect(await notesOf('host', storing(tla`${chain} \o c.request.key`))).toEqual(named);
+  });
+
   it('is a doubt if the settings replace the constant that lists the texts', async () => {
     const options = await withSettings('constants: { Keys: [a, a/b] }');
     const given = storing('c.request.key', '[key : Keys, text : STRING]');

@@ -175,6 +175,20 @@ describe('an error that no task lists', () => {
       expect(report.notes).toEqual([]);
     });
 
+    it('needs no note if a type has the listed errors inside longer texts', async () => {
+      const logging = paying('', tla`if (~r.ok) { out := "failed: " \o r.error }`);
+      const invariants = [tla`out \in Seq({"failed: declined", "failed: down"})`];
+      expect((await reportOf({ ...logging, options: { invariants } })).notes).toEqual([]);
+    });
+
+    it.each([tla`out # <<>> => r.ok \/ r.error = "down"`, tla`out # <<>> => r.ok \/ counts[r.error] = 1`])(
+      'names an invariant that may be wrong or only meant for the list: %s',
+      async (invariant) => {
+        const { noteDetails } = await reportOf(shipping({ invariants: [invariant] }));
+        expect(noteDetails).toMatchObject([{ kind: 'scope', text: expect.stringContaining('may not hold') }]);
+      },
+    );
+
     it('says that a property of steps was not tried', async () => {
       expect(await notesOf('scope', shipping({ properties: ["[][counts' = counts]_counts"] }))).toEqual([
         expect.stringContaining('could not be checked in full'),
