@@ -25,17 +25,21 @@ export class UnlistedErrors {
     return unlisted;
   }
 
-  /** The values under each choice of one error from every list. Undefined if there are too many choices. */
-  readingsOf(values: readonly Value[]): readonly Value[][] | undefined {
+  /** Each choice of one error from every list. If those are too many, it takes the first of each list, then the second, and so on. */
+  readings(): readonly Reading[] {
+    const lists = [...this.lists.values()].filter(({ listed }) => listed.length > 0);
+    const lengths = lists.map(({ listed }) => listed.length);
+    if (lengths.reduce((product, length) => product * length, 1) > mostReadings)
+      return Array.from({ length: Math.max(...lengths) }, (_, position) =>
+        lists.map(({ unlisted, listed }) => [unlisted, listed[position % listed.length] as Value]),
+      );
     let readings: readonly Reading[] = [[]];
-    for (const { unlisted, listed } of this.lists.values()) {
+    for (const { unlisted, listed } of lists)
       readings = readings.flatMap((others) => listed.map((error): Reading => [...others, [unlisted, error]]));
-      if (readings.length === 0 || readings.length > mostReadings) return undefined;
-    }
-    return readings.map((reading) => values.map((value) => this.read(value, reading)));
+    return readings;
   }
 
-  private read(value: Value, reading: Reading): Value {
+  read(value: Value, reading: Reading): Value {
     if (typeof value === 'string') return readText(value, reading);
     if (typeof value !== 'object' || isModelValue(value) || this.unaffected.has(value)) return value;
     const readPart = (part: Value): Value => this.read(part, reading);

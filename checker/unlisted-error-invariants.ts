@@ -15,16 +15,17 @@ import type { ExecutableModel } from './model/executable-model.ts';
 import { withChanges } from './model/index.ts';
 import type { State, StatePredicate } from './model/index.ts';
 import { safetyChecksOf } from './search/index.ts';
-import type { StateCheck } from './search/index.ts';
 import { checkSmallVariant } from './small-variants.ts';
 import { withUnlistedError } from './task-results.ts';
 
+type Test = (...states: readonly State[]) => boolean;
+
 export interface InvariantTrial {
-  /** The name of an invariant that breaks, or of a property such as `[]P`. */
+  /** The name of an invariant that breaks, or of a property such as `[]P` or `[][A]_v`. */
   readonly violated: string | undefined;
   /** The names of those that are false, or cannot be evaluated, although they may only repeat the list. */
   readonly unclear: readonly string[];
-  /** False if it has left out states, or properties of steps. */
+  /** False if it has left out states. */
   readonly isEnough: boolean;
 }
 
@@ -39,46 +40,58 @@ export async function invariantTrialOf(
   options: ExploreOptions,
 ): Promise<InvariantTrial> {
   const { always, actions } = safetyChecksOf(model);
-  if (always.length === 0) return { violated: undefined, unclear: [], isEnough: actions.length === 0 };
+  if (always.length + actions.length === 0) return { violated: undefined, unclear: [], isEnough: true };
 
   const copy = unpackedCopyOf(model);
   const errors = new UnlistedErrors();
   const unclear = new Set<string>();
-  const isExcused = (check: StateCheck, state: State): boolean => {
-    const truth = truthOf(check, state);
+  /** @param states One for an invariant, and two for a property of steps. */
+  const isExcused = (name: string, holds: Test, ...states: readonly State[]): boolean => {
+    const truth = truthOf(holds, states);
     if (truth === true) return true;
-    const readings = errors.readingsOf(copy.valuesOf(state).slice());
-    const truths = readings?.map((values) => truthOf(check, copy.stateOf(values))) ?? [undefined];
+    const values = states.map((state) => copy.valuesOf(state).slice());
+    const truths = errors.readings().map((reading) =>
+      truthOf(
+        holds,
+        values.map((slots) => copy.stateOf(slots.map((value) => errors.read(value, reading)))),
+      ),
+    );
     if (truth === false && truths.every((one) => one === false)) return false;
-    if (!truths.every((one) => one === true)) unclear.add(check.name);
+    if (!truths.every((one) => one === true)) unclear.add(name);
     return true;
   };
   const replace = (value: Value, slot: number): Value =>
     slots.includes(slot) ? withUnlistedError(value, (listed) => errors.add(listed)) : value;
   const spans = new Map([...copy.invariants, ...copy.properties].map(({ name, span }) => [name, span]));
+  const checks = safetyChecksOf(copy);
   const variant = withChanges(copy, {
     initialStates: (visit) => copy.initialStatesWith(replace, visit),
-    invariants: safetyChecksOf(copy).always.map((check) => ({
+    invariants: checks.always.map((check) => ({
       name: check.name,
       span: spans.get(check.name) as StatePredicate['span'],
-      holds: (state) => isExcused(check, state),
+      holds: (state) => isExcused(check.name, check.holds.bind(check), state),
     })),
+    properties: checks.actions.map((check) => {
+      const { name, span } = check;
+      const holds = (before: State, after: State): boolean =>
+        isExcused(name, check.holds.bind(check), before, after);
+      return { name, span, formula: { kind: 'always', operand: { kind: 'action', text: name, holds } } };
+    }),
     possible: [],
-    properties: [],
     checksDeadlock: false,
   });
   const { result, violated } = (await checkSmallVariant(variant, first.outcome, options))?.finding ?? {};
   return {
-    violated: result === 'invariant' ? violated : undefined,
+    violated: result === 'invariant' || result === 'property' ? violated : undefined,
     unclear: [...unclear],
-    isEnough: result === 'ok' && actions.length === 0,
+    isEnough: result === 'ok',
   };
 }
 
 /** Undefined if the formula cannot be evaluated, for example because it looks up the error in a table. */
-function truthOf(check: StateCheck, state: State): boolean | undefined {
+function truthOf(holds: Test, states: readonly State[]): boolean | undefined {
   try {
-    return check.holds(state);
+    return holds(...states);
   } catch (error) {
     if (asEvaluationError(error) instanceof TlaEvaluationError) return undefined;
     throw error;

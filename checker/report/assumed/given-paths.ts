@@ -76,6 +76,7 @@ function givenTextsIn(program: CheckedProgram, isIgnored: TypeTest): DataFlow {
         if (core.kind === 'field') return (isTextField(core.name) && flow.carries(core.record)) || undefined;
         if (operatorOf(core) === 'DOMAIN' && hasGivenKeys) return true;
         if (indicesAsFields(core).some((name) => flow.reaches(name))) return true;
+        if (lambdaBodiesOf(core).some((body) => flow.carries(body))) return true;
         const operands = textOperandsOf(core, ownDefinitions);
         if (operands.some((operand) => flow.carries(operand))) return true;
         // The usual rules would visit those operands again, which doubles the work for each operator of a chain.
@@ -128,6 +129,11 @@ function textOperandsOf(core: Core, ownDefinitions: ReadonlyMap<unknown, CoreDef
   if (operator === undefined || ['Len', 'Cardinality', ':>'].includes(operator) || isComparison(core))
     return [];
   return ownDefinitions.has(definitionUsedBy(core)) ? [] : operandsOf(core);
+}
+
+/** Those that the expression passes to an operator. */
+function lambdaBodiesOf(core: Core): readonly Core[] {
+  return core.kind === 'apply' ? core.args.flatMap((one) => (one.kind === 'lambda' ? one.body : [])) : [];
 }
 
 function isName(node: CoreArgument): node is Core {

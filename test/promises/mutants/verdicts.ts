@@ -518,7 +518,7 @@ export const verdictMutants: readonly CodeMutant[] = [
     name: 'unlisted-error-without-invariants',
     promise: 'An ok says if an invariant breaks at an error that its task does not list.',
     file: 'checker/unlisted-error-invariants.ts',
-    edit: ["result === 'invariant' ? violated : undefined", 'undefined'],
+    edit: ["result === 'invariant' || result === 'property' ? violated : undefined", 'undefined'],
     caughtBy: [['checker/report/assumed/tasks.test.ts', 'is doubted if it breaks the claim: %j']],
   },
   {

@@ -75,6 +75,7 @@ describe('a path from the host', () => {
     constants: 'Keys',
     config: 'CONSTANT Keys = {"a"}',
     algorithm: tla`define { PathOf[key \in STRING] == "keys/" \o key  Within(key) == "keys/" \o key
+        Applied(F(_)) == F("keys/")
         Joined(s) == LET upTo[i \in 0..Len(s)] == IF i = 0 THEN "" ELSE upTo[i - 1] \o s[i] IN upTo[Len(s)] }
       \* ${type === undefined ? '' : `@reads A.api: Calls(${type})`}
       archetype A(ref api, ref files[_]) variables c, numbers = <<>>; {
@@ -95,6 +96,7 @@ describe('a path from the host', () => {
     'PathOf[c.request.key]',
     'c.request["key"]',
     'Joined(<<c.request.key>>)',
+    tla`Applied(LAMBDA folder : folder \o c.request.key)`,
     '[path |-> c.request.key]["path"]',
     tla`CHOOSE key \in DOMAIN numbers : TRUE`,
   ])('is named in the verdict: %s', async (path) => {

@@ -189,9 +189,19 @@ describe('an error that no task lists', () => {
       },
     );
 
-    it('says that a property of steps was not tried', async () => {
-      expect(await notesOf('scope', shipping({ properties: ["[][counts' = counts]_counts"] }))).toEqual([
-        expect.stringContaining('could not be checked in full'),
+    it('judges a property of steps in the same way', async () => {
+      expect(await notesOf('task-error', shipping({ properties: ['[][r.ok]_out'] }))).toEqual([
+        expect.stringContaining('is violated'),
+      ]);
+      expect((await reportOf(shipping({ properties: [tla`[][r' \in Outcomes]_r`] }))).notes).toEqual([]);
+    });
+
+    it('is doubted if the lists of other tasks allow too many readings', async () => {
+      const given = shipping({ invariants: ['PaidFirst'] });
+      const algorithm = tla`${given.algorithm.replace('archetype A', 'archetype B(ref work) { idle: await FALSE; work := 1 } archetype A')}
+        process (Q \in 2..4) == instance B(NewTask({Failed(ToString(<<self, n>>)) : n \in 1..5})) mapping @1 via Task;`;
+      expect(await notesOf('task-error', { ...given, algorithm })).toEqual([
+        expect.stringContaining('is violated'),
       ]);
     });
 
