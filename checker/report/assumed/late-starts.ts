@@ -5,26 +5,46 @@
  */
 import { coreNodes, hasBehaviour } from '../../../compiler/internals.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
-import { note } from '../notes.ts';
+import { note, notesOfKind } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
 
+/** A read of a resource in the initial value of a local. */
+interface InitialRead {
+  readonly target: ProgramParameter;
+  /** Such as `the initial value of A.seen reads version (Spec.tla:4:5)`. */
+  readonly text: string;
+}
+
 export function lateStartNotes(program: CheckedProgram): readonly Note[] {
-  const texts = new Set<string>();
+  const doubts = new Set<string>();
+  const assumptions = new Set<string>();
+  for (const { target, text } of initialReadsOf(program)) {
+    const assumption = assumptionAbout(program, target);
+    if (assumption !== undefined)
+      doubts.add(`Assumed: ${text} ${assumption}. Read it in the first step instead`);
+    // `last = clock` is the usual way to begin a timeout, and only a comparison with the times of others can notice.
+    else if (target.model === 'Clock' && program.usersOf(target).length > 1)
+      assumptions.add(
+        `Assumed: ${text} before any process takes a step. A real process may start later, so its time may be later than one that another has read in a step. If that matters, read it in the first step instead`,
+      );
+  }
+  return [...notesOfKind('late-start', [...doubts]), ...notesOfKind('scope', [...assumptions])];
+}
+
+function initialReadsOf(program: CheckedProgram): readonly InitialRead[] {
+  const reads: InitialRead[] = [];
   for (const [declaration, { body }] of program.model.spec.layout.declarations.entries())
     for (const { symbol, initial } of body.variables) {
       const nodes = coreNodes(initial === undefined ? [] : [initial.value]);
       for (const { parameter, span } of nodes.filter((node) => node.kind === 'nestedRead'))
         for (const target of program.targetsOf({ symbol: parameter }, declaration)) {
-          const assumption = assumptionAbout(program, target);
-          if (assumption === undefined) continue;
-          texts.add(
-            `Assumed: the initial value of ${body.name}.${symbol.name} reads ${target.variable.name} (${placeTextOf(span)}) ${assumption}. Read it in the first step instead`,
-          );
+          const text = `the initial value of ${body.name}.${symbol.name} reads ${target.variable.name} (${placeTextOf(span)})`;
+          reads.push({ target, text });
         }
     }
-  return [...texts].map((text) => note('late-start', text));
+  return reads;
 }
 
 /** A durable process marks its task as interrupted when it resumes. Another may have started that task again by then. */
