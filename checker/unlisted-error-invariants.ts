@@ -6,19 +6,21 @@
  *     PaidFirst == shipped => result.ok              holds in none, so it is violated
  *     Patient   == again => result.error = "down"    holds in some, so the trial cannot tell
  */
-import { TlaEvaluationError, asEvaluationError } from '../runtime/tla/index.ts';
+import type { LoweredOperator } from '../compiler/internals.ts';
+import { TlaEvaluationError, asBoolean, asEvaluationError } from '../runtime/tla/index.ts';
 import type { Value } from '../runtime/tla/index.ts';
 import { UnlistedErrors } from './error-readings.ts';
 import type { Exploration, ExploreOptions } from './explore.ts';
 import { unpackedCopyOf } from './model/assemble.ts';
 import type { ExecutableModel } from './model/executable-model.ts';
-import { withChanges } from './model/index.ts';
-import type { State, StatePredicate } from './model/index.ts';
+import { ExpressionProblem, withChanges } from './model/index.ts';
+import type { SlotValues, State, StatePredicate } from './model/index.ts';
+import { UnfoldingTooLarge } from './model/plan/unfolding-budget.ts';
 import { safetyChecksOf } from './search/index.ts';
 import { checkSmallVariant } from './small-variants.ts';
 import { withUnlistedError } from './task-results.ts';
 
-type Test = (...states: readonly State[]) => boolean;
+type Test<Of> = (...states: readonly Of[]) => boolean;
 
 export interface InvariantTrial {
   /** The name of an invariant that breaks, or of a property such as `[]P` or `[][A]_v`. */
@@ -45,19 +47,17 @@ export async function invariantTrialOf(
   const copy = unpackedCopyOf(model);
   const errors = new UnlistedErrors();
   const unclear = new Set<string>();
+  const conjunctsOf = conjunctTestsOf(copy);
   /** @param states One for an invariant, and two for a property of steps. */
-  const isExcused = (name: string, holds: Test, ...states: readonly State[]): boolean => {
-    const truth = truthOf(holds, states);
-    if (truth === true) return true;
+  const isExcused = (name: string, holds: Test<State>, ...states: readonly State[]): boolean => {
+    if (truthOf(holds, states) === true) return true;
     const values = states.map((state) => copy.valuesOf(state).slice());
-    const truths = errors.readings().map((reading) =>
-      truthOf(
-        holds,
-        values.map((slots) => copy.stateOf(slots.map((value) => errors.read(value, reading)))),
-      ),
-    );
-    if (truth === false && truths.every((one) => one === false)) return false;
-    if (!truths.every((one) => one === true)) unclear.add(name);
+    const whole = judged((...some) => holds(...some.map((each) => copy.stateOf(each))), values, errors);
+    // In `TypeOk /\ Right`, the first may be false as it is, and the second only in the readings.
+    const conjuncts = whole !== 'fine' && states.length === 1 ? conjunctsOf(name) : [];
+    const judgements = conjuncts.length === 0 ? [whole] : conjuncts.map((one) => judged(one, values, errors));
+    if (judgements.includes('violated')) return false;
+    if (judgements.includes('unclear')) unclear.add(name);
     return true;
   };
   const replace = (value: Value, slot: number): Value =>
@@ -88,8 +88,50 @@ export async function invariantTrialOf(
   };
 }
 
+function judged(
+  holds: Test<SlotValues>,
+  states: readonly SlotValues[],
+  errors: UnlistedErrors,
+): 'fine' | 'violated' | 'unclear' {
+  const truth = truthOf(holds, states);
+  if (truth === true) return 'fine';
+  const truths = errors.readings().map((reading) =>
+    truthOf(
+      holds,
+      states.map((values) => values.map((value) => errors.read(value, reading))),
+    ),
+  );
+  if (truth === false && truths.every((one) => one === false)) return 'violated';
+  return truths.every((one) => one === true) ? 'fine' : 'unclear';
+}
+
+/** Gives the tests of a claim's conjuncts, and compiles them at their first use. A claim that is too large for that has none. */
+function conjunctTestsOf({
+  spec,
+  lowered,
+  parts,
+}: ExecutableModel): (name: string) => readonly Test<SlotValues>[] {
+  const known = new Map<string, readonly Test<SlotValues>[]>();
+  const compiled = (name: string): readonly Test<SlotValues>[] => {
+    const position = lowered.roles.findIndex(({ expression }) => expression.name === name);
+    try {
+      return spec
+        .conjunctsOf(spec.bound.added[position] as LoweredOperator, parts)
+        .map((evaluate) => (values: SlotValues) => asBoolean(evaluate(values, values)));
+    } catch (error) {
+      if (error instanceof UnfoldingTooLarge || error instanceof ExpressionProblem) return [];
+      throw error;
+    }
+  };
+  return (name) => {
+    const tests = known.get(name) ?? compiled(name);
+    known.set(name, tests);
+    return tests;
+  };
+}
+
 /** Undefined if the formula cannot be evaluated, for example because it looks up the error in a table. */
-function truthOf(holds: Test, states: readonly State[]): boolean | undefined {
+function truthOf<Of>(holds: Test<Of>, states: readonly Of[]): boolean | undefined {
   try {
     return holds(...states);
   } catch (error) {

@@ -37,6 +37,7 @@ import { SectionRunner } from './machine/section-runner.ts';
 import { StepOracle } from './machine/step-oracle.ts';
 import type { WaitSettings } from './machine/waits.ts';
 import type { SlotValues } from './model.ts';
+import { conjunctsOfPredicate } from './plan/conjuncts.ts';
 import type { BoundSpec, FrontEnd } from './plan/front-end.ts';
 import type { NotedActions } from './plan/noted-calls.ts';
 import { bodyOf } from './plan/plan.ts';
@@ -276,6 +277,19 @@ export class CompiledSpec implements MachineSpec {
       parts: parts.map(({ kind }, index) => ({ kind, evaluate: evaluators[index] as Evaluate })),
       isWhole,
     };
+  }
+
+  /**
+   * Compiles each conjunct that a claim of this spec demands of all states. Throws ExpressionProblem and UnfoldingTooLarge.
+   * @param claim The definition of an invariant or a property.
+   */
+  conjunctsOf(claim: LoweredOperator, processes: Processes): readonly Evaluate[] {
+    const core = bodyOf(claim);
+    const isInvariant = this.levels.of(core) <= levelOf.state;
+    const predicates = safetyParts(core, this.levels, this.unfolding)
+      .parts.filter(({ kind }) => isInvariant || kind === 'always')
+      .flatMap((part) => conjunctsOfPredicate(part.core, this.unfolding));
+    return this.evaluators(`the conjuncts of ${claim.symbol.name}`, this, predicates, processes);
   }
 
   private evaluators(

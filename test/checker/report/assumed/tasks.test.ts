@@ -160,6 +160,22 @@ describe('an error that no task lists', () => {
       },
     );
 
+    describe('that joins a type and a right claim', () => {
+      const statusOf = tla`IF r.ok THEN 200 ELSE IF r.error \in DOMAIN Status THEN Status[r.error] ELSE 500`;
+      const answering = paying('', `out := ${statusOf}`);
+      const units = tla`TypeOk == r \in Outcomes \cup {Ok(0)}
+        Right == out # <<>> => out[1] = ${statusOf}
+        Inv == TypeOk /\ Right`;
+
+      it.each([
+        { invariants: ['Inv'] },
+        { invariants: [tla`\A n \in 1..2 : LET Both == Right /\ TypeOk IN n > 0 /\ Both`] },
+        { properties: ['[]Inv'] },
+      ])('needs no note: %j', async (options) => {
+        expect((await reportOf({ ...answering, units, options })).notes).toEqual([]);
+      });
+    });
+
     it('needs no note if a table or a set only grows by the error', async () => {
       const counting = paying('', tla`if (~r.ok) { counts := r.error :> 1 @@ counts }`);
       const invariants = [tla`counts \in [declined : Nat, down : Nat]`, 'Cardinality(DOMAIN counts) <= 2'];
