@@ -8,6 +8,7 @@ import { explore, statisticsAfter } from './explore.ts';
 import type { Exploration, ExploreOptions } from './explore.ts';
 import { endsWithin, startSampler } from './host.ts';
 import { largerMailboxNotes } from './larger-mailboxes.ts';
+import { lateClockNotes } from './late-start-trial.ts';
 import { ExpressionProblem, Phase, ProfiledModel, newProfileMemory } from './model/index.ts';
 import type { Model } from './model/index.ts';
 import { checkRunOptions } from './options.ts';
@@ -175,7 +176,10 @@ async function notesOnProgram(
   options: ExploreOptions,
 ): Promise<readonly Note[]> {
   const { outcome, unreduced } = exploration;
-  const notes = await withoutNeedlessStrongFairness(assumedNotes(model), model, outcome, options);
+  const notes = [
+    ...(await withoutNeedlessStrongFairness(assumedNotes(model), model, outcome, options)),
+    ...(await lateClockNotes(model, exploration, options)),
+  ];
   if (outcome.verdict.kind !== 'ok') return notes;
   const judged = unreduced ?? { model, outcome };
   const hasRace = notes.some(({ kind }) => kind === 'race');

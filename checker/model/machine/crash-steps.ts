@@ -24,9 +24,10 @@ import { siteOf } from '../sites.ts';
 import type { CrashHistory } from './crash-history.ts';
 import { hasRestartFor, historyIn, historyValue } from './crash-history.ts';
 import { Evaluator } from './evaluator.ts';
+import { afterFreshStart } from './fresh-starts.ts';
 import { withInterruptedWrites } from './interrupted-steps.ts';
 import type { Machine } from './machine.ts';
-import { force, noInitialState } from './machine.ts';
+import { force } from './machine.ts';
 import type { Node, NodeSpec, OwnedPart } from './nodes.ts';
 import { crashingNodes, hasBackups } from './nodes.ts';
 import { RestartProblem } from './restart-problem.ts';
@@ -211,26 +212,13 @@ export class CrashSteps {
       .flatMap((each) => this.restarted(node, this.recovered(each, node.volatile)));
   }
 
-  /** The states after the processes have started afresh. Initial values may choose, or block. */
+  /** The states after the processes that do not resume have started afresh. */
   private restarted(
     { processes, resuming }: Pick<Node, 'processes' | 'resuming'>,
     state: SlotValues,
   ): readonly SlotValues[] {
-    const { machine, runner } = this.tools;
-    const found: SlotValues[] = [];
-    machine.choices.reset();
-    do {
-      const next = state.slice();
-      machine.state = machine.next = next;
-      try {
-        for (const process of processes) if (!resuming.includes(process)) runner.restart(process);
-        next.forEach(force);
-        found.push(next);
-      } catch (error) {
-        if (error !== noInitialState) throw error;
-      }
-    } while (machine.choices.advance());
-    return found;
+    const fresh = processes.filter((process) => !resuming.includes(process));
+    return afterFreshStart(this.tools, fresh, state);
   }
 
   private recovered(state: SlotValues, volatile: readonly OwnedPart[] | undefined): Value[] {

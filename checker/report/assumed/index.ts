@@ -24,7 +24,8 @@ import { existingFileNotes, filePathNotes } from './file-paths.ts';
 import { forcedTimerNotes } from './forced-timers.ts';
 import { givenPathNotes } from './given-paths.ts';
 import { heldCallNotes } from './held-calls.ts';
-import { lateStartNotes, sharedTaskNotes } from './late-starts.ts';
+import { initialClockReadsOf, lateStartNotes, sharedTaskNotes } from './late-starts.ts';
+import type { InitialClockRead } from './late-starts.ts';
 import { lockedResourceNotes } from './locked-resources.ts';
 import { majorityNotes } from './majorities.ts';
 import { mixedIdNotes } from './mixed-ids.ts';
@@ -110,6 +111,8 @@ export interface ProgramFacts {
   placesOfUpdates(): readonly string[];
   /** See unread-variables.ts. */
   unreadVariables(): readonly string[];
+  /** See late-starts.ts. */
+  initialClockReads(): readonly InitialClockRead[];
   /** See times.ts. */
   dividesTime(): boolean;
   spansAllTimes(): boolean;
@@ -134,6 +137,7 @@ export function programFactsOf(model: BuiltModel): ProgramFacts | undefined {
         node.kind === 'write' || node.kind === 'except' ? [placeTextOf(node.span)] : [],
       ),
     unreadVariables: () => unreadVariablesOf(program),
+    initialClockReads: () => initialClockReadsOf(program),
     dividesTime: () => dividesTime(program),
     spansAllTimes: () => spansAllTimes(program),
     variablesWithoutTimes: () => variablesWithoutTimes(program),

@@ -10,6 +10,9 @@ import type { Note } from '../notes.ts';
 import { placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
 
+/** The macros whose reads change nothing but the time. `undefined` stands for a variable without one. */
+const hasNoEffect: readonly unknown[] = [undefined, 'Clock', 'SharedVariable', 'Persistent'];
+
 /** A read of a resource in the initial value of a local. */
 interface InitialRead {
   readonly target: ProgramParameter;
@@ -17,20 +20,38 @@ interface InitialRead {
   readonly text: string;
 }
 
+/** Such a read of a clock that several processes use. It is the usual way to begin a timeout, so late-start-trial.ts judges it. */
+export interface InitialClockRead {
+  readonly text: string;
+  readonly processes: readonly number[];
+  /** False if their initial values also run another mapping macro, which may have an effect each time. */
+  readonly isRepeatable: boolean;
+}
+
 export function lateStartNotes(program: CheckedProgram): readonly Note[] {
-  const doubts = new Set<string>();
-  const assumptions = new Set<string>();
-  for (const { target, text } of initialReadsOf(program)) {
+  const texts = initialReadsOf(program).flatMap(({ target, text }) => {
     const assumption = assumptionAbout(program, target);
-    if (assumption !== undefined)
-      doubts.add(`Assumed: ${text} ${assumption}. Read it in the first step instead`);
-    // `last = clock` is the usual way to begin a timeout, and only a comparison with the times of others can notice.
-    else if (target.model === 'Clock' && program.usersOf(target).length > 1)
-      assumptions.add(
-        `Assumed: ${text} before any process takes a step. A real process may start later, so its time may be later than one that another has read in a step. If that matters, read it in the first step instead`,
-      );
-  }
-  return [...notesOfKind('late-start', [...doubts]), ...notesOfKind('scope', [...assumptions])];
+    return assumption === undefined
+      ? []
+      : `Assumed: ${text} ${assumption}. Read it in the first step instead`;
+  });
+  return notesOfKind('late-start', [...new Set(texts)]);
+}
+
+export function initialClockReadsOf(program: CheckedProgram): readonly InitialClockRead[] {
+  if (program.parametersWith('Clock').length === 0) return [];
+  const reads = initialReadsOf(program);
+  const isRepeatable = (declaration: number): boolean =>
+    reads
+      .filter(({ target }) => target.declaration === declaration)
+      .every(({ target: { mapping } }) => mapping.isOwnMacro !== true && hasNoEffect.includes(mapping.macro));
+  return reads
+    .filter(({ target }) => target.model === 'Clock' && program.usersOf(target).length > 1)
+    .map(({ text, target: { declaration } }) => ({
+      text,
+      processes: program.processesOf(declaration),
+      isRepeatable: isRepeatable(declaration),
+    }));
 }
 
 function initialReadsOf(program: CheckedProgram): readonly InitialRead[] {

@@ -522,6 +522,13 @@ export const verdictMutants: readonly CodeMutant[] = [
     caughtBy: [['checker/report/assumed/tasks.test.ts', 'is doubted if it breaks the claim: %j']],
   },
   {
+    name: 'late-clock-undoubted',
+    promise: 'An ok says if a claim breaks once a process reads a shared clock later than the others.',
+    file: 'checker/late-start-states.ts',
+    edit: ['reach(next, stillWaiting);', ''],
+    caughtBy: [['checker/report/assumed/late-clocks.test.ts', 'is doubted if a late start breaks %s']],
+  },
+  {
     name: 'shared-directory-undoubted',
     promise: 'An ok says if the settings give two file systems one directory.',
     file: 'checker/report/assumed/shared-directories.ts',

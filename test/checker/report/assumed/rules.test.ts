@@ -38,24 +38,6 @@ describe('two replicated variables', () => {
   });
 });
 
-describe('an initial value that reads a clock', () => {
-  const startsOf = async (argument: string): Promise<readonly string[]> => {
-    const algorithm = tla`archetype A(ref clock) variables began = clock, took = 0; { a: took := clock - began; }
-      variables time = NewClock(2); process (P \in 1..2) == instance A(${argument}) mapping @1 via Clock;`;
-    return (await notesOf('scope', { algorithm })).filter((text) => text.includes('initial value'));
-  };
-
-  it('is named if other processes share that clock', async () => {
-    expect(await startsOf('ref time')).toEqual([
-      expect.stringMatching(/initial value of A.began reads time .* A real process may start later/),
-    ]);
-  });
-
-  it('needs no note if each process has its own', async () => {
-    expect(await startsOf('NewClock(2)')).toEqual([]);
-  });
-});
-
 describe('an initial value that reads a variable', () => {
   const reader = (macro: string, writerCode: string): Case => ({
     algorithm: `archetype Writer(ref v) variables own = v; { w: ${writerCode}; }

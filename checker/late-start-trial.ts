@@ -1,0 +1,138 @@
+/**
+ * In a model, `variables began = clock` gets its time before any process takes a step. A real process may start later:
+ *
+ *     Holder:  variables until = clock + Ttl;    acts while clock < until
+ *     Waiter:  variables from = clock + Ttl;     acts once clock >= from
+ *
+ * The model lets the two act only in turn, but a holder that starts late acts beside the waiter. Most specs that begin a
+ * timeout in this way are right, so no rule on the text can judge. Instead, the model is searched once more, from the states
+ * in which a process has just started late (late-start-states.ts).
+ */
+import type { Exploration, ExploreOptions } from './explore.ts';
+import { lateStartsOf } from './late-start-states.ts';
+import { unpackedCopyOf } from './model/assemble.ts';
+import { ExecutableModel } from './model/executable-model.ts';
+import type { Formula } from './model/formula.ts';
+import { withChanges } from './model/index.ts';
+import type { BuiltModel, State, TemporalProperty } from './model/index.ts';
+import { conjunctsOfPlan } from './model/merging/temporal-parts.ts';
+import { programFactsOf } from './report/assumed/index.ts';
+import { note } from './report/notes.ts';
+import type { Note } from './report/notes.ts';
+import { stepText } from './report/unreached/scout.ts';
+import { conjunctsOf, isStatePredicate, safetyChecksOf } from './search/index.ts';
+import type { CheckedVariant } from './second-search.ts';
+import { checkSmallVariant } from './small-variants.ts';
+import { allowsTrials } from './start-trials.ts';
+
+interface Trial {
+  /** Such as `the invariant Exclusive is violated`. */
+  readonly symptom: string | undefined;
+  /** False if it has left out states or properties. */
+  readonly isEnough: boolean;
+}
+
+const untried: Trial = { symptom: undefined, isEnough: false };
+
+/** @param first The search that has found no violation. It may have stopped early. */
+export async function lateClockNotes(
+  model: BuiltModel,
+  first: Exploration,
+  options: ExploreOptions,
+): Promise<readonly Note[]> {
+  const { isContinuation = false } = model;
+  const reads = programFactsOf(model)?.initialClockReads() ?? [];
+  if (reads.length === 0 || !(model instanceof ExecutableModel)) return [];
+  const processes = [...new Set(reads.flatMap((read) => (read.isRepeatable ? read.processes : [])))];
+  const mayTry =
+    first.outcome.verdict.kind === 'ok' &&
+    !isContinuation &&
+    allowsTrials(model) &&
+    model.parts.plan.specification.initialFilters.length === 0;
+  const { symptom, isEnough } = mayTry ? await trialOf(model, processes, first, options) : untried;
+  if (symptom === undefined && isEnough && reads.every(({ isRepeatable }) => isRepeatable)) return [];
+
+  const texts = [...new Set(reads.map(({ text }) => text))];
+  const assumption = `Assumed: ${texts.join(' and ')} before any process takes a step. A real process may start later`;
+  return symptom === undefined
+    ? [
+        note(
+          'scope',
+          `${assumption}, which could not be checked in full. To check it, read the time in the first step`,
+        ),
+      ]
+    : [
+        note(
+          'late-start',
+          `${assumption}, and then ${symptom}. To see the trace, read the time in the first step`,
+        ),
+      ];
+}
+
+async function trialOf(
+  model: ExecutableModel,
+  processes: readonly number[],
+  first: Exploration,
+  options: ExploreOptions,
+): Promise<Trial> {
+  const copy = unpackedCopyOf(model);
+  const claims = copy.properties.flatMap((property) =>
+    conjunctsOf(property.formula)
+      // A predicate of the initial states says nothing about later ones.
+      .filter((formula) => !isStatePredicate(formula))
+      .map((formula): TemporalProperty => ({ ...property, formula })),
+  );
+  const carried = new Set(claims.filter(({ formula }) => mayCarryOver(formula)));
+  const { states, isWhole } = lateStartsOf(copy, processes, (before, after) => {
+    for (const claim of carried) if (losesGoal(claim.formula, before, after)) carried.delete(claim);
+  });
+  if (states.length === 0) return { symptom: undefined, isEnough: isWhole };
+
+  if (!assumesOnlyFairness(model))
+    for (const claim of carried)
+      if (safetyChecksOf(withChanges(copy, { properties: [claim] })).temporal.length > 0)
+        carried.delete(claim);
+  const variant = withChanges(copy, {
+    initialStates: (visit) => {
+      for (const values of states) visit(copy.stateOf(values));
+    },
+    properties: [...carried],
+    possible: [],
+  });
+  const checked = await checkSmallVariant(variant, first.outcome, options);
+  return {
+    symptom: checked && symptomIn(checked, model),
+    isEnough: isWhole && checked?.finding.result === 'ok' && carried.size === claims.length,
+  };
+}
+
+/** True if a behaviour must be wrong when its later part is. For `<>P`, that also needs a P that stays true. */
+function mayCarryOver(formula: Formula): boolean {
+  if (formula.kind === 'eventually')
+    return formula.operand.kind === 'always' || formula.operand.kind === 'state';
+  return formula.kind === 'always' || formula.kind === 'leadsTo';
+}
+
+/** True for `<>P`, if P holds before the change but not after it. The later part of the behaviour then owes no P. */
+function losesGoal(formula: Formula, before: State, after: State): boolean {
+  if (formula.kind !== 'eventually' || formula.operand.kind !== 'state') return false;
+  return formula.operand.holds(before) && !formula.operand.holds(after);
+}
+
+/** Fairness is about the far future, so it does not matter where a behaviour begins. Another assumption may forbid its beginning. */
+function assumesOnlyFairness({ parts }: ExecutableModel): boolean {
+  return parts.plan.specification.assumptions
+    .flatMap(conjunctsOfPlan)
+    .every(({ kind }) => kind === 'fairness' || kind === 'algorithmFairness');
+}
+
+function symptomIn(
+  { finding, outcome: { verdict } }: CheckedVariant,
+  model: ExecutableModel,
+): string | undefined {
+  if (finding.result === 'invariant') return `the invariant ${finding.violated} is violated`;
+  if (finding.result === 'property') return `the property ${finding.violated} is violated`;
+  if (verdict.kind === 'deadlock') return 'there is a deadlock';
+  const isFailure = verdict.kind === 'assert' || verdict.kind === 'error';
+  return isFailure && verdict.step !== undefined ? `${stepText(model, verdict.step)} fails` : undefined;
+}
