@@ -170,6 +170,7 @@ describe('an error that no task lists', () => {
       it.each([
         { invariants: ['Inv'] },
         { invariants: [tla`\A n \in 1..2 : LET Both == Right /\ TypeOk IN n > 0 /\ Both`] },
+        { invariants: ['pc[1] = "Done" => Inv'] },
         { properties: ['[]Inv'] },
       ])('needs no note: %j', async (options) => {
         expect((await reportOf({ ...answering, units, options })).notes).toEqual([]);
