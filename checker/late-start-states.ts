@@ -4,66 +4,79 @@
  */
 import type { ExecutableModel } from './model/executable-model.ts';
 import { isInsideConstraints } from './model/index.ts';
-import type { ModelStep, SlotValues, State } from './model/index.ts';
+import type { Formula, ModelStep, SlotValues, State } from './model/index.ts';
 import { afterFreshStart } from './model/machine/fresh-starts.ts';
+import { Progression } from './model/progression.ts';
 import { isFailureOfSpec } from './model/reduction/visibility.ts';
 import { inSilence } from './report/outside-search.ts';
 
 const MOST_GENERATED = 5000;
 
-export interface LateStarts {
-  readonly states: readonly SlotValues[];
-  /** False if there may be more. */
-  readonly isWhole: boolean;
+export interface LateStart {
+  readonly values: SlotValues;
+  /** For each formula, what remains to hold after the way to this state. Another way may leave other debts. */
+  readonly debts: readonly Formula[];
 }
 
-/** A state, and the processes that have done nothing on the way to it. */
 interface Position {
   readonly state: State;
+  /** The processes that have done nothing on the way to it. */
   readonly waiting: readonly number[];
+  readonly debts: readonly Formula[];
 }
 
 /**
- * Searches breadth-first, up to a fixed number of states.
+ * Searches breadth-first, up to a fixed number of states. `isWhole` is false if there may be more starts.
  * @param processes Those that may start late.
- * @param onChange Hears of each step and each late start on the way to the states.
+ * @param formulas They must hold from the initial states.
  */
 export function lateStartsOf(
   model: ExecutableModel,
   processes: readonly number[],
-  onChange: (before: State, after: State) => void,
-): LateStarts {
+  formulas: readonly Formula[],
+): { readonly starts: readonly LateStart[]; readonly isWhole: boolean } {
   const machine = model.spec.newMachine(model.parts);
   const starter = { machine, runner: model.spec.newRunner(model.parts, machine) };
+  const progression = new Progression();
   const positions = new Map<string, Position>();
-  const found = new Map<string, SlotValues>();
+  const found = new Map<string, LateStart>();
   let generated = 0;
 
-  const reach = (state: State, waiting: readonly number[]): void => {
+  const keyOf = ({ state, debts }: Position): string =>
+    `${state.join()} ${debts.map((debt) => progression.numberOf(debt)).join()}`;
+
+  const moved = ({ state, debts }: Position, next: State, waiting: readonly number[]): Position => ({
+    state: next,
+    waiting,
+    debts: debts.map((debt) => progression.after(debt, state, next)),
+  });
+
+  const reach = (position: Position): void => {
     generated += 1;
-    const key = `${state.join()} ${waiting.join()}`;
-    if (waiting.length > 0 && !positions.has(key)) positions.set(key, { state, waiting });
+    const key = `${keyOf(position)} ${position.waiting.join()}`;
+    if (position.waiting.length > 0 && !positions.has(key)) positions.set(key, position);
   };
 
-  const startOne = ({ state, waiting }: Position, process: number): void => {
+  const startOne = (position: Position, process: number): void => {
+    const { state, waiting } = position;
     const others = waiting.filter((one) => one !== process);
     for (const values of afterFreshStart(starter, [process], model.valuesOf(state).slice())) {
       const next = model.stateOf(values).slice();
       if (next.join() === state.join() || !model.constraints.every((each) => each.holds(next))) continue;
-      onChange(state, next);
-      found.set(next.join(), values);
-      reach(next, others);
+      const started = moved(position, next, others);
+      found.set(keyOf(started), { values, debts: started.debts });
+      reach(started);
     }
   };
 
-  const takeSteps = ({ state, waiting }: Position): void => {
+  const takeSteps = (position: Position): void => {
+    const { state, waiting } = position;
     const successors: (readonly [State, ModelStep])[] = [];
     model.successors(state, (next, step) => successors.push([next.slice(), model.steps[step] as ModelStep]));
     for (const [next, step] of successors) {
       const stillWaiting = waiting.filter((process) => !involves(step, process));
-      if (stillWaiting.length === 0 || !isInsideConstraints(model, state, next)) continue;
-      onChange(state, next);
-      reach(next, stillWaiting);
+      if (stillWaiting.length > 0 && isInsideConstraints(model, state, next))
+        reach(moved(position, next, stillWaiting));
     }
   };
 
@@ -73,7 +86,8 @@ export function lateStartsOf(
       if (initial.length < MOST_GENERATED) initial.push(state.slice());
     });
     for (const state of initial)
-      if (model.constraints.every((each) => each.holds(state))) reach(state, processes);
+      if (model.constraints.every((each) => each.holds(state)))
+        reach({ state, waiting: processes, debts: formulas });
     // Iterating over a Map also visits the entries added on the way.
     for (const position of positions.values()) {
       if (generated >= MOST_GENERATED) return false;
@@ -90,7 +104,7 @@ export function lateStartsOf(
     // A step may fail after a late start. The search from the states that were found then meets it too.
     if (!isFailureOfSpec(error)) throw error;
   }
-  return { states: [...found.values()], isWhole };
+  return { starts: [...found.values()], isWhole };
 }
 
 /** A process that has crashed had started, too. */

@@ -6,21 +6,23 @@
  *
  * The model lets the two act only in turn, but a holder that starts late acts beside the waiter. Most specs that begin a
  * timeout in this way are right, so no rule on the text can judge. Instead, the model is searched once more, from the states
- * in which a process has just started late (late-start-states.ts).
+ * in which a process has just started late (late-start-states.ts). A temporal property speaks of the whole behaviour, so each
+ * of those states owes what remains of it.
  */
 import type { Exploration, ExploreOptions } from './explore.ts';
 import { lateStartsOf } from './late-start-states.ts';
+import type { LateStart } from './late-start-states.ts';
 import { unpackedCopyOf } from './model/assemble.ts';
 import { ExecutableModel } from './model/executable-model.ts';
 import type { Formula } from './model/formula.ts';
-import { withChanges } from './model/index.ts';
+import { classKeyOf, withChanges } from './model/index.ts';
 import type { BuiltModel, State, TemporalProperty } from './model/index.ts';
 import { conjunctsOfPlan } from './model/merging/temporal-parts.ts';
 import { programFactsOf } from './report/assumed/index.ts';
 import { note } from './report/notes.ts';
 import type { Note } from './report/notes.ts';
 import { stepText } from './report/unreached/scout.ts';
-import { conjunctsOf, isStatePredicate, safetyChecksOf } from './search/index.ts';
+import { conjunctsOf, isOfEachStep } from './search/index.ts';
 import type { CheckedVariant } from './second-search.ts';
 import { checkSmallVariant } from './small-variants.ts';
 import { allowsTrials } from './start-trials.ts';
@@ -75,48 +77,51 @@ async function trialOf(
   first: Exploration,
   options: ExploreOptions,
 ): Promise<Trial> {
-  const copy = unpackedCopyOf(model);
-  const claims = copy.properties.flatMap((property) =>
-    conjunctsOf(property.formula)
-      // A predicate of the initial states says nothing about later ones.
-      .filter((formula) => !isStatePredicate(formula))
-      .map((formula): TemporalProperty => ({ ...property, formula })),
+  const copy = unmergedCopyOf(model);
+  const conjuncts = copy.properties.flatMap((property) =>
+    conjunctsOf(property.formula).map((formula): TemporalProperty => ({ ...property, formula })),
   );
-  const carried = new Set(claims.filter(({ formula }) => mayCarryOver(formula)));
-  const { states, isWhole } = lateStartsOf(copy, processes, (before, after) => {
-    for (const claim of carried) if (losesGoal(claim.formula, before, after)) carried.delete(claim);
-  });
-  if (states.length === 0) return { symptom: undefined, isEnough: isWhole };
+  const ofEachStep = conjuncts.filter(({ formula }) => isOfEachStep(formula));
+  const temporal = conjuncts.filter(({ formula }) => !isOfEachStep(formula));
+  const tried = assumesOnlyFairness(model) ? temporal : [];
+  const formulas = tried.map(({ formula }) => formula);
+  const { starts, isWhole } = lateStartsOf(copy, processes, formulas);
+  if (starts.length === 0) return { symptom: undefined, isEnough: isWhole };
 
-  if (!assumesOnlyFairness(model))
-    for (const claim of carried)
-      if (safetyChecksOf(withChanges(copy, { properties: [claim] })).temporal.length > 0)
-        carried.delete(claim);
+  const owed = tried.map((property, at) => ({ ...property, formula: owedFrom(starts, at, copy) }));
   const variant = withChanges(copy, {
     initialStates: (visit) => {
-      for (const values of states) visit(copy.stateOf(values));
+      for (const { values } of starts) visit(copy.stateOf(values));
     },
-    properties: [...carried],
+    properties: [...ofEachStep, ...owed],
     possible: [],
   });
   const checked = await checkSmallVariant(variant, first.outcome, options);
   return {
     symptom: checked && symptomIn(checked, model),
-    isEnough: isWhole && checked?.finding.result === 'ok' && carried.size === claims.length,
+    isEnough: isWhole && checked?.finding.result === 'ok' && tried.length === temporal.length,
   };
 }
 
-/** True if a behaviour must be wrong when its later part is. For `<>P`, that also needs a P that stays true. */
-function mayCarryOver(formula: Formula): boolean {
-  if (formula.kind === 'eventually')
-    return formula.operand.kind === 'always' || formula.operand.kind === 'state';
-  return formula.kind === 'always' || formula.kind === 'leadsTo';
+/** A VIEW or a SYMMETRY could merge two starts that owe different things. */
+function unmergedCopyOf(model: ExecutableModel): ExecutableModel {
+  const copy = unpackedCopyOf(model);
+  const withoutView = copy.withoutView() ?? copy;
+  return (withoutView.withoutSymmetry?.() ?? withoutView) as ExecutableModel;
 }
 
-/** True for `<>P`, if P holds before the change but not after it. The later part of the behaviour then owes no P. */
-function losesGoal(formula: Formula, before: State, after: State): boolean {
-  if (formula.kind !== 'eventually' || formula.operand.kind !== 'state') return false;
-  return formula.operand.holds(before) && !formula.operand.holds(after);
+/** Says of each start that its debt at this position holds from there. */
+function owedFrom(starts: readonly LateStart[], position: number, model: ExecutableModel): Formula {
+  const debtors = new Map<Formula, Set<string>>();
+  for (const { values, debts } of starts) {
+    const debt = debts[position] as Formula;
+    debtors.set(debt, (debtors.get(debt) ?? new Set<string>()).add(classKeyOf(model, model.stateOf(values))));
+  }
+  const operands = [...debtors].map(([debt, keys]): Formula => {
+    const holds = (state: State): boolean => keys.has(classKeyOf(model, state));
+    return { kind: 'implies', left: { kind: 'state', text: 'a late start', holds }, right: debt };
+  });
+  return { kind: 'and', operands };
 }
 
 /** Fairness is about the far future, so it does not matter where a behaviour begins. Another assumption may forbid its beginning. */

@@ -9,7 +9,7 @@ import type { BuiltModel, Formula, State, TemporalProperty } from '../model/inde
 import { withChanges } from '../model/index.ts';
 import type { SlotValues } from '../model/internals.ts';
 import { Progression } from '../model/progression.ts';
-import { conjunctsOf, isStatePredicate } from '../search/index.ts';
+import { conjunctsOf, isOfEachStep } from '../search/index.ts';
 import type { Path } from '../trace/index.ts';
 import { holdsOn, lassoOf } from '../trace/lasso.ts';
 import { abandonedRead } from './dropped-tasks.ts';
@@ -237,11 +237,4 @@ function legOf(visits: readonly Visit[], step: DeploymentStep): Leg {
   const steps = visits.slice(1).map(({ by }) => by as number);
   const departure = departureAt((visits.at(-1) as Visit).position);
   return { path: { states, steps, end: undefined }, departure, step };
-}
-
-/** `[]P` and `[][A]_v` have no memory. */
-function isOfEachStep(formula: Formula): boolean {
-  return (
-    formula.kind === 'always' && (formula.operand.kind === 'action' || isStatePredicate(formula.operand))
-  );
 }

@@ -27,7 +27,7 @@ export { DamagedCheckpoint, wordsOf } from './pieces.ts';
 export { Inputs, watched } from './inputs.ts';
 export type { InputListener } from './inputs.ts';
 export type { InputDigests } from './checkpoint.ts';
-export { allHold, conjunctsOf, isStatePredicate, safetyChecksOf } from './safety.ts';
+export { allHold, conjunctsOf, isOfEachStep, isStatePredicate, safetyChecksOf } from './safety.ts';
 export { Search, search } from './search.ts';
 export { NO_PARENT, OUTSIDE, expandedPart } from './state-graph.ts';
 export { runSlice, supervise, supervised, unguarded } from './supervise.ts';

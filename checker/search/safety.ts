@@ -70,6 +70,13 @@ export function isStatePredicate(formula: Formula): boolean {
   return testOf(formula) !== undefined;
 }
 
+/** True for `[]P` and `[][A]_v`, which have no memory. */
+export function isOfEachStep(formula: Formula): boolean {
+  return (
+    formula.kind === 'always' && (formula.operand.kind === 'action' || isStatePredicate(formula.operand))
+  );
+}
+
 /**
  * Conjuncts of the formula, with [] distributed over conjunctions and doubled [] removed. Each keeps the values of the
  * quantifiers around it, because a SYMMETRY is wrong for a conjunct that follows one of its values.

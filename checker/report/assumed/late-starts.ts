@@ -4,7 +4,9 @@
  * value that no initial state has, if another process writes `version`.
  */
 import { coreNodes, hasBehaviour } from '../../../compiler/internals.ts';
+import type { ModelDeclaration } from '../../../compiler/internals.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
+import { nodesBehind } from '../../model/plan/time-uses.ts';
 import { note, notesOfKind } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { placeTextOf } from './checked-program.ts';
@@ -24,7 +26,7 @@ interface InitialRead {
 export interface InitialClockRead {
   readonly text: string;
   readonly processes: readonly number[];
-  /** False if their initial values also run another mapping macro, which may have an effect each time. */
+  /** False if the model cannot compute their initial values again, for example because a mapping macro has an effect. */
   readonly isRepeatable: boolean;
 }
 
@@ -42,6 +44,7 @@ export function initialClockReadsOf(program: CheckedProgram): readonly InitialCl
   if (program.parametersWith('Clock').length === 0) return [];
   const reads = initialReadsOf(program);
   const isRepeatable = (declaration: number): boolean =>
+    !getsValueOfVariable(program, declaration) &&
     reads
       .filter(({ target }) => target.declaration === declaration)
       .every(({ target: { mapping } }) => mapping.isOwnMacro !== true && hasNoEffect.includes(mapping.macro));
@@ -52,6 +55,18 @@ export function initialClockReadsOf(program: CheckedProgram): readonly InitialCl
       processes: program.processesOf(declaration),
       isRepeatable: isRepeatable(declaration),
     }));
+}
+
+/** True for `instance A(stock)`. The model would pass the later value of `stock`, but a host passes the first. */
+function getsValueOfVariable({ model: { spec } }: CheckedProgram, declaration: number): boolean {
+  const { body, instance } = spec.layout.declarations[declaration] as ModelDeclaration;
+  return body.params.some(({ ref }, position) => {
+    const argument = instance?.args[position];
+    if (ref || argument?.kind !== 'value') return false;
+    return nodesBehind(spec, [argument.value]).some(
+      (node) => node.kind === 'name' && node.symbol.kind === 'variable',
+    );
+  });
 }
 
 function initialReadsOf(program: CheckedProgram): readonly InitialRead[] {

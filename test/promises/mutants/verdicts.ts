@@ -525,7 +525,7 @@ export const verdictMutants: readonly CodeMutant[] = [
     name: 'late-clock-undoubted',
     promise: 'An ok says if a claim breaks once a process reads a shared clock later than the others.',
     file: 'checker/late-start-states.ts',
-    edit: ['reach(next, stillWaiting);', ''],
+    edit: ['stillWaiting.length > 0 &&', 'stillWaiting.length < 0 &&'],
     caughtBy: [['checker/report/assumed/late-clocks.test.ts', 'is doubted if a late start breaks %s']],
   },
   {

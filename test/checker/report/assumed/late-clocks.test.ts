@@ -47,6 +47,21 @@ describe('a local that starts at a shared clock', () => {
     expect(others).toEqual([]);
   });
 
+  it.each([
+    'pc[1] = "send" ~> answered',
+    '[](pc[1] = "send" => <>answered)',
+    '[](pc[1] = "send" => [](pc[2] = "Done" => answered))',
+  ])('is doubted if a duty arose before the late start: %s', async (property) => {
+    const ignoringOlder = tla`archetype Client(ref clock, ref sent) { send: sent := clock }
+      archetype Server(ref clock, ref sent, ref answer) variables began = clock; {
+        serve: await sent >= 0; answer := sent >= began }
+      variables time = NewClock(2), stamp = -1, answered = FALSE;
+      fair process (C = 1) == instance Client(ref time, ref stamp) mapping @1 via Clock;
+      fair process (S = 2) == instance Server(ref time, ref stamp, ref answered) mapping @1 via Clock;`;
+    const given = { algorithm: ignoringOlder, options: { properties: [property] } };
+    expect(await notesOf('late-start', given)).toEqual([expect.stringContaining(`${property} is violated`)]);
+  });
+
   it('shows that fault as a trace once the first step reads the time', async () => {
     const stepwise = algorithm
       .replace('until = clock + 1', 'until = 0')
@@ -59,6 +74,8 @@ describe('a local that starts at a shared clock', () => {
     ['a type', { invariants: [tla`until \in 1..3 /\ from \in 1..3`] }],
     ['a value that no step changes', { properties: ['[][FALSE]_until'] }],
     ['the initial state', { properties: ['~isTaken'] }],
+    ['a goal that has passed', { properties: ['<>(~isTaken)'] }],
+    ['two goals', { properties: ['(<>isLate) => <>isTaken'] }],
     ['termination', { properties: ['Termination'] }],
   ])('needs no note if the claim is only about %s', async (_, options) => {
     expect(await notesOnStarts({ algorithm, options })).toEqual([]);
@@ -77,8 +94,18 @@ describe('a local that starts at a shared clock', () => {
   });
 
   it.each<[string, Case]>([
-    ['a goal that passes', { algorithm, options: { properties: ['<>(~isTaken)'] } }],
-    ['another kind of property', { algorithm, options: { properties: ['(<>isLate) => <>isTaken'] } }],
+    [
+      'an assumption that is no fairness',
+      { algorithm, units: tla`Mine == Spec /\ <>isTaken`, config: 'SPECIFICATION Mine PROPERTY Termination' },
+    ],
+    [
+      'an argument that copies a variable',
+      {
+        algorithm: tla`archetype A(ref clock, ref left, quota) variables began = clock; { a: await clock >= began; left := 0; assert quota = 2 }
+          variables time = NewClock(1), stock = 2;
+          process (P \in 1..2) == instance A(ref time, ref stock, stock) mapping @1 via Clock;`,
+      },
+    ],
     ['a large model', { algorithm: handingOver({ waiterLocals: tla`, noise \in 1..400` }) }],
   ])('is named as an assumption if the search cannot cover %s', async (_, given) => {
     const { noteDetails } = await reportOf(given);
