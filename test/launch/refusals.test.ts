@@ -76,6 +76,13 @@ const cases: readonly [
   ],
   ['a task without a function', tasked, '', '', /s.tla:5: [^]*export const A = \{ work: async/],
   [
+    'the options of a task in the file',
+    tasked,
+    'archetypes: { A: { params: { work: { timeoutMilliseconds: 200 } } } }',
+    '',
+    /s.yaml:1: cannot bind A.work[^]*give the options in the module/,
+  ],
+  [
     'twelve problems by listing ten and counting the rest',
     twelveTasks,
     '',

@@ -170,6 +170,12 @@ function reportUnbound(
   if (lack === 'resource')
     return needCode('{ create: ({ node, self }) => yourResource }', claimAdvice(mapping));
   if (lack === 'constant') return add(given === undefined ? constantRemedy : '', given?.place);
+  // Only a file has a folder, and no file can hold a function.
+  if (mapping?.macro === 'Task' && given?.folder !== undefined)
+    return add(
+      `This entry takes the place of the module's, and a file cannot hold the function. Remove it, and give the options in the module: export const ${name} = { ${parameter}: { work, ...options } }.`,
+      given.place,
+    );
   if (given !== undefined) return add(remedy, given.place);
   if (mapping?.macro === 'Task') return needCode('async (input) => result');
   if (isMailbox(mapping?.macro))
