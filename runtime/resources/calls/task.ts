@@ -287,7 +287,8 @@ export class Task<Input = Plain, Output = Plain> extends Interruptible {
       if (lost !== undefined) await lost;
       outcome = () => this.resultOf(output);
     } catch (error) {
-      outcome = () => failureRecord([false, reasonWithCauses(error)]);
+      // A spec may well let the empty text stand for no error.
+      outcome = () => failureRecord([false, reasonWithCauses(error) || 'Error']);
     }
     // The task may have given up this call, and started another.
     if (this.running === call) this.end(outcome());

@@ -206,6 +206,11 @@ describe('a task', () => {
     ['its result', (n) => Promise.resolve(n + 1), { ok: true, value: 3 }],
     ['its failure', () => Promise.reject(new Error('no luck')), { ok: false, error: 'no luck' }],
     [
+      'a text for an error that has none',
+      () => Promise.reject(Object.assign(new Error(), { name: '' })),
+      { ok: false, error: 'Error' },
+    ],
+    [
       'a result of the wrong type as a failure',
       () => Promise.resolve(0.5),
       { ok: false, error: expect.stringContaining('0.5') },
