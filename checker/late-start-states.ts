@@ -10,8 +10,6 @@ import { Progression } from './model/progression.ts';
 import { isFailureOfSpec } from './model/reduction/visibility.ts';
 import { inSilence } from './report/outside-search.ts';
 
-const MOST_GENERATED = 5000;
-
 export interface LateStart {
   readonly values: SlotValues;
   /** For each formula, what remains to hold after the way to this state. Another way may leave other debts. */
@@ -26,7 +24,7 @@ interface Position {
 }
 
 /**
- * Searches breadth-first, up to a fixed number of states. `isWhole` is false if there may be more starts.
+ * Searches breadth-first, until it has generated `mostGenerated` states. `isWhole` is false if there may be more starts.
  * @param processes Those that may start late.
  * @param formulas They must hold from the initial states.
  */
@@ -34,6 +32,7 @@ export function lateStartsOf(
   model: ExecutableModel,
   processes: readonly number[],
   formulas: readonly Formula[],
+  mostGenerated: number,
 ): { readonly starts: readonly LateStart[]; readonly isWhole: boolean } {
   const machine = model.spec.newMachine(model.parts);
   const starter = { machine, runner: model.spec.newRunner(model.parts, machine) };
@@ -83,18 +82,18 @@ export function lateStartsOf(
   const search = (): boolean => {
     const initial: State[] = [];
     model.initialStates((state) => {
-      if (initial.length < MOST_GENERATED) initial.push(state.slice());
+      if (initial.length < mostGenerated) initial.push(state.slice());
     });
     for (const state of initial)
       if (model.constraints.every((each) => each.holds(state)))
         reach({ state, waiting: processes, debts: formulas });
     // Iterating over a Map also visits the entries added on the way.
     for (const position of positions.values()) {
-      if (generated >= MOST_GENERATED) return false;
+      if (generated >= mostGenerated) return false;
       for (const process of position.waiting) startOne(position, process);
       takeSteps(position);
     }
-    return initial.length < MOST_GENERATED;
+    return initial.length < mostGenerated;
   };
 
   let isWhole = false;

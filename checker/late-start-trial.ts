@@ -27,6 +27,10 @@ import type { CheckedVariant } from './second-search.ts';
 import { checkSmallVariant } from './small-variants.ts';
 import { allowsTrials } from './start-trials.ts';
 
+/** Each of the two searches may generate twice as many states as the check itself, within these limits. */
+const LEAST_STATES = 5000;
+const MOST_STATES = 100_000;
+
 interface Trial {
   /** Such as `the invariant Exclusive is violated`. */
   readonly symptom: string | undefined;
@@ -77,6 +81,7 @@ async function trialOf(
   first: Exploration,
   options: ExploreOptions,
 ): Promise<Trial> {
+  const mostStates = Math.min(Math.max(LEAST_STATES, 2 * first.outcome.statistics.generated), MOST_STATES);
   const copy = unmergedCopyOf(model);
   const conjuncts = copy.properties.flatMap((property) =>
     conjunctsOf(property.formula).map((formula): TemporalProperty => ({ ...property, formula })),
@@ -85,7 +90,7 @@ async function trialOf(
   const temporal = conjuncts.filter(({ formula }) => !isOfEachStep(formula));
   const tried = assumesOnlyFairness(model) ? temporal : [];
   const formulas = tried.map(({ formula }) => formula);
-  const { starts, isWhole } = lateStartsOf(copy, processes, formulas);
+  const { starts, isWhole } = lateStartsOf(copy, processes, formulas, mostStates);
   if (starts.length === 0) return { symptom: undefined, isEnough: isWhole };
 
   const owed = tried.map((property, at) => ({ ...property, formula: owedFrom(starts, at, copy) }));
@@ -96,7 +101,7 @@ async function trialOf(
     properties: [...ofEachStep, ...owed],
     possible: [],
   });
-  const checked = await checkSmallVariant(variant, first.outcome, options);
+  const checked = await checkSmallVariant(variant, first.outcome, options, mostStates);
   return {
     symptom: checked && symptomIn(checked, model),
     isEnough: isWhole && checked?.finding.result === 'ok' && tried.length === temporal.length,

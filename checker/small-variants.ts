@@ -15,8 +15,8 @@ import { checkVariant } from './second-search.ts';
 import type { CheckedVariant } from './second-search.ts';
 
 const MOST_STATES = 5000;
-/** The work of the whole search, in visited elements of sets. A successor counts as `WORK_OF_STATE` of them. */
-const MOST_WORK = 2_000_000;
+/** The average work, in visited elements of sets. A successor counts as `WORK_OF_STATE` of them. */
+const MOST_WORK_PER_STATE = 400;
 const WORK_OF_STATE = 50;
 const TOO_COSTLY = new Error('checker: a costly variant');
 
@@ -42,13 +42,17 @@ export function isSmall({ statistics }: SearchOutcome): boolean {
   return statistics.generated <= MOST_STATES;
 }
 
-/** Undefined if the variant is too costly. It may then be left in the middle of a step, so nothing else may use it. */
+/**
+ * Undefined if the variant is too costly. It may then be left in the middle of a step, so nothing else may use it.
+ * @param mostStates The limit on the work grows with it.
+ */
 export async function checkSmallVariant(
   model: ExecutableModel,
   first: SearchOutcome,
   options: ExploreOptions,
+  mostStates = MOST_STATES,
 ): Promise<CheckedVariant | undefined> {
-  let workLeft = MOST_WORK;
+  let workLeft = MOST_WORK_PER_STATE * mostStates;
   const count = (work: number): void => {
     workLeft -= work;
     if (workLeft < 0) throw TOO_COSTLY;
@@ -64,7 +68,7 @@ export async function checkSmallVariant(
     return await checkVariant(counting, {
       model,
       first,
-      mostStates: MOST_STATES,
+      mostStates,
       around: (work) => withEnumerationMeter(count, work),
       options,
     });

@@ -62,6 +62,14 @@ describe('a local that starts at a shared clock', () => {
     expect(await notesOf('late-start', given)).toEqual([expect.stringContaining(`${property} is violated`)]);
   });
 
+  it('is doubted in a model whose other parts make it larger', async () => {
+    const slower = algorithm.replace('wait:', 'a: skip; b: skip; c: skip; d: skip; wait:');
+    const larger = tla`${slower} process (Q \in 3..8) { one: skip }`;
+    const report = await reportOf({ algorithm: larger, options: { invariants: ['~isLate'] } });
+    expect(report.statistics?.generated).toBeGreaterThan(5_000);
+    expect(report.noteDetails).toContainEqual(expect.objectContaining({ kind: 'late-start' }));
+  });
+
   it('shows that fault as a trace once the first step reads the time', async () => {
     const stepwise = algorithm
       .replace('until = clock + 1', 'until = 0')
