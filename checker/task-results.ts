@@ -1,8 +1,8 @@
-/** Adds an error to the results that the model of a task lists. */
+/** Adds errors to the results that the model of a task lists. */
 import {
-  TlaRecord,
   elements,
   except,
+  isFunctionLike,
   isModelValue,
   isSet,
   makeRecordFromObject,
@@ -13,17 +13,20 @@ import { withResults } from './model/machine/parts-of-values.ts';
 
 /**
  * @param value A task, or a map of tasks. One that lists no failure stays, because the macro adds one itself.
- * @param unlistedBeside Gives the text of the new error, for a task that lists these.
+ * @param unlistedBeside Gives the texts of the new errors, for a task that lists these.
  */
-export function withUnlistedError(value: Value, unlistedBeside: (errors: readonly Value[]) => string): Value {
-  const listed = value instanceof TlaRecord ? value.get('results') : undefined;
+export function withUnlistedErrors(
+  value: Value,
+  unlistedBeside: (errors: readonly Value[]) => readonly string[],
+): Value {
+  const listed = fieldIn(value, 'results');
   if (listed === undefined || !isSet(listed))
-    return withResults(value, (task) => withUnlistedError(task, unlistedBeside));
+    return withResults(value, (task) => withUnlistedErrors(task, unlistedBeside));
   const results = elements(listed);
   if (!results.some((result) => fieldIn(result, 'ok') === false)) return value;
-  const error = unlistedBeside(results.flatMap((result) => fieldIn(result, 'error') ?? []));
-  const failure = makeRecordFromObject({ ok: false, error });
-  return except(value, 'results', makeSet([...results.filter(mayBeReal), failure]));
+  const errors = unlistedBeside(results.flatMap((result) => fieldIn(result, 'error') ?? []));
+  const failures = errors.map((error) => makeRecordFromObject({ ok: false, error }));
+  return except(value, 'results', makeSet([...results.filter(mayBeReal), ...failures]));
 }
 
 /** A real error is a string, for which a model value may stand. A set could not hold a number beside it. */
@@ -32,6 +35,7 @@ function mayBeReal(result: Value): boolean {
   return error === undefined || typeof error === 'string' || isModelValue(error);
 }
 
-function fieldIn(result: Value, name: string): Value | undefined {
-  return result instanceof TlaRecord ? result.get(name) : undefined;
+/** Undefined unless the value is a record with this field. */
+export function fieldIn(value: Value, name: string): Value | undefined {
+  return isFunctionLike(value) ? value.get(name) : undefined;
 }

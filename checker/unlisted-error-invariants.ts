@@ -18,7 +18,7 @@ import type { SlotValues, State, StatePredicate } from './model/index.ts';
 import { UnfoldingTooLarge } from './model/plan/unfolding-budget.ts';
 import { safetyChecksOf } from './search/index.ts';
 import { checkSmallVariant } from './small-variants.ts';
-import { withUnlistedError } from './task-results.ts';
+import { withUnlistedErrors } from './task-results.ts';
 
 type Test<Of> = (...states: readonly Of[]) => boolean;
 
@@ -61,7 +61,7 @@ export async function invariantTrialOf(
     return true;
   };
   const replace = (value: Value, slot: number): Value =>
-    slots.includes(slot) ? withUnlistedError(value, (listed) => errors.add(listed)) : value;
+    slots.includes(slot) ? withUnlistedErrors(value, (listed) => [errors.add(listed)]) : value;
   const spans = new Map([...copy.invariants, ...copy.properties].map(({ name, span }) => [name, span]));
   const checks = safetyChecksOf(copy);
   const variant = withChanges(copy, {

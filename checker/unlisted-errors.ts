@@ -5,7 +5,7 @@
  *     @writes APay.api: Replies(Outcomes)      the list is also the type of a reply
  *     Status[result.error]                     a table has only the listed errors
  *
- * So the model is searched once more, with one further error for each task (start-trials.ts). A third search tests the
+ * So the model is searched once more, with an unknown error and those that only the code names (start-trials.ts). A third search tests the
  * invariants (unlisted-error-invariants.ts).
  */
 import type { Exploration, ExploreOptions } from './explore.ts';
@@ -16,10 +16,11 @@ import { note } from './report/notes.ts';
 import type { Note } from './report/notes.ts';
 import { allowsTrials, lostUpdatesIn, trialWith } from './start-trials.ts';
 import type { Change, Trial } from './start-trials.ts';
-import { withUnlistedError } from './task-results.ts';
+import { withUnlistedErrors } from './task-results.ts';
 import { invariantTrialOf } from './unlisted-error-invariants.ts';
 
-const unlistedError = 'an error that the spec does not list';
+/** It is as short as a real one can be, since the code may cut a prefix from it. */
+const unknownError = '?';
 
 const assumption = 'Assumed: a task fails only with its listed errors. Its function may throw another';
 const remedyForFormula =
@@ -48,7 +49,8 @@ export async function unlistedErrorNotes(
   if (isContinuation || !allowsTrials(model)) return [note('scope', uncheckedText)];
 
   const trialOf = (change: Change): Promise<Trial> => trialWith(change, model, first, options);
-  const trial = await trialOf({ slots, changed: (value) => withUnlistedError(value, () => unlistedError) });
+  const errors = [unknownError, ...facts.unlistedErrorsInCode()];
+  const trial = await trialOf({ slots, changed: (value) => withUnlistedErrors(value, () => errors) });
   const lostUpdates = await lostUpdatesIn(trial, facts, trialOf);
   const symptom = [...trial.symptoms, ...lostUpdates].find(({ kind }) =>
     ['failure', 'violation', 'lost-update'].includes(kind),

@@ -42,10 +42,17 @@ import { sharedInputNotes } from './shared-input.ts';
 import { sharedMailboxNotes } from './shared-mailboxes.ts';
 import { steadyLoadNotes } from './steady-load.ts';
 import { strongFairnessNotes } from './strong-fairness.ts';
-import { addedFailureNotes, errorTextNotes, tasksWithErrors } from './task-errors.ts';
+import {
+  addedFailureNotes,
+  collectedErrorNotes,
+  errorTextNotes,
+  tasksWithErrors,
+  unlistedErrorsInCode,
+} from './task-errors.ts';
 import { dividesTime, spansAllTimes, variablesWithoutTimes } from './times.ts';
 import { unreadVariablesOf } from './unread-variables.ts';
 import { untypedInputNotes } from './untyped-inputs.ts';
+import { wrappingTimeNotes } from './wrapping-times.ts';
 
 type Rule = (program: CheckedProgram) => readonly Note[];
 
@@ -55,6 +62,7 @@ const rules: readonly Rule[] = [
   sharedTaskNotes,
   outputOrderNotes,
   errorTextNotes,
+  collectedErrorNotes,
   untypedInputNotes,
   strongFairnessNotes,
   forcedTimerNotes,
@@ -69,6 +77,7 @@ const rules: readonly Rule[] = [
   clockSkewNotes,
   lateDecisionNotes,
   largeTimeNotes,
+  wrappingTimeNotes,
   catchUpNotes,
   powerNotes,
   callIdNotes,
@@ -107,6 +116,8 @@ export interface ProgramFacts {
   mailboxSlots(): readonly number[];
   /** The same for the tasks that list errors. The macro itself adds one to any other. */
   slotsOfTasksWithErrors(): readonly number[];
+  /** See task-errors.ts. */
+  unlistedErrorsInCode(): readonly string[];
   /** The places of the archetypes' updates, such as `table[key] := 1` and `[table EXCEPT ![key] = 1]`. */
   placesOfUpdates(): readonly string[];
   /** See unread-variables.ts. */
@@ -132,6 +143,7 @@ export function programFactsOf(model: BuiltModel): ProgramFacts | undefined {
     slotsWith,
     mailboxSlots: () => [...slotsWith('TcpMailbox'), ...slotsWith('RelaxedMailbox')],
     slotsOfTasksWithErrors: () => slotsOf(tasksWithErrors(program)),
+    unlistedErrorsInCode: () => unlistedErrorsInCode(program),
     placesOfUpdates: () =>
       [...program.steps, ...program.expressions].flatMap((node) =>
         node.kind === 'write' || node.kind === 'except' ? [placeTextOf(node.span)] : [],

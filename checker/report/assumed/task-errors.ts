@@ -17,6 +17,8 @@ import type { Value } from '../../../runtime/tla/index.ts';
 import { elementsOf } from '../../model/machine/callers.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { constantOf, nodesBehind } from '../../model/plan/time-uses.ts';
+import { safetyChecksOf } from '../../search/index.ts';
+import { fieldIn } from '../../task-results.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import type { CheckedProgram } from './checked-program.ts';
@@ -88,8 +90,43 @@ export function tasksWithErrors(program: CheckedProgram): readonly ProgramParame
     .map(([task]) => task);
 }
 
-function fieldIn(record: Value, name: string): Value | undefined {
-  return isFunctionLike(record) ? record.get(name) : undefined;
+/** The texts that the code expects as errors, as in `r.error \in {"busy", "timeout"}`, and that no task lists. */
+export function unlistedErrorsInCode(program: CheckedProgram): readonly string[] {
+  const listed = [...listedResults(program).values()].flat().map((result) => fieldIn(result, 'error'));
+  const results = new DataFlow(program, { resources: program.parametersWith('Task') });
+  const isError = (core: Core): boolean =>
+    core.kind === 'field' && core.name === 'error' && results.carries(core.record);
+  const expected = program.expressions
+    .filter(isComparison)
+    .map(operandsOf)
+    .flatMap((operands) => (operands.some(isError) ? operands.filter((one) => !isError(one)) : []));
+  const texts = nodesBehind(program.model.spec, expected).flatMap((node) =>
+    node.kind === 'string' ? node.value : [],
+  );
+  // No real error is empty.
+  return [...new Set(texts)].filter((text) => text !== '' && !listed.includes(text));
+}
+
+/** A loop that goes on while each error is new ends in the model, because the list does. */
+export function collectedErrorNotes(program: CheckedProgram): readonly Note[] {
+  if (safetyChecksOf(program.model).temporal.length === 0) return [];
+  const names = program
+    .parametersWith('Task')
+    .filter((task) => {
+      const { texts } = flowsFrom(program, task);
+      return program.expressions.some(
+        (node) =>
+          ['\\in', '\\notin'].includes(operatorOf(node) ?? '') &&
+          operandsOf(node).every((one) => texts.carries(one)),
+      );
+    })
+    .map(({ name }) => name);
+  return [...new Set(names)].map((name) =>
+    note(
+      'scope',
+      `Assumed: ${name} has only a few different errors, and the code looks them up among earlier ones. Real ones may differ each time, for example by an id. Limit the attempts by a counter too`,
+    ),
+  );
 }
 
 function listedResults(program: CheckedProgram): ReadonlyMap<ProgramParameter, readonly Value[]> {

@@ -109,9 +109,36 @@ describe('an error that no task lists', () => {
       paying('', tla`if (~r.ok /\ r.error # "down") { counts[r.error] := 1 }`),
       /misses its table/,
     ],
+    [
+      'a table lacks an error that only the code names',
+      paying('', tla`out := IF ~r.ok /\ r.error \in {"declined", "timeout"} THEN Status[r.error] ELSE 0`),
+      /A.use .* fails/,
+    ],
+    [
+      'the code cuts a prefix from it',
+      paying('', tla`out := IF r.ok THEN "" ELSE SubSeq(r.error, 1, 4)`),
+      /A.use .* fails/,
+    ],
     ['the process then waits for ever', paying('', tla`await r \in Outcomes`), /Termination fails/],
   ])('is doubted if %s', async (_, given, symptom) => {
     expect(await notesOf('task-error', given)).toEqual([expect.stringMatching(symptom)]);
+  });
+
+  it('needs no note if the code handles one that only it names', async () => {
+    const given = paying('', tla`out := IF ~r.ok /\ r.error \in {"timeout", ""} THEN 504 ELSE 0`);
+    expect((await reportOf(given)).notes).toEqual([]);
+  });
+
+  it('is named if a loop goes on until an error repeats', async () => {
+    const retrying = paying(
+      '',
+      tla`if (~r.ok /\ r.error \notin seen) { seen := seen \cup {r.error}; goto start }`,
+    );
+    const algorithm = retrying.algorithm.replace('r = Ok(0),', 'r = Ok(0), seen = {},');
+    expect(await notesOf('scope', { ...retrying, algorithm })).toEqual([
+      expect.stringContaining('Real ones may differ each time'),
+    ]);
+    expect(await notesOf('scope', { algorithm })).toEqual([]);
   });
 
   it('is also tried if the listed errors are numbers', async () => {

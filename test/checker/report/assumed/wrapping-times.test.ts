@@ -1,0 +1,33 @@
+import { describe, expect, it } from 'vitest';
+import { notesOf } from './specs.ts';
+
+const tla = String.raw;
+
+async function notesOnWraps(step: string): Promise<readonly string[]> {
+  const algorithm = tla`define { Minute(t) == t % 60 }
+    archetype A(ref clock) variables last = Minute(clock), since = clock; { tick: ${step}; last := Minute(clock) }
+    process (P = 1) == instance A(NewClock(2)) mapping @1 via Clock;`;
+  return (await notesOf('short-clock', { algorithm })).filter((text) => text.includes('remainder'));
+}
+
+describe('a wait for a remainder of the time', () => {
+  it.each(['await Minute(clock) > last', tla`await since >= 0 /\ last < clock % 60`])(
+    'is doubted if that must pass a stored one: %s',
+    async (step) => {
+      expect(await notesOnWraps(step)).toEqual([
+        expect.stringMatching(/\(Spec.tla:5:\d+\). A real one starts again at 0/),
+      ]);
+    },
+  );
+
+  it.each([
+    'await Minute(clock) # last',
+    'await Minute(clock) >= last',
+    'await Minute(clock) > 1',
+    'await clock > since',
+    tla`await Minute(clock) > last \/ Minute(clock) < last`,
+    'since := IF Minute(clock) < last THEN clock ELSE since',
+  ])('needs no such note for %s', async (step) => {
+    expect(await notesOnWraps(step)).toEqual([]);
+  });
+});
