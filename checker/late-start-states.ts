@@ -2,6 +2,8 @@
  * Finds the states in which a process has just started late: others have taken steps, and only then has it computed its
  * initial values. Nothing in a state says whether a process has started, so this search keeps a list beside each state.
  */
+import { sameValue } from '../runtime/tla/index.ts';
+import type { Value } from '../runtime/tla/index.ts';
 import type { ExecutableModel } from './model/executable-model.ts';
 import { isInsideConstraints } from './model/index.ts';
 import type { Formula, ModelStep, SlotValues, State } from './model/index.ts';
@@ -16,6 +18,12 @@ export interface LateStart {
   readonly debts: readonly Formula[];
 }
 
+export interface LateProcesses {
+  readonly processes: readonly number[];
+  /** The variables whose initial values depend on the time. */
+  readonly dependents: ReadonlySet<string>;
+}
+
 interface Position {
   readonly state: State;
   /** The processes that have done nothing on the way to it. */
@@ -25,17 +33,20 @@ interface Position {
 
 /**
  * Searches breadth-first, until it has generated `mostGenerated` states. `isWhole` is false if there may be more starts.
- * @param processes Those that may start late.
  * @param formulas They must hold from the initial states.
  */
 export function lateStartsOf(
   model: ExecutableModel,
-  processes: readonly number[],
+  { processes, dependents }: LateProcesses,
   formulas: readonly Formula[],
   mostGenerated: number,
 ): { readonly starts: readonly LateStart[]; readonly isWhole: boolean } {
   const machine = model.spec.newMachine(model.parts);
   const starter = { machine, runner: model.spec.newRunner(model.parts, machine) };
+  const { declarations, bySymbol } = model.spec.layout;
+  const locals = new Set(
+    declarations.flatMap(({ body }) => body.variables.map(({ symbol }) => bySymbol.get(symbol)?.name)),
+  );
   const progression = new Progression();
   const positions = new Map<string, Position>();
   const found = new Map<string, LateStart>();
@@ -56,10 +67,23 @@ export function lateStartsOf(
     if (position.waiting.length > 0 && !positions.has(key)) positions.set(key, position);
   };
 
+  /** A property may have relied on `vote \in {"yes", "no"}` already, so a late start must choose the same again. */
+  const keepsChoices = (before: SlotValues, after: SlotValues): boolean =>
+    model.slots.every(
+      ({ variable }, slot) =>
+        !locals.has(variable) ||
+        dependents.has(variable) ||
+        sameValue(before[slot] as Value, after[slot] as Value),
+    );
+
   const startOne = (position: Position, process: number): void => {
     const { state, waiting } = position;
     const others = waiting.filter((one) => one !== process);
-    for (const values of afterFreshStart(starter, [process], model.valuesOf(state).slice())) {
+    const before = model.valuesOf(state).slice();
+    const fresh = afterFreshStart(starter, [process], before);
+    const kept = fresh.filter((values) => keepsChoices(before, values));
+    generated += fresh.length - kept.length;
+    for (const values of kept) {
       const next = model.stateOf(values).slice();
       if (next.join() === state.join() || !model.constraints.every((each) => each.holds(next))) continue;
       const started = moved(position, next, others);

@@ -11,9 +11,10 @@
  */
 import type { Exploration, ExploreOptions } from './explore.ts';
 import { lateStartsOf } from './late-start-states.ts';
-import type { LateStart } from './late-start-states.ts';
+import type { LateProcesses, LateStart } from './late-start-states.ts';
 import { unpackedCopyOf } from './model/assemble.ts';
 import { ExecutableModel } from './model/executable-model.ts';
+import { leavesOf } from './model/formula.ts';
 import type { Formula } from './model/formula.ts';
 import { classKeyOf, withChanges } from './model/index.ts';
 import type { BuiltModel, State, TemporalProperty } from './model/index.ts';
@@ -49,13 +50,16 @@ export async function lateClockNotes(
   const { isContinuation = false } = model;
   const reads = programFactsOf(model)?.initialClockReads() ?? [];
   if (reads.length === 0 || !(model instanceof ExecutableModel)) return [];
-  const processes = [...new Set(reads.flatMap((read) => (read.isRepeatable ? read.processes : [])))];
+  const late: LateProcesses = {
+    processes: [...new Set(reads.flatMap((read) => (read.isRepeatable ? read.processes : [])))],
+    dependents: new Set(reads.flatMap(({ dependents }) => dependents)),
+  };
   const mayTry =
     first.outcome.verdict.kind === 'ok' &&
     !isContinuation &&
     allowsTrials(model) &&
     model.parts.plan.specification.initialFilters.length === 0;
-  const { symptom, isEnough } = mayTry ? await trialOf(model, processes, first, options) : untried;
+  const { symptom, isEnough } = mayTry ? await trialOf(model, late, first, options) : untried;
   if (symptom === undefined && isEnough && reads.every(({ isRepeatable }) => isRepeatable)) return [];
 
   const texts = [...new Set(reads.map(({ text }) => text))];
@@ -77,7 +81,7 @@ export async function lateClockNotes(
 
 async function trialOf(
   model: ExecutableModel,
-  processes: readonly number[],
+  late: LateProcesses,
   first: Exploration,
   options: ExploreOptions,
 ): Promise<Trial> {
@@ -88,9 +92,11 @@ async function trialOf(
   );
   const ofEachStep = conjuncts.filter(({ formula }) => isOfEachStep(formula));
   const temporal = conjuncts.filter(({ formula }) => !isOfEachStep(formula));
-  const tried = assumesOnlyFairness(model) ? temporal : [];
+  const tried = assumesOnlyFairness(model)
+    ? temporal.filter(({ formula }) => !readsAny(formula, late.dependents))
+    : [];
   const formulas = tried.map(({ formula }) => formula);
-  const { starts, isWhole } = lateStartsOf(copy, processes, formulas, mostStates);
+  const { starts, isWhole } = lateStartsOf(copy, late, formulas, mostStates);
   if (starts.length === 0) return { symptom: undefined, isEnough: isWhole };
 
   const owed = tried.map((property, at) => ({ ...property, formula: owedFrom(starts, at, copy) }));
@@ -127,6 +133,13 @@ function owedFrom(starts: readonly LateStart[], position: number, model: Executa
     return { kind: 'implies', left: { kind: 'state', text: 'a late start', holds }, right: debt };
   });
   return { kind: 'and', operands };
+}
+
+/** Until its process starts, `due = clock + 1` holds a time that no program has. A debt that arose from it would be false. */
+function readsAny(formula: Formula, variables: ReadonlySet<string>): boolean {
+  return leavesOf([formula], 'state').some(({ reads = [] }) =>
+    [...reads].some((name) => variables.has(name)),
+  );
 }
 
 /** Fairness is about the far future, so it does not matter where a behaviour begins. Another assumption may forbid its beginning. */

@@ -4,7 +4,7 @@
  * value that no initial state has, if another process writes `version`.
  */
 import { coreNodes, hasBehaviour } from '../../../compiler/internals.ts';
-import type { ModelDeclaration } from '../../../compiler/internals.ts';
+import type { CoreArgument, ModelDeclaration } from '../../../compiler/internals.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { nodesBehind } from '../../model/plan/time-uses.ts';
 import { note, notesOfKind } from '../notes.ts';
@@ -26,6 +26,8 @@ interface InitialRead {
 export interface InitialClockRead {
   readonly text: string;
   readonly processes: readonly number[];
+  /** The variables of the model whose initial values, in those processes, depend on a clock. */
+  readonly dependents: readonly string[];
   /** False if the model cannot compute their initial values again, for example because a mapping macro has an effect. */
   readonly isRepeatable: boolean;
 }
@@ -53,8 +55,25 @@ export function initialClockReadsOf(program: CheckedProgram): readonly InitialCl
     .map(({ text, target: { declaration } }) => ({
       text,
       processes: program.processesOf(declaration),
+      dependents: localsFromClocks(program, declaration),
       isRepeatable: isRepeatable(declaration),
     }));
+}
+
+function localsFromClocks(program: CheckedProgram, declaration: number): readonly string[] {
+  const { declarations, bySymbol } = program.model.spec.layout;
+  const { body } = declarations[declaration] as ModelDeclaration;
+  const found = new Set<object>();
+  const isTime = (node: CoreArgument): boolean =>
+    node.kind === 'nestedRead'
+      ? program.targetsOf({ symbol: node.parameter }, declaration).some(({ model }) => model === 'Clock')
+      : node.kind === 'name' && found.has(node.symbol);
+  // An initial value can use only the earlier ones.
+  for (const { symbol, initial } of body.variables)
+    if (initial !== undefined && coreNodes([initial.value]).some(isTime)) found.add(symbol);
+  return body.variables.flatMap(({ symbol }) =>
+    found.has(symbol) ? (bySymbol.get(symbol)?.name ?? []) : [],
+  );
 }
 
 /** True for `instance A(stock)`. The model would pass the later value of `stock`, but a host passes the first. */

@@ -89,6 +89,13 @@ describe('a local that starts at a shared clock', () => {
     expect(await notesOnStarts({ algorithm, options })).toEqual([]);
   });
 
+  it('keeps the choices that do not depend on the time', async () => {
+    const voting = handingOver({ waiterLocals: tla`, vote \in BOOLEAN` });
+    expect(await notesOnStarts({ algorithm: voting, options: { properties: ['vote => []vote'] } })).toEqual(
+      [],
+    );
+  });
+
   it('does not start a process again that has come back to its first label', async () => {
     const looping = tla`archetype A(ref clock, ref first) variables began = clock; {
         look: while (TRUE) { assert first \in {-1, began}; first := began } }
@@ -105,6 +112,10 @@ describe('a local that starts at a shared clock', () => {
     [
       'an assumption that is no fairness',
       { algorithm, units: tla`Mine == Spec /\ <>isTaken`, config: 'SPECIFICATION Mine PROPERTY Termination' },
+    ],
+    [
+      'a duty that the stored time creates',
+      { algorithm, options: { properties: ['until = 1 => [](until = 1)'] } },
     ],
     [
       'an argument that copies a variable',
