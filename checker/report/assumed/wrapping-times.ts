@@ -6,12 +6,14 @@
  *
  * The same test in an `if`, or beside `\/`, may be the spec's way to notice the wrap. So only the conjuncts of an `await` count.
  */
-import type { Core } from '../../../compiler/internals.ts';
+import { anyCore } from '../../../compiler/internals.ts';
+import type { Core, CoreArgument } from '../../../compiler/internals.ts';
+import { nodesBehind } from '../../model/plan/time-uses.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { DataFlow, operandsOf, operatorOf } from './data-flow.ts';
+import { DataFlow, isComparison, operandsOf, operatorOf } from './data-flow.ts';
 import { timesFrom } from './times.ts';
 
 export function wrappingTimeNotes(program: CheckedProgram): readonly Note[] {
@@ -28,11 +30,37 @@ export function wrappingTimeNotes(program: CheckedProgram): readonly Note[] {
   });
   const wait = waits.find((core) => {
     const operands = operandsOf(core);
-    return operands.every((one) => remainders.carries(one)) && operands.some(({ kind }) => kind === 'name');
+    return (
+      operands.every((one) => remainders.carries(one)) &&
+      operands.some(
+        (one) => one.kind === 'name' && onlyFollowsRemainder(one.symbol, core, remainders, program),
+      )
+    );
   });
   if (wait === undefined) return [];
   const text = `Assumed: a remainder of the time gets past a stored one (${placeTextOf(wait.span)}). A real one starts again at 0, so it never passes its last value. Compare the times without %, or wait until the two differ`;
   return [note('short-clock', text)];
+}
+
+/** True if the steps set a local, but only to a plain remainder, and compare it only in the wait. Anything else may handle the wrap. */
+function onlyFollowsRemainder(
+  local: object,
+  wait: Core,
+  remainders: DataFlow,
+  program: CheckedProgram,
+): boolean {
+  const values = program.steps.flatMap((step) =>
+    step.kind === 'set' && step.target === local ? [step.value] : [],
+  );
+  const isPlain = (value: Core): boolean =>
+    remainders.carries(value) && !nodesBehind(program.model.spec, [value]).some(isComparison);
+  const testsLocal = (node: CoreArgument): boolean =>
+    isComparison(node) && anyCore(node as Core, (part) => part.kind === 'name' && part.symbol === local);
+  return (
+    values.length > 0 &&
+    values.every(isPlain) &&
+    !program.expressions.some((node) => node !== wait && testsLocal(node))
+  );
 }
 
 function conjunctsIn(core: Core): readonly Core[] {

@@ -25,6 +25,8 @@ describe('a wait for a remainder of the time', () => {
     'await Minute(clock) >= last',
     'await Minute(clock) > 1',
     'await clock > since',
+    'if (last < 59) { await Minute(clock) > last }',
+    'await Minute(clock) > last; last := IF Minute(clock) = 59 THEN -1 ELSE Minute(clock); more: skip',
     tla`await Minute(clock) > last \/ Minute(clock) < last`,
     'since := IF Minute(clock) < last THEN clock ELSE since',
   ])('needs no such note for %s', async (step) => {
