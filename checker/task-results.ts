@@ -1,4 +1,4 @@
-/** Adds errors to the results that the model of a task lists. */
+/** Adds an error to the results that the model of a task lists. */
 import {
   elements,
   except,
@@ -13,20 +13,17 @@ import { withResults } from './model/machine/parts-of-values.ts';
 
 /**
  * @param value A task, or a map of tasks. One that lists no failure stays, because the macro adds one itself.
- * @param unlistedBeside Gives the texts of the new errors, for a task that lists these.
+ * @param unlistedBeside Gives the text of the new error, for a task that lists these.
  */
-export function withUnlistedErrors(
-  value: Value,
-  unlistedBeside: (errors: readonly Value[]) => readonly string[],
-): Value {
+export function withUnlistedError(value: Value, unlistedBeside: (errors: readonly Value[]) => string): Value {
   const listed = fieldIn(value, 'results');
   if (listed === undefined || !isSet(listed))
-    return withResults(value, (task) => withUnlistedErrors(task, unlistedBeside));
+    return withResults(value, (task) => withUnlistedError(task, unlistedBeside));
   const results = elements(listed);
   if (!results.some((result) => fieldIn(result, 'ok') === false)) return value;
-  const errors = unlistedBeside(results.flatMap((result) => fieldIn(result, 'error') ?? []));
-  const failures = errors.map((error) => makeRecordFromObject({ ok: false, error }));
-  return except(value, 'results', makeSet([...results.filter(mayBeReal), ...failures]));
+  const error = unlistedBeside(results.flatMap((result) => fieldIn(result, 'error') ?? []));
+  const failure = makeRecordFromObject({ ok: false, error });
+  return except(value, 'results', makeSet([...results.filter(mayBeReal), failure]));
 }
 
 /** A real error is a string, for which a model value may stand. A set could not hold a number beside it. */

@@ -18,7 +18,7 @@ import type { SlotValues, State, StatePredicate } from './model/index.ts';
 import { UnfoldingTooLarge } from './model/plan/unfolding-budget.ts';
 import { safetyChecksOf } from './search/index.ts';
 import { checkSmallVariant } from './small-variants.ts';
-import { withUnlistedErrors } from './task-results.ts';
+import { withUnlistedError } from './task-results.ts';
 
 type Test<Of> = (...states: readonly Of[]) => boolean;
 
@@ -34,10 +34,12 @@ export interface InvariantTrial {
 /**
  * Searches the model within the limits of `checkSmallVariant`. For a large model, that covers only the first states.
  * @param slots Those of the tasks that list errors.
+ * @param named The error to try, if the code names it. Otherwise the trial invents one.
  */
 export async function invariantTrialOf(
   model: ExecutableModel,
   slots: readonly number[],
+  named: string | undefined,
   first: Exploration,
   options: ExploreOptions,
 ): Promise<InvariantTrial> {
@@ -45,7 +47,7 @@ export async function invariantTrialOf(
   if (always.length + actions.length === 0) return { violated: undefined, unclear: [], isEnough: true };
 
   const copy = unpackedCopyOf(model);
-  const errors = new UnlistedErrors();
+  const errors = new UnlistedErrors(named);
   const unclear = new Set<string>();
   const conjunctsOf = conjunctTestsOf(copy);
   /** @param states One for an invariant, and two for a property of steps. */
@@ -61,7 +63,7 @@ export async function invariantTrialOf(
     return true;
   };
   const replace = (value: Value, slot: number): Value =>
-    slots.includes(slot) ? withUnlistedErrors(value, (listed) => [errors.add(listed)]) : value;
+    slots.includes(slot) ? withUnlistedError(value, (listed) => errors.add(listed)) : value;
   const spans = new Map([...copy.invariants, ...copy.properties].map(({ name, span }) => [name, span]));
   const checks = safetyChecksOf(copy);
   const variant = withChanges(copy, {

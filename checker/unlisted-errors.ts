@@ -5,9 +5,10 @@
  *     @writes APay.api: Replies(Outcomes)      the list is also the type of a reply
  *     Status[result.error]                     a table has only the listed errors
  *
- * So the model is searched once more, with an unknown error and those that only the code names (start-trials.ts). A third search tests the
- * invariants (unlisted-error-invariants.ts).
+ * So the model is searched again with one further error for each task (start-trials.ts), and then once more for the
+ * invariants (unlisted-error-invariants.ts). Each error that only the code names gets the same two searches.
  */
+import { toTlaString } from '../runtime/tla/index.ts';
 import type { Exploration, ExploreOptions } from './explore.ts';
 import { ExecutableModel } from './model/executable-model.ts';
 import type { BuiltModel } from './model/index.ts';
@@ -16,11 +17,12 @@ import { note } from './report/notes.ts';
 import type { Note } from './report/notes.ts';
 import { allowsTrials, lostUpdatesIn, trialWith } from './start-trials.ts';
 import type { Change, Trial } from './start-trials.ts';
-import { withUnlistedErrors } from './task-results.ts';
+import { withUnlistedError } from './task-results.ts';
 import { invariantTrialOf } from './unlisted-error-invariants.ts';
 
-/** It is as short as a real one can be, since the code may cut a prefix from it. */
-const unknownError = '?';
+const unknownError = 'an error that the spec does not list';
+/** No real error is shorter. */
+const shortError = '?';
 
 const assumption = 'Assumed: a task fails only with its listed errors. Its function may throw another';
 const remedyForFormula =
@@ -49,20 +51,30 @@ export async function unlistedErrorNotes(
   if (isContinuation || !allowsTrials(model)) return [note('scope', uncheckedText)];
 
   const trialOf = (change: Change): Promise<Trial> => trialWith(change, model, first, options);
-  const errors = [unknownError, ...facts.unlistedErrorsInCode()];
-  const trial = await trialOf({ slots, changed: (value) => withUnlistedErrors(value, () => errors) });
-  const lostUpdates = await lostUpdatesIn(trial, facts, trialOf);
-  const symptom = [...trial.symptoms, ...lostUpdates].find(({ kind }) =>
-    ['failure', 'violation', 'lost-update'].includes(kind),
-  );
-  if (symptom !== undefined)
-    return [doubt(symptom.text, symptom.kind === 'violation' ? remedyForFormula : remedyForStep)];
-
-  const { violated, unclear, isEnough } = await invariantTrialOf(model, slots, first, options);
-  if (violated !== undefined) return [doubt(`${violated} is violated`, remedyForFormula)];
+  const named = facts.unlistedErrorsInCode();
+  const unclear = new Set<string>();
+  let isEnough = true;
+  // One search with all of them could reach its limit before it finds the fault of one.
+  for (const error of [unknownError, ...(facts.cutsErrors() ? [shortError] : []), ...named]) {
+    const trial = await trialOf({ slots, changed: (value) => withUnlistedError(value, () => error) });
+    const lostUpdates = await lostUpdatesIn(trial, facts, trialOf);
+    const symptom = [...trial.symptoms, ...lostUpdates].find(({ kind }) =>
+      ['failure', 'violation', 'lost-update'].includes(kind),
+    );
+    if (symptom !== undefined)
+      return [doubt(error, symptom.text, symptom.kind === 'violation' ? remedyForFormula : remedyForStep)];
+    isEnough &&= trial.isEnough;
+  }
+  for (const error of [undefined, ...named]) {
+    const trial = await invariantTrialOf(model, slots, error, first, options);
+    if (trial.violated !== undefined)
+      return [doubt(error ?? unknownError, `${trial.violated} is violated`, remedyForFormula)];
+    for (const name of trial.unclear) unclear.add(name);
+    isEnough &&= trial.isEnough;
+  }
   return [
-    ...(unclear.length === 0 ? [] : [note('scope', unclearText(unclear))]),
-    ...(trial.isEnough && isEnough ? [] : [note('scope', uncheckedText)]),
+    ...(unclear.size === 0 ? [] : [note('scope', unclearText([...unclear]))]),
+    ...(isEnough ? [] : [note('scope', uncheckedText)]),
   ];
 }
 
@@ -70,6 +82,11 @@ function unclearText(invariants: readonly string[]): string {
   return `${assumption}, and then ${invariants.join(' and ')} may not hold. The check cannot tell a fault from a formula that is only meant for the listed errors. List one more to see`;
 }
 
-function doubt(consequence: string, remedy: string): Note {
-  return note('task-error', `${assumption}, and then ${consequence}. ${remedy}`);
+function doubt(error: string, consequence: string, remedy: string): Note {
+  if (error === unknownError) return note('task-error', `${assumption}, and then ${consequence}. ${remedy}`);
+  const text = toTlaString(error);
+  return note(
+    'task-error',
+    `${assumption}, such as ${text}, and then ${consequence}. To see the trace, add Failed(${text}) to the results of the task`,
+  );
 }

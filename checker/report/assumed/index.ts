@@ -45,6 +45,7 @@ import { strongFairnessNotes } from './strong-fairness.ts';
 import {
   addedFailureNotes,
   collectedErrorNotes,
+  cutsErrors,
   errorTextNotes,
   tasksWithErrors,
   unlistedErrorsInCode,
@@ -118,6 +119,7 @@ export interface ProgramFacts {
   slotsOfTasksWithErrors(): readonly number[];
   /** See task-errors.ts. */
   unlistedErrorsInCode(): readonly string[];
+  cutsErrors(): boolean;
   /** The places of the archetypes' updates, such as `table[key] := 1` and `[table EXCEPT ![key] = 1]`. */
   placesOfUpdates(): readonly string[];
   /** See unread-variables.ts. */
@@ -144,6 +146,7 @@ export function programFactsOf(model: BuiltModel): ProgramFacts | undefined {
     mailboxSlots: () => [...slotsWith('TcpMailbox'), ...slotsWith('RelaxedMailbox')],
     slotsOfTasksWithErrors: () => slotsOf(tasksWithErrors(program)),
     unlistedErrorsInCode: () => unlistedErrorsInCode(program),
+    cutsErrors: () => cutsErrors(program),
     placesOfUpdates: () =>
       [...program.steps, ...program.expressions].flatMap((node) =>
         node.kind === 'write' || node.kind === 'except' ? [placeTextOf(node.span)] : [],

@@ -107,6 +107,16 @@ export function unlistedErrorsInCode(program: CheckedProgram): readonly string[]
   return [...new Set(texts)].filter((text) => text !== '' && !listed.includes(text));
 }
 
+/** True if the code takes a part of an error's text, which may be too short for that. */
+export function cutsErrors(program: CheckedProgram): boolean {
+  return program.parametersWith('Task').some((task) => {
+    const { texts } = flowsFrom(program, task);
+    return program.expressions.some(
+      (node) => operatorOf(node) === 'SubSeq' && operandsOf(node).some((one) => texts.carries(one)),
+    );
+  });
+}
+
 /** A loop that goes on while each error is new ends in the model, because the list does. */
 export function collectedErrorNotes(program: CheckedProgram): readonly Note[] {
   if (safetyChecksOf(program.model).temporal.length === 0) return [];

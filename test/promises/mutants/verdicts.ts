@@ -499,7 +499,7 @@ export const verdictMutants: readonly CodeMutant[] = [
     name: 'unlisted-error-untried',
     promise: 'An ok says if a step fails at an error that its task does not list.',
     file: 'checker/task-results.ts',
-    edit: ['(mayBeReal), ...failures]', '(mayBeReal)]'],
+    edit: ['(mayBeReal), failure]', '(mayBeReal)]'],
     caughtBy: [['checker/report/assumed/tasks.test.ts', 'is doubted if %s']],
   },
   {

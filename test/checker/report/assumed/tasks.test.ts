@@ -119,6 +119,7 @@ describe('an error that no task lists', () => {
       paying('', tla`out := IF r.ok THEN "" ELSE SubSeq(r.error, 1, 4)`),
       /A.use .* fails/,
     ],
+    ['the code needs it to be short', paying('', tla`assert r.ok \/ Len(r.error) <= 16`), /A.use .* fails/],
     ['the process then waits for ever', paying('', tla`await r \in Outcomes`), /Termination fails/],
   ])('is doubted if %s', async (_, given, symptom) => {
     expect(await notesOf('task-error', given)).toEqual([expect.stringMatching(symptom)]);
@@ -170,6 +171,23 @@ describe('an error that no task lists', () => {
       expect(await notesOf('task-error', shipping(options))).toEqual([
         expect.stringMatching(/then \S*(PaidFirst|Both) is violated/),
       ]);
+    });
+
+    describe('that only the code names', () => {
+      const forgiving = (invariant: string): Case => ({
+        ...shipping({ invariants: [invariant] }),
+        algorithm: paying('', tla`if (r.ok \/ r.error = "timeout") { out := "shipped" }`).algorithm,
+      });
+
+      it('is doubted if it breaks an invariant', async () => {
+        expect(await notesOf('task-error', forgiving('PaidFirst'))).toEqual([
+          expect.stringContaining('such as "timeout", and then PaidFirst is violated'),
+        ]);
+      });
+
+      it('needs no note for a type', async () => {
+        expect((await reportOf(forgiving('TypeOk'))).notes).toEqual([]);
+      });
     });
 
     it('is doubted in a model that is too large for a whole second search', async () => {
