@@ -17,17 +17,10 @@ export class UnlistedErrors {
   /** The values that have no unlisted error. Most states share them, and a large one takes long to search. */
   private readonly unaffected = new WeakSet<object>();
 
-  private readonly named: string | undefined;
-
-  /** @param named The text for all lists. Without it, each gets a text of its own. */
-  constructor(named?: string) {
-    this.named = named;
-  }
-
   /** Returns the text of the unlisted error for a task that lists these. */
   add(listed: readonly Value[]): string {
     const key = listed.map((error) => toTlaString(error)).join();
-    const unlisted = this.named ?? this.lists.get(key)?.unlisted ?? `(unlisted error ${this.lists.size + 1})`;
+    const unlisted = this.lists.get(key)?.unlisted ?? `(unlisted error ${this.lists.size + 1})`;
     this.lists.set(key, { unlisted, listed });
     return unlisted;
   }

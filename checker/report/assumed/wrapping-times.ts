@@ -4,9 +4,9 @@
  *
  *     await Minute(clock) > last; last := Minute(clock)
  *
- * The same test in an `if`, or beside `\/`, may be the spec's way to notice the wrap. So only the conjuncts of an `await` count.
+ * The same test in an `if`, in an `either` or beside `\/`, may be the spec's way to notice the wrap. So only the conjuncts of an `await` count.
  */
-import { anyCore } from '../../../compiler/internals.ts';
+import { anyCore, stepsWithin } from '../../../compiler/internals.ts';
 import type { Core, CoreArgument } from '../../../compiler/internals.ts';
 import { nodesBehind } from '../../model/plan/time-uses.ts';
 import { note } from '../notes.ts';
@@ -19,7 +19,9 @@ import { timesFrom } from './times.ts';
 export function wrappingTimeNotes(program: CheckedProgram): readonly Note[] {
   const clocks = program.parametersWith('Clock');
   if (clocks.length === 0) return [];
+  const inBranches = new Set(stepsWithin(program.steps.filter(({ kind }) => kind === 'either')));
   const waits = program.steps
+    .filter((step) => !inBranches.has(step))
     .flatMap((step) => (step.kind === 'await' ? conjunctsIn(step.condition) : []))
     .filter((core) => operatorOf(core) === '<' || operatorOf(core) === '>');
   if (waits.length === 0) return [];

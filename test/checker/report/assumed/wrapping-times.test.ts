@@ -25,6 +25,7 @@ describe('a wait for a remainder of the time', () => {
     'await Minute(clock) >= last',
     'await Minute(clock) > 1',
     'await clock > since',
+    'either { await Minute(clock) > last } or { await clock > since + 1 }',
     'if (last < 59) { await Minute(clock) > last }',
     'await Minute(clock) > last; last := IF Minute(clock) = 59 THEN -1 ELSE Minute(clock); more: skip',
     tla`await Minute(clock) > last \/ Minute(clock) < last`,
