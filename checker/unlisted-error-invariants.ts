@@ -22,9 +22,12 @@ import { withUnlistedError } from './task-results.ts';
 
 type Test<Of> = (...states: readonly Of[]) => boolean;
 
+/** Judges a claim that is not true. It gets one state for an invariant, and two for a property of steps. */
+type Excuse = (name: string, holds: Test<SlotValues>, states: readonly SlotValues[]) => boolean;
+
 export interface InvariantTrial {
-  /** The name of an invariant that breaks, or of a property such as `[]P` or `[][A]_v`. */
-  readonly violated: string | undefined;
+  /** An invariant that breaks, or a property such as `[]P` or `[][A]_v`. `error` is set if the code names it. */
+  readonly violated: { readonly name: string; readonly error?: string } | undefined;
   /** The names of those that are false, or cannot be evaluated, although they may only repeat the list. */
   readonly unclear: readonly string[];
   /** False if it has left out states. */
@@ -34,60 +37,106 @@ export interface InvariantTrial {
 /**
  * Searches the model within the limits of `checkSmallVariant`. For a large model, that covers only the first states.
  * @param slots Those of the tasks that list errors.
- * @param named The error to try, if the code names it. Otherwise the trial invents one.
+ * @param named The errors that only the code names. Each gets a search of its own.
  */
 export async function invariantTrialOf(
   model: ExecutableModel,
   slots: readonly number[],
-  named: string | undefined,
+  named: readonly string[],
   first: Exploration,
   options: ExploreOptions,
 ): Promise<InvariantTrial> {
   const { always, actions } = safetyChecksOf(model);
   if (always.length + actions.length === 0) return { violated: undefined, unclear: [], isEnough: true };
 
-  const copy = unpackedCopyOf(model);
-  const errors = new UnlistedErrors(named);
-  const unclear = new Set<string>();
-  const conjunctsOf = conjunctTestsOf(copy);
-  /** @param states One for an invariant, and two for a property of steps. */
-  const isExcused = (name: string, holds: Test<State>, ...states: readonly State[]): boolean => {
-    if (truthOf(holds, states) === true) return true;
-    const values = states.map((state) => copy.valuesOf(state).slice());
-    const whole = judged((...some) => holds(...some.map((each) => copy.stateOf(each))), values, errors);
-    // In `TypeOk /\ Right`, the first may be false as it is, and the second only in the readings.
-    const conjuncts = whole !== 'fine' && states.length === 1 ? conjunctsOf(name) : [];
-    const judgements = conjuncts.length === 0 ? [whole] : conjuncts.map((one) => judged(one, values, errors));
-    if (judgements.includes('violated')) return false;
-    if (judgements.includes('unclear')) unclear.add(name);
-    return true;
+  const search = async (
+    errorBeside: (listed: readonly Value[]) => string,
+    isExcused: Excuse,
+  ): Promise<{ readonly name: string | undefined; readonly isWhole: boolean }> => {
+    const replace = (value: Value, slot: number): Value =>
+      slots.includes(slot) ? withUnlistedError(value, errorBeside) : value;
+    const variant = excusingVariantOf(model, replace, isExcused);
+    const { result, violated } = (await checkSmallVariant(variant, first.outcome, options))?.finding ?? {};
+    return {
+      name: result === 'invariant' || result === 'property' ? violated : undefined,
+      isWhole: result === 'ok',
+    };
   };
-  const replace = (value: Value, slot: number): Value =>
-    slots.includes(slot) ? withUnlistedError(value, (listed) => errors.add(listed)) : value;
+  const conjunctsOf = conjunctTestsOf(model);
+  const partsOf = (
+    name: string,
+    holds: Test<SlotValues>,
+    states: readonly SlotValues[],
+  ): readonly Test<SlotValues>[] => {
+    const conjuncts = states.length === 1 ? conjunctsOf(name) : [];
+    return conjuncts.length === 0 ? [holds] : conjuncts;
+  };
+  const falsePartsOf = (...claim: Parameters<Excuse>): readonly string[] =>
+    partsOf(...claim).flatMap((part, position) =>
+      truthOf(part, claim[2]) === true ? [] : `${position} of ${claim[0]}`,
+    );
+
+  const errors = new UnlistedErrors();
+  const unclear = new Set<string>();
+  const falseAtUnknown = new Set<string>();
+  const unknown = await search(
+    (listed) => errors.add(listed),
+    (name, holds, states) => {
+      if (named.length > 0) for (const part of falsePartsOf(name, holds, states)) falseAtUnknown.add(part);
+      if (judged(holds, states, errors) === 'fine') return true;
+      // In `TypeOk /\ Right`, the first may be false as it is, and the second only in the readings.
+      const judgements = partsOf(name, holds, states).map((part) => judged(part, states, errors));
+      if (judgements.includes('unclear')) unclear.add(name);
+      return !judgements.includes('violated');
+    },
+  );
+  if (unknown.name !== undefined) return { violated: { name: unknown.name }, unclear: [], isEnough: false };
+
+  // A text such as "timeout" may also be ordinary data, so it has no readings. Whatever is false only now is violated.
+  let isEnough = unknown.isWhole;
+  for (const error of unknown.isWhole ? named : []) {
+    const { name, isWhole } = await search(
+      () => error,
+      (...claim) => falsePartsOf(...claim).every((part) => falseAtUnknown.has(part)),
+    );
+    if (name !== undefined) return { violated: { name, error }, unclear: [], isEnough: false };
+    isEnough &&= isWhole;
+  }
+  return { violated: undefined, unclear: [...unclear], isEnough };
+}
+
+/** A copy with other initial values, and only the claims on states and steps. One that is excused counts as true. */
+function excusingVariantOf(
+  model: ExecutableModel,
+  replace: (value: Value, slot: number) => Value,
+  isExcused: Excuse,
+): ExecutableModel {
+  const copy = unpackedCopyOf(model);
+  const passes = (name: string, holds: Test<State>, ...states: readonly State[]): boolean =>
+    truthOf(holds, states) === true ||
+    isExcused(
+      name,
+      (...values) => holds(...values.map((each) => copy.stateOf(each))),
+      states.map((state) => copy.valuesOf(state).slice()),
+    );
   const spans = new Map([...copy.invariants, ...copy.properties].map(({ name, span }) => [name, span]));
   const checks = safetyChecksOf(copy);
-  const variant = withChanges(copy, {
+  return withChanges(copy, {
     initialStates: (visit) => copy.initialStatesWith(replace, visit),
     invariants: checks.always.map((check) => ({
       name: check.name,
       span: spans.get(check.name) as StatePredicate['span'],
-      holds: (state) => isExcused(check.name, check.holds.bind(check), state),
+      holds: (state) => passes(check.name, check.holds.bind(check), state),
     })),
     properties: checks.actions.map((check) => {
       const { name, span } = check;
       const holds = (before: State, after: State): boolean =>
-        isExcused(name, check.holds.bind(check), before, after);
+        passes(name, check.holds.bind(check), before, after);
       return { name, span, formula: { kind: 'always', operand: { kind: 'action', text: name, holds } } };
     }),
     possible: [],
     checksDeadlock: false,
   });
-  const { result, violated } = (await checkSmallVariant(variant, first.outcome, options))?.finding ?? {};
-  return {
-    violated: result === 'invariant' || result === 'property' ? violated : undefined,
-    unclear: [...unclear],
-    isEnough: result === 'ok',
-  };
 }
 
 function judged(

@@ -52,7 +52,6 @@ export async function unlistedErrorNotes(
 
   const trialOf = (change: Change): Promise<Trial> => trialWith(change, model, first, options);
   const named = facts.unlistedErrorsInCode();
-  const unclear = new Set<string>();
   let isEnough = true;
   // One search with all of them could reach its limit before it finds the fault of one.
   for (const error of [unknownError, ...(facts.cutsErrors() ? [shortError] : []), ...named]) {
@@ -65,16 +64,14 @@ export async function unlistedErrorNotes(
       return [doubt(error, symptom.text, symptom.kind === 'violation' ? remedyForFormula : remedyForStep)];
     isEnough &&= trial.isEnough;
   }
-  for (const error of [undefined, ...named]) {
-    const trial = await invariantTrialOf(model, slots, error, first, options);
-    if (trial.violated !== undefined)
-      return [doubt(error ?? unknownError, `${trial.violated} is violated`, remedyForFormula)];
-    for (const name of trial.unclear) unclear.add(name);
-    isEnough &&= trial.isEnough;
+  const claims = await invariantTrialOf(model, slots, named, first, options);
+  if (claims.violated !== undefined) {
+    const { name, error = unknownError } = claims.violated;
+    return [doubt(error, `${name} is violated`, remedyForFormula)];
   }
   return [
-    ...(unclear.size === 0 ? [] : [note('scope', unclearText([...unclear]))]),
-    ...(isEnough ? [] : [note('scope', uncheckedText)]),
+    ...(claims.unclear.length === 0 ? [] : [note('scope', unclearText(claims.unclear))]),
+    ...(isEnough && claims.isEnough ? [] : [note('scope', uncheckedText)]),
   ];
 }
 

@@ -179,14 +179,16 @@ describe('an error that no task lists', () => {
         algorithm: paying('', tla`if (r.ok \/ r.error = "timeout") { out := "shipped" }`).algorithm,
       });
 
-      it('is doubted if it breaks an invariant', async () => {
-        expect(await notesOf('task-error', forgiving('PaidFirst'))).toEqual([
-          expect.stringContaining('such as "timeout", and then PaidFirst is violated'),
+      it.each(['PaidFirst', 'Both'])('is doubted if it breaks the invariant %s', async (invariant) => {
+        expect(await notesOf('task-error', forgiving(invariant))).toEqual([
+          expect.stringContaining(`such as "timeout", and then ${invariant} is violated`),
         ]);
       });
 
-      it('needs no note for a type', async () => {
-        expect((await reportOf(forgiving('TypeOk'))).notes).toEqual([]);
+      it('needs no note for a type, also if its text is other data too', async () => {
+        const { algorithm } = paying('', tla`if (~r.ok /\ r.error = "timeout") { out := "timeout" }`);
+        const invariants = [tla`<<r, out>> \in (Outcomes \cup {Ok(0)}) \X Seq({"timeout"})`];
+        expect(await notesOf('task-error', { algorithm, options: { invariants } })).toEqual([]);
       });
     });
 
