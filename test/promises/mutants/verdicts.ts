@@ -526,7 +526,9 @@ export const verdictMutants: readonly CodeMutant[] = [
     promise: 'An ok says if a claim breaks once a process reads a shared clock later than the others.',
     file: 'checker/late-start-states.ts',
     edit: ['stillWaiting.length > 0 &&', 'stillWaiting.length < 0 &&'],
-    caughtBy: [['checker/report/assumed/late-clocks.test.ts', 'is doubted if a late start breaks %s']],
+    caughtBy: [
+      ['checker/report/assumed/late-clocks.test.ts', 'is doubted if a duty arose before the late start: %s'],
+    ],
   },
   {
     name: 'shared-directory-undoubted',
