@@ -6,7 +6,7 @@
  *
  * The same test in an `if`, in an `either` or beside `\/`, may be the spec's way to notice the wrap. So only the conjuncts of an `await` count.
  */
-import { anyCore, stepsWithin } from '../../../compiler/internals.ts';
+import { anyCore, conjunctsOf, stepsWithin } from '../../../compiler/internals.ts';
 import type { Core, CoreArgument } from '../../../compiler/internals.ts';
 import { nodesBehind } from '../../model/plan/time-uses.ts';
 import { note } from '../notes.ts';
@@ -22,7 +22,7 @@ export function wrappingTimeNotes(program: CheckedProgram): readonly Note[] {
   const inBranches = new Set(stepsWithin(program.steps.filter(({ kind }) => kind === 'either')));
   const waits = program.steps
     .filter((step) => !inBranches.has(step))
-    .flatMap((step) => (step.kind === 'await' ? conjunctsIn(step.condition) : []))
+    .flatMap((step) => (step.kind === 'await' ? conjunctsOf(step.condition) : []))
     .filter((core) => operatorOf(core) === '<' || operatorOf(core) === '>');
   if (waits.length === 0) return [];
 
@@ -63,8 +63,4 @@ function onlyFollowsRemainder(
     values.every(isPlain) &&
     !program.expressions.some((node) => node !== wait && testsLocal(node))
   );
-}
-
-function conjunctsIn(core: Core): readonly Core[] {
-  return operatorOf(core) === '/\\' ? operandsOf(core).flatMap(conjunctsIn) : [core];
 }
