@@ -1,4 +1,3 @@
-import { isUtf8 } from 'node:buffer';
 import { randomUUID } from 'node:crypto';
 import { closeSync, fsyncSync, openSync, renameSync } from 'node:fs';
 import type { Stats } from 'node:fs';
@@ -9,6 +8,7 @@ import { reasonOf } from '../../kernel/errors.ts';
 import { nodeEnvironment } from '../../kernel/node-environment.ts';
 import { ResourceError } from '../errors.ts';
 import { claimPath } from './claimed-paths.ts';
+import { bytesOfText, textOfBytes } from './file-text.ts';
 import { watchFile } from './file-watch.ts';
 
 /** A file's new content, synced to a temporary file next to it. Each must be published or discarded. */
@@ -74,7 +74,7 @@ export function nodeFileAccess(root: string): FileAccess {
       const file = await open(temporary, 'wx');
       try {
         if (replaced?.isFile() === true) await copyPermissions(replaced, file);
-        await file.writeFile(content, 'utf8');
+        await file.writeFile(bytesOfText(content));
         await file.sync();
       } finally {
         await file.close();
@@ -96,8 +96,8 @@ export function nodeFileAccess(root: string): FileAccess {
   return {
     async read(path) {
       await requireInside(path);
-      const bytes = await readFile(path);
-      if (isUtf8(bytes)) return bytes.toString('utf8');
+      const text = textOfBytes(await readFile(path));
+      if (text !== undefined) return text;
       throw new ResourceError('RESOURCE_FILE', `the file ${path} is not text in UTF-8; convert it first`);
     },
 

@@ -143,7 +143,8 @@ export class FileResource extends Resource implements Outlet {
         `the file ${this.path} takes a string, but ${abbreviated(value)} is written to it`,
       );
     }
-    if (!value.isWellFormed()) {
+    // A host's own `FileAccess` may replace such a character in silence.
+    if (!this.recovery.home.isReal && !value.isWellFormed()) {
       throw new ResourceError(
         'RESOURCE_BAD_VALUE',
         `the file ${this.path} holds UTF-8, which cannot express the lone surrogate at offset ${value.search(/\p{Surrogate}/u)}; write well-formed text`,

@@ -397,9 +397,20 @@ describe('a file system', () => {
     expect(codeOf(() => files.writeAt(harness.attempt(), 'a', 1))).toBe('RESOURCE_BAD_VALUE');
   });
 
-  it('rejects paths and contents that UTF-8 would change', () => {
+  it('rejects a path that UTF-8 would change', () => {
     expect(codeOf(() => files.readAt(harness.attempt(), '\ud800'))).toBe('RESOURCE_FILE');
-    expect(codeOf(() => files.writeAt(harness.attempt(), 'a', '\ud800'))).toBe('RESOURCE_BAD_VALUE');
+  });
+
+  it('stores a text with a lone surrogate, and reads it back', async () => {
+    await write('a', 'é\ud83d');
+    expect((await readFile(join(root, 'a'))).toString('hex')).toBe('c3a9eda0bd');
+    expect(await read('a')).toBe('é\ud83d');
+  });
+
+  it("gives no lone surrogate to a host's own access, which might replace it", async () => {
+    const own = newFileSystem(root, nodeFileAccess(root));
+    expect(codeOf(() => own.writeAt(harness.attempt(), 'a', '\ud800'))).toBe('RESOURCE_BAD_VALUE');
+    await own.close();
   });
 
   it('rejects a file that is not UTF-8', async () => {
