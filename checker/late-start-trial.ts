@@ -19,6 +19,7 @@ import type { Formula } from './model/formula.ts';
 import { classKeyOf, withChanges } from './model/index.ts';
 import type { BuiltModel, State, TemporalProperty } from './model/index.ts';
 import { conjunctsOfPlan } from './model/merging/temporal-parts.ts';
+import { formulasOwedBy } from './model/progression.ts';
 import { programFactsOf } from './report/assumed/index.ts';
 import { note } from './report/notes.ts';
 import type { Note } from './report/notes.ts';
@@ -123,16 +124,12 @@ function unmergedCopyOf(model: ExecutableModel): ExecutableModel {
 
 /** Says of each start that its debt at this position holds from there. */
 function owedFrom(starts: readonly LateStart[], position: number, model: ExecutableModel): Formula {
-  const debtors = new Map<Formula, Set<string>>();
-  for (const { values, debts } of starts) {
-    const debt = debts[position] as Formula;
-    debtors.set(debt, (debtors.get(debt) ?? new Set<string>()).add(classKeyOf(model, model.stateOf(values))));
-  }
-  const operands = [...debtors].map(([debt, keys]): Formula => {
-    const holds = (state: State): boolean => keys.has(classKeyOf(model, state));
-    return { kind: 'implies', left: { kind: 'state', text: 'a late start', holds }, right: debt };
-  });
-  return { kind: 'and', operands };
+  const keyOf = (state: State): string => classKeyOf(model, state);
+  const debtors = starts.map(({ values, debts }) => ({
+    key: keyOf(model.stateOf(values)),
+    debt: debts[position] as Formula,
+  }));
+  return { kind: 'and', operands: formulasOwedBy(debtors, keyOf, 'a late start') };
 }
 
 /** Until its process starts, `due = clock + 1` holds a time that no program has. A debt that arose from it would be false. */

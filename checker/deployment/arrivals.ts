@@ -8,7 +8,7 @@ import type { Work } from '../liveness/index.ts';
 import type { BuiltModel, Formula, State, TemporalProperty } from '../model/index.ts';
 import { withChanges } from '../model/index.ts';
 import type { SlotValues } from '../model/internals.ts';
-import { Progression } from '../model/progression.ts';
+import { Progression, formulasOwedBy } from '../model/progression.ts';
 import { conjunctsOf, isOfEachStep } from '../search/index.ts';
 import type { Path } from '../trace/index.ts';
 import { holdsOn, lassoOf } from '../trace/lasso.ts';
@@ -206,15 +206,10 @@ export class Arrivals {
 
   /** For each remainder of a conjunct, the formula that it holds from the initial states which owe it. */
   private owed(conjunct: number): readonly Formula[] {
-    const debtors = new Map<Formula, Set<string>>();
-    for (const [key, { ways }] of this.found)
-      for (const debt of ways.map(({ debts }) => debts[conjunct] as Formula))
-        if (debt.kind !== 'constant' || !debt.value)
-          debtors.set(debt, (debtors.get(debt) ?? new Set<string>()).add(key));
-    return [...debtors].map(([right, keys]): Formula => {
-      const holds = (state: State): boolean => keys.has(this.later.keyOf(state));
-      return { kind: 'implies', left: { kind: 'state', text: 'the deployment', holds }, right };
-    });
+    const debtors = [...this.found].flatMap(([key, { ways }]) =>
+      ways.map(({ debts }) => ({ key, debt: debts[conjunct] as Formula })),
+    );
+    return formulasOwedBy(debtors, (state) => this.later.keyOf(state), 'the deployment');
   }
 
   private legsTo(last: Visit): readonly Leg[] {

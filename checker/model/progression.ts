@@ -88,3 +88,24 @@ export class Progression {
     return built.get(key) as Formula;
   }
 }
+
+/**
+ * For each remainder of a formula, the formula that it holds from the initial states which owe it.
+ * @param debtors Each state, by its key, with what it owes. A state may occur several times.
+ * @param text Names these states in a trace.
+ */
+export function formulasOwedBy(
+  debtors: readonly { readonly key: string; readonly debt: Formula }[],
+  keyOf: (state: State) => string,
+  text: string,
+): readonly Formula[] {
+  const keysByDebt = new Map<Formula, Set<string>>();
+  for (const { key, debt } of debtors)
+    if (debt.kind !== 'constant' || !debt.value)
+      keysByDebt.set(debt, (keysByDebt.get(debt) ?? new Set<string>()).add(key));
+  return [...keysByDebt].map(([right, keys]) => ({
+    kind: 'implies',
+    left: { kind: 'state', text, holds: (state) => keys.has(keyOf(state)) },
+    right,
+  }));
+}
