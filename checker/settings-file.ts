@@ -39,6 +39,9 @@ function programSettingsOf(file: string, settings: Settings): ProgramSettings {
   return {
     file,
     nodes: listedNodesIn(settings),
+    hasAddresses: namesUnder('nodes').some(
+      ({ name }) => settings.get('nodes', name, 'address') !== undefined,
+    ),
     archetypes,
     durable: durableIn(settings),
     versions: archetypes.flatMap(({ name }) => versionIn(settings, name) ?? []),

@@ -25,6 +25,7 @@ export {
   claimFor,
   deciderModels,
   isMailbox,
+  modelTraits,
   twoDecidersRemedy,
 } from '../catalogue/resource-models.ts';
 export { hasBehaviour } from '../catalogue/resource-behaviours.ts';
@@ -33,6 +34,6 @@ export { isOfLibrary } from './resolve/index.ts';
 export { Bindings } from './emit/system/bindings.ts';
 export type { BoundParameter } from './emit/system/bindings.ts';
 export { isSelf } from './emit/system/computable.ts';
-export { typesWithText } from './emit/types/spec-type.ts';
-export type { SpecType } from './emit/types/spec-type.ts';
+export { alternativesOf, isInfinite, typesWithText } from './emit/types/spec-type.ts';
+export type { Literal, SpecType } from './emit/types/spec-type.ts';
 export { withinStack } from './recovery/depth.ts';

@@ -36,6 +36,8 @@ export interface Capacity {
 export interface ProgramSettings {
   readonly file: string;
   readonly nodes: readonly ListedNode[];
+  /** Some node has an `address`, so the nodes may start separately. */
+  readonly hasAddresses?: boolean;
   /** All that have settings. */
   readonly archetypes: readonly SettingsName[];
   /** The names of the durable archetypes. */

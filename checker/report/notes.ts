@@ -23,7 +23,7 @@ const doubts = {
   'other-program': 'the settings start another program than was checked',
   claim: 'a macro promises more than the resource that the settings claim for it',
   'shared-endpoint': 'a process answers the call of another',
-  'distant-mailbox': 'a process may count a mailbox of another node',
+  'distant-mailbox': 'a process may count a mailbox that its node lacks',
   suspicion: 'a process waits to suspect a peer that may stay alive',
   'strong-fairness': 'the runtime gives no strong fairness',
   'forced-timer': 'a timer that keeps being restarted may never expire',
@@ -38,10 +38,12 @@ const doubts = {
   'file-content': 'a file gets a value that is no string',
   backlog: 'a sender may block at a full mailbox',
   'no-reader': 'a message goes to a mailbox that no process reads',
+  'last-message': 'a node may exit before its last message has arrived',
   'no-answer': 'a nested archetype may leave a request unanswered',
   'open-transaction': 'a restart may keep half of a nested transaction',
   'task-error': 'a task may fail with another error',
   'untyped-input': 'an input has no type',
+  'wide-input': 'the type of an input admits a value that a later resource refuses',
 } as const;
 
 type DoubtKind = keyof typeof doubts;

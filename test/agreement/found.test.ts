@@ -143,6 +143,15 @@ function counting(index: string, hasTwin: boolean): System {
   };
 }
 
+/** Twins on one node count a mailbox that no process reads. */
+function countingUnread(): System {
+  const system = systemWith('MailboxLength', 'volatile', 'await r0x[2] < 2;');
+  return {
+    ...system,
+    processes: system.processes.map((one) => ({ ...one, hasTwin: true, isNeighbour: true })),
+  };
+}
+
 const givenPath: System = {
   ...systemWith('FileSystem', 'volatile', 'r0[r1] := "1";', 'r0[r1] := "0";'),
   variables: [
@@ -169,6 +178,12 @@ it.each([
   {
     fault: 'a local names the counted mailbox',
     system: counting('2 - a1', false),
+    doubt: 'distant-mailbox',
+    seed: 1,
+  },
+  {
+    fault: 'no process reads the counted mailbox',
+    system: countingUnread(),
     doubt: 'distant-mailbox',
     seed: 1,
   },

@@ -11,8 +11,9 @@ import { bodyUsedBy, constantOf } from '../../model/plan/time-uses.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { placeTextOf } from './checked-program.ts';
+import { fieldsSetBy } from './assignments.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { DataFlow, fieldsSetBy, isComparison, isOrdering, operandsOf, operatorOf } from './data-flow.ts';
+import { DataFlow, isComparison, isOrdering, operandsOf, operatorOf } from './data-flow.ts';
 
 const arithmetic: readonly unknown[] = ['+', '-', '*', '..', '%', '\\div'];
 const ofSequences: readonly unknown[] = ['Len', 'Head', 'Tail', 'Append', 'SubSeq', 'SelectSeq', '\\o'];

@@ -138,7 +138,7 @@ export class CheckedProgram {
   }
 
   /** The value of an argument's variable in the first initial state. Undefined if there is no such state. */
-  initialValueOf({ variable }: ProgramParameter): Value | undefined {
+  initialValueOf({ variable }: Pick<ProgramParameter, 'variable'>): Value | undefined {
     const { parts, engine, slots } = this.model;
     this.initialValues ??= inSilence(this.model, () =>
       firstInitialState(parts, engine.machine, engine.stepping),
@@ -147,7 +147,7 @@ export class CheckedProgram {
   }
 
   /** The indices of an argument's variable in that state, such as the ids of its mailboxes. */
-  keysOf(argument: ProgramParameter): readonly Value[] {
+  keysOf(argument: Pick<ProgramParameter, 'variable'>): readonly Value[] {
     const state = this.initialValueOf(argument);
     return state !== undefined && isFunctionLike(state) ? elements(domain(state)) : [];
   }
@@ -178,6 +178,14 @@ export class CheckedProgram {
   processName(process: number): string {
     const { name, self } = this.model.processes[process] as ModelProcess;
     return stepName({ process: name, self });
+  }
+
+  /** True if the code of a process has a way to its end. */
+  mayFinish(process: number): boolean {
+    const { places } = this.model.parts.population;
+    return this.bodiesOf(places[process]?.declaration as number)
+      .flatMap(allStepsOf)
+      .some(isFinish);
   }
 
   /** The archetype of a declaration, and the procedures that it can call. */
@@ -237,6 +245,10 @@ export class CheckedProgram {
 
 export function allStepsOf({ sections }: Pick<LoweredArchetype, 'sections'>): readonly Step[] {
   return sections.flatMap(({ body }) => stepsWithin(body));
+}
+
+export function isFinish(step: Step): boolean {
+  return step.kind === 'jump' && step.target.kind === 'done';
 }
 
 /** The accesses of one statement, without those of the statements inside it. */

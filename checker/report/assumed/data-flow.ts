@@ -5,15 +5,11 @@
  * A set, a sequence or a function *carries* such a value if one of its elements does. The fields of records are told apart by name, so after
  * `m := [until |-> clock, count |-> 1]`, each `x.until` carries a time, and no `x.count` does.
  */
-import {
-  boundSymbols,
-  coreChildren,
-  definitionUsedBy,
-  isExpression,
-  patternSymbols,
-} from '../../../compiler/internals.ts';
-import type { Core, CoreArgument, CoreDefinition, Step } from '../../../compiler/internals.ts';
+import { coreChildren, definitionUsedBy, isExpression } from '../../../compiler/internals.ts';
+import type { Core, CoreArgument } from '../../../compiler/internals.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
+import { Assignments, fieldsSetBy } from './assignments.ts';
+import type { Holder } from './assignments.ts';
 import type { CheckedProgram } from './checked-program.ts';
 
 export interface Origin {
@@ -22,9 +18,6 @@ export interface Origin {
   /** Decides for the expressions that create or end such a value. Undefined leaves an expression to the usual rules. */
   readonly decide?: (core: Core, flow: DataFlow) => boolean | undefined;
 }
-
-/** A symbol, a temporary, a variable of the model, or the name of a field. */
-type Holder = object | string;
 
 /** The result of these operators consists of parts of their operands. */
 const keeping: readonly unknown[] = [
@@ -53,25 +46,16 @@ export class DataFlow {
   private readonly origin: Origin;
   /** Follows the records that have such a value in a field. It is built at its first use. */
   private records: DataFlow | undefined;
-  /** For each `ref` parameter, the variables that it may stand for. */
-  private readonly variables = new Map<object, Holder[]>();
+  private readonly assignments: Assignments;
 
   constructor(program: CheckedProgram, origin: Origin) {
     this.program = program;
     this.origin = origin;
     this.holders = new Set(origin.resources?.map(({ variable }) => variable));
-    for (const argument of program.parameters)
-      for (const symbol of program.symbolsOf(argument))
-        this.variables.set(symbol, [...(this.variables.get(symbol) ?? []), argument.variable]);
-    const definitions = new Map(program.definitions.map((one) => [one.symbol as object, one]));
-    const assignments = [
-      ...program.initialLocals,
-      ...program.steps.flatMap((step) => this.assignedBy(step, program)),
-      ...[...program.expressions, ...program.formulas].flatMap((node) => assignedIn(node, definitions)),
-    ];
+    this.assignments = new Assignments(program);
     for (let known = -1; known < this.holders.size;) {
       known = this.holders.size;
-      for (const [target, value] of assignments) if (this.carries(value)) this.holders.add(target);
+      for (const [target, value] of this.assignments.all) if (this.carries(value)) this.holders.add(target);
     }
   }
 
@@ -84,7 +68,7 @@ export class DataFlow {
       case 'temporary':
         return this.holders.has(core.temporary);
       case 'nestedRead':
-        return this.behind(core.parameter).some((holder) => this.holders.has(holder));
+        return this.assignments.behind(core.parameter).some((holder) => this.holders.has(holder));
       case 'field':
         return this.holders.has(core.name);
       default: {
@@ -120,80 +104,10 @@ export class DataFlow {
     });
     return this.records.carries(core);
   }
-
-  /** A parameter of a procedure may also stand for a local of its caller. */
-  private behind(parameter: object): readonly Holder[] {
-    return [parameter, ...(this.variables.get(parameter) ?? [])];
-  }
-
-  private assignedBy(step: Step, program: CheckedProgram): readonly Assignment[] {
-    const { span } = step;
-    switch (step.kind) {
-      case 'read':
-        return [[step.temporary, { kind: 'nestedRead', parameter: step.parameter, indices: [], span }]];
-      case 'write':
-        return this.behind(step.parameter).map((target) => [target, step.value]);
-      case 'evaluate':
-        return [[step.temporary, step.value]];
-      case 'set':
-        return [[step.target, step.value]];
-      case 'bind':
-        return [[step.symbol, step.value]];
-      case 'choose':
-        return [[step.symbol, step.set]];
-      case 'call': {
-        const { procedures } = program.model.spec.layout;
-        const params = procedures.find(({ name }) => name === step.procedure)?.params ?? [];
-        return params.flatMap((parameter, position): Assignment[] => {
-          const argument = step.args[position];
-          if (argument?.kind === 'value') return [[parameter, argument.value]];
-          const local = argument?.kind === 'reference' ? argument.parameter : argument?.variable;
-          // `variables` already links the parameters that stand for a resource.
-          if (local === undefined || this.variables.has(local)) return [];
-          return [
-            [parameter, { kind: 'name', symbol: local, span }],
-            [local, { kind: 'nestedRead', parameter, indices: [], span }],
-          ];
-        });
-      }
-      default:
-        return [];
-    }
-  }
-}
-
-type Assignment = readonly [target: Holder, value: Core];
-
-/** The fields of a new record, or those that an EXCEPT changes. */
-export function fieldsSetBy(core: Core): readonly (readonly [name: string, value: Core])[] {
-  if (core.kind === 'record') return core.fields.map(({ name, value }) => [name, value]);
-  if (core.kind !== 'except') return [];
-  return core.updates.flatMap(({ path, value }) => {
-    const last = path.at(-1);
-    return last?.kind === 'string' ? [[last.value, value] as const] : [];
-  });
-}
-
-/** The values that an expression gives to fields, bound names and the parameters of a definition. */
-function assignedIn(
-  node: CoreArgument,
-  definitions: ReadonlyMap<object, CoreDefinition>,
-): readonly Assignment[] {
-  if (node.kind === 'record' || node.kind === 'except') return fieldsSetBy(node);
-  if ('bounds' in node)
-    return node.bounds.flatMap((bound) => boundSymbols([bound]).map((name): Assignment => [name, bound.set]));
-  if ('pattern' in node) return patternSymbols(node.pattern).map((name) => [name, node.set]);
-  const definition = node.kind === 'apply' ? definitions.get(node.operator) : undefined;
-  if (node.kind !== 'apply' || definition?.kind !== 'operator') return [];
-  const parameters = definition.params.flatMap((parameter, position): Assignment[] => {
-    const argument = node.args[position];
-    return argument !== undefined && isExpression(argument) ? [[parameter, argument]] : [];
-  });
-  return [...parameters, [definition.symbol, definition.body]];
 }
 
 /** The operands from which an expression takes its result, or the elements of that. */
-function partsOfResult(core: Core): readonly Core[] {
+export function partsOfResult(core: Core): readonly Core[] {
   switch (core.kind) {
     case 'tuple':
     case 'set':

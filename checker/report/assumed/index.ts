@@ -26,6 +26,7 @@ import { givenPathNotes } from './given-paths.ts';
 import { heldCallNotes } from './held-calls.ts';
 import { initialClockReadsOf, lateStartNotes, sharedTaskNotes } from './late-starts.ts';
 import type { InitialClockRead } from './late-starts.ts';
+import { lastMessageNotes } from './last-messages.ts';
 import { lockedResourceNotes } from './locked-resources.ts';
 import { majorityNotes } from './majorities.ts';
 import { mixedIdNotes } from './mixed-ids.ts';
@@ -53,6 +54,7 @@ import {
 import { dividesTime, spansAllTimes, variablesWithoutTimes } from './times.ts';
 import { unreadVariablesOf } from './unread-variables.ts';
 import { untypedInputNotes } from './untyped-inputs.ts';
+import { wideInputNotes } from './wide-inputs.ts';
 import { wrappingTimeNotes } from './wrapping-times.ts';
 
 type Rule = (program: CheckedProgram) => readonly Note[];
@@ -65,6 +67,7 @@ const rules: readonly Rule[] = [
   errorTextNotes,
   collectedErrorNotes,
   untypedInputNotes,
+  wideInputNotes,
   strongFairnessNotes,
   forcedTimerNotes,
   steadyLoadNotes,
@@ -92,6 +95,7 @@ const rules: readonly Rule[] = [
   backlogNotes,
   sharedBufferNotes,
   readerNotes,
+  lastMessageNotes,
   sharedMailboxNotes,
   claimedReadNotes,
   obstacleNotes,
@@ -132,7 +136,6 @@ export interface ProgramFacts {
   variablesWithoutTimes(): readonly string[];
 }
 
-/** The facts share one analysis of the archetypes' arguments, which takes time for a large spec. */
 export function programFactsOf(model: BuiltModel): ProgramFacts | undefined {
   const program = programOf(model);
   if (program === undefined) return undefined;
@@ -165,8 +168,14 @@ export function weakenedNotes(model: BuiltModel): readonly Note[] {
   return program === undefined ? [] : addedFailureNotes(program);
 }
 
+/** The rules and each trial ask for the same facts, and finding those of a large spec takes time. */
+const knownPrograms = new WeakMap<ExecutableModel, CheckedProgram>();
+
 /** Undefined for a spec without archetypes, which becomes no program. */
 function programOf(model: BuiltModel): CheckedProgram | undefined {
   const hasInstances = model.spec.layout.declarations.some(({ instance }) => instance !== undefined);
-  return hasInstances && model instanceof ExecutableModel ? new CheckedProgram(model) : undefined;
+  if (!hasInstances || !(model instanceof ExecutableModel)) return undefined;
+  const program = knownPrograms.get(model) ?? new CheckedProgram(model);
+  knownPrograms.set(model, program);
+  return program;
 }

@@ -7,7 +7,6 @@ import { isFunctionLike } from '../../../runtime/tla/index.ts';
 import type { ModelStep } from '../../model/index.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
-import { allStepsOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
 
 export function majorityNotes(program: CheckedProgram): readonly Note[] {
@@ -43,13 +42,9 @@ function closingNotes(
   replicas: readonly (readonly number[])[],
   mortal: readonly (readonly number[])[],
 ): readonly Note[] {
-  const { places } = program.model.parts.population;
-  const mayFinish = (process: number): boolean =>
-    program
-      .bodiesOf(places[process]?.declaration as number)
-      .flatMap(allStepsOf)
-      .some((step) => step.kind === 'jump' && step.target.kind === 'done');
-  const leaving = replicas.filter((processes) => mortal.includes(processes) || processes.every(mayFinish));
+  const leaving = replicas.filter(
+    (processes) => mortal.includes(processes) || processes.every((one) => program.mayFinish(one)),
+  );
   if (replicas.length < 2 || 2 * leaving.length < replicas.length) return [];
   const text = `Assumed: a node that has finished stays open while others need its replica of ${variable}. A closing one waits only for lingerMilliseconds`;
   return [note('host', text)];

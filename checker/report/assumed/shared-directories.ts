@@ -53,7 +53,7 @@ function overlapOf(
   const prefix = directory === '.' ? '' : `${directory}/`;
   if (!other.startsWith(prefix)) return undefined;
   const path = program
-    .keysOf({ ...resource.parameter, elements: undefined })
+    .keysOf(resource.parameter)
     .find(
       (key) => typeof key === 'string' && `${prefix}${key.replace(/^(\.\/+)+/u, '')}`.startsWith(`${other}/`),
     );

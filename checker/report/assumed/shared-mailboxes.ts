@@ -4,11 +4,12 @@
  *
  * If the spec does not tell, `run` refuses a reader until the settings list its mailboxes. But it starts a process that
  * only counts, as in `await queued[next] < 5`, and that step fails if the mailbox is elsewhere. So settings that leave
- * such a process apart from any reader get a doubt.
+ * such a process apart from any reader get a doubt. So does a mailbox without a reader, because no node creates it.
  */
 import { variableUses } from '../../../compiler/internals.ts';
 import type { ModelDeclaration } from '../../../compiler/internals.ts';
-import { toTlaString } from '../../../runtime/tla/index.ts';
+import { sameValue, toTlaString } from '../../../runtime/tla/index.ts';
+import type { Value } from '../../../runtime/tla/index.ts';
 import type { ProgramSettings } from '../../config/index.ts';
 import type { Placement, Resource } from '../../model/machine/placement.ts';
 import { isLeftOut } from '../../model/plan/program-plan.ts';
@@ -72,6 +73,7 @@ function distantMailboxTexts(
     const sharers = readers.filter((other) => other.parameter.variable === parameter.variable);
     const distant = sharers.find((other) => nodeOf.get(other.process) !== nodeOf.get(process));
     const absent = leftOutReaderOf(parameter, program, settings);
+    const unread = program.keysOf(parameter).find((id) => !isCreated(id, sharers));
     if (absent !== undefined) {
       texts.set(
         parameter.name,
@@ -85,9 +87,24 @@ function distantMailboxTexts(
         parameter.name,
         `${settings.file} puts ${pair} on two nodes. ${risk}. Write nodes: { main: { processes: [${[...declarations].join(', ')}] } }`,
       );
+    } else if (unread !== undefined) {
+      const { name } = parameter.variable;
+      texts.set(
+        parameter.name,
+        `No process reads ${name}[${toTlaString(unread)}], so no node has that mailbox. ` +
+          `A step fails if it counts it, and run cannot tell which ones ${parameter.name} counts. Give ${name} only the mailboxes that a process reads`,
+      );
     }
   }
   return [...texts.values()];
+}
+
+/** The settings must list the mailboxes of a reader whose indices are unknown. Those of a process that only counts have no such list. */
+function isCreated(id: Value, users: readonly Resource[]): boolean {
+  return users.some(
+    ({ parameter, indices }) =>
+      indices?.some((index) => sameValue(index, id)) ?? parameter.model !== 'MailboxLength',
+  );
 }
 
 /** The name of an instance that reads the parameter's variable, and that runs elsewhere if at all. */

@@ -187,8 +187,11 @@ export class LaunchedNode implements NodeCalls {
 
   async close(): Promise<void> {
     await this.node.close().catch((error: unknown) => {
+      if (!(error instanceof NetworkError)) throw error;
       // If the whole run is here, all receivers have stopped. The hub's warning of undelivered messages is enough.
-      if (!(this.isWhole && error instanceof NetworkError)) throw error;
+      if (this.isWhole) return;
+      const remedy = 'Start the receiver earlier, or keep this node running with --until stopped.';
+      throw new Error(`${error.message}. ${remedy}`, { cause: error });
     });
     await Promise.all([...this.runs, this.monitor?.close()]);
     // A process that has finished would never have read its messages, in the model either.

@@ -515,6 +515,22 @@ export const verdictMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'wide-input-undoubted',
+    promise: 'An ok says if an input may have a value that the next resource refuses.',
+    file: 'checker/report/assumed/wide-inputs.ts',
+    edit: ["isRun ? 'wide-input' : 'host'", "'host'"],
+    caughtBy: [
+      ['checker/report/assumed/wide-inputs.test.ts', 'the doubt names the value, both types and the write'],
+    ],
+  },
+  {
+    name: 'last-message-undoubted',
+    promise: 'An ok says if a node may exit before its last message has arrived.',
+    file: 'checker/report/assumed/last-messages.ts',
+    edit: ["note('last-message', text)", "note('host', text)"],
+    caughtBy: [['checker/report/assumed/last-messages.test.ts', 'a node that finishes with an answer is']],
+  },
+  {
     name: 'unlisted-error-without-invariants',
     promise: 'An ok says if an invariant breaks at an error that its task does not list.',
     file: 'checker/unlisted-error-invariants.ts',

@@ -3,11 +3,11 @@ import { notesOf, withSettings } from './specs.ts';
 import type { Case } from './specs.ts';
 
 /** Process 2 reads its own mailbox. Process 1 takes the given step. */
-function taking(step: string): Case {
+function taking(step: string, ids = '{1, 2}'): Case {
   return {
     algorithm: `archetype AFirst(ref net[_], ref queued[_]) variables x = 1, next = 1; { send: net[2] := 1; next := 2; act: ${step} }
       archetype ASecond(ref net[_]) variables x = 0; { take: x := net[self] }
-      variables network = NewMailboxes({1, 2});
+      variables network = NewMailboxes(${ids});
       process (First = 1) == instance AFirst(ref network[_], ref network[_])
         mapping @1[_] via TcpMailbox mapping @2[_] via MailboxLength;
       process (Second = 2) == instance ASecond(ref network[_]) mapping @1[_] via TcpMailbox;`,
@@ -41,7 +41,7 @@ it('processes that use only their own mailboxes get no note', async () => {
 describe('a count of a mailbox that the spec does not tell', () => {
   const apart = 'nodes: { first: { processes: [First] } }';
   const doubtsWith = async (step: string, yaml: string): Promise<readonly string[]> =>
-    notesOf('distant-mailbox', { ...taking(step), options: await withSettings(yaml) });
+    notesOf('distant-mailbox', { ...taking(step, '{2}'), options: await withSettings(yaml) });
 
   it.each(['{}', apart])('is doubted if the settings leave a reader on another node: %s', async (yaml) => {
     expect(await doubtsWith('x := queued[next]', yaml)).toEqual([
@@ -56,6 +56,13 @@ describe('a count of a mailbox that the spec does not tell', () => {
     expect(await doubtsWith('x := queued[next]', advised)).toEqual([]);
   });
 
+  it('is doubted if no process reads one of the mailboxes', async () => {
+    const options = await withSettings('nodes: { main: { processes: [First, Second] } }');
+    expect(await notesOf('distant-mailbox', { ...taking('x := queued[next]', '{2, 3}'), options })).toEqual([
+      expect.stringMatching(/^No process reads network.3., so no node has that mailbox/),
+    ]);
+  });
+
   it('is doubted if they leave out a process with mailboxes', async () => {
     expect(await doubtsWith('x := queued[next]', 'leaveOut: [Second]')).toEqual([
       expect.stringContaining('app.yaml leaves out Second'),
@@ -63,7 +70,7 @@ describe('a count of a mailbox that the spec does not tell', () => {
   });
 
   it('is not doubted if they leave out a process that only sends', async () => {
-    const algorithm = `archetype AThird(ref net[_]) { send: net[2] := 3 } ${taking('x := queued[next]').algorithm}
+    const algorithm = `archetype AThird(ref net[_]) { send: net[2] := 3 } ${taking('x := queued[next]', '{2}').algorithm}
       process (Third = 3) == instance AThird(ref network[_]) mapping @1[_] via TcpMailbox;`;
     const options = await withSettings(
       '{ leaveOut: [Third], nodes: { main: { processes: [First, Second] } } }',
@@ -76,6 +83,8 @@ describe('a count of a mailbox that the spec does not tell', () => {
   });
 
   it.each(['x := queued[self]', 'x := queued[2]'])('is not %s, which run places itself', async (step) => {
-    expect(await doubtsWith(step, '{}')).toEqual([]);
+    expect(await notesOf('distant-mailbox', { ...taking(step), options: await withSettings('{}') })).toEqual(
+      [],
+    );
   });
 });

@@ -1,0 +1,44 @@
+import { expect, it } from 'vitest';
+import { notesOf, withSettings } from './specs.ts';
+
+const apart = "nodes: { 1: { address: '10.0.0.1:7400' }, 2: { address: '10.0.0.2:7400' } }";
+const echo = 'echo: while (TRUE) { x := net[self]; net[1] := x }';
+
+async function doubtsOf(client: string, server: string, yaml = apart): Promise<readonly string[]> {
+  return notesOf('last-message', {
+    algorithm: `archetype AClient(ref net[_]) variables x = 0; { ${client} }
+      archetype AServer(ref net[_]) variables x = 0; { ${server} }
+      variables network = NewMailboxes({1, 2});
+      process (Client = 1) == instance AClient(ref network[_]) mapping @1[_] via TcpMailbox;
+      process (Server = 2) == instance AServer(ref network[_]) mapping @1[_] via TcpMailbox;`,
+    options: await withSettings(yaml),
+  });
+}
+
+it.each([
+  'ask: net[2] := 1',
+  'ask: net[2] := 1; rest: x := 1',
+  'ask: net[2] := 1; hear: x := net[self]; thank: net[2] := 2',
+  'ask: net[2] := 1; hear: x := net[self]; net[2] := 2',
+  'ask: net[2] := 1; choose: either { goto Done } or { skip }; hear: x := net[self]',
+])('a node that may finish after a send is doubted: %s', async (client) => {
+  expect(await doubtsOf(client, echo)).toEqual([expect.stringContaining('the last message of Client(1)')]);
+});
+
+it('a node that waits for an answer is not, and neither is one that never finishes', async () => {
+  expect(await doubtsOf('ask: net[2] := 1; hear: x := net[self]', echo)).toEqual([]);
+});
+
+it('a node that finishes with an answer is', async () => {
+  const once = 'answer: x := net[self]; net[1] := x';
+  expect(await doubtsOf('ask: net[2] := 1; hear: x := net[self]', once)).toEqual([
+    expect.stringContaining('the last message of Server(2)'),
+  ]);
+});
+
+it.each(['{}', "nodes: { main: { processes: [1, 2], address: '10.0.0.1:7400' } }"])(
+  'nodes that start together are not doubted: %s',
+  async (yaml) => {
+    expect(await doubtsOf('ask: net[2] := 1', echo, yaml)).toEqual([]);
+  },
+);

@@ -1,0 +1,145 @@
+import { describe, expect, it } from 'vitest';
+import { reportOf, withSettings } from './specs.ts';
+
+interface Relay {
+  /** The type of a request, and the one that the model tries. */
+  readonly request: readonly [type: string, example: string];
+  /** The front's statements, which send to `net[2]`. The request is in `c.request`. */
+  readonly send?: string;
+  /** The type of the worker's messages. */
+  readonly message: string;
+  /** The type of the worker's outputs, and its output for the message `got`. */
+  readonly output?: readonly [type: string, value: string];
+}
+
+const number = ['Nat', '1'] as const;
+const order = ['[n: Nat, size: 1..3]', '[n |-> 1, size |-> 2]'] as const;
+
+/** The notes of this rule, each with its kind in front. */
+async function notesOn(
+  { request, send, message, output }: Relay,
+  hasSettings = true,
+): Promise<readonly string[]> {
+  const {
+    result,
+    message: problem,
+    noteDetails,
+  } = await reportOf({
+    constants: 'Most',
+    config: 'CONSTANT Most = 5',
+    algorithm: `define { Boxed(v) == [n |-> v]  IsSmall(v) == v < 5 }
+      \\* @reads AFront.api: Calls(${request[0]})
+      archetype AFront(ref api, ref net[_], ref files[_]) variables c, kept = <<>>; {
+        take: c := api;
+        send: ${send ?? 'net[2] := c.request'};
+        answer: api := [id |-> c.id, reply |-> "ok"]
+      }
+      \\* @reads AWorker.net: ${message}
+      ${output === undefined ? '' : `\\* @writes AWorker.out: ${output[0]}`}
+      archetype AWorker(ref net[_], ref out) variables got; { work: got := net[self]; out := ${output?.[1] ?? 'TRUE'} }
+      variables network = NewMailboxes({2});
+      process (Front = 1) == instance AFront(NewEndpoint({${request[1]}}, 1), ref network[_], NewFiles({"a"}))
+        mapping @1 via Endpoint mapping @2[_] via TcpMailbox mapping @3[_] via FileSystem;
+      process (Worker = 2) == instance AWorker(ref network[_], <<>>)
+        mapping @1[_] via TcpMailbox mapping @2 via OutputChannel;`,
+    options: hasSettings ? await withSettings('{}') : {},
+  });
+  if (result !== 'ok') throw new Error(problem);
+  return noteDetails
+    .filter(({ text }) => text.startsWith('The type of'))
+    .map(({ kind, text }) => `${kind}: ${text}`);
+}
+
+it('the doubt names the value, both types and the write', async () => {
+  expect(await notesOn({ request: number, message: '1..100' })).toEqual([
+    expect.stringMatching(
+      /^wide-input: The type of AFront.api admits 0 in request, but that of AWorker.net does not. Assumed: no such value reaches the write at Spec.tla:\d+:\d+. Narrow/,
+    ),
+  ]);
+});
+
+it.each<Relay & { refused: string }>([
+  { refused: 'a large number', request: number, message: '0..100' },
+  { refused: 'a large number', request: number, message: '0..Most' },
+  { refused: '0', request: number, message: 'Nat \\ {0}' },
+  { refused: '-1', request: ['Int', '1'], message: 'Nat' },
+  { refused: '9', request: ['1..9', '1'], message: '1..8' },
+  { refused: 'any string', request: ['STRING', '"a"'], message: '{"a", "b"}' },
+  { refused: '"c"', request: ['{"a", "c"}', '"a"'], message: '{"a", "b"}' },
+  { refused: '0 in request.n', request: order, message: '[n: 1..9, size: 1..3]' },
+  {
+    refused: '0',
+    request: number,
+    send: 'net[2] := [body |-> Boxed(c.request)]',
+    message: '[body: [n: 1..9]]',
+  },
+  { refused: '0', request: number, send: 'net[2] := <<"put", c.request>>', message: 'STRING \\X (1..9)' },
+  {
+    refused: '0',
+    request: number,
+    send: 'net[2] := [Boxed(1) EXCEPT !.n = c.request]',
+    message: '[n: 1..9]',
+  },
+  {
+    refused: '0',
+    request: number,
+    send: 'kept := Append(kept, c.request); net[2] := Head(kept)',
+    message: '1..9',
+  },
+  { refused: '0', request: ['Seq(Nat)', '<<1>>'], message: 'Seq(1..9)' },
+  { refused: '0', request: number, message: 'Nat', output: ['[n: 1..9]', 'Boxed(got)'] },
+  {
+    refused: '0 in request, but a file of AFront.files',
+    request: ['STRING \\cup Nat', '"a"'],
+    send: 'files["a"] := c.request; net[2] := 1',
+    message: 'Nat',
+  },
+])('$request.0 is doubted on its way to $message, by $send', async ({ refused, ...relay }) => {
+  expect(await notesOn(relay)).toEqual([
+    expect.stringContaining(`wide-input: The type of AFront.api admits ${refused}`),
+  ]);
+});
+
+it.each<Relay>([
+  { request: number, message: 'Int' },
+  { request: number, message: 'Any' },
+  { request: ['1..100', '1'], message: '1..100' },
+  { request: ['1..Most', '1'], message: '1..Most' },
+  { request: ['Nat \\ {0}', '1'], message: 'Nat \\ {0}' },
+  { request: ['{n \\in Nat : n > 0}', '1'], message: 'Nat \\ {0}' },
+  { request: order, message: order[0] },
+  { request: order, send: 'net[2] := [n |-> c.request.size]', message: '[n: 1..3]' },
+  { request: order, send: 'net[2] := [c.request EXCEPT !.n = 1]', message: '[n: 1..3, size: 1..3]' },
+  { request: ['Nat \\X (1..3)', '<<1, 2>>'], send: 'net[2] := c.request[2]', message: '1..3' },
+  { request: number, send: 'net[2] := c.request % 3', message: '0..2' },
+  { request: order, message: order[0], output: ['1..3', 'got.size'] },
+])('$request.0 gets no note on its way to $message, by $send', async (relay) => {
+  expect(await notesOn(relay)).toEqual([]);
+});
+
+describe('the note is no doubt', () => {
+  it('without settings, since a host may test each call', async () => {
+    expect(await notesOn({ request: number, message: '1..100' }, false)).toEqual([
+      expect.stringMatching(/^host: /),
+    ]);
+  });
+
+  it.each([
+    'if (c.request \\in 0..4) { net[2] := c.request }',
+    'if (IsSmall(c.request)) { net[2] := c.request }',
+    'kept := c.request; clamp: kept := kept % 5; net[2] := kept',
+  ])('if the code examines the value: %s', async (send) => {
+    expect(await notesOn({ request: number, send, message: '0..4' })).toEqual([
+      expect.stringMatching(/^scope: /),
+    ]);
+  });
+
+  it('if another field may tell the type of the value', async () => {
+    const request = [
+      '[op: {"add"}, n: Nat] \\cup [op: {"pick"}, n: 1..3]',
+      '[op |-> "pick", n |-> 1]',
+    ] as const;
+    const send = 'if (c.request.op = "pick") { net[2] := c.request.n }';
+    expect(await notesOn({ request, send, message: '1..3' })).toEqual([expect.stringMatching(/^scope: /)]);
+  });
+});
