@@ -6,11 +6,20 @@ import { makeSet } from './sets/enumerated-set.ts';
 import { isListable } from './value.ts';
 import type { TlaObject, Value } from './value.ts';
 
-/** Leaves out those of sets and functions that are too large to list. */
+/** Leaves out those of sets and functions that are too large to list. Uses no recursion, since a stored value may be very deep. */
 export function leavesOf(value: Value): (string | ModelValue)[] {
-  if (typeof value === 'string' || value instanceof ModelValue) return [value];
-  if (isSet(value)) return isListable(value) ? [...value].flatMap(leavesOf) : [];
-  return entriesOf(value).flat().flatMap(leavesOf);
+  const leaves: (string | ModelValue)[] = [];
+  const pending = [value];
+  for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
+    if (typeof next === 'string' || next instanceof ModelValue) leaves.push(next);
+    else for (const part of partsOf(next).reverse()) pending.push(part);
+  }
+  return leaves;
+}
+
+function partsOf(value: Value): Value[] {
+  if (isSet(value)) return isListable(value) ? [...value] : [];
+  return entriesOf(value).flat();
 }
 
 export function modelValueNamesIn(value: Value): string[] {

@@ -10,6 +10,8 @@ import type { NextChange } from '../../tla/functions/function-changes.ts';
  */
 const largestWholeBytes = 1024;
 const bytesPerValue = 8;
+/** Each level of nesting adds bytes, so a value with this many is not stored whole, whatever lies below them. */
+const deepestCounted = largestWholeBytes / bytesPerValue;
 
 /** The keys that lead to an element. The first is `rootKey`, which selects the whole value. */
 export type Path = readonly Value[];
@@ -128,9 +130,13 @@ export function storedByElement(value: Value, bytes = bytesOf(value)): TlaFuncti
 
 /** Estimates a value's size. Inside a function, stops counting soon after `largestWholeBytes`. */
 export function bytesOf(value: Value): number {
+  return bytesBelow(value, 0);
+}
+
+function bytesBelow(value: Value, depth: number): number {
   if (typeof value === 'string') return bytesPerValue + value.length;
-  if (typeof value !== 'object') return bytesPerValue;
-  if (value instanceof TlaRecord) return bytesOfRecord(value);
+  if (typeof value !== 'object' || depth > deepestCounted) return bytesPerValue;
+  if (value instanceof TlaRecord) return bytesOfRecord(value, depth);
   if (isSet(value)) return bytesPerValue * (1 + Math.min(value.size, 1 << 20));
   if (!isFunctionLike(value)) return bytesPerValue;
   const { size } = value;
@@ -138,15 +144,19 @@ export function bytesOf(value: Value): number {
   if (bytes > largestWholeBytes) return bytes;
   const elements = value.evaluated();
   for (let position = 0; position < size && bytes <= largestWholeBytes; position += 1) {
-    bytes += bytesOf(elements.keyAt(position)) + bytesOf(elements.valueAt(position));
+    bytes +=
+      bytesBelow(elements.keyAt(position), depth + 1) + bytesBelow(elements.valueAt(position), depth + 1);
   }
   return bytes;
 }
 
 /** The same estimate without calls of methods. Most rows of large tables are records. */
-function bytesOfRecord({ shape, fields }: TlaRecord): number {
+function bytesOfRecord({ shape, fields }: TlaRecord, depth: number): number {
   let bytes = bytesPerValue * (1 + fields.length);
   for (let position = 0; position < fields.length && bytes <= largestWholeBytes; position += 1)
-    bytes += bytesPerValue + (shape.names[position] as string).length + bytesOf(fields[position] as Value);
+    bytes +=
+      bytesPerValue +
+      (shape.names[position] as string).length +
+      bytesBelow(fields[position] as Value, depth + 1);
   return bytes;
 }

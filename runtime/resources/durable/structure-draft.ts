@@ -23,6 +23,7 @@ export class DraftFunction {
   private position = 0;
   /** Elements that were added out of order. */
   private readonly others = new ValueMap<Slot>();
+  private built: Value | undefined;
 
   /** Sets an element that comes from a full copy of the function. */
   copy(key: Value, value: Value): void {
@@ -58,14 +59,30 @@ export class DraftFunction {
     return inner;
   }
 
+  /** Uses no recursion, since a value such as `[text |-> t, earlier |-> document]` gains a level with each change. */
   value(): Value {
+    const drafts: DraftFunction[] = [this];
+    for (const draft of drafts) draft.listInner(drafts);
+    // Each draft comes after the one that contains it.
+    for (const draft of drafts.reverse()) draft.built = draft.build();
+    return this.built as Value;
+  }
+
+  private listInner(drafts: DraftFunction[]): void {
+    for (const content of this.contents) if (content instanceof DraftFunction) drafts.push(content);
+    for (const { content } of this.others.values())
+      if (content instanceof DraftFunction) drafts.push(content);
+  }
+
+  /** The drafts inside it must have been built. */
+  private build(): Value {
     const others = [...this.others.values()].sort((a, b) => compare(a.key, b.key));
     const keys: Value[] = [];
     const values: Value[] = [];
     const add = (key: Value, content: Content | undefined): void => {
       if (content === undefined) return;
       keys.push(key);
-      values.push(content instanceof DraftFunction ? content.value() : content);
+      values.push(content instanceof DraftFunction ? (content.built as Value) : content);
     };
     let next = 0;
     for (const [position, key] of this.keys.entries()) {

@@ -19,6 +19,7 @@ import {
   TlaCodecError,
 } from '../../../../runtime/tla/index.ts';
 import type { Value } from '../../../../runtime/tla/index.ts';
+import { stringsIn } from '../../../../runtime/tla/leaves.ts';
 import { Harness, contractSuite } from '../../../../runtime/testing/index.ts';
 
 contractSuite(
@@ -97,6 +98,26 @@ const database = (size: number): Value =>
 const put = (f: Value, key: Value, value: Value): Value => mergeFunctions(singletonFunction(key, value), f);
 
 describe('a persistent structure', () => {
+  it('reopens a value that is nested deeper than the call stack goes', async () => {
+    const levels = 3_500;
+    let document: Value = 'first';
+    for (let revision = 1; revision <= levels; revision += 1)
+      document = makeRecordFromObject({ earlier: document, revision });
+    const storage = newMemoryStorage();
+    const { structure, harness, run } = await open(storage);
+    run(document);
+    await harness.domain.sync();
+    await structure.close();
+
+    let stored = (await open(storage)).structure.value;
+    expect(stringsIn(stored)).toContain('first');
+    for (let revision = levels; revision > 0; revision -= 1) {
+      expect(fieldOf(stored, 'revision')).toBe(revision);
+      stored = fieldOf(stored, 'earlier');
+    }
+    expect(stored).toBe('first');
+  });
+
   it('stores only the changed parts of a large value', async () => {
     const storage = newMemoryStorage();
     const { harness, run } = await open(storage);
