@@ -6,6 +6,7 @@
  */
 import { toTlaString } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
+import { isStackOverflow } from '../tla/value.ts';
 
 /** The host program configured a context incorrectly. Detected before anything runs. */
 export class ContextConfigError extends Error {
@@ -129,11 +130,17 @@ export class ArchetypeError extends Error {
   readonly self: Value;
 
   constructor(label: string, self: Value, cause: unknown) {
-    super(`${label} of process ${toTlaString(self)} failed: ${reasonOf(cause)}`, { cause });
+    super(`${label} of process ${toTlaString(self)} failed: ${reasonOf(cause)}${adviceOn(cause)}`, { cause });
     this.name = 'ArchetypeError';
     this.label = label;
     this.self = self;
   }
+}
+
+/** The engine's own message on a full stack says nothing about the spec. */
+function adviceOn(cause: unknown): string {
+  if (!isStackOverflow(cause)) return '';
+  return '. A recursive operator, or a nested value, has thousands of levels. Use a fold such as FoldLeft or tail recursion, and keep a history in a sequence.';
 }
 
 /** A section is blocked because the host gave it something that is not a TLA+ value. */

@@ -1,7 +1,7 @@
 import { adviceOn } from './advice.ts';
 import type { Site } from './site.ts';
 import type { Value } from './value.ts';
-import { textOf } from './value.ts';
+import { isStackOverflow, textOf } from './value.ts';
 
 const MAX_SHOWN_LENGTH = 400;
 
@@ -74,7 +74,7 @@ export function failAssertion(message: string, values: readonly Value[] = [], at
  */
 export function asEvaluationError(error: unknown): unknown {
   if (!(error instanceof RangeError)) return error;
-  return error.message.includes('call stack')
+  return isStackOverflow(error)
     ? new TlaEvaluationError(
         'stack-overflow',
         'The evaluation is nested too deeply. Check for infinite recursion.',

@@ -76,13 +76,20 @@ export abstract class TlaObject {
   }
 }
 
-/** Printing must not fail, though evaluating a lazy part may. */
+/** Printing must not fail, though evaluating a lazy part may, and a deep value may overflow the stack. */
 export function textOf(value: Value): string {
   try {
     return toTlaString(value);
-  } catch {
-    return 'a value that cannot be enumerated';
+  } catch (error) {
+    return isStackOverflow(error)
+      ? 'a value that is nested too deeply to print'
+      : 'a value that cannot be enumerated';
   }
+}
+
+/** JavaScript has no class for this error, so only its message tells it from other range errors. */
+export function isStackOverflow(error: unknown): boolean {
+  return error instanceof RangeError && error.message.includes('call stack');
 }
 
 /** A few bytes from a peer can describe a set such as `1..2^50`. */

@@ -1,9 +1,9 @@
 /** The texts of `state`. Stored ids, errors and values come from outside, so none of them reaches a terminal unescaped. */
 import { instanceStatuses } from '../../../runtime/node/instances/table.ts';
 import type { InstanceStatus } from '../../../runtime/node/instances/table.ts';
-import { toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { toJson } from '../../../runtime/tla/modules/json.ts';
+import { textOf } from '../../../runtime/tla/value.ts';
 import type { Item } from './items.ts';
 
 export type Counts = ReadonlyMap<string, Readonly<Record<InstanceStatus, number>>>;
@@ -49,7 +49,7 @@ function timeOf(unixMilliseconds: number | undefined): string | undefined {
 }
 
 function assignments(variables: Readonly<Record<string, Value>>): string[] {
-  return Object.entries(variables).map(([name, value]) => `${name} = ${toTlaString(value)}`);
+  return Object.entries(variables).map(([name, value]) => `${name} = ${textOf(value)}`);
 }
 
 /** The first line of an error. For a state that does not fit, that only introduces the differences. */
@@ -83,13 +83,13 @@ function variablesText(
   separator: string,
   shown = (text: string): string => text,
 ): string {
-  const rows = variables.map(([name, value]) => [name, shown(toTlaString(value))]);
+  const rows = variables.map(([name, value]) => [name, shown(textOf(value))]);
   return rows.length === 0 ? '' : separator + new Columns().lines([['VARIABLE', 'VALUE'], ...rows]);
 }
 
 export function detailFormat(): ListFormat {
   let separator = '';
-  const textOf = ({ name, id, status, label, state, place, deadline, error, ...times }: Item): string => {
+  const detailsOf = ({ name, id, status, label, state, place, deadline, error, ...times }: Item): string => {
     const fields = Object.entries({
       name: [name],
       id: [id],
@@ -116,7 +116,7 @@ export function detailFormat(): ListFormat {
     return text;
   };
   return {
-    page: (items) => items.map(textOf).join(''),
+    page: (items) => items.map(detailsOf).join(''),
     end: (_, variables) => variablesText(variables, separator),
   };
 }
