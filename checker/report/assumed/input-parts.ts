@@ -2,13 +2,23 @@
  * Takes the type of an input apart into its numbers, strings and Booleans, and compares those with another type. For
  * example, `[item: STRING, sizes: Seq(Nat)]` has a string at `item`, and natural numbers at `sizes`.
  *
- * It evaluates no expression of the spec. So it knows little about `1..Most`, and nothing about `{n \in Nat : IsPrime(n)}`.
+ * It evaluates no expression of the spec. So it knows only the lower end of `1..Most`, and nothing about `{n \in Nat : IsPrime(n)}`.
  */
 import { alternativesOf, isInfinite } from '../../../compiler/internals.ts';
 import type { Literal, SpecType } from '../../../compiler/internals.ts';
+import { operandsOf, operatorOf } from './data-flow.ts';
 
-/** The names of fields and the positions in tuples that lead into a value. An element of a set, a sequence or a table adds none. */
-export type Path = readonly (string | number)[];
+/** The fields of a record that tell its kind, such as `op` in `[op: {"put"}, key: STRING]`, each with its possible values. */
+export type Tags = readonly (readonly [name: string, values: readonly Literal[]])[];
+
+/** The name of a field with the tags of its record, or a position in a tuple. */
+export interface PathStep {
+  readonly key: string | number;
+  readonly tags?: Tags;
+}
+
+/** The way into a value. An element of a set, a sequence or a table adds no step. */
+export type Path = readonly PathStep[];
 
 /** A place in a type at which a value has a number, a string or a Boolean. */
 export interface Part {
@@ -16,19 +26,31 @@ export interface Part {
   readonly type: SpecType;
 }
 
+export interface Refusal {
+  /** Such as `0` or `any string`. */
+  readonly value: string;
+  /** False if another type, or another alternative of one, takes the value. */
+  readonly isCertain: boolean;
+}
+
 /** These stand for the values of an infinite type that no finite one lists. */
 const largeNumber = Number.MAX_SAFE_INTEGER;
 const unlistedText = 'a text that no type lists';
 
-/** All the parts of a type. A union of records may have several at one path. */
+/** All the parts of a type. A union of records may have several with the same keys. */
 export function partsIn(type: SpecType, path: Path = []): readonly Part[] {
   const shapes = alternativesOf(type);
   const inner = shapes.flatMap((shape) => {
     switch (shape.kind) {
-      case 'record':
-        return shape.fields.flatMap(([name, field]) => partsIn(field, [...path, name]));
+      case 'record': {
+        const tags = shape.fields.flatMap(([name, field]): Tags => {
+          const [only, ...others] = alternativesOf(field);
+          return only?.kind === 'oneOf' && others.length === 0 ? [[name, only.values]] : [];
+        });
+        return shape.fields.flatMap(([key, field]) => partsIn(field, [...path, { key, tags }]));
+      }
       case 'tuple':
-        return shape.parts.flatMap((part, at) => partsIn(part, [...path, at + 1]));
+        return shape.parts.flatMap((part, at) => partsIn(part, [...path, { key: at + 1 }]));
       case 'sequence':
       case 'subset':
         return partsIn(shape.element, path);
@@ -38,65 +60,92 @@ export function partsIn(type: SpecType, path: Path = []): readonly Part[] {
         return [];
     }
   });
-  const hasScalar = shapes.some((shape) => shape.kind === 'any' || extremesOf(shape).length > 0);
-  return hasScalar ? [{ path, type }, ...inner] : inner;
+  return shapes.some((shape) => extremesOf(shape).length > 0) ? [{ path, type }, ...inner] : inner;
 }
 
-export function startsWith(path: Path, prefix: Path): boolean {
-  return prefix.every((step, at) => path[at] === step);
-}
-
-export function samePath(one: Path, other: Path): boolean {
-  return one.length === other.length && startsWith(one, other);
+/** Such as `request.size`. */
+export function pathText(path: Path): string {
+  return path.map(({ key }) => key).join('.');
 }
 
 /**
- * Describes a value that `given` certainly has, and that `wanted` certainly refuses at this path. Undefined if there is none.
- * The same goes if `wanted` has no such path: the search would have found that, so the value never gets there.
+ * The parts of `wanted` in which a value of the given part may land. If there are none, the value never goes to these types,
+ * because the search would have found that.
  */
-export function refusedValue(given: SpecType, wanted: SpecType, path: Path): string | undefined {
-  // A part of the type `Any` takes whatever lies below it.
-  const parts = partsIn(wanted).filter(
-    (part) => samePath(part.path, path) || (isOpen(part.type) && startsWith(path, part.path)),
-  );
-  const values = alternativesOf(given)
-    .flatMap(extremesOf)
-    .filter((value) => admits(given, value) === true);
-  const refused = values.find((value) => parts.every(({ type }) => admits(type, value) === false));
-  if (refused === undefined || !hasCommonKind(given, parts)) return undefined;
-  if (refused === unlistedText) return 'any string';
-  return refused === largeNumber ? 'a large number' : describe(refused);
+export function landingsOf(given: Part, wanted: readonly SpecType[]): readonly Part[] {
+  const parts = wanted
+    .flatMap((type) => partsIn(type))
+    .filter(({ path, type }) => {
+      if (!path.every((step, at) => mayBeSame(step, given.path[at]))) return false;
+      // `Any` takes whatever lies below it.
+      if (alternativesOf(type).some(({ kind }) => kind === 'any')) return true;
+      return path.length === given.path.length;
+    });
+  return parts.some((part) => hasCommonKind(part, given)) ? parts : [];
 }
 
-/** True unless the type has nothing at this path that a value of `given` could be. */
-export function mayHold(type: SpecType, given: SpecType, path: Path): boolean {
-  return partsIn(type).some(
-    (part) =>
-      (isOpen(part.type) && startsWith(path, part.path)) ||
-      (samePath(part.path, path) && hasCommonKind(given, [part])),
-  );
+/** A value that the given part certainly has, and that a part of `wanted` at its path certainly lacks. */
+export function refusalOf(given: Part, wanted: readonly SpecType[]): Refusal | undefined {
+  const landings = landingsOf(given, wanted);
+  const ofSameKind = landings.filter((part) => hasCommonKind(part, given));
+  const values = valuesToTry(given.type).filter((value) => admits(given.type, value) === true);
+  const lacks = ({ type }: Part, value: Literal): boolean => admits(type, value) === false;
+  const certain = values.find((value) => landings.length > 0 && landings.every((part) => lacks(part, value)));
+  // Each alternative of a union lacks the tags of the others.
+  const value =
+    certain ?? (isTag(given) ? [] : values).find((one) => ofSameKind.some((part) => lacks(part, one)));
+  return value === undefined ? undefined : { value: describe(value), isCertain: certain !== undefined };
+}
+
+function isTag({ path }: Part): boolean {
+  const last = path.at(-1);
+  return last?.tags?.some(([name]) => name === last.key) === true;
+}
+
+function mayBeSame(one: PathStep, other: PathStep | undefined): boolean {
+  if (one.key !== other?.key) return false;
+  // The values of the field itself are what is being compared.
+  return (one.tags ?? []).every(([name, values]) => {
+    const [, others] = other.tags?.find(([otherName]) => otherName === name) ?? [];
+    return name === one.key || others === undefined || others.some((value) => values.includes(value));
+  });
 }
 
 function describe(value: Literal): string {
+  if (value === unlistedText) return 'any string';
+  if (value === largeNumber) return 'a large number';
   return typeof value === 'boolean' ? String(value).toUpperCase() : JSON.stringify(value);
 }
 
-function isOpen(type: SpecType): boolean {
-  return alternativesOf(type).some(({ kind }) => kind === 'any');
-}
-
-function hasCommonKind(given: SpecType, parts: readonly Part[]): boolean {
-  const kindsOf = (type: SpecType): readonly string[] =>
+/** True if both have numbers, strings or Booleans. */
+function hasCommonKind(one: Part, other: Part): boolean {
+  const kindsOf = ({ type }: Part): readonly string[] =>
     alternativesOf(type)
       .flatMap(extremesOf)
       .map((value) => typeof value);
-  const kinds = kindsOf(given);
-  return parts.some(({ type }) => isOpen(type) || kindsOf(type).some((kind) => kinds.includes(kind)));
+  return kindsOf(one).some((kind) => kindsOf(other).includes(kind));
+}
+
+function valuesToTry(type: SpecType): readonly Literal[] {
+  if (type.kind === 'named') return valuesToTry(type.type);
+  if (type.kind === 'union') return type.parts.flatMap(valuesToTry);
+  if (type.kind !== 'narrowed') return extremesOf(type);
+  const low = lowerEndOf(type);
+  return low === undefined ? valuesToTry(type.base) : [low];
+}
+
+/** The 1 of `1..Most`. */
+function lowerEndOf({ condition }: SpecType & { kind: 'narrowed' }): number | undefined {
+  if (condition.kind !== 'within' || operatorOf(condition.set) !== '..') return undefined;
+  const [low] = operandsOf(condition.set);
+  return low?.kind === 'integer' ? Number(low.value) : undefined;
 }
 
 /** The values of a shape that another type is most likely to lack. */
 function extremesOf(shape: ReturnType<typeof alternativesOf>[number]): readonly Literal[] {
   switch (shape.kind) {
+    case 'any':
+      return [unlistedText, largeNumber, false];
     case 'boolean':
       return [false, true];
     case 'string':
@@ -150,6 +199,8 @@ function admits(type: SpecType, value: Literal): boolean | undefined {
 function passesCondition(type: SpecType & { kind: 'narrowed' }, value: Literal): boolean | undefined {
   const { condition } = type;
   if ((value === largeNumber || value === unlistedText) && !isInfinite(type)) return false;
+  const low = lowerEndOf(type);
+  if (low !== undefined && typeof value === 'number' && value <= low) return value === low;
   if (condition.kind !== 'intersection' && condition.kind !== 'difference') return undefined;
   const isInOther = admits(condition.other, value);
   return isInOther === undefined ? undefined : isInOther === (condition.kind === 'intersection');

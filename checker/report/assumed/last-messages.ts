@@ -5,14 +5,15 @@
  *
  * Only nodes with addresses can start separately, so other settings get no note.
  */
-import { stepsWithin } from '../../../compiler/internals.ts';
-import type { Section } from '../../../compiler/internals.ts';
+import { blocksOf, isMailbox, stepsWithin } from '../../../compiler/internals.ts';
+import type { Step, WriteStep } from '../../../compiler/internals.ts';
 import type { Placement, Resource } from '../../model/machine/placement.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
-import { isFinish } from './checked-program.ts';
+import { addresseesOf, argumentOf, writesOf } from './addressees.ts';
+import { accessesOf, isFinish } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { ControlFlow, stepsAfter } from './control-flow.ts';
+import { ControlFlow, endsSection, stepsAfter } from './control-flow.ts';
 
 export function lastMessageNotes(program: CheckedProgram): readonly Note[] {
   const { placement } = program.model;
@@ -28,41 +29,61 @@ export function lastMessageNotes(program: CheckedProgram): readonly Note[] {
 function mayLeaveMessage(
   program: CheckedProgram,
   { nodes, resources }: Placement,
-  { process, parameter }: Resource,
+  sender: Resource,
 ): boolean {
-  if (parameter.model !== 'TcpMailbox' || !parameter.mapping.uses.includes('w')) return false;
-  const home = nodes.find((node) => node.includes(process)) ?? [];
-  const isOnNode = (node: readonly number[], isWanted: (one: Resource['parameter']) => boolean): boolean =>
-    resources.some((one) => node.includes(one.process) && isWanted(one.parameter));
+  const nodeOf = ({ process }: Resource): readonly number[] =>
+    nodes.find((node) => node.includes(process)) ?? [];
+  const home = nodeOf(sender);
+  if (sender.parameter.model !== 'TcpMailbox' || !home.every((one) => program.mayFinish(one))) return false;
   // A node with a replica serves its peers until it is stopped.
-  const staysOpen = isOnNode(home, ({ model }) => model === 'Replicated' || model === 'Crdt');
-  if (staysOpen || !home.every((one) => program.mayFinish(one))) return false;
-  const isReader = ({ variable, mapping }: Resource['parameter']): boolean =>
-    variable === parameter.variable && mapping.uses.includes('r');
-  const receivers = nodes.filter((node) => node !== home && isOnNode(node, isReader));
-  // With several, an answer may come from another node than the one that lacks a message.
-  return receivers.length > 1 || (receivers.length === 1 && mayFinishUnanswered(program, parameter));
+  const isReplica = ({ parameter: { model } }: Resource): boolean =>
+    model === 'Replicated' || model === 'Crdt';
+  if (resources.some((one) => home.includes(one.process) && isReplica(one))) return false;
+
+  const argument = argumentOf(program, sender);
+  const destinationsOf = (send: WriteStep): readonly (readonly number[])[] =>
+    addresseesOf(program, argument, send)
+      .map(nodeOf)
+      .filter((node) => node !== home);
+  const sends = writesOf(program, argument).filter((send) => destinationsOf(send).length > 0);
+  // An answer may then come from another node than the one that lacks a message.
+  if (new Set(sends.flatMap(destinationsOf)).size > 1) return true;
+  return sends.some((send) => mayFinishUnanswered(program, argument.declaration, send));
 }
 
-/** True if the process can get from a send to its end without a later step that reads its mailbox. */
-function mayFinishUnanswered(
-  program: CheckedProgram,
-  { declaration, variable }: Resource['parameter'],
-): boolean {
+/** True if the process can get from the send to its end without a later step that reads a message. */
+function mayFinishUnanswered(program: CheckedProgram, declaration: number, send: WriteStep): boolean {
   const bodies = program.bodiesOf(declaration);
   const flow = new ControlFlow(bodies);
-  const readsNothing = ({ body }: Section): boolean =>
-    program.readBy(body, declaration).every((one) => one.variable !== variable);
-  return bodies
+  const first = bodies
     .flatMap(({ sections }) => sections)
-    .some(({ body }) =>
-      stepsWithin(body)
-        .filter((step) => step.kind === 'write')
-        .filter((step) => program.writtenBy([step], declaration).some((one) => one.variable === variable))
-        .map((send) => stepsAfter(body, send))
-        .some((rest) => {
-          const later = flow.reachedFrom(rest, readsNothing).filter(readsNothing);
-          return stepsWithin([...rest, ...later.flatMap((section) => section.body)]).some(isFinish);
-        }),
+    .find(({ body }) => stepsWithin(body).includes(send));
+  if (first === undefined) return false;
+  const readsMessage = (step: Step): boolean =>
+    accessesOf(step).some(
+      (access) =>
+        !access.isWrite && program.targetsOf(access, declaration).some(({ model }) => isMailbox(model)),
     );
+  const exits = new Set(stepsWithin(stepsAfter(first.body, send)).filter(endsSection));
+  // Iterating over a Set also visits the elements added on the way.
+  for (const exit of exits)
+    for (const { body } of flow.after([exit]))
+      for (const next of waysAround(readsMessage, body).exits) exits.add(next);
+  return [...exits].some(isFinish);
+}
+
+/** The jumps, calls and returns that the statements can reach without an avoided one, and whether they can reach their own end. */
+function waysAround(
+  isAvoided: (step: Step) => boolean,
+  steps: readonly Step[],
+): { readonly exits: readonly Step[]; readonly goesOn: boolean } {
+  const exits: Step[] = [];
+  for (const step of steps) {
+    if (isAvoided(step)) return { exits, goesOn: false };
+    if (endsSection(step)) return { exits: [...exits, step], goesOn: false };
+    const branches = blocksOf(step).map((block) => waysAround(isAvoided, block));
+    exits.push(...branches.flatMap((branch) => branch.exits));
+    if (branches.length > 0 && !branches.some(({ goesOn }) => goesOn)) return { exits, goesOn: false };
+  }
+  return { exits, goesOn: true };
 }

@@ -10,22 +10,32 @@
  * `run`, and if no expression examines that part of the input.
  */
 import { definitionUsedBy, isMailbox, modelTraits } from '../../../compiler/internals.ts';
-import type { CoreArgument, SpecType } from '../../../compiler/internals.ts';
+import type { CoreArgument, SpecType, WriteStep } from '../../../compiler/internals.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
+import { writesOf } from './addressees.ts';
 import { placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { operandsOf, operatorOf } from './data-flow.ts';
 import { InputFlow, inField, inputsOf, receiversOf } from './input-flow.ts';
 import type { Input } from './input-flow.ts';
-import { refusedValue, samePath } from './input-parts.ts';
+import { pathText, refusalOf } from './input-parts.ts';
 
-/** The type that a resource demands of each write. */
+/** What a resource demands of a write. */
 interface Demand {
-  readonly type: SpecType;
-  /** Such as `the type of AWorker.net`. */
+  /** A message has one for each argument that may read it. */
+  readonly types: readonly SpecType[];
+  /** Such as `that of AWorker.net`. */
   readonly name: string;
+}
+
+/** An input that may not fit a write. */
+interface Misfit {
+  readonly input: Input;
+  readonly text: string;
+  /** False if the value fits for some receivers, or for some alternatives of a union. */
+  readonly isCertain: boolean;
 }
 
 /** These only build a larger value, or take one apart. */
@@ -47,67 +57,77 @@ export function wideInputNotes(program: CheckedProgram): readonly Note[] {
     .flatMap(inputsOf);
   if (inputs.length === 0) return [];
   const flow = new InputFlow(program, inputs);
-  const refusals = refusalsIn(program, flow);
-  if (refusals.size === 0) return [];
+  const misfits = program.parameters.flatMap((target) =>
+    writesOf(program, target).flatMap((write) => misfitsOf(program, flow, target, write)),
+  );
+  if (misfits.length === 0) return [];
 
   const examined = new Set(program.expressions.flatMap((node) => inputsExaminedBy(node, flow)));
-  // In a union of records, a test of another field may tell which of the alternatives the code has.
-  const hasAlternative = (input: Input): boolean =>
-    inputs.some(
-      (other) => other !== input && other.source === input.source && samePath(other.path, input.path),
-    );
   const isRun = program.model.lowered.settings !== undefined;
-  const notes = [...refusals].map(([input, text]) => {
-    if (examined.has(input) || hasAlternative(input))
-      return note(
-        'scope',
-        `${text}. List one among the model's inputs, to check that the code keeps it away`,
-      );
-    return note(
-      isRun ? 'wide-input' : 'host',
-      `${text}. Narrow the first type, or test the value before that write`,
+  // Each place in an input gets one note, for its most certain misfit.
+  const notes = new Map<string, Note>();
+  const isClear = ({ input, isCertain }: Misfit): boolean => isCertain && !examined.has(input);
+  for (const misfit of [...misfits.filter(isClear), ...misfits]) {
+    const { input, text } = misfit;
+    const place = `${input.source.name} ${pathText(input.path)}`;
+    if (notes.has(place)) continue;
+    notes.set(
+      place,
+      isClear(misfit)
+        ? note(
+            isRun ? 'wide-input' : 'host',
+            `${text}. Narrow the first type, or test the value before that write`,
+          )
+        : note('scope', `${text}. List one among the model's inputs, to check that the code keeps it away`),
     );
-  });
-  return [...new Map(notes.map((one) => [one.text, one])).values()];
+  }
+  return [...notes.values()];
 }
 
-/** For each input that a resource may refuse, a sentence on the first such write. */
-function refusalsIn(program: CheckedProgram, flow: InputFlow): ReadonlyMap<Input, string> {
-  const texts = new Map<Input, string>();
-  const writes = program.steps.filter((step) => step.kind === 'write');
-  for (const target of program.parameters) {
-    const demand = demandOf(program, target);
-    if (demand === undefined) continue;
-    for (const { value, span } of writes.filter(({ parameter }) => program.symbolsOf(target).has(parameter)))
-      for (const { input, path } of flow.passedIn(value)) {
-        const refused = refusedValue(input.type, demand.type, path);
-        if (refused === undefined || texts.has(input)) continue;
-        const place = input.path.length === 0 ? '' : ` in ${input.path.join('.')}`;
-        texts.set(
-          input,
-          `The type of ${input.source.name} admits ${refused}${place}, but ${demand.name} does not. ` +
-            `Assumed: no such value reaches the write at ${placeTextOf(span)}`,
-        );
-      }
-  }
-  return texts;
+function misfitsOf(
+  program: CheckedProgram,
+  flow: InputFlow,
+  target: ProgramParameter,
+  write: WriteStep,
+): readonly Misfit[] {
+  const demand = demandOf(program, target, write);
+  if (demand === undefined) return [];
+  const outcomes = flow
+    .passedIn(write.value)
+    .map(({ input, path }) => ({ input, refusal: refusalOf({ type: input.type, path }, demand.types) }));
+  return outcomes.flatMap(({ input, refusal }) => {
+    if (refusal === undefined) return [];
+    const place = pathText(input.path);
+    // In a union of records, a test of another field may let only a fitting alternative get here.
+    const hasFittingAlternative = outcomes.some(
+      (other) =>
+        other.refusal === undefined &&
+        other.input.source === input.source &&
+        pathText(other.input.path) === place,
+    );
+    const text =
+      `The type of ${input.source.name} admits ${refusal.value}${place && ` in ${place}`}, but ${demand.name} ${refusal.isCertain ? 'does' : 'may'} not. ` +
+      `Assumed: no such value reaches the write at ${placeTextOf(write.span)}`;
+    return [{ input, text, isCertain: refusal.isCertain && !hasFittingAlternative }];
+  });
 }
 
 /** Undefined if the resource takes anything, as far as the spec tells. */
-function demandOf(program: CheckedProgram, target: ProgramParameter): Demand | undefined {
+function demandOf(program: CheckedProgram, target: ProgramParameter, write: WriteStep): Demand | undefined {
   const { model, name, reads, writes, widening, mapping } = target;
   if (model === undefined || widening !== undefined) return undefined;
   if (model === 'FileSystem')
-    return mapping.claim === undefined ? { type: { kind: 'string' }, name: `a file of ${name}` } : undefined;
+    return mapping.claim === undefined
+      ? { types: [{ kind: 'string' }], name: `a file of ${name}` }
+      : undefined;
   if (isMailbox(model)) {
-    const receivers = receiversOf(program, target);
-    const parts = receivers.flatMap((one) => one.reads ?? []);
-    if (parts.length < receivers.length) return undefined;
-    const names = [...new Set(receivers.map((one) => one.name))];
-    return { type: { kind: 'union', parts }, name: `that of ${names.join(' or ')}` };
+    const receivers = receiversOf(program, target, write);
+    const types = receivers.map((one): SpecType => one.reads ?? { kind: 'any' });
+    const names = new Set(receivers.filter((one) => one.reads !== undefined).map((one) => one.name));
+    return { types, name: `that of ${[...names].join(' or ')}` };
   }
   const type = model === 'Replicated' ? reads : writes && inField(modelTraits[model].writes, writes);
-  return type && { type, name: `that of ${name}` };
+  return type && { types: [type], name: `that of ${name}` };
 }
 
 /** The inputs that an expression compares or computes with. The spec's own operators count by their bodies. */

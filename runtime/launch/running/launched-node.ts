@@ -190,7 +190,9 @@ export class LaunchedNode implements NodeCalls {
       if (!(error instanceof NetworkError)) throw error;
       // If the whole run is here, all receivers have stopped. The hub's warning of undelivered messages is enough.
       if (this.isWhole) return;
-      const remedy = 'Start the receiver earlier, or keep this node running with --until stopped.';
+      if (error.code !== 'MESSAGES_UNDELIVERED') throw error;
+      const remedy =
+        'This node must run until its receivers are up. With --until stopped, it runs until you stop it.';
       throw new Error(`${error.message}. ${remedy}`, { cause: error });
     });
     await Promise.all([...this.runs, this.monitor?.close()]);

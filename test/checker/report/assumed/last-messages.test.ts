@@ -17,6 +17,8 @@ async function doubtsOf(client: string, server: string, yaml = apart): Promise<r
 
 it.each([
   'ask: net[2] := 1',
+  'ask: net[2] := 1; hear: either { x := net[self] } or { skip }',
+  'ask: net[2] := 1; loop: while (x = 0) { x := net[self]; net[2] := x }',
   'ask: net[2] := 1; rest: x := 1',
   'ask: net[2] := 1; hear: x := net[self]; thank: net[2] := 2',
   'ask: net[2] := 1; hear: x := net[self]; net[2] := 2',
@@ -27,6 +29,15 @@ it.each([
 
 it('a node that waits for an answer is not, and neither is one that never finishes', async () => {
   expect(await doubtsOf('ask: net[2] := 1; hear: x := net[self]', echo)).toEqual([]);
+});
+
+it('a client is not doubted for other clients, to which it sends nothing', async () => {
+  const algorithm = `archetype AClient(ref net[_]) variables x = 0; { ask: net[0] := self; hear: x := net[self] }
+    archetype AServer(ref net[_]) variables x = 0; { echo: while (TRUE) { x := net[self]; net[x] := x } }
+    variables network = NewMailboxes(0..2);
+    process (Client \\in {1, 2}) == instance AClient(ref network[_]) mapping @1[_] via TcpMailbox;
+    process (Server = 0) == instance AServer(ref network[_]) mapping @1[_] via TcpMailbox;`;
+  expect(await notesOf('last-message', { algorithm, options: await withSettings(apart) })).toEqual([]);
 });
 
 it('a node that finishes with an answer is', async () => {

@@ -13,6 +13,7 @@ interface Relay {
 }
 
 const number = ['Nat', '1'] as const;
+const operations = '[op: {"add"}, n: Nat] \\cup [op: {"pick"}, n: 1..3]';
 const order = ['[n: Nat, size: 1..3]', '[n |-> 1, size |-> 2]'] as const;
 
 /** The notes of this rule, each with its kind in front. */
@@ -62,6 +63,9 @@ it.each<Relay & { refused: string }>([
   { refused: 'a large number', request: number, message: '0..100' },
   { refused: 'a large number', request: number, message: '0..Most' },
   { refused: '0', request: number, message: 'Nat \\ {0}' },
+  { refused: '0', request: ['0..Most', '1'], message: '1..Most' },
+  { refused: 'any string', request: ['Any', '1'], message: '1..100' },
+  { refused: '0', request: number, send: 'net[2] := [op |-> "pick", n |-> c.request]', message: operations },
   { refused: '-1', request: ['Int', '1'], message: 'Nat' },
   { refused: '9', request: ['1..9', '1'], message: '1..8' },
   { refused: 'any string', request: ['STRING', '"a"'], message: '{"a", "b"}' },
@@ -103,6 +107,14 @@ it.each<Relay & { refused: string }>([
 it.each<Relay>([
   { request: number, message: 'Int' },
   { request: number, message: 'Any' },
+  { request: [operations, '[op |-> "add", n |-> 7]'], message: operations },
+  { request: number, send: 'net[2] := [op |-> "add", n |-> c.request]', message: operations },
+  { request: number, send: 'kept := Boxed(c.request); net[2] := Boxed(1)', message: '[n: 1..3]' },
+  {
+    request: number,
+    send: 'kept := c.request; grow: kept := [left |-> kept, right |-> kept]; net[2] := 1',
+    message: '1..3',
+  },
   { request: ['1..100', '1'], message: '1..100' },
   { request: ['1..Most', '1'], message: '1..Most' },
   { request: ['Nat \\ {0}', '1'], message: 'Nat \\ {0}' },
@@ -115,6 +127,35 @@ it.each<Relay>([
   { request: order, message: order[0], output: ['1..3', 'got.size'] },
 ])('$request.0 gets no note on its way to $message, by $send', async (relay) => {
   expect(await notesOn(relay)).toEqual([]);
+});
+
+describe('of several readers', () => {
+  const kindsWith = async (mailbox: string): Promise<readonly string[]> => {
+    const { noteDetails } = await reportOf({
+      algorithm: `\\* @reads AFront.in: Nat
+        archetype AFront(ref in, ref net[_]) variables next = 2; { send: net[${mailbox}] := in; next := 3 }
+        \\* @reads ANarrow.net: 1..9
+        archetype ANarrow(ref net[_]) variables got; { take: got := net[self] }
+        \\* @reads AWide.net: Nat
+        archetype AWide(ref net[_]) variables got; { take: got := net[self] }
+        variables network = NewMailboxes({2, 3});
+        process (Front = 1) == instance AFront(NewInputChannel({1}, 1), ref network[_])
+          mapping @1 via InputChannel mapping @2[_] via TcpMailbox;
+        process (Narrow = 2) == instance ANarrow(ref network[_]) mapping @1[_] via TcpMailbox;
+        process (Wide = 3) == instance AWide(ref network[_]) mapping @1[_] via TcpMailbox;`,
+      options: await withSettings('{}'),
+    });
+    return noteDetails.filter(({ text }) => text.startsWith('The type of')).map(({ kind }) => kind);
+  };
+
+  it('a constant index selects one', async () => {
+    expect(await kindsWith('2')).toEqual(['wide-input']);
+    expect(await kindsWith('3')).toEqual([]);
+  });
+
+  it('any other index may mean the one that refuses', async () => {
+    expect(await kindsWith('next')).toEqual(['scope']);
+  });
 });
 
 describe('the note is no doubt', () => {

@@ -1,0 +1,45 @@
+/** Tells from the text of a send who may read its message. */
+import { isMailbox, isSelf } from '../../../compiler/internals.ts';
+import type { WriteStep } from '../../../compiler/internals.ts';
+import { sameValue } from '../../../runtime/tla/index.ts';
+import type { Resource } from '../../model/machine/placement.ts';
+import type { ProgramParameter } from '../../model/plan/program-plan.ts';
+import type { CheckedProgram } from './checked-program.ts';
+import { constantIndexOf } from './message-routes.ts';
+
+/**
+ * The processes that may read the message, each with its argument. An index such as `2`, `Worker` or `self` selects among
+ * them. Any other may mean each reader, except the sender if its declaration starts only one process.
+ */
+export function addresseesOf(
+  program: CheckedProgram,
+  sender: ProgramParameter,
+  send: WriteStep,
+): readonly Resource[] {
+  const readers = (program.model.placement?.resources ?? []).filter(
+    ({ parameter: { variable, model, mapping } }) =>
+      variable === sender.variable && isMailbox(model ?? mapping.macro) && mapping.uses.includes('r'),
+  );
+  const id = constantIndexOf(program, send);
+  if (id !== undefined)
+    return readers.filter(({ indices }) => indices?.some((index) => sameValue(index, id)) ?? true);
+  const isOwn = ({ parameter }: Resource): boolean => parameter.declaration === sender.declaration;
+  if (send.indices.some(isSelf)) return readers.filter(isOwn);
+  return sender.instance.relation === '\\in' ? readers : readers.filter((reader) => !isOwn(reader));
+}
+
+/** The statements that write an argument, in its archetype or in a procedure. */
+export function writesOf(program: CheckedProgram, argument: ProgramParameter): readonly WriteStep[] {
+  const symbols = program.symbolsOf(argument);
+  return program.steps
+    .filter((step) => step.kind === 'write')
+    .filter(({ parameter }) => symbols.has(parameter));
+}
+
+/** The same argument among `program.parameters`. */
+export function argumentOf(program: CheckedProgram, { parameter }: Resource): ProgramParameter {
+  const { declaration, position } = parameter;
+  return program.parameters.find(
+    (one) => one.declaration === declaration && one.position === position,
+  ) as ProgramParameter;
+}
