@@ -3,7 +3,7 @@ import { instanceStatuses } from '../../../runtime/node/instances/table.ts';
 import type { InstanceStatus } from '../../../runtime/node/instances/table.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { toJson } from '../../../runtime/tla/modules/json.ts';
-import { textOf } from '../../../runtime/tla/value.ts';
+import { isStackOverflow, textOf } from '../../../runtime/tla/value.ts';
 import type { Item } from './items.ts';
 
 export type Counts = ReadonlyMap<string, Readonly<Record<InstanceStatus, number>>>;
@@ -163,12 +163,21 @@ export function jsonFormat(): ListFormat {
     page: (items) => items.map(lineOf).join(''),
     end(more, variables) {
       const lines = variables.map(([name, value]) =>
-        printable(withMembers({ name }, `"value":${toJson(value)}`)),
+        printable(withMembers({ name }, `"value":${jsonOf(name, value)}`)),
       );
       const stored = lines.length === 0 ? '' : `"variables":[\n${lines.join(',\n')}\n],`;
       return `${isFirst ? head : '\n'}],${stored}"more":${more}}\n`;
     },
   };
+}
+
+function jsonOf(name: string, value: Value): string {
+  try {
+    return toJson(value);
+  } catch (cause) {
+    if (!isStackOverflow(cause)) throw cause;
+    throw new Error(`${name} is nested too deeply for JSON. Leave out --json to see the rest.`, { cause });
+  }
 }
 
 function withMembers(object: object, members: string): string {
@@ -177,7 +186,7 @@ function withMembers(object: object, members: string): string {
 
 function variablesJson(variables: Readonly<Record<string, Value>>): string {
   const members = Object.entries(variables).map(
-    ([name, value]) => `${JSON.stringify(name)}:${toJson(value)}`,
+    ([name, value]) => `${JSON.stringify(name)}:${jsonOf(name, value)}`,
   );
   return `"variables":{${members.join(',')}}`;
 }

@@ -9,6 +9,7 @@
  */
 import { fromValue, toTlaString } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
+import { isStackOverflow } from '../../tla/value.ts';
 import { copyOf, referencesIn, Routines, valuesIn } from '../evaluation/activations.ts';
 import type { Activation } from '../evaluation/activations.ts';
 import { DONE } from '../archetype.ts';
@@ -114,8 +115,18 @@ function inspectFrame(
   return {
     label: sections[label]?.name ?? `${routine.name}.Done`,
     place: sections[callee?.calledFrom ?? label]?.place,
-    variables: Object.fromEntries(values.map(([name, value]) => [name, fromValue(value as Value)])),
+    variables: Object.fromEntries(values.map(([name, value]) => [name, shownValue(value as Value)])),
   };
+}
+
+/** A value that is too deep to convert must not keep a host from seeing where the archetype is. */
+function shownValue(value: Value): Plain {
+  try {
+    return fromValue(value);
+  } catch (error) {
+    if (isStackOverflow(error)) return 'a value that is nested too deeply to show';
+    throw error;
+  }
 }
 
 const mostAttempts = 1000;

@@ -6,7 +6,7 @@ import type { NextChange } from '../../tla/functions/function-changes.ts';
 
 /**
  * A function or record larger than this is stored element by element. Everything else is stored whole. Stored pages rely
- * on that division, so neither this limit nor `bytesOf` may change.
+ * on that division, so neither this limit may change, nor the values for which `bytesOf` exceeds it.
  */
 const largestWholeBytes = 1024;
 const bytesPerValue = 8;
