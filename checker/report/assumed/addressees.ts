@@ -2,6 +2,7 @@
 import { isMailbox, isSelf } from '../../../compiler/internals.ts';
 import type { WriteStep } from '../../../compiler/internals.ts';
 import { sameValue } from '../../../runtime/tla/index.ts';
+import type { Value } from '../../../runtime/tla/index.ts';
 import type { Resource } from '../../model/machine/placement.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import type { CheckedProgram } from './checked-program.ts';
@@ -20,12 +21,26 @@ export function addresseesOf(
     ({ parameter: { variable, model, mapping } }) =>
       variable === sender.variable && isMailbox(model ?? mapping.macro) && mapping.uses.includes('r'),
   );
+  const ids = idsOf(program, sender, send);
+  if (ids !== undefined)
+    return readers.filter(
+      ({ indices }) => indices?.some((index) => ids.some((id) => sameValue(index, id))) ?? true,
+    );
+  return readers.filter(
+    ({ parameter }) => sender.instance.relation === '\\in' || parameter.declaration !== sender.declaration,
+  );
+}
+
+/** The mailboxes that the index of a send stands for. Undefined if only a run could tell. */
+function idsOf(
+  program: CheckedProgram,
+  sender: ProgramParameter,
+  send: WriteStep,
+): readonly Value[] | undefined {
+  if (send.indices.some(isSelf))
+    return program.processesOf(sender.declaration).map((one) => program.model.processes[one]?.self ?? false);
   const id = constantIndexOf(program, send);
-  if (id !== undefined)
-    return readers.filter(({ indices }) => indices?.some((index) => sameValue(index, id)) ?? true);
-  const isOwn = ({ parameter }: Resource): boolean => parameter.declaration === sender.declaration;
-  if (send.indices.some(isSelf)) return readers.filter(isOwn);
-  return sender.instance.relation === '\\in' ? readers : readers.filter((reader) => !isOwn(reader));
+  return id === undefined ? undefined : [id];
 }
 
 /** The statements that write an argument, in its archetype or in a procedure. */

@@ -6,7 +6,8 @@ import type { CheckedProgram } from './checked-program.ts';
 /** A symbol, a temporary, a variable of the model, or the name of a field. */
 export type Holder = object | string;
 
-type Assignment = readonly [target: Holder, value: Core];
+/** With `'element'`, the target gets an element of the value, as in `with (x \in S)`. */
+type Assignment = readonly [target: Holder, value: Core, part?: 'element'];
 
 export class Assignments {
   /** Those of the archetypes, of the formulas, and of the definitions that they use. */
@@ -47,7 +48,7 @@ export class Assignments {
       case 'bind':
         return [[step.symbol, step.value]];
       case 'choose':
-        return [[step.symbol, step.set]];
+        return [[step.symbol, step.set, 'element']];
       case 'call': {
         const { procedures } = this.program.model.spec.layout;
         const params = procedures.find(({ name }) => name === step.procedure)?.params ?? [];
@@ -86,8 +87,10 @@ function assignedIn(
 ): readonly Assignment[] {
   if (node.kind === 'record' || node.kind === 'except') return fieldsSetBy(node);
   if ('bounds' in node)
-    return node.bounds.flatMap((bound) => boundSymbols([bound]).map((name): Assignment => [name, bound.set]));
-  if ('pattern' in node) return patternSymbols(node.pattern).map((name) => [name, node.set]);
+    return node.bounds.flatMap((bound) =>
+      boundSymbols([bound]).map((name): Assignment => [name, bound.set, 'element']),
+    );
+  if ('pattern' in node) return patternSymbols(node.pattern).map((name) => [name, node.set, 'element']);
   const definition = node.kind === 'apply' ? definitions.get(node.operator) : undefined;
   if (node.kind !== 'apply' || definition?.kind !== 'operator') return [];
   const parameters = definition.params.flatMap((parameter, position): Assignment[] => {

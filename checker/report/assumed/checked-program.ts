@@ -247,7 +247,9 @@ export function allStepsOf({ sections }: Pick<LoweredArchetype, 'sections'>): re
   return sections.flatMap(({ body }) => stepsWithin(body));
 }
 
-export function isFinish(step: Step): boolean {
+/** True for a jump to the end of the process, and for a call that is its last statement. */
+function isFinish(step: Step): boolean {
+  if (step.kind === 'call') return step.returnTo?.kind === 'done';
   return step.kind === 'jump' && step.target.kind === 'done';
 }
 

@@ -54,16 +54,26 @@ export class ControlFlow {
     });
   }
 
-  /** A tail call returns to the callers of its own procedure. */
+  /** True for a jump to the end of the process, and for a `return` to a call that is its last statement. */
+  mayFinishAt(step: Step): boolean {
+    if (step.kind === 'jump') return step.target.kind === 'done';
+    return step.kind === 'return' && this.resumedBy(step).some(({ returnTo }) => returnTo?.kind === 'done');
+  }
+
   private afterReturn(step: Step): readonly Section[] {
+    return this.resumedBy(step).flatMap((call) => this.sectionAt(call.returnTo as JumpTarget, call));
+  }
+
+  /** The calls that a `return` may end. A tail call returns to the callers of its own procedure. */
+  private resumedBy(step: Step): readonly CallStep[] {
     const returning = new Set([this.owners.get(step)?.name]);
-    const sections: Section[] = [];
+    const resumed: CallStep[] = [];
     for (const name of returning)
       for (const call of this.calls.filter(({ procedure }) => procedure === name)) {
         if (call.returnTo === undefined) returning.add(this.owners.get(call)?.name);
-        else sections.push(...this.sectionAt(call.returnTo, call));
+        else resumed.push(call);
       }
-    return sections;
+    return resumed;
   }
 
   private sectionAt(target: JumpTarget, from: Step): readonly Section[] {

@@ -9,9 +9,9 @@
 import {
   definitionUsedBy,
   hasBehaviour,
+  isExpression,
   isMailbox,
   modelTraits,
-  substituted,
 } from '../../../compiler/internals.ts';
 import type { Core, CoreDefinition, SpecType, WriteStep } from '../../../compiler/internals.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
@@ -19,23 +19,26 @@ import { addresseesOf, argumentOf, writesOf } from './addressees.ts';
 import { Assignments } from './assignments.ts';
 import type { Holder } from './assignments.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { partsOfResult } from './data-flow.ts';
+import { operandsOf, operatorOf, partsOfResult } from './data-flow.ts';
 import { landingsOf, partsIn, refusalOf } from './input-parts.ts';
-import type { Part, Path, PathStep, Tags } from './input-parts.ts';
+import type { Tags } from './input-parts.ts';
+import { PassedSet, at, below, passedThrough, stepTo, updated } from './passed-inputs.ts';
+import type { Input, Passed } from './passed-inputs.ts';
 
-/** A part of what a read of an endpoint, an input channel or a task gives. */
-export interface Input extends Part {
-  readonly source: ProgramParameter;
+/** The surroundings of an expression, mostly the application of the operator in whose body it is. */
+interface Scope {
+  /** What each parameter has. `text` is set if its argument is a string, which may become a tag. */
+  readonly args: ReadonlyMap<
+    object,
+    { readonly passed: readonly Passed[]; readonly text: string | undefined }
+  >;
+  /** The number of such applications around it, itself included. */
+  readonly depth: number;
+  /** What the `@` of the innermost EXCEPT has. */
+  readonly old?: readonly Passed[];
 }
 
-/** A value has this input at this path. */
-export interface Passed {
-  readonly input: Input;
-  readonly path: Path;
-}
-
-/** `tree := [left |-> tree, right |-> tree]` would give an input ever more paths. One holder keeps this many for each. */
-const mostPaths = 16;
+const outermost: Scope = { args: new Map(), depth: 0 };
 /** An operator that lies deeper inside others gets one result for all its calls. */
 const deepestCall = 3;
 
@@ -55,8 +58,8 @@ export class InputFlow {
   private readonly program: CheckedProgram;
   private readonly inputs: readonly Input[];
   private readonly definitions: ReadonlyMap<object, CoreDefinition>;
-  /** For each holder and input, the paths by their JSON. The holder of a mailbox's messages is the argument that reads them. */
-  private readonly held = new Map<Holder, Map<Input, Map<string, Path>>>();
+  /** The holder of a mailbox's messages is the argument that reads them. */
+  private readonly held = new Map<Holder, PassedSet>();
   private hasGrown = true;
 
   constructor(program: CheckedProgram, inputs: readonly Input[]) {
@@ -68,7 +71,8 @@ export class InputFlow {
     const deliveries = deliveriesIn(program);
     while (this.hasGrown) {
       this.hasGrown = false;
-      for (const [target, value] of assignments) this.add(target, this.passedIn(value));
+      for (const [target, value, part] of assignments)
+        this.add(target, part === 'element' ? at({}, this.passedIn(value)) : this.passedIn(value));
       for (const [receiver, { value }] of deliveries)
         this.add(
           receiver,
@@ -77,55 +81,68 @@ export class InputFlow {
     }
   }
 
-  /** @param calls The number of operators whose bodies lie around the expression. */
-  passedIn(core: Core, calls = 0): readonly Passed[] {
-    const passedIn = (part: Core): readonly Passed[] => this.passedIn(part, calls);
+  passedIn(core: Core, scope: Scope = outermost): readonly Passed[] {
+    const passedIn = (part: Core): readonly Passed[] => this.passedIn(part, scope);
     switch (core.kind) {
       case 'name':
-        return this.heldBy(core.symbol);
+        return scope.args.get(core.symbol)?.passed ?? this.heldBy(core.symbol);
       case 'temporary':
         return this.heldBy(core.temporary);
       case 'nestedRead':
         return this.readFrom(core.parameter);
       case 'record': {
-        const tags = core.fields.flatMap(({ name, value }): Tags =>
-          value.kind === 'string' ? [[name, [value.value]]] : [],
-        );
+        const tags = core.fields.flatMap(({ name, value }): Tags => {
+          const text = textOf(value, scope);
+          return text === undefined ? [] : [[name, [text]]];
+        });
         return core.fields.flatMap(({ name, value }) => below([{ key: name, tags }], passedIn(value)));
       }
-      case 'field':
-        return at(core.name, passedIn(core.record));
       case 'tuple':
-        // `<<x>>` is usually a sequence, and `<<x, y>>` a pair.
         return core.elements.flatMap((element, position) =>
-          below(core.elements.length === 1 ? [] : [{ key: position + 1 }], passedIn(element)),
+          below([{ key: position + 1 }], passedIn(element)),
         );
+      case 'set':
+      case 'setMap':
+      case 'function':
+        return below([{}], partsOfResult(core).flatMap(passedIn));
+      case 'field':
+        return at({ key: core.name }, passedIn(core.record));
       case 'functionApplication':
-        return lookedUp(core.args, passedIn(core.function));
+        return at(stepTo(core.args), passedIn(core.function));
+      case 'choose':
+        return at({}, passedIn(core.set));
       case 'except':
-        return core.updates.reduce(
-          (passed, { path, value }) => updated(passed, path, passedIn(value)),
-          passedIn(core.base),
-        );
+        return core.updates.reduce((passed, { path, value }) => {
+          const place = path.map((index) => stepTo([index]));
+          const old = place.reduce((inner, step) => at(step, inner), passed);
+          return updated(passed, place, this.passedIn(value, { ...scope, old }));
+        }, passedIn(core.base));
+      case 'atSign':
+        return scope.old ?? [];
       default: {
         const used = definitionUsedBy(core);
-        return used === undefined ? partsOfResult(core).flatMap(passedIn) : this.resultOf(core, used, calls);
+        if (used !== undefined) return this.resultOf(core, used, scope);
+        const operator = operatorOf(core);
+        if (operator === undefined) return partsOfResult(core).flatMap(passedIn);
+        return passedThrough(operator, operandsOf(core), passedIn);
       }
     }
   }
 
   /** `Message(1)` passes nothing on, even if `Message(c.request)` stands elsewhere. */
-  private resultOf(call: Core, operator: object, calls: number): readonly Passed[] {
+  private resultOf(application: Core, operator: object, outer: Scope): readonly Passed[] {
     const ofAllCalls = this.heldBy(operator);
     const definition = this.definitions.get(operator);
-    if (
-      ofAllCalls.length === 0 ||
-      calls === deepestCall ||
-      call.kind !== 'apply' ||
-      definition?.kind !== 'operator'
-    )
-      return ofAllCalls;
-    return this.passedIn(substituted(definition.body, definition.params, call.args), calls + 1);
+    if (ofAllCalls.length === 0 || outer.depth === deepestCall) return ofAllCalls;
+    if (application.kind !== 'apply' || definition?.kind !== 'operator') return ofAllCalls;
+    // A definition in a LET also sees the parameters around it.
+    const args = new Map(outer.args);
+    for (const [position, parameter] of definition.params.entries()) {
+      const argument = application.args[position];
+      if (argument !== undefined && isExpression(argument))
+        args.set(parameter, { passed: this.passedIn(argument, outer), text: textOf(argument, outer) });
+    }
+    return new PassedSet(this.passedIn(definition.body, { args, depth: outer.depth + 1 })).toArray();
   }
 
   private readFrom(parameter: object): readonly Passed[] {
@@ -144,22 +161,19 @@ export class InputFlow {
   }
 
   private heldBy(holder: Holder): readonly Passed[] {
-    return [...(this.held.get(holder) ?? [])].flatMap(([input, paths]) =>
-      Array.from(paths.values(), (path) => ({ input, path })),
-    );
+    return this.held.get(holder)?.toArray() ?? [];
   }
 
   private add(holder: Holder, passed: readonly Passed[]): void {
-    const byInput = this.held.get(holder) ?? new Map<Input, Map<string, Path>>();
-    this.held.set(holder, byInput);
-    for (const { input, path } of passed) {
-      const paths = byInput.get(input) ?? new Map<string, Path>();
-      if (paths.size === mostPaths) continue;
-      const key = JSON.stringify(path);
-      this.hasGrown ||= !paths.has(key);
-      byInput.set(input, paths.set(key, path));
-    }
+    const known = this.held.get(holder) ?? new PassedSet();
+    this.held.set(holder, known);
+    for (const one of passed) this.hasGrown = known.add(one) || this.hasGrown;
   }
+}
+
+function textOf(core: Core, { args }: Scope): string | undefined {
+  if (core.kind === 'string') return core.value;
+  return core.kind === 'name' ? args.get(core.symbol)?.text : undefined;
 }
 
 /** Each send, with each argument that may read its message. */
@@ -189,36 +203,4 @@ function mayRead({ reads }: ProgramParameter, { input: { type }, path }: Passed)
   return (
     landingsOf({ type, path }, [reads]).length > 0 && refusalOf({ type, path }, [reads])?.isCertain !== true
   );
-}
-
-function below(prefix: Path, passed: readonly Passed[]): readonly Passed[] {
-  return passed.map(({ input, path }) => ({ input, path: [...prefix, ...path] }));
-}
-
-function at(key: PathStep['key'], passed: readonly Passed[]): readonly Passed[] {
-  return passed
-    .filter(({ path }) => path[0]?.key === key)
-    .map(({ input, path }) => ({ input, path: path.slice(1) }));
-}
-
-/** `pair[2]` and `order["count"]` follow a path. Any other lookup takes an element, which has the paths of its collection. */
-function lookedUp([index, ...others]: readonly Core[], passed: readonly Passed[]): readonly Passed[] {
-  if (others.length > 0 || (index?.kind !== 'integer' && index?.kind !== 'string')) return passed;
-  const key = index.kind === 'integer' ? Number(index.value) : index.value;
-  return [...at(key, passed), ...passed.filter(({ path }) => typeof path[0]?.key !== typeof key)];
-}
-
-/** One update of an EXCEPT. It may change a tag, so the records lose theirs. */
-function updated(
-  base: readonly Passed[],
-  indices: readonly Core[],
-  value: readonly Passed[],
-): readonly Passed[] {
-  const fields = indices.flatMap((index) => (index.kind === 'string' ? { key: index.value } : []));
-  const isReplaced = ({ path }: Passed): boolean =>
-    fields.length === indices.length && fields.every(({ key }, depth) => path[depth]?.key === key);
-  const kept = base
-    .filter((one) => !isReplaced(one))
-    .map(({ input, path }) => ({ input, path: path.map(({ key }) => ({ key })) }));
-  return [...kept, ...below(fields, value)];
 }

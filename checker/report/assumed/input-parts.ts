@@ -1,6 +1,6 @@
 /**
  * Takes the type of an input apart into its numbers, strings and Booleans, and compares those with another type. For
- * example, `[item: STRING, sizes: Seq(Nat)]` has a string at `item`, and natural numbers at `sizes`.
+ * example, `[item: STRING, sizes: Seq(Nat)]` has a string at `item`, and natural numbers in the elements of `sizes`.
  *
  * It evaluates no expression of the spec. So it knows only the lower end of `1..Most`, and nothing about `{n \in Nat : IsPrime(n)}`.
  */
@@ -11,13 +11,14 @@ import { operandsOf, operatorOf } from './data-flow.ts';
 /** The fields of a record that tell its kind, such as `op` in `[op: {"put"}, key: STRING]`, each with its possible values. */
 export type Tags = readonly (readonly [name: string, values: readonly Literal[]])[];
 
-/** The name of a field with the tags of its record, or a position in a tuple. */
+/** One step into a value. */
 export interface PathStep {
-  readonly key: string | number;
+  /** The name of a field, or a position in a tuple. Undefined stands for any element of a set, a sequence or a table. */
+  readonly key?: string | number;
+  /** Those of the field's record. */
   readonly tags?: Tags;
 }
 
-/** The way into a value. An element of a set, a sequence or a table adds no step. */
 export type Path = readonly PathStep[];
 
 /** A place in a type at which a value has a number, a string or a Boolean. */
@@ -53,9 +54,9 @@ export function partsIn(type: SpecType, path: Path = []): readonly Part[] {
         return shape.parts.flatMap((part, at) => partsIn(part, [...path, { key: at + 1 }]));
       case 'sequence':
       case 'subset':
-        return partsIn(shape.element, path);
+        return partsIn(shape.element, [...path, {}]);
       case 'function':
-        return partsIn(shape.result, path);
+        return partsIn(shape.result, [...path, {}]);
       default:
         return [];
     }
@@ -63,9 +64,14 @@ export function partsIn(type: SpecType, path: Path = []): readonly Part[] {
   return shapes.some((shape) => extremesOf(shape).length > 0) ? [{ path, type }, ...inner] : inner;
 }
 
-/** Such as `request.size`. */
+/** Such as `request.items[_].size`. */
 export function pathText(path: Path): string {
-  return path.map(({ key }) => key).join('.');
+  return path
+    .map(({ key = '_' }, depth) => {
+      if (typeof key === 'number' || key === '_') return `[${key}]`;
+      return depth === 0 ? key : `.${key}`;
+    })
+    .join('');
 }
 
 /**
@@ -103,7 +109,9 @@ function isTag({ path }: Part): boolean {
 }
 
 function mayBeSame(one: PathStep, other: PathStep | undefined): boolean {
-  if (one.key !== other?.key) return false;
+  if (other === undefined) return false;
+  if (one.key === undefined || other.key === undefined) return true;
+  if (one.key !== other.key) return false;
   // The values of the field itself are what is being compared.
   return (one.tags ?? []).every(([name, values]) => {
     const [, others] = other.tags?.find(([otherName]) => otherName === name) ?? [];

@@ -11,7 +11,7 @@ import type { Placement, Resource } from '../../model/machine/placement.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { addresseesOf, argumentOf, writesOf } from './addressees.ts';
-import { accessesOf, isFinish } from './checked-program.ts';
+import { accessesOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { ControlFlow, endsSection, stepsAfter } from './control-flow.ts';
 
@@ -69,7 +69,7 @@ function mayFinishUnanswered(program: CheckedProgram, declaration: number, send:
   for (const exit of exits)
     for (const { body } of flow.after([exit]))
       for (const next of waysAround(readsMessage, body).exits) exits.add(next);
-  return [...exits].some(isFinish);
+  return [...exits].some((exit) => flow.mayFinishAt(exit));
 }
 
 /** The jumps, calls and returns that the statements can reach without an avoided one, and whether they can reach their own end. */

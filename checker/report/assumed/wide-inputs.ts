@@ -9,18 +9,18 @@
  * A host may test each input, and so may the spec. So the note doubts the verdict only if settings say that the program is
  * `run`, and if no expression examines that part of the input.
  */
-import { definitionUsedBy, isMailbox, modelTraits } from '../../../compiler/internals.ts';
-import type { CoreArgument, SpecType, WriteStep } from '../../../compiler/internals.ts';
+import { definitionUsedBy, isMailbox, isOfLibrary, modelTraits } from '../../../compiler/internals.ts';
+import type { Core, CoreArgument, SpecType, WriteStep } from '../../../compiler/internals.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { writesOf } from './addressees.ts';
 import { placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { operandsOf, operatorOf } from './data-flow.ts';
+import { isComparison, operandsOf, operatorOf } from './data-flow.ts';
 import { InputFlow, inField, inputsOf, receiversOf } from './input-flow.ts';
-import type { Input } from './input-flow.ts';
 import { pathText, refusalOf } from './input-parts.ts';
+import type { Input } from './passed-inputs.ts';
 
 /** What a resource demands of a write. */
 interface Demand {
@@ -38,18 +38,10 @@ interface Misfit {
   readonly isCertain: boolean;
 }
 
-/** These only build a larger value, or take one apart. */
-const carrying: readonly unknown[] = [
-  'Append',
-  'Head',
-  'Tail',
-  'Len',
-  '\\o',
-  '\\cup',
-  ':>',
-  '@@',
-  'ToString',
-];
+/** These move their operands, or parts of them, without looking at them. */
+const carrying: readonly unknown[] = ['Append', 'Head', 'Tail', '\\o', '\\cup', ':>', '@@', 'ToString'];
+/** These look at a string, but not at the elements of a collection. */
+const measuring: readonly unknown[] = ['Len', 'SubSeq', 'Cardinality', 'DOMAIN'];
 
 export function wideInputNotes(program: CheckedProgram): readonly Note[] {
   const inputs = (['Endpoint', 'InputChannel', 'Task'] as const)
@@ -62,7 +54,15 @@ export function wideInputNotes(program: CheckedProgram): readonly Note[] {
   );
   if (misfits.length === 0) return [];
 
-  const examined = new Set(program.expressions.flatMap((node) => inputsExaminedBy(node, flow)));
+  const ownOperators = new Set(
+    program.definitions.filter(({ body }) => !isOfLibrary(body.span.source)).map(({ symbol }) => symbol),
+  );
+  const examined = new Set([
+    ...program.expressions.flatMap((node) => inputsExaminedBy(node, flow, ownOperators)),
+    ...program.steps
+      .flatMap((step) => (step.kind === 'if' ? flow.passedIn(step.condition) : []))
+      .map(({ input }) => input),
+  ]);
   const isRun = program.model.lowered.settings !== undefined;
   // Each place in an input gets one note, for its most certain misfit.
   const notes = new Map<string, Note>();
@@ -131,13 +131,23 @@ function demandOf(program: CheckedProgram, target: ProgramParameter, write: Writ
 }
 
 /** The inputs that an expression compares or computes with. The spec's own operators count by their bodies. */
-function inputsExaminedBy(node: CoreArgument, flow: InputFlow): readonly Input[] {
+function inputsExaminedBy(
+  node: CoreArgument,
+  flow: InputFlow,
+  ownOperators: ReadonlySet<unknown>,
+): readonly Input[] {
   const operator = operatorOf(node);
-  const used = definitionUsedBy(node);
-  if (operator === undefined || carrying.includes(operator) || used !== undefined) return [];
-  const testsWholeValue = operator === '\\in' || operator === '\\notin';
-  return operandsOf(node)
+  if (operator === undefined || carrying.includes(operator) || ownOperators.has(definitionUsedBy(node)))
+    return [];
+  const operands = operandsOf(node);
+  // `queue # <<>>` says nothing about the elements either.
+  const ignoresElements = measuring.includes(operator) || (isComparison(node) && operands.some(isEmpty));
+  return operands
     .flatMap((operand) => flow.passedIn(operand))
-    .filter(({ path }) => testsWholeValue || path.length === 0)
+    .filter(({ path }) => !ignoresElements || path.length === 0)
     .map(({ input }) => input);
+}
+
+function isEmpty(core: Core): boolean {
+  return (core.kind === 'tuple' || core.kind === 'set') && core.elements.length === 0;
 }

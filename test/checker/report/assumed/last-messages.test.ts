@@ -40,6 +40,20 @@ it('a client is not doubted for other clients, to which it sends nothing', async
   expect(await notesOf('last-message', { algorithm, options: await withSettings(apart) })).toEqual([]);
 });
 
+it('a node whose last statement calls a procedure that sends is doubted', async () => {
+  const algorithm = `procedure Tell(ref net[_]) { tell: net[2] := 1; return }
+    archetype AClient(ref net[_]) { ask: call Tell(ref net[_]) }
+    archetype AServer(ref net[_]) variables x = 0; { take: x := net[self] }
+    variables network = NewMailboxes({2});
+    process (Client = 1) == instance AClient(ref network[_]) mapping @1[_] via TcpMailbox;
+    process (Server = 2) == instance AServer(ref network[_]) mapping @1[_] via TcpMailbox;`;
+  expect(await notesOf('last-message', { algorithm, options: await withSettings(apart) })).toHaveLength(1);
+});
+
+it('a send to the own id is doubted if another node reads that mailbox', async () => {
+  expect(await doubtsOf('ask: net[self] := 1', 'take: x := net[1]')).toHaveLength(1);
+});
+
 it('a node that finishes with an answer is', async () => {
   const once = 'answer: x := net[self]; net[1] := x';
   expect(await doubtsOf('ask: net[2] := 1; hear: x := net[self]', once)).toEqual([

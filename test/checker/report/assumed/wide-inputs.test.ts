@@ -66,6 +66,24 @@ it.each<Relay & { refused: string }>([
   { refused: '0', request: ['0..Most', '1'], message: '1..Most' },
   { refused: 'any string', request: ['Any', '1'], message: '1..100' },
   { refused: '0', request: number, send: 'net[2] := [op |-> "pick", n |-> c.request]', message: operations },
+  {
+    refused: '0',
+    request: number,
+    send: 'kept := Append(kept, <<1, c.request>>); net[2] := kept[1][2]',
+    message: '1..9',
+  },
+  {
+    refused: '0',
+    request: number,
+    send: 'kept := "a" :> c.request; with (k \\in {"a"}) { net[2] := kept[k] }',
+    message: '1..9',
+  },
+  {
+    refused: '0',
+    request: number,
+    send: 'with (n \\in {c.request}) { net[2] := <<1, n>> }',
+    message: 'Seq(1..9)',
+  },
   { refused: '-1', request: ['Int', '1'], message: 'Nat' },
   { refused: '9', request: ['1..9', '1'], message: '1..8' },
   { refused: 'any string', request: ['STRING', '"a"'], message: '{"a", "b"}' },
@@ -107,6 +125,8 @@ it.each<Relay & { refused: string }>([
 it.each<Relay>([
   { request: number, message: 'Int' },
   { request: number, message: 'Any' },
+  { request: number, send: 'kept := Append(kept, <<c.request, 1>>); net[2] := kept[1][2]', message: '1..9' },
+  { request: order, send: 'net[2] := [n |-> 1] @@ c.request', message: '[n: 1..3, size: 1..3]' },
   { request: [operations, '[op |-> "add", n |-> 7]'], message: operations },
   { request: number, send: 'net[2] := [op |-> "add", n |-> c.request]', message: operations },
   { request: number, send: 'kept := Boxed(c.request); net[2] := Boxed(1)', message: '[n: 1..3]' },
@@ -167,6 +187,7 @@ describe('the note is no doubt', () => {
 
   it.each([
     'if (c.request \\in 0..4) { net[2] := c.request }',
+    'kept := SelectSeq(<<c.request>>, IsSmall); if (kept # <<>>) { net[2] := Head(kept) }',
     'if (IsSmall(c.request)) { net[2] := c.request }',
     'kept := c.request; clamp: kept := kept % 5; net[2] := kept',
   ])('if the code examines the value: %s', async (send) => {
