@@ -133,7 +133,9 @@ export class InputFlow {
   private resultOf(application: Core, operator: object, outer: Scope): readonly Passed[] {
     const ofAllCalls = this.heldBy(operator);
     const definition = this.definitions.get(operator);
-    if (ofAllCalls.length === 0 || outer.depth === deepestCall) return ofAllCalls;
+    // An argument with `@` is the only one that the result for all calls may lack.
+    const passesNothing = ofAllCalls.length === 0 && (outer.old ?? []).length === 0;
+    if (passesNothing || outer.depth === deepestCall) return ofAllCalls;
     if (application.kind !== 'apply' || definition?.kind !== 'operator') return ofAllCalls;
     // A definition in a LET also sees the parameters around it.
     const args = new Map(outer.args);

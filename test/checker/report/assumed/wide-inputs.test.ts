@@ -84,6 +84,12 @@ it.each<Relay & { refused: string }>([
     send: 'with (n \\in {c.request}) { net[2] := <<1, n>> }',
     message: 'Seq(1..9)',
   },
+  {
+    refused: '0',
+    request: order,
+    send: 'net[2] := [c.request EXCEPT !.n = Boxed(@)]',
+    message: '[n: [n: 1..9], size: 1..3]',
+  },
   { refused: '-1', request: ['Int', '1'], message: 'Nat' },
   { refused: '9', request: ['1..9', '1'], message: '1..8' },
   { refused: 'any string', request: ['STRING', '"a"'], message: '{"a", "b"}' },
