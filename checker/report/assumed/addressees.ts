@@ -31,6 +31,15 @@ export function addresseesOf(
   );
 }
 
+/** The arguments of those processes. */
+export function receiversOf(
+  program: CheckedProgram,
+  sender: ProgramParameter,
+  send: WriteStep,
+): readonly ProgramParameter[] {
+  return [...new Set(addresseesOf(program, sender, send).map((one) => argumentOf(program, one)))];
+}
+
 /** The mailboxes that the index of a send stands for. Undefined if only a run could tell. */
 function idsOf(
   program: CheckedProgram,

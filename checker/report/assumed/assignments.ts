@@ -9,6 +9,15 @@ export type Holder = object | string;
 /** With `'element'`, the target gets an element of the value, as in `with (x \in S)`. */
 type Assignment = readonly [target: Holder, value: Core, part?: 'element'];
 
+const knownAssignments = new WeakMap<CheckedProgram, Assignments>();
+
+/** Each rule builds one flow or several, and all follow the same assignments. */
+export function assignmentsOf(program: CheckedProgram): Assignments {
+  const assignments = knownAssignments.get(program) ?? new Assignments(program);
+  knownAssignments.set(program, assignments);
+  return assignments;
+}
+
 export class Assignments {
   /** Those of the archetypes, of the formulas, and of the definitions that they use. */
   readonly all: readonly Assignment[];

@@ -8,8 +8,8 @@
 import { coreChildren, definitionUsedBy, isExpression } from '../../../compiler/internals.ts';
 import type { Core, CoreArgument } from '../../../compiler/internals.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
-import { Assignments, fieldsSetBy } from './assignments.ts';
-import type { Holder } from './assignments.ts';
+import { assignmentsOf, fieldsSetBy } from './assignments.ts';
+import type { Assignments, Holder } from './assignments.ts';
 import type { CheckedProgram } from './checked-program.ts';
 
 export interface Origin {
@@ -52,7 +52,7 @@ export class DataFlow {
     this.program = program;
     this.origin = origin;
     this.holders = new Set(origin.resources?.map(({ variable }) => variable));
-    this.assignments = new Assignments(program);
+    this.assignments = assignmentsOf(program);
     for (let known = -1; known < this.holders.size;) {
       known = this.holders.size;
       for (const [target, value] of this.assignments.all) if (this.carries(value)) this.holders.add(target);

@@ -15,8 +15,8 @@ import {
 } from '../../../compiler/internals.ts';
 import type { Core, CoreDefinition, SpecType, WriteStep } from '../../../compiler/internals.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
-import { addresseesOf, argumentOf, writesOf } from './addressees.ts';
-import { Assignments } from './assignments.ts';
+import { receiversOf, writesOf } from './addressees.ts';
+import { assignmentsOf } from './assignments.ts';
 import type { Holder } from './assignments.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { operandsOf, operatorOf, partsOfResult } from './data-flow.ts';
@@ -42,11 +42,14 @@ const outermost: Scope = { args: new Map(), depth: 0 };
 /** An operator that lies deeper inside others gets one result for all its calls. */
 const deepestCall = 3;
 
-export function inputsOf(source: ProgramParameter): readonly Input[] {
-  const { model, reads } = source;
-  if (reads === undefined || (model !== 'Endpoint' && model !== 'InputChannel' && model !== 'Task'))
-    return [];
-  return partsIn(inField(modelTraits[model].reads, reads)).map((part) => ({ ...part, source }));
+/** The parts of all calls, inputs and results of tasks that have a type. */
+export function inputsOf(program: CheckedProgram): readonly Input[] {
+  return (['Endpoint', 'InputChannel', 'Task'] as const).flatMap((model) =>
+    program.parametersWith(model).flatMap((source) => {
+      if (source.reads === undefined) return [];
+      return partsIn(inField(modelTraits[model].reads, source.reads)).map((part) => ({ ...part, source }));
+    }),
+  );
 }
 
 /** The type of a whole read or write, given that of the host's data. See `ModelTraits.reads`. */
@@ -67,7 +70,7 @@ export class InputFlow {
     this.inputs = inputs;
     this.definitions = new Map(program.definitions.map((one) => [one.symbol, one]));
     // The name of a field is no holder here, because the paths tell where a value is.
-    const assignments = new Assignments(program).all.filter(([target]) => typeof target !== 'string');
+    const assignments = assignmentsOf(program).all.filter(([target]) => typeof target !== 'string');
     const deliveries = deliveriesIn(program);
     while (this.hasGrown) {
       this.hasGrown = false;
@@ -189,14 +192,6 @@ function deliveriesIn(
         receiversOf(program, sender, send).map((one) => [one, send] as const),
       ),
     );
-}
-
-export function receiversOf(
-  program: CheckedProgram,
-  sender: ProgramParameter,
-  send: WriteStep,
-): readonly ProgramParameter[] {
-  return [...new Set(addresseesOf(program, sender, send).map((one) => argumentOf(program, one)))];
 }
 
 /** A message that does not fit the receiver's type is meant for another, or is refused. */

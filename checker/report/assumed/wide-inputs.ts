@@ -14,11 +14,11 @@ import type { Core, CoreArgument, SpecType, WriteStep } from '../../../compiler/
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
-import { writesOf } from './addressees.ts';
+import { receiversOf, writesOf } from './addressees.ts';
 import { placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { isComparison, operandsOf, operatorOf } from './data-flow.ts';
-import { InputFlow, inField, inputsOf, receiversOf } from './input-flow.ts';
+import { InputFlow, inField, inputsOf } from './input-flow.ts';
 import { pathText, refusalOf } from './input-parts.ts';
 import type { Input } from './passed-inputs.ts';
 
@@ -44,9 +44,7 @@ const carrying: readonly unknown[] = ['Append', 'Head', 'Tail', '\\o', '\\cup', 
 const measuring: readonly unknown[] = ['Len', 'SubSeq', 'Cardinality', 'DOMAIN'];
 
 export function wideInputNotes(program: CheckedProgram): readonly Note[] {
-  const inputs = (['Endpoint', 'InputChannel', 'Task'] as const)
-    .flatMap((model) => program.parametersWith(model))
-    .flatMap(inputsOf);
+  const inputs = inputsOf(program);
   if (inputs.length === 0) return [];
   const flow = new InputFlow(program, inputs);
   const misfits = program.parameters.flatMap((target) =>
