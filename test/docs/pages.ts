@@ -8,7 +8,8 @@ export const root = fileURLToPath(new URL('../..', import.meta.url));
 export const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 
 /** Hidden entries, installed packages and the output of builds and runs. */
-const notOurs = /(?:^|\/)(?:\.|node_modules$|dist$)|^(?:site|tmp|data|coverage|tools\/bench\/results)$/u;
+const notOurs =
+  /(?:^|\/)(?:\.|node_modules$|dist$)|^(?:site|tmp|data|coverage|tools\/bench\/results|specs\/[^/]+\/mutants)$/u;
 
 function filesIn(folder: string): readonly string[] {
   return readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
