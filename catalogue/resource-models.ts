@@ -131,6 +131,11 @@ export function isMailbox(model: string | undefined): boolean {
   return model === 'TcpMailbox' || model === 'RelaxedMailbox';
 }
 
+/** True if each node that uses the variable has a replica of it. */
+export function isReplica(model: string | undefined): boolean {
+  return model === 'Replicated' || model === 'Crdt';
+}
+
 /** One conjunct of an ASSUME. */
 export interface Assumption {
   readonly place: string;

@@ -25,6 +25,7 @@ export {
   claimFor,
   deciderModels,
   isMailbox,
+  isReplica,
   modelTraits,
   twoDecidersRemedy,
 } from '../catalogue/resource-models.ts';

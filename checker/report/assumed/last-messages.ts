@@ -5,7 +5,7 @@
  *
  * Only nodes with addresses can start separately, so other settings get no note.
  */
-import { blocksOf, isMailbox, stepsWithin } from '../../../compiler/internals.ts';
+import { blocksOf, isMailbox, isReplica, stepsWithin } from '../../../compiler/internals.ts';
 import type { Step, WriteStep } from '../../../compiler/internals.ts';
 import type { Placement, Resource } from '../../model/machine/placement.ts';
 import { note } from '../notes.ts';
@@ -36,9 +36,7 @@ function mayLeaveMessage(
   const home = nodeOf(sender);
   if (sender.parameter.model !== 'TcpMailbox' || !home.every((one) => program.mayFinish(one))) return false;
   // A node with a replica serves its peers until it is stopped.
-  const isReplica = ({ parameter: { model } }: Resource): boolean =>
-    model === 'Replicated' || model === 'Crdt';
-  if (resources.some((one) => home.includes(one.process) && isReplica(one))) return false;
+  if (resources.some((one) => home.includes(one.process) && isReplica(one.parameter.model))) return false;
 
   const argument = argumentOf(program, sender);
   const destinationsOf = (send: WriteStep): readonly (readonly number[])[] =>

@@ -7,7 +7,7 @@
  * writes it, as an `MPCalSystem` of runtime/kernel/archetype.ts. assumptions.ts and bindings.ts decide what it says.
  * Its expressions become closures, because they need `self` or the constants.
  */
-import { isMailbox, modelTraits } from '../../../catalogue/resource-models.ts';
+import { isMailbox, isReplica, modelTraits } from '../../../catalogue/resource-models.ts';
 import type { Doc } from '../../layout/index.ts';
 import { blockOf, hardLine, list } from '../../layout/index.ts';
 import type { Core, LoweredArchetype, LoweredInstance, LoweredSpec } from '../../lower/index.ts';
@@ -230,9 +230,8 @@ export class SystemEmitter {
       const own = all.filter((one) => one.parameter === parameter);
       const { model, reads, writes } = own[0] ?? {};
       if (model === undefined || own.some((one) => one.model !== model)) return [];
-      const isReplica = model === 'Replicated' || model === 'Crdt';
       const peers = own.flatMap((one) =>
-        isReplica && one.mapping.variable !== undefined ? (this.bindings?.usersOf(one) ?? []) : [],
+        isReplica(model) && one.mapping.variable !== undefined ? (this.bindings?.usersOf(one) ?? []) : [],
       );
       const ids = constantNamesIn(
         peers.map(({ instance }) => instance.id),

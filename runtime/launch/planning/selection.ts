@@ -4,6 +4,7 @@
  * that cannot work, such as `--node` without the addresses of the other nodes. Only the supervisor calls it.
  */
 import { accessSync, existsSync, readdirSync } from 'node:fs';
+import { isReplica } from '../../../catalogue/resource-models.ts';
 import { sameValue, toTlaString } from '../../tla/index.ts';
 import type { Flags } from '../flags.ts';
 import { formatList, orRefuse, Refusal, requireAmong } from '../refusal.ts';
@@ -126,8 +127,4 @@ function endingOf(flags: Flags, isWhole: boolean, sharesReplica: boolean): Selec
   if (until === 'idle' && !isWhole)
     throw new Refusal('--until: one node cannot tell that all are idle. Use answered, done or stopped.', 2);
   return until;
-}
-
-export function isReplica(model: string | undefined): boolean {
-  return model === 'Replicated' || model === 'Crdt';
 }

@@ -9,6 +9,7 @@
  * It may also move one that has its initial value on both nodes.
  */
 import { relative } from 'node:path';
+import { isReplica } from '../../../catalogue/resource-models.ts';
 import { defaultName } from '../../node/binding/stored-names.ts';
 import type { Contents, UsedElements } from '../../node/inventory.ts';
 import { sameValue, toTlaString } from '../../tla/index.ts';
@@ -17,7 +18,6 @@ import { entriesOf } from '../../tla/leaves.ts';
 import { formatList } from '../refusal.ts';
 import { storedDirectoryOf } from './data-folder.ts';
 import type { Deployment, PlannedNode } from './deployment.ts';
-import { isReplica } from './selection.ts';
 import type { VariableUse } from './sharing.ts';
 import { storedValueOf } from './stored-values.ts';
 

@@ -7,7 +7,7 @@
  * The same tables say which ids a peer's TLS certificate may speak for. They are fixed for the whole run, so an id that
  * no node has gets no address.
  */
-import { isMailbox } from '../../../catalogue/resource-models.ts';
+import { isMailbox, isReplica } from '../../../catalogue/resource-models.ts';
 import { NetworkError } from '../../net/index.ts';
 import type { Plan } from '../../node/binding/plan.ts';
 import { toTlaString, toValue, ValueMap } from '../../tla/index.ts';
@@ -16,7 +16,6 @@ import { entriesOf } from '../../tla/leaves.ts';
 import type { Deployment, PlannedNode } from '../planning/deployment.ts';
 import type { BoundProcess, Reference } from '../planning/parameters.ts';
 import { filledInByNode } from '../planning/resource-options.ts';
-import { isReplica } from '../planning/selection.ts';
 import { isOfMailboxes } from '../planning/sharing.ts';
 import type { VariableUse } from '../planning/sharing.ts';
 import { formatList } from '../refusal.ts';

@@ -13,7 +13,7 @@
  * Resources that `node.start` has handed to the host stay open for longer. The binder sees only its own node, so it
  * must take the host's word that all users of a shared variable run there.
  */
-import { bindableModelOf, isMailbox, modelTraits } from '../../../catalogue/resource-models.ts';
+import { bindableModelOf, isMailbox, isReplica, modelTraits } from '../../../catalogue/resource-models.ts';
 import type { CompiledMapping, MPCalArchetype, MPCalModule } from '../../kernel/archetype.ts';
 import { boundValue } from '../../kernel/setup/binding.ts';
 import { settingsOf } from '../../kernel/config.ts';
@@ -190,9 +190,8 @@ export class Binder {
       return newIncrementalMap((index) => this.create(start, plan, binding, [...indices, index]) as Resource);
     const { archetype, iface, method } = start;
     const name = method === 'instances' ? '' : defaultName(start, plan, this.id);
-    const isReplica = model === 'Replicated' || model === 'Crdt';
     if (
-      isReplica &&
+      isReplica(model) &&
       (options['replicas'] ?? options['peers']) === undefined &&
       !sameValue(iface.self, this.id)
     )

@@ -11,7 +11,7 @@
  * Planning has no effects. So a start is refused before anything is created, and the launcher can plan a whole run in
  * advance. Where the spec is ambiguous the plan refuses instead of guessing, and the host can always pass a resource.
  */
-import { bindableModelOf, isMailbox, modelTraits } from '../../../catalogue/resource-models.ts';
+import { bindableModelOf, isMailbox, isReplica, modelTraits } from '../../../catalogue/resource-models.ts';
 import type { BindableModel } from '../../../catalogue/resource-models.ts';
 import type {
   ArchetypeInterface,
@@ -318,9 +318,7 @@ function aliasBoundByHost(
 /** True if all parameters of a node that are one variable must get one resource. */
 function isOnePerNode(model: BindableModel): boolean {
   return (
-    modelTraits[model].isLocal === true ||
-    isMailbox(model) ||
-    ['MailboxLength', 'Replicated', 'Crdt'].includes(model)
+    modelTraits[model].isLocal === true || isMailbox(model) || model === 'MailboxLength' || isReplica(model)
   );
 }
 
@@ -343,7 +341,7 @@ function idsOf(
   }
   if (isMailbox(model)) return elementsOf(start, mapping);
   if (model === 'MailboxLength') return elementsOf(start, mapping) ?? [];
-  if (model !== 'Replicated' && model !== 'Crdt') return [];
+  if (!isReplica(model)) return [];
   if (mapping.variable === undefined) return [iface.self];
   const users = (archetype.module.system?.().processes ?? []).filter(({ mappings }) =>
     Object.values(mappings).some(({ variable }) => variable === mapping.variable),
