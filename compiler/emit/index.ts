@@ -11,6 +11,8 @@ export { moduleFileText, needsModule, programFileText } from './host-files.ts';
 export type { OutlinedEntry, OutlinedSetting, ProgramOutline } from './host-files.ts';
 export { emitExpression } from './standalone.ts';
 export type { ExpressionSurroundings, StandaloneExpression, UsedConstant } from './standalone.ts';
+export { Strictness } from './expressions/strictness.ts';
+export { loopingCallsOf } from './expressions/tail-calls.ts';
 export { generatedMarker } from './program/module.ts';
 export { emitModelProgram } from './model/program.ts';
 export type { ImpureUse } from './impurity.ts';

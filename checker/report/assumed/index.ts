@@ -37,6 +37,7 @@ import { outputOrderNotes } from './output-order.ts';
 import { powerNotes } from './powers.ts';
 import { raceNotes } from './races.ts';
 import { readerNotes } from './readers.ts';
+import { recursionNotes } from './recursions.ts';
 import { sharedBufferNotes } from './shared-buffers.ts';
 import { sharedDirectoryNotes } from './shared-directories.ts';
 import { sharedInputNotes } from './shared-input.ts';
@@ -84,6 +85,7 @@ const rules: readonly Rule[] = [
   wrappingTimeNotes,
   catchUpNotes,
   powerNotes,
+  recursionNotes,
   callIdNotes,
   answerIdNotes,
   mixedIdNotes,

@@ -12,7 +12,7 @@
  *
  * `SumTo` in test/golden/Expressions.ts shows such a loop.
  */
-import { isExpression, passesOn } from '../../lower/index.ts';
+import { passesOn } from '../../lower/index.ts';
 import type { OperatorDefinitionSymbol } from '../../resolve/index.ts';
 import type { Core, CoreApply, CoreDefinition, LoweredOperator } from '../../lower/index.ts';
 import type { Span } from '../../source/index.ts';
@@ -27,6 +27,7 @@ import { fileNameOf } from '../text/spans.ts';
 import type { ModuleContext } from '../program/module-context.ts';
 import { quote } from '../text/names.ts';
 import { parameterType } from './calls.ts';
+import { loopingCallsOf, tailCallsOf } from './tail-calls.ts';
 
 /** The checker and `eval` treat a longer recursion as infinite. TLC overflows its stack much earlier. */
 const MOST_ROUNDS = 10_000_000;
@@ -155,9 +156,8 @@ export class OperatorEmitter {
       const binding = block.bind(parameter, text, 'value', lazy);
       return { symbol: parameter, binding, type: parameterType(parameter, lazy, module) };
     });
-    const tailCalls = tailCallsOf(symbol, body);
-    const fitsLoop = tailCalls.length > 0 && tailCalls.every((call) => this.fitsLoop(call, definition));
-    if (fitsLoop) this.loop(definition, tailCalls, block);
+    const loopingCalls = loopingCallsOf(definition, module.strictness);
+    if (loopingCalls.length > 0) this.loop(definition, loopingCalls, block);
     else {
       const returnLeaf = (leaf: Core, target: Block): void => {
         target.add(['return ', this.emitter.value(leaf, target), ';']);
@@ -193,15 +193,6 @@ export class OperatorEmitter {
   }
 
   // --- tail recursion ---
-
-  /** A loop evaluates the arguments of the next round at once, which is right only if the next round needs them. */
-  private fitsLoop(call: CoreApply, definition: Extract<CoreDefinition, { kind: 'operator' }>): boolean {
-    return call.args.every((argument, position) => {
-      const parameter = definition.params[position];
-      if (parameter !== undefined && passesOn(argument, parameter)) return true;
-      return isExpression(argument) && this.module.strictness.isStrict(definition.symbol, position);
-    });
-  }
 
   /** Emits a tail-recursive body as a loop. Each of `calls` assigns the next round's arguments and continues. */
   private loop(
@@ -269,25 +260,6 @@ export class OperatorEmitter {
 
 function docText(doc: Doc): string {
   return typeof doc === 'string' ? doc : '';
-}
-
-/** The calls of `symbol` whose value is that of `body`. */
-function tailCallsOf(symbol: OperatorDefinitionSymbol, body: Core): readonly CoreApply[] {
-  switch (body.kind) {
-    case 'apply':
-      return body.operator === symbol ? [body] : [];
-    case 'if':
-      return [...tailCallsOf(symbol, body.then), ...tailCallsOf(symbol, body.else)];
-    case 'case':
-      return [
-        ...body.arms.flatMap((arm) => tailCallsOf(symbol, arm.value)),
-        ...(body.other === undefined ? [] : tailCallsOf(symbol, body.other)),
-      ];
-    case 'let':
-      return tailCallsOf(symbol, body.body);
-    default:
-      return [];
-  }
 }
 
 /** The comment above the code for a definition. */
