@@ -53,6 +53,8 @@ export interface ProgramSettings {
   readonly keepsModelValues?: boolean;
   /** The line that names the user's module. A check does not load that. */
   readonly modulePlace?: string | undefined;
+  /** The message with which `run` would refuse the spec and these settings. Only the command line tries that. */
+  readonly refusal?: string | undefined;
   /** The settings are those of a later release, so the spec may lack some of their names. */
   readonly isOfLaterSpec?: boolean;
 }

@@ -44,6 +44,7 @@ const doubts = {
   'task-error': 'a task may fail with another error',
   'untyped-input': 'an input has no type',
   'wide-input': 'the type of an input admits a value that a later resource refuses',
+  'no-start': 'run would not start with these settings',
 } as const;
 
 type DoubtKind = keyof typeof doubts;

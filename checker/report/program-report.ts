@@ -18,6 +18,7 @@ export function withProgramCaveats(model: BuiltModel, report: CheckReport): Chec
   // Without settings, the user's own host may well keep the promises of the flags.
   const kindOfFlags = settings === undefined ? 'host' : 'other-program';
   const notes = [
+    ...notesOfKind('no-start', settings === undefined ? [] : ofStart(settings, placement)),
     ...notesOfKind(kindOfFlags, crashes === undefined ? [] : ofFlags(crashes, placement)),
     ...notesOfKind('host', settings === undefined ? [] : ofSettings(model, settings, placement)),
     ...notesOfKind('claim', crashes === undefined ? [] : ofClaimedCrashes(model, placement)),
@@ -92,14 +93,31 @@ function indicesOf({ arity = 0 }: { readonly arity?: number }): string {
   return '[_]'.repeat(arity);
 }
 
+/** The reasons why `run` would refuse the settings. Only the user's module can bind what a node cannot. */
+function ofStart(
+  { file, modulePlace, refusal }: ProgramSettings,
+  { parameters }: Placement,
+): readonly string[] {
+  const unbound = modulePlace === undefined ? parameters.filter((one) => one.model === undefined) : [];
+  return [
+    ...sentence(
+      unbound.map(({ name, mapping }) => withCause(name, mapping.obstacle)),
+      (names) => `${file} gives no resource for ${names}. A run needs a claim under macros, or a module.`,
+    ),
+    ...(refusal === undefined ? [] : [`run refuses ${file}. ${refusal.replaceAll('\n', '\n  ')}`]),
+  ];
+}
+
 function ofSettings(model: BuiltModel, settings: ProgramSettings, placement: Placement): readonly string[] {
   const { file, claims, leaveOut, modulePlace, durable } = settings;
   const { parameters, strangers } = placement;
-  const unbound = parameters.filter((one) => one.model === undefined);
   const inBytes = parameters.flatMap((one) => capacitiesOf(one, settings)).filter(isInBytes);
   const fileWriters = parameters
     .filter((one) => one.model === 'FileSystem' && one.mapping.uses.includes('w'))
     .map(({ instance }) => instance.archetype);
+  const inputs = parameters.filter(
+    (one) => (one.model === 'Endpoint' || one.model === 'InputChannel') && one.mapping.uses.includes('r'),
+  );
   const hasCrashes = model.crashes !== undefined;
   return [
     ...sentence(
@@ -122,13 +140,13 @@ function ofSettings(model: BuiltModel, settings: ProgramSettings, placement: Pla
       replacedValues(model, settings),
       (names) => `The check took ${names} from the model, not from ${file}.`,
     ),
+    ...sentence(
+      inputs.map(({ name }) => name),
+      (names) => `The check gave ${names} only the inputs that the model lists. A run may get others.`,
+    ),
     ...(modulePlace === undefined
       ? []
       : [`The resources and options in the module of ${modulePlace} were not checked.`]),
-    ...sentence(
-      modulePlace === undefined ? unbound.map(({ name, mapping }) => withCause(name, mapping.obstacle)) : [],
-      (names) => `${file} gives no resource for ${names}. A run needs a claim under macros, or a module.`,
-    ),
     ...sentence(
       inBytes.map(({ option, place }) => `${option} (${place})`),
       (names) => `The model does not count bytes, so the check ignored ${names}.`,

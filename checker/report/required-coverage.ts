@@ -3,8 +3,10 @@ import { firstDoubt } from './notes.ts';
 import type { NoteKind } from './notes.ts';
 import type { CheckReport } from './report.ts';
 
-/** The notes of these kinds name no remedy themselves. */
+/** The notes of these kinds name no remedy themselves, or do not say when to accept them. */
 const remedies: Partial<Record<NoteKind, string>> = {
+  'no-start':
+    'Correct the settings. If your module or your own host supplies what is missing, add --accept no-start.',
   'never-ran': 'Widen the model or shorten its waits.',
   'cut-short': 'Use smaller sets in the steps, and none that grows with the time, such as 0..clock.',
   skipped: 'Check a variant that uses no files or registers.',

@@ -24,6 +24,8 @@ import { exitCode } from '../terminal.ts';
 import type { ExitCode, Terminal } from '../terminal.ts';
 import { exitCodeOf } from './exit-codes.ts';
 import { ProgressLine } from './progress.ts';
+import { refusalOfRun } from './rehearsal.ts';
+import type { SettingsFile } from './rehearsal.ts';
 import { reportText } from './report-text.ts';
 import { readSpec } from './spec-files.ts';
 import type { SpecArguments } from './spec-files.ts';
@@ -58,11 +60,11 @@ export interface ModelRequest extends SpecArguments, RestartArguments, TraceFile
 export async function textsOf(request: ModelRequest, terminal: Terminal): Promise<SpecTexts> {
   refuseTraceFiles(request, terminal);
   const restarts = restartsOf(request, terminal);
-  return {
-    ...readSpec(request, terminal),
-    ...restarts,
-    settings: await settingsOf(request.settings, terminal),
-  };
+  const texts = { ...readSpec(request, terminal), ...restarts };
+  if (request.settings === undefined) return texts;
+  const { file, settings } = await readSettings(request.settings, terminal);
+  const refusal = await refusalOfRun(request, texts, file, terminal);
+  return { ...texts, settings: { ...settings, refusal } };
 }
 
 /** Throws InputProblem. */
@@ -70,9 +72,18 @@ export async function settingsOf(
   file: string | undefined,
   terminal: Terminal,
 ): Promise<SpecTexts['settings']> {
-  if (file === undefined) return undefined;
+  return file === undefined ? undefined : (await readSettings(file, terminal)).settings;
+}
+
+/** Throws InputProblem. */
+async function readSettings(
+  name: string,
+  terminal: Terminal,
+): Promise<{ readonly file: SettingsFile; readonly settings: NonNullable<SpecTexts['settings']> }> {
+  const { text } = readSource(pathOf(name, terminal), terminal);
   try {
-    return await parseSettings(file, readSource(pathOf(file, terminal), terminal).text);
+    const settings = await parseSettings(name, text);
+    return { file: { name, text, constants: settings.constants.map((one) => one.name) }, settings };
   } catch (error) {
     throw error instanceof CheckerError ? new InputProblem(error.message, { cause: error }) : error;
   }

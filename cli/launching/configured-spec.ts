@@ -1,5 +1,6 @@
 /** Compiles a spec for a run, with the constants and overrides that `check` would use. */
 import { clashesWithStrings, parseConfig, parseConstant } from '../../checker/config/index.ts';
+import type { SpecTexts } from '../../checker/index.ts';
 import { claimSubjects, withClaims } from '../../compiler/launch/claims.ts';
 import type { Claim } from '../../compiler/launch/claims.ts';
 import { compileConfigured } from '../../compiler/compile.ts';
@@ -67,17 +68,17 @@ type Statement = GivenValue<Value> | GivenReplacement;
 
 const ofFlag = '--const';
 
-/** Prints the diagnostics. Throws InputProblem. */
+/**
+ * Prints the diagnostics. Throws InputProblem.
+ * @param texts Those of `args`, if the caller has read them already.
+ */
 export function configureSpec(
   args: ConfiguredArguments,
   { leaveOut = [], claims = [], operators = [] }: Compilation,
   terminal: Terminal,
+  texts: SpecTexts = readSpec({ ...args, inv: [], prop: [], deadlock: true }, terminal),
 ): ConfiguredSpec {
-  const {
-    source,
-    findModule = () => undefined,
-    config: found,
-  } = readSpec({ ...args, inv: [], prop: [], deadlock: true }, terminal);
+  const { source, findModule = () => undefined, config: found } = texts;
   const config = args.ignoresConfig === true ? undefined : found;
   const accepted = <Result>({ value, diagnostics }: PhaseResult<Result | undefined>): Result => {
     printDiagnostics(wantedOf(diagnostics, args.warnings), terminal);

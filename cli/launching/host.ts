@@ -1,27 +1,35 @@
-/** The parts of `run`, `compile --program` and `state --spec` that execute a compiled spec. */
+/** The parts of `run`, `check --settings`, `compile --program` and `state --spec` that execute a compiled spec. */
 import { realpathSync } from 'node:fs';
 import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
 import { transform } from 'sucrase';
 import type { Claim } from '../../compiler/launch/claims.ts';
 import type { ProgramOutline } from '../../compiler/emit/index.ts';
+import type { MPCalArchetype, MPCalSystem } from '../../runtime/kernel/archetype.ts';
 import { reasonOf } from '../../runtime/kernel/errors.ts';
 import type { Flags } from '../../runtime/launch/flags.ts';
-import { findDataFolder, projectOf } from '../../runtime/launch/planning/data-folder.ts';
+import { findDataFolder, noStoredData, projectOf } from '../../runtime/launch/planning/data-folder.ts';
+import type { DataFolder } from '../../runtime/launch/planning/data-folder.ts';
 import { archetypesIn } from '../../runtime/launch/planning/deployment.ts';
 import { claimsIn, requireClaimable } from '../../runtime/launch/planning/description.ts';
 import { Settings } from '../../runtime/launch/planning/settings.ts';
 import { readSources, yamlLayer } from '../../runtime/launch/planning/sources.ts';
+import type { Sources } from '../../runtime/launch/planning/sources.ts';
+import { unseenModuleOf } from '../../runtime/launch/planning/unseen-module.ts';
 import { formatList, orRefuse, Refusal, reportRefusal, say } from '../../runtime/launch/refusal.ts';
+import { rehearse } from '../../runtime/launch/running/rehearsal.ts';
 import { supervise } from '../../runtime/launch/running/supervisor.ts';
 import type { RunResult } from '../../runtime/launch/running/supervisor.ts';
 import { isPlainObject } from '../../runtime/tla/host/plain.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { textAsChecked } from '../../runtime/tla/printed.ts';
+import { setStandIns } from '../../runtime/tla/stand-ins.ts';
 import { decoded, deploymentOf, entryPath, exportsOf, settingsFrom } from './compiled-module.ts';
+import type { Inputs } from './compiled-module.ts';
 import type { Compilation, ConfiguredSpec } from './configured-spec.ts';
 import type { MigrationModule } from './migration-module.ts';
 import { programOutline } from './program-outline.ts';
 import { constantsIn, encoded, runConstants } from './run-constants.ts';
+import type { RunConstants } from './run-constants.ts';
 import { judgeOf } from './stored-state-judge.ts';
 import type { Judge } from './stored-state-judge.ts';
 
@@ -36,35 +44,31 @@ export interface Description {
   readonly module?: string | undefined;
 }
 
+type Configure = (compilation: Compilation) => ConfiguredSpec;
+
+/** A spec that was compiled for some settings. */
+interface CompiledSpec {
+  readonly spec: string;
+  readonly configured: ConfiguredSpec;
+  readonly commonJs: string;
+  /** Any of its archetypes. All have the same module. */
+  readonly archetype: MPCalArchetype;
+}
+
 /** `constants` are those of the settings, in the form of `--const`. */
 export async function runSpec(
   spec: string,
   flags: Flags,
-  configure: (compilation: Compilation) => ConfiguredSpec,
+  configure: Configure,
 ): Promise<RunResult & { readonly constants: readonly string[] }> {
   try {
     const sources = readSources(flags);
     const settings = await settingsFrom(sources);
-    const claims = claimsIn(settings);
-    const configured = configure({
-      leaveOut: settings.get<readonly string[]>('leaveOut')?.value ?? [],
-      claims,
-      operators: settings
-        .entries('constants')
-        .flatMap(([name, { value }]) => (typeof value === 'function' ? name : [])),
-    });
-    const { typescript, config, overridden, removed, values } = configured;
-    requireClaimable(claims, configured.claimable);
-    const commonJs = quickCommonJsOf(typescript);
-    const [archetype] = archetypesIn(exportsOf(commonJs), spec);
-    for (const [name, { place }] of settings.entries('constants'))
-      if (overridden.includes(name) && !(name in values))
-        throw new Refusal(`${place}: ${config ?? '--const'} replaces ${name} too. Remove one of the two.`);
+    const compiled = compiledFor(spec, settings, configure);
+    const { configured, archetype } = compiled;
     const folder = await findDataFolder(settings, archetype.module.name, homeOf(spec, flags.settings));
     const constants = runConstants(configured, archetype, settings, folder, flags.node === undefined);
-    const { keepsModelValues, standIns } = constants;
-    const compiled = { spec, commonJs, removed, constants: encoded(constants.values) };
-    const inputs = { ...sources, ...compiled, folder, keepsModelValues, standIns };
+    const inputs = inputsOf(compiled, sources, folder, constants);
     const deployment = deploymentOf(inputs, settings);
     for (const note of [...notesOnConfig(configured), ...constants.notes]) say(note);
     const outcome = await supervise(deployment, flags, entryPath('node'), inputs);
@@ -77,6 +81,65 @@ export async function runSpec(
   } catch (error) {
     return { exitCode: reportRefusal(error), hasRun: false, constants: [] };
   }
+}
+
+/**
+ * The message with which `runSpec` would refuse a file of settings before any step, or undefined. It loads no module,
+ * and neither reads nor creates stored data. See runtime/launch/running/rehearsal.ts.
+ */
+export async function rehearseSpec(
+  spec: string,
+  file: string,
+  yaml: string,
+  configure: Configure,
+): Promise<string | undefined> {
+  try {
+    const layer = await yamlLayer(file, yaml);
+    const compiled = compiledFor(spec, new Settings([layer]), configure);
+    const { configured, archetype } = compiled;
+    const settings = new Settings([unseenModuleOf(archetype.module.system?.() as MPCalSystem), layer]);
+    const folder = noStoredData(`${archetype.module.name}.data`);
+    const constants = runConstants(configured, archetype, settings, folder, true);
+    const sources = { flags: { settings: file }, yaml };
+    await rehearse(deploymentOf(inputsOf(compiled, sources, folder, constants), settings));
+    return undefined;
+  } catch (error) {
+    if (error instanceof Refusal) return error.message;
+    throw error;
+  } finally {
+    // The check that follows has model values, and may share this copy of the runtime.
+    setStandIns(undefined);
+  }
+}
+
+/** Throws a Refusal if the settings do not fit the spec or its configuration. */
+function compiledFor(spec: string, settings: Settings, configure: Configure): CompiledSpec {
+  const claims = claimsIn(settings);
+  const configured = configure({
+    leaveOut: settings.get<readonly string[]>('leaveOut')?.value ?? [],
+    claims,
+    operators: settings
+      .entries('constants')
+      .flatMap(([name, { value }]) => (typeof value === 'function' ? name : [])),
+  });
+  const { typescript, config, overridden, values } = configured;
+  requireClaimable(claims, configured.claimable);
+  const commonJs = quickCommonJsOf(typescript);
+  const [archetype] = archetypesIn(exportsOf(commonJs), spec);
+  for (const [name, { place }] of settings.entries('constants'))
+    if (overridden.includes(name) && !(name in values))
+      throw new Refusal(`${place}: ${config ?? '--const'} replaces ${name} too. Remove one of the two.`);
+  return { spec, configured, commonJs, archetype };
+}
+
+function inputsOf(
+  { spec, commonJs, configured: { removed } }: CompiledSpec,
+  sources: Sources,
+  folder: DataFolder,
+  { values, keepsModelValues, standIns }: RunConstants,
+): Inputs {
+  const constants = encoded(values);
+  return { ...sources, spec, commonJs, removed, constants, folder, keepsModelValues, standIns };
 }
 
 /** Reads a file of settings, without the user's module. */

@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import type * as Host from './host.ts';
 
-/** No other verb loads the launcher. */
+/** The launcher is large, so a verb loads it only when it needs it. */
 export async function loadHost(): Promise<typeof Host> {
   return (
     import.meta.url.endsWith('.ts')

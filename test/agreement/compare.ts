@@ -1,13 +1,14 @@
 /** Compares what the checker says about one system with what its program does. */
 import { Refusal } from '../../runtime/launch/refusal.ts';
 import { excuseOf } from './excuses.ts';
-import { settingsText } from './grammar/settings.ts';
+import { isHandMade, settingsText } from './grammar/settings.ts';
 import { specText } from './grammar/spec-text.ts';
 import { stressed } from './grammar/stress.ts';
 import type { System } from './grammar/system.ts';
 import { Judge } from './judge.ts';
 import type { Difference, RunJudge } from './judge.ts';
 import { SystemModel } from './model.ts';
+import { rehearsalOf } from './running/deployment.ts';
 import { programOf } from './running/program.ts';
 import type { Program } from './running/program.ts';
 import { Trial } from './running/trial.ts';
@@ -33,17 +34,24 @@ function runsOf({ restarts }: System, nodes: number): number {
 const unrun = (verdict: string): Compared => ({ verdict, runs: 0, ends: 0, difference: undefined });
 
 export async function compare(system: System, seed: number): Promise<Compared> {
+  let refusal: string | undefined;
   try {
-    return await compared(system, seed);
+    const program = programOf('Spec', specText(system));
+    refusal = await rehearsalOf(system, program);
+    const result = await compared(system, program, seed);
+    const hasRun = result.runs > 0 && result.difference === undefined;
+    // The check does not see the module, which supplies the resources that are made by hand.
+    if (refusal === undefined || !hasRun || system.variables.some(isHandMade)) return result;
+    return { ...result, difference: { kind: 'refused only by the check', text: refusal } };
   } catch (error) {
-    if (error instanceof Refusal) return unrun('refused by the planner');
+    // A refusal is an excuse only if `check --settings` foresees it.
+    if (error instanceof Refusal && refusal !== undefined) return unrun('refused by the planner');
     const { message, stack = message } = error as Error;
     return { ...unrun('none'), difference: { kind: `throws ${message.slice(0, 24)}`, text: stack } };
   }
 }
 
-async function compared(system: System, seed: number): Promise<Compared> {
-  const program = programOf('Spec', specText(system));
+async function compared(system: System, program: Program, seed: number): Promise<Compared> {
   const model = await SystemModel.of(system);
   if (model === undefined) return unrun('refused by the checker');
   const judge = new Judge(system, model);

@@ -20,7 +20,7 @@ import { isRefusedFile } from '../../kernel/recording/logged-failure.ts';
 import { formatAddress, NetworkError, parseAddress } from '../../net/index.ts';
 import { isResource } from '../../node/binding/plan.ts';
 import { openNode } from '../../node/index.ts';
-import type { SystemNode } from '../../node/index.ts';
+import type { NodeOptions, SystemNode } from '../../node/index.ts';
 import { newMonitor } from '../../resources/index.ts';
 import type { Monitor } from '../../resources/index.ts';
 import { DroppedMessages } from '../../resources/mailboxes/dropped-messages.ts';
@@ -57,9 +57,12 @@ const mostWarningsRemembered = 1000;
 /** A user's resource that satisfies one of these models keeps data in the node's store. */
 const storedModels = ['Persistent', 'PersistentLog', 'DurableCrdt'];
 
+export type NodeOpener = (options: NodeOptions<Plain>) => Promise<SystemNode>;
+
 export class LaunchedNode implements NodeCalls {
   readonly supervisor: SupervisorCalls;
   private readonly plan: (inputs: never) => Promise<Deployment>;
+  private readonly open: NodeOpener;
 
   // `listen` sets these.
   private deployment!: Deployment;
@@ -91,10 +94,18 @@ export class LaunchedNode implements NodeCalls {
   private listing: Promise<void> | undefined;
   private isHalted = false;
 
-  /** @param channel Leads to the supervisor. */
-  constructor(plan: (inputs: never) => Promise<Deployment>, channel: IpcChannel) {
+  /**
+   * @param channel Leads to the supervisor.
+   * @param open A rehearsal replaces it, to keep the node off the network and the disk.
+   */
+  constructor(
+    plan: (inputs: never) => Promise<Deployment>,
+    channel: IpcChannel,
+    open: NodeOpener = openNode,
+  ) {
     this.supervisor = connectRpc(channel, this);
     this.plan = plan;
+    this.open = open;
   }
 
   async listen(name: string, isWhole: boolean, inputs: unknown): Promise<Addresses> {
@@ -109,7 +120,7 @@ export class LaunchedNode implements NodeCalls {
     const wiring = new Wiring(this.deployment);
     this.wiring = wiring;
     const { self, address, listen, monitor, directory, tls } = this.planned;
-    this.node = await openNode<Plain>({
+    this.node = await this.open({
       self,
       directory,
       strict: true,

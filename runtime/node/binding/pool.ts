@@ -11,6 +11,8 @@ import { afterClose } from '../kept-resources.ts';
 
 interface Entry {
   readonly key: string;
+  /** The parameter of the first user, such as `AWorker.timeout`. */
+  readonly parameter: string;
   /** Those of the first user. Later users must agree with them. */
   readonly options: Readonly<Record<string, unknown>>;
   /** The resource, or a promise of it. */
@@ -32,6 +34,7 @@ export class Pool {
   take<Made>(key: string, user: object, parameter: string, options: object, create: () => Made): Made {
     const entry: Entry = this.entries.get(key) ?? {
       key,
+      parameter,
       options: { ...options },
       made: create(),
       users: 0,
@@ -42,7 +45,7 @@ export class Pool {
     );
     if (conflict !== undefined)
       throw new ContextConfigError(
-        `${parameter} shares its resource with an earlier start, which had another ${conflict[0]}. Pass the same value to both.`,
+        `${parameter} shares its resource with an earlier start, which had another ${conflict[0]}. Pass the same value to both. The earlier parameter is ${entry.parameter}.`,
       );
     const taken = this.takenBy.get(user) ?? new Set();
     if (!taken.has(entry)) entry.users += 1;

@@ -1,7 +1,12 @@
 /** Places and binds a system with the planner of `mpcal-ts run`. */
+import type { MPCalSystem } from '../../../runtime/kernel/archetype.ts';
 import { archetypesIn, planDeployment } from '../../../runtime/launch/planning/deployment.ts';
 import type { Deployment } from '../../../runtime/launch/planning/deployment.ts';
 import { Settings } from '../../../runtime/launch/planning/settings.ts';
+import type { Layer } from '../../../runtime/launch/planning/settings.ts';
+import { unseenModuleOf } from '../../../runtime/launch/planning/unseen-module.ts';
+import { Refusal } from '../../../runtime/launch/refusal.ts';
+import { rehearse } from '../../../runtime/launch/running/rehearsal.ts';
 import { toValue } from '../../../runtime/tla/index.ts';
 import { epochMilliseconds } from '../../../simulation/clocks.ts';
 import { kinds } from '../grammar/kinds.ts';
@@ -19,8 +24,26 @@ export const pauseMilliseconds = 30;
 
 /** Throws a Refusal. */
 export function deploymentOf(system: System, program: Program, rounds: number, outside: Outside): Deployment {
+  return planWith({ data: moduleOf(system, outside), placeOf: () => 'the module' }, system, program, rounds);
+}
+
+/** The message with which `check --settings` would doubt the start. Undefined if there is none. */
+export async function rehearsalOf(system: System, program: Program): Promise<string | undefined> {
+  const [{ module }] = archetypesIn(program, 'Spec.tla');
+  try {
+    await rehearse(
+      planWith(unseenModuleOf(module.system?.() as MPCalSystem), system, program, system.rounds),
+    );
+    return undefined;
+  } catch (error) {
+    if (error instanceof Refusal) return error.message;
+    throw error;
+  }
+}
+
+function planWith(module: Layer, system: System, program: Program, rounds: number): Deployment {
   const settings = new Settings([
-    { data: moduleOf(system, outside), placeOf: () => 'the module' },
+    module,
     { data: JSON.parse(settingsText(system)), placeOf: () => 'the settings', folder: '' },
   ]);
   const twins = system.processes.filter(({ hasTwin }) => hasTwin).flatMap(idsOf);

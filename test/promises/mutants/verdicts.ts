@@ -515,6 +515,13 @@ export const verdictMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'refused-start-undoubted',
+    promise: 'An ok says if run would not start with the settings.',
+    file: 'runtime/launch/running/rehearsal.ts',
+    edit: ['await node.bind(addresses, []).catch(refuseOn(name))', 'void [name, node]'],
+    caughtBy: [['cli/check-start.test.ts', 'two durations for one timer']],
+  },
+  {
     name: 'wide-input-undoubted',
     promise: 'An ok says if an input may have a value that the next resource refuses.',
     file: 'checker/report/assumed/wide-inputs.ts',

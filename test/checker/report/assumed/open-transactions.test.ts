@@ -149,6 +149,9 @@ it('the doubt fails a required coverage, unless it is accepted', async () => {
   expect(failed.message).toContain(
     'Coverage is required, but a restart may keep half of a nested transaction',
   );
-  const accepted = await reportOf(stock({}, { ...options, accept: ['never-ran', 'open-transaction'] }));
+  // Only a host can run a nested archetype.
+  const accepted = await reportOf(
+    stock({}, { ...options, accept: ['never-ran', 'open-transaction', 'no-start'] }),
+  );
   expect(accepted.result).toBe('ok');
 });

@@ -1,0 +1,161 @@
+/** `check --settings` must doubt exactly the settings with which `run` would not start. */
+import { readdirSync } from 'node:fs';
+import { createServer } from 'node:net';
+import type { AddressInfo } from 'node:net';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import type { Note } from '../../checker/index.ts';
+import { folderWith, jsonOf } from './check-spec.ts';
+import { runIn } from './harness.ts';
+
+const tla = String.raw;
+
+const specOf = (algorithm: string, units = ''): string =>
+  `---- MODULE s ----\nEXTENDS Naturals, Resources\n${units}\n(* --mpcal s {\n${algorithm}\n} *)\n====\n`;
+
+const watchdog = specOf(`
+  archetype ABeat(ref t) { b: t := FALSE }
+  archetype ADog(ref t, ref out) { d: await t; out := "silent" }
+  variables dog = NewTimer;
+  process (B = 1) == instance ABeat(ref dog) mapping @1 via Timer;
+  process (D = 2) == instance ADog(ref dog, <<>>) mapping @1 via Timer mapping @2 via OutputChannel;`);
+
+const reports = specOf(`
+  archetype AWriter(ref files[_]) { w: files["report"] := "total 3" }
+  archetype ALogger(ref files[_]) { l: files["report"] := "done" }
+  variables disk = NewFiles({"report"});
+  process (W = 1) == instance AWriter(ref disk[_]) mapping @1[_] via FileSystem;
+  process (L = 2) == instance ALogger(ref disk[_]) mapping @1[_] via FileSystem;`);
+
+const leader = specOf(tla`
+  archetype A(ref out, primary) { a: out := self = primary }
+  variables first \in 1..2;
+  process (P \in 1..2) == instance A(<<>>, first) mapping @1 via OutputChannel;`);
+
+const counters = specOf(
+  tla`
+  archetype A(ref total, ref work) { a: total := total + 1; b: work := 1 }
+  variables sum = 0;
+  process (P \in 1..N) == instance A(ref sum, NewTask({Ok(1)})) mapping @1 via Replicated mapping @2 via Task;`,
+  'CONSTANT N ASSUME N > 1',
+);
+
+const ownMacro = specOf(`
+  mapping macro Wire { read { yield $variable } write { yield $value } }
+  archetype A(ref line) { a: line := 1 }
+  process (P = 1) == instance A(0) mapping @1 via Wire;`);
+
+async function doubtsOf(spec: string, yaml: string, ...flags: readonly string[]): Promise<readonly string[]> {
+  const folder = folderWith({ 's.tla': spec, 's.yaml': yaml });
+  const { report } = await jsonOf(
+    folder,
+    'check',
+    's.tla',
+    '--settings',
+    's.yaml',
+    '--no-deadlock',
+    ...flags,
+  );
+  expect(report['result']).toBe('ok');
+  expect(readdirSync(folder).sort()).toEqual(['s.tla', 's.yaml']);
+  return (report['noteDetails'] as Note[]).filter(({ kind }) => kind === 'no-start').map(({ text }) => text);
+}
+
+describe('the doubt has the message of run', () => {
+  it.each([
+    [
+      'two durations for one timer',
+      watchdog,
+      'archetypes: { ADog: { params: { t: 1s } } }',
+      /ADog\.t shares its resource .* another milliseconds.* The earlier parameter is ABeat\.t/,
+    ],
+    [
+      'a malformed duration',
+      watchdog,
+      'archetypes:\n  ADog: { params: { t: 30 minutes } }',
+      /s\.yaml:2: "30 minutes" is no duration/,
+    ],
+    [
+      'two directories for one file system',
+      reports,
+      'archetypes: { AWriter: { params: { files: out } }, ALogger: { params: { files: in } } }',
+      /another directory/,
+    ],
+    [
+      'a value parameter that no program can compute',
+      leader,
+      '{}',
+      /cannot compute the argument for A\.primary/,
+    ],
+    [
+      'one address for two nodes',
+      leader,
+      'archetypes: { A: { params: { primary: 1 } } }\nnodes: { 1: { address: "a:7400" }, 2: { address: "a:7400" } }',
+      /1 has a:7400 too/,
+    ],
+    ['a macro of the user without a claim or a module', ownMacro, '{}', /gives no resource for A\.line/],
+  ])('%s', async (_name, spec, yaml, message) => {
+    expect(await doubtsOf(spec, yaml)).toEqual([expect.stringMatching(message)]);
+  });
+
+  it('a real constant that breaks an ASSUME', async () => {
+    expect(await doubtsOf(counters, 'constants: { N: 1 }', '--const', 'N=2')).toEqual([
+      expect.stringContaining('would break the assumption N > 1'),
+    ]);
+  });
+
+  it('a wrong option of a start that has already opened its replica', async () => {
+    const spec = specOf(tla`
+      archetype A(ref total, ref t) { a: total := total + 1; t := FALSE }
+      variables sum = 0;
+      process (P \in 1..3) == instance A(ref sum, NewTimer) mapping @1 via Replicated mapping @2 via Timer;`);
+    const yaml = 'archetypes: { A: { params: { t: { offsetMilliseconds: -1 } } } }';
+    expect(await doubtsOf(spec, yaml)).toEqual([expect.stringMatching(/On the node 1: .*offset/)]);
+  });
+});
+
+describe('settings that start get no doubt', () => {
+  it.each([
+    [
+      'equal durations',
+      watchdog,
+      'archetypes: { ABeat: { params: { t: 1s } }, ADog: { params: { t: 1s } } }',
+    ],
+    [
+      'durable archetypes with files, none of which is created',
+      reports,
+      'data: kept\narchetypes: { AWriter: { durable: true, params: { files: out } }, ALogger: { params: { files: out } } }',
+    ],
+    ['a module, which is not loaded', ownMacro, 'module: missing.ts'],
+    [
+      'keys of TLS that only the real machines have',
+      leader,
+      'archetypes: { A: { params: { primary: 1 } } }\ntls: { ca: ca.pem, cert: "{node}.pem", key: "{node}.key" }',
+    ],
+  ])('%s', async (_name, spec, yaml) => {
+    expect(await doubtsOf(spec, yaml)).toEqual([]);
+  });
+
+  it('replicas and tasks, with more nodes than the model has', async () => {
+    const yaml = 'constants: { N: 5 }\nnodes: { 5: { address: "five:7400" } }';
+    expect(await doubtsOf(counters, yaml, '--const', 'N=2')).toEqual([]);
+  });
+
+  it('a port on which the program already listens', async () => {
+    const server = createServer();
+    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+    onTestFinished(() => void server.close());
+    const { port } = server.address() as AddressInfo;
+    expect(
+      await doubtsOf(watchdog, `nodes: { main: { processes: [B, D], address: "127.0.0.1:${port}" } }`),
+    ).toEqual([]);
+  });
+});
+
+it('the doubt fails --require-coverage until it is accepted', async () => {
+  const folder = folderWith({ 's.tla': leader, 's.yaml': '{}' });
+  const command = ['check', 's.tla', '--settings', 's.yaml', '--require-coverage'];
+  const doubted = await runIn(folder, ...command);
+  expect(doubted.out).toContain('Coverage is required, but run would not start with these settings');
+  expect(doubted.code).toBe(1);
+  expect((await runIn(folder, ...command, '--accept', 'no-start')).code).toBe(0);
+});
