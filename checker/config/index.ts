@@ -12,6 +12,7 @@ export type {
   Capacity,
   ParameterSetting,
   ProgramSettings,
+  Rehearsal,
   ResourceSettings,
   SettingsName,
 } from './program-settings.ts';

@@ -33,6 +33,14 @@ export interface Capacity {
   readonly place: string;
 }
 
+/** The outcome of a trial start of `run`. */
+export interface Rehearsal {
+  /** The message with which `run` would refuse the spec and the settings. Undefined if it would start. */
+  readonly refusal: string | undefined;
+  /** The names that the trial took from `--const`. */
+  readonly constantsOfFlags: readonly string[];
+}
+
 export interface ProgramSettings {
   readonly file: string;
   readonly nodes: readonly ListedNode[];
@@ -53,8 +61,8 @@ export interface ProgramSettings {
   readonly keepsModelValues?: boolean;
   /** The line that names the user's module. A check does not load that. */
   readonly modulePlace?: string | undefined;
-  /** The message with which `run` would refuse the spec and these settings. Only the command line tries that. */
-  readonly refusal?: string | undefined;
+  /** Only the command line tries whether `run` would start. */
+  readonly rehearsal?: Rehearsal;
   /** The settings are those of a later release, so the spec may lack some of their names. */
   readonly isOfLaterSpec?: boolean;
 }

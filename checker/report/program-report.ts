@@ -95,9 +95,10 @@ function indicesOf({ arity = 0 }: { readonly arity?: number }): string {
 
 /** The reasons why `run` would refuse the settings. Only the user's module can bind what a node cannot. */
 function ofStart(
-  { file, modulePlace, refusal }: ProgramSettings,
+  { file, modulePlace, rehearsal }: ProgramSettings,
   { parameters }: Placement,
 ): readonly string[] {
+  const refusal = rehearsal?.refusal;
   const unbound = modulePlace === undefined ? parameters.filter((one) => one.model === undefined) : [];
   return [
     ...sentence(
@@ -109,7 +110,7 @@ function ofStart(
 }
 
 function ofSettings(model: BuiltModel, settings: ProgramSettings, placement: Placement): readonly string[] {
-  const { file, claims, leaveOut, modulePlace, durable } = settings;
+  const { file, claims, leaveOut, modulePlace, durable, rehearsal } = settings;
   const { parameters, strangers } = placement;
   const inBytes = parameters.flatMap((one) => capacitiesOf(one, settings)).filter(isInBytes);
   const fileWriters = parameters
@@ -118,6 +119,7 @@ function ofSettings(model: BuiltModel, settings: ProgramSettings, placement: Pla
   const inputs = parameters.filter(
     (one) => (one.model === 'Endpoint' || one.model === 'InputChannel') && one.mapping.uses.includes('r'),
   );
+  const tasks = parameters.filter((one) => one.model === 'Task');
   const hasCrashes = model.crashes !== undefined;
   return [
     ...sentence(
@@ -141,12 +143,20 @@ function ofSettings(model: BuiltModel, settings: ProgramSettings, placement: Pla
       (names) => `The check took ${names} from the model, not from ${file}.`,
     ),
     ...sentence(
+      rehearsal?.constantsOfFlags ?? [],
+      (names) => `The check assumed that run gets the same --const for ${names}.`,
+    ),
+    ...sentence(
       inputs.map(({ name }) => name),
       (names) => `The check gave ${names} only the inputs that the model lists. A run may get others.`,
     ),
     ...(modulePlace === undefined
       ? []
       : [`The resources and options in the module of ${modulePlace} were not checked.`]),
+    ...sentence(
+      modulePlace === undefined ? tasks.map(({ name }) => name) : [],
+      (names) => `${file} names no module, so run needs --module with a function for ${names}.`,
+    ),
     ...sentence(
       inBytes.map(({ option, place }) => `${option} (${place})`),
       (names) => `The model does not count bytes, so the check ignored ${names}.`,

@@ -24,7 +24,7 @@ import { exitCode } from '../terminal.ts';
 import type { ExitCode, Terminal } from '../terminal.ts';
 import { exitCodeOf } from './exit-codes.ts';
 import { ProgressLine } from './progress.ts';
-import { refusalOfRun } from './rehearsal.ts';
+import { rehearsalOf } from './rehearsal.ts';
 import type { SettingsFile } from './rehearsal.ts';
 import { reportText } from './report-text.ts';
 import { readSpec } from './spec-files.ts';
@@ -57,14 +57,18 @@ export interface ModelRequest extends SpecArguments, RestartArguments, TraceFile
   readonly warnings: boolean | undefined;
 }
 
-export async function textsOf(request: ModelRequest, terminal: Terminal): Promise<SpecTexts> {
+export async function textsOf(
+  request: ModelRequest,
+  { limit }: Stopper,
+  terminal: Terminal,
+): Promise<SpecTexts> {
   refuseTraceFiles(request, terminal);
   const restarts = restartsOf(request, terminal);
   const texts = { ...readSpec(request, terminal), ...restarts };
   if (request.settings === undefined) return texts;
   const { file, settings } = await readSettings(request.settings, terminal);
-  const refusal = await refusalOfRun(request, texts, file, terminal);
-  return { ...texts, settings: { ...settings, refusal } };
+  const rehearsal = await rehearsalOf(request, texts, file, limit.enforce, terminal);
+  return { ...texts, settings: { ...settings, rehearsal } };
 }
 
 /** Throws InputProblem. */

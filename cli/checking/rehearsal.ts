@@ -1,7 +1,9 @@
 /** A check with settings speaks about the program that `run` starts with them. So it first asks whether `run` would start. */
 import type { SpecTexts } from '../../checker/index.ts';
+import type { Rehearsal } from '../../checker/config/index.ts';
 import { InputProblem } from '../failures.ts';
 import { configureSpec } from '../launching/configured-spec.ts';
+import type { Compilation, ConfiguredSpec } from '../launching/configured-spec.ts';
 import { loadHost } from '../launching/load-host.ts';
 import type { Terminal } from '../terminal.ts';
 import type { SpecArguments } from './spec-files.ts';
@@ -14,25 +16,32 @@ export interface SettingsFile {
   readonly constants: readonly string[];
 }
 
-/** The message with which `run` would refuse the spec and the settings. Undefined if it would start. */
-export async function refusalOfRun(
+/** @param guard Applies the time limit of the check. */
+export async function rehearsalOf(
   args: SpecArguments,
   texts: SpecTexts,
-  { name, text, constants }: SettingsFile,
+  file: SettingsFile,
+  guard: <Result>(work: () => Result) => Result,
   terminal: Terminal,
-): Promise<string | undefined> {
-  // A `--const` of the check makes the model small. The program has the value of the settings instead.
-  const ofProgram = args.const.filter((statement) => !constants.includes(/\w+/.exec(statement)?.[0] ?? ''));
+): Promise<Rehearsal> {
+  // A `--const` of the check makes the model small. If the settings have that constant, the program has their value.
+  const statements = args.const.filter((statement) => !file.constants.includes(nameIn(statement)));
+  const constantsOfFlags = statements.map(nameIn);
   let diagnostics = '';
   const captured = { ...terminal, color: false, error: (part: string) => void (diagnostics += part) };
+  const configure = (compilation: Compilation): ConfiguredSpec =>
+    configureSpec({ ...args, const: statements, warnings: false }, compilation, captured, texts);
   const { rehearseSpec } = await loadHost();
   try {
-    return await rehearseSpec(args.spec, name, text, (compilation) =>
-      configureSpec({ ...args, const: ofProgram, warnings: false }, compilation, captured, texts),
-    );
+    return { refusal: await rehearseSpec(args.spec, file, configure, guard), constantsOfFlags };
   } catch (error) {
     if (!(error instanceof InputProblem)) throw error;
     const [firstDiagnostic = ''] = diagnostics.split('\n');
-    return `${error.message} ${firstDiagnostic}`.trim();
+    return { refusal: `${error.message} ${firstDiagnostic}`.trim(), constantsOfFlags };
   }
+}
+
+/** The `N` of `N = 3` or `N <- Three`. */
+function nameIn(statement: string): string {
+  return /\w+/.exec(statement)?.[0] ?? '';
 }

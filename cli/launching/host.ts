@@ -4,14 +4,16 @@ import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
 import { transform } from 'sucrase';
 import type { Claim } from '../../compiler/launch/claims.ts';
 import type { ProgramOutline } from '../../compiler/emit/index.ts';
-import type { MPCalArchetype, MPCalSystem } from '../../runtime/kernel/archetype.ts';
+import type { MPCalArchetype } from '../../runtime/kernel/archetype.ts';
 import { reasonOf } from '../../runtime/kernel/errors.ts';
 import type { Flags } from '../../runtime/launch/flags.ts';
 import { findDataFolder, noStoredData, projectOf } from '../../runtime/launch/planning/data-folder.ts';
 import type { DataFolder } from '../../runtime/launch/planning/data-folder.ts';
 import { archetypesIn } from '../../runtime/launch/planning/deployment.ts';
+import type { Deployment } from '../../runtime/launch/planning/deployment.ts';
 import { claimsIn, requireClaimable } from '../../runtime/launch/planning/description.ts';
 import { Settings } from '../../runtime/launch/planning/settings.ts';
+import type { Layer } from '../../runtime/launch/planning/settings.ts';
 import { readSources, yamlLayer } from '../../runtime/launch/planning/sources.ts';
 import type { Sources } from '../../runtime/launch/planning/sources.ts';
 import { unseenModuleOf } from '../../runtime/launch/planning/unseen-module.ts';
@@ -86,22 +88,27 @@ export async function runSpec(
 /**
  * The message with which `runSpec` would refuse a file of settings before any step, or undefined. It loads no module,
  * and neither reads nor creates stored data. See runtime/launch/running/rehearsal.ts.
+ * @param guard Applies the caller's time limit. Planning evaluates the real constants, which may take any time.
  */
 export async function rehearseSpec(
   spec: string,
-  file: string,
-  yaml: string,
+  { name, text }: { readonly name: string; readonly text: string },
   configure: Configure,
+  guard: <Result>(work: () => Result) => Result,
 ): Promise<string | undefined> {
-  try {
-    const layer = await yamlLayer(file, yaml);
-    const compiled = compiledFor(spec, new Settings([layer]), configure);
+  const plan = (layer: Layer): Deployment => {
+    const ofFile = new Settings([layer]);
+    const compiled = compiledFor(spec, ofFile, configure);
     const { configured, archetype } = compiled;
-    const settings = new Settings([unseenModuleOf(archetype.module.system?.() as MPCalSystem), layer]);
+    const settings = new Settings([unseenModuleOf(archetype, leftOutIn(ofFile)), layer]);
     const folder = noStoredData(`${archetype.module.name}.data`);
     const constants = runConstants(configured, archetype, settings, folder, true);
-    const sources = { flags: { settings: file }, yaml };
-    await rehearse(deploymentOf(inputsOf(compiled, sources, folder, constants), settings));
+    const sources = { flags: { settings: name }, yaml: text };
+    return deploymentOf(inputsOf(compiled, sources, folder, constants), settings);
+  };
+  try {
+    const layer = await yamlLayer(name, text);
+    await rehearse(guard(() => plan(layer)));
     return undefined;
   } catch (error) {
     if (error instanceof Refusal) return error.message;
@@ -116,7 +123,7 @@ export async function rehearseSpec(
 function compiledFor(spec: string, settings: Settings, configure: Configure): CompiledSpec {
   const claims = claimsIn(settings);
   const configured = configure({
-    leaveOut: settings.get<readonly string[]>('leaveOut')?.value ?? [],
+    leaveOut: leftOutIn(settings),
     claims,
     operators: settings
       .entries('constants')
@@ -130,6 +137,10 @@ function compiledFor(spec: string, settings: Settings, configure: Configure): Co
     if (overridden.includes(name) && !(name in values))
       throw new Refusal(`${place}: ${config ?? '--const'} replaces ${name} too. Remove one of the two.`);
   return { spec, configured, commonJs, archetype };
+}
+
+function leftOutIn(settings: Settings): readonly string[] {
+  return settings.get<readonly string[]>('leaveOut')?.value ?? [];
 }
 
 function inputsOf(

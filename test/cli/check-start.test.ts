@@ -4,6 +4,7 @@ import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Note } from '../../checker/index.ts';
+import { start } from '../launch/run.ts';
 import { folderWith, jsonOf } from './check-spec.ts';
 import { runIn } from './harness.ts';
 
@@ -44,7 +45,21 @@ const ownMacro = specOf(`
   archetype A(ref line) { a: line := 1 }
   process (P = 1) == instance A(0) mapping @1 via Wire;`);
 
-async function doubtsOf(spec: string, yaml: string, ...flags: readonly string[]): Promise<readonly string[]> {
+/** Two instances of one archetype. Only the user's module could bind the parameter of the double. */
+const withDouble = specOf(`
+  mapping macro Wire { read { yield $variable } write { yield $value } }
+  archetype A(ref t) { a: t := FALSE }
+  process (Real = 1) == instance A(NewTimer) mapping @1 via Timer;
+  process (Double = 2) == instance A(FALSE) mapping @1 via Wire;`);
+
+const crowd = specOf(
+  tla`
+  archetype A(ref out) { a: out := self }
+  process (P \in 1..N) == instance A(<<>>) mapping @1 via OutputChannel;`,
+  'CONSTANT N',
+);
+
+async function notesOf(spec: string, yaml: string, ...flags: readonly string[]): Promise<readonly Note[]> {
   const folder = folderWith({ 's.tla': spec, 's.yaml': yaml });
   const { report } = await jsonOf(
     folder,
@@ -57,7 +72,14 @@ async function doubtsOf(spec: string, yaml: string, ...flags: readonly string[])
   );
   expect(report['result']).toBe('ok');
   expect(readdirSync(folder).sort()).toEqual(['s.tla', 's.yaml']);
-  return (report['noteDetails'] as Note[]).filter(({ kind }) => kind === 'no-start').map(({ text }) => text);
+  return report['noteDetails'] as Note[];
+}
+
+const textsOf = (notes: readonly Note[], wanted: Note['kind']): readonly string[] =>
+  notes.filter(({ kind }) => kind === wanted).map(({ text }) => text);
+
+async function doubtsOf(spec: string, yaml: string, ...flags: readonly string[]): Promise<readonly string[]> {
+  return textsOf(await notesOf(spec, yaml, ...flags), 'no-start');
 }
 
 describe('the doubt has the message of run', () => {
@@ -95,6 +117,19 @@ describe('the doubt has the message of run', () => {
     ['a macro of the user without a claim or a module', ownMacro, '{}', /gives no resource for A\.line/],
   ])('%s', async (_name, spec, yaml, message) => {
     expect(await doubtsOf(spec, yaml)).toEqual([expect.stringMatching(message)]);
+  });
+
+  it('a mistake in an archetype that also has a left-out instance, as in a real run', async () => {
+    const yaml = 'leaveOut: [Double]\narchetypes: { A: { params: { t: 30 minutes } } }';
+    const message = '"30 minutes" is no duration';
+    expect(await doubtsOf(withDouble, yaml)).toEqual([expect.stringContaining(message)]);
+    expect((await start({ 's.tla': withDouble }, yaml, 's.tla').ends(1)).error).toContain(message);
+  });
+
+  it('more nodes than one command starts, without addresses', async () => {
+    expect(await doubtsOf(crowd, 'constants: { N: 65 }', '--const', 'N=2')).toEqual([
+      expect.stringContaining('The run has 65 nodes'),
+    ]);
   });
 
   it('a real constant that breaks an ASSUME', async () => {
@@ -135,8 +170,20 @@ describe('settings that start get no doubt', () => {
     expect(await doubtsOf(spec, yaml)).toEqual([]);
   });
 
+  it('an archetype that also has a left-out instance, as in a real run', async () => {
+    const yaml = 'leaveOut: [Double]\narchetypes: { A: { params: { t: 1s } } }';
+    expect(await doubtsOf(withDouble, yaml)).toEqual([]);
+    await start({ 's.tla': withDouble }, yaml, 's.tla').ends(0);
+  });
+
+  it('more nodes than one command starts, if each has an address', async () => {
+    const nodes = Array.from({ length: 65 }, (_, at) => `${at + 1}: { address: "host${at}:7400" }`);
+    const yaml = `constants: { N: 65 }\nnodes: { ${nodes.join(', ')} }`;
+    expect(await doubtsOf(crowd, yaml, '--const', 'N=2')).toEqual([]);
+  });
+
   it('replicas and tasks, with more nodes than the model has', async () => {
-    const yaml = 'constants: { N: 5 }\nnodes: { 5: { address: "five:7400" } }';
+    const yaml = 'module: tasks.ts\nconstants: { N: 5 }\nnodes: { 5: { address: "five:7400" } }';
     expect(await doubtsOf(counters, yaml, '--const', 'N=2')).toEqual([]);
   });
 
@@ -149,6 +196,48 @@ describe('settings that start get no doubt', () => {
       await doubtsOf(watchdog, `nodes: { main: { processes: [B, D], address: "127.0.0.1:${port}" } }`),
     ).toEqual([]);
   });
+});
+
+describe('a note names what the start needs beside the settings', () => {
+  it.each([
+    ['a constant of the command line', '{}', 'run gets the same --const for N', true],
+    ['no constant that the settings give', 'constants: { N: 3 }', 'run gets the same --const', false],
+    ['the functions of tasks', '{}', 'run needs --module with a function for A.work', true],
+    ['no module that the settings name', 'module: tasks.ts', 'run needs --module', false],
+  ])('%s', async (_name, yaml, text, isNamed) => {
+    const notes = textsOf(await notesOf(counters, yaml, '--const', 'N=2'), 'host');
+    expect(notes.join('\n').includes(text)).toBe(isNamed);
+  });
+});
+
+it('a note says that a run may get other inputs than the model', async () => {
+  const spec = specOf(`
+    archetype A(ref in, ref out) { a: out := in }
+    process (P = 1) == instance A(NewInputChannel({1}, 1), <<>>) mapping @1 via InputChannel mapping @2 via OutputChannel;`);
+  expect(textsOf(await notesOf(spec, '{}'), 'host')).toContainEqual(
+    expect.stringContaining('The check gave A.in only the inputs that the model lists'),
+  );
+});
+
+it('--time-limit ends a start whose real constants take too long', async () => {
+  const spec = specOf(
+    tla`
+    archetype A(ref out) { a: out := self }
+    process (P = Id) == instance A(<<>>) mapping @1 via OutputChannel;`,
+    tla`CONSTANT N Id == IF \A a, b, c \in 1..N : a + b + c > 0 THEN 1 ELSE 2`,
+  );
+  const folder = folderWith({ 's.tla': spec, 's.yaml': 'constants: { N: 10000 }' });
+  const flags = ['--settings', 's.yaml', '--const', 'N=2', '--time-limit', '1s'];
+  const { report } = await jsonOf(folder, 'check', 's.tla', ...flags);
+  expect(report['result']).toBe('incomplete');
+});
+
+it('simulate has the doubt too', async () => {
+  const folder = folderWith({ 's.tla': leader, 's.yaml': '{}' });
+  const { report } = await jsonOf(folder, 'simulate', 's.tla', '--settings', 's.yaml', '--num', '1');
+  expect(textsOf(report['noteDetails'] as Note[], 'no-start')).toEqual([
+    expect.stringContaining('cannot compute the argument for A.primary'),
+  ]);
 });
 
 it('the doubt fails --require-coverage until it is accepted', async () => {

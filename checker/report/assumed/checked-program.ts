@@ -24,7 +24,7 @@ import type { ModelProcess } from '../../model/index.ts';
 import { algorithmFairness } from '../../model/machine/fairness.ts';
 import { partsOfPlan } from '../../model/plan/formula-plan.ts';
 import { bodyOf } from '../../model/plan/plan.ts';
-import { programParameters, withAnyResource } from '../../model/plan/program-plan.ts';
+import { isLeftOut, programParameters, withAnyResource } from '../../model/plan/program-plan.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { nodesBehind } from '../../model/plan/time-uses.ts';
 import { placeOf, placeText, stepName } from '../../trace/index.ts';
@@ -79,8 +79,11 @@ export class CheckedProgram {
   }
 
   private get bodies(): readonly LoweredArchetype[] {
-    const declarations = new Set(this.parameters.map(({ declaration }) => declaration));
-    return [...new Set([...declarations].flatMap((one) => this.bodiesOf(one)))];
+    const { spec, lowered } = this.model;
+    const bodies = spec.layout.declarations.flatMap(({ name, instance }, declaration) =>
+      instance === undefined || isLeftOut(name, lowered.settings) ? [] : this.bodiesOf(declaration),
+    );
+    return [...new Set(bodies)];
   }
 
   /** All parts of the expressions in those statements and initial values, and in the definitions that they use. */

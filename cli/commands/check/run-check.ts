@@ -57,7 +57,7 @@ async function checkAsAsked(run: ModelRun, request: CheckRequest, terminal: Term
   if (dump !== undefined) refuseOutput(pathOf(dumpName(request), terminal), dumpName(request));
   const restarts = request.restarts ?? (request.from?.length ? 0 : undefined);
   const texts = {
-    ...(await textsOf({ ...request, restarts }, terminal)),
+    ...(await textsOf({ ...request, restarts }, run.stopper, terminal)),
     deployment: await deploymentOf(request, terminal),
   };
   const pool =

@@ -26,7 +26,7 @@ async function simulateAsAsked(
   const seed = request.seed ?? Math.floor(Math.random() * 2 ** 32);
   const { num: walks, depth, workers, minimize, traceExpr: traceExpressions, itf, traceTla, html } = request;
   run.figures = { seed, workers };
-  const prepared = run.prepare(await textsOf({ ...request, seed }, terminal));
+  const prepared = run.prepare(await textsOf({ ...request, seed }, run.stopper, terminal));
   if (prepared === undefined) return exitCode.inputProblem;
   const report = await run.search((stop, progress) =>
     simulateModel(prepared, {

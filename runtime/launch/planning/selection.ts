@@ -43,10 +43,7 @@ export function select(deployment: Deployment, flags: Flags): Selection {
     );
   const nodes = all.filter(({ name }) => name === (node ?? name));
   const isWhole = nodes.length === all.length;
-  if (nodes.length > mostNodes)
-    throw new Refusal(
-      `The run has ${nodes.length} nodes, and one command starts at most ${mostNodes}. Group the processes with nodes.NAME.processes in the file of --settings.`,
-    );
+  requireFewNodes(nodes);
   requireAddresses(deployment, isWhole);
   requireTlsFiles(nodes, settings);
   if (record !== undefined) requireFreshRecording(record, node !== undefined);
@@ -69,8 +66,16 @@ export function select(deployment: Deployment, flags: Flags): Selection {
   };
 }
 
+/** Throws a Refusal if one command cannot start all these nodes. */
+export function requireFewNodes(nodes: readonly PlannedNode[]): void {
+  if (nodes.length > mostNodes)
+    throw new Refusal(
+      `The run has ${nodes.length} nodes, and one command starts at most ${mostNodes}. Group the processes with nodes.NAME.processes in the file of --settings.`,
+    );
+}
+
 /** No two nodes may have one address. Nodes that start separately cannot exchange free ports, so then all need one. */
-function requireAddresses({ nodes, hasMonitors, settings }: Deployment, isWhole: boolean): void {
+export function requireAddresses({ nodes, hasMonitors, settings }: Deployment, isWhole: boolean): void {
   const owners = new Map<string, string>();
   for (const key of hasMonitors ? (['address', 'monitor'] as const) : (['address'] as const)) {
     const lacking = nodes.filter((one) => one[key] === undefined).map(({ name }) => `nodes.${name}.${key}`);

@@ -4,12 +4,16 @@
  * (running/rehearsal.ts) gets a module that has just these, and whose code never runs.
  */
 import { bindableModelOf } from '../../../catalogue/resource-models.ts';
-import type { CompiledMapping, MPCalSystem } from '../../kernel/archetype.ts';
+import type { CompiledMapping, MPCalArchetype } from '../../kernel/archetype.ts';
 import { Resource } from '../../kernel/index.ts';
 import type { Layer } from './settings.ts';
 
-/** The layer that takes the place of the user's module. */
-export function unseenModuleOf({ processes }: MPCalSystem): Layer {
+/**
+ * The layer that takes the place of the user's module. As in a real one, an entry applies to all instances of its archetype.
+ * @param leaveOut The names of the process declarations that do not run.
+ */
+export function unseenModuleOf({ module }: MPCalArchetype, leaveOut: readonly string[]): Layer {
+  const processes = (module.system?.().processes ?? []).filter(({ name }) => !leaveOut.includes(name));
   const archetypes: Record<string, { readonly params: Record<string, unknown> }> = {};
   for (const { archetype, mappings } of processes) {
     const { params } = (archetypes[archetype] ??= { params: {} });

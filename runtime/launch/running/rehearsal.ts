@@ -14,17 +14,17 @@ import type { Address, Connection, Listener, Transport } from '../../net/index.t
 import { openNode } from '../../node/index.ts';
 import { newMemoryStorage } from '../../resources/durable/memory-storage.ts';
 import type { Deployment } from '../planning/deployment.ts';
-import { select } from '../planning/selection.ts';
+import { requireAddresses, requireFewNodes } from '../planning/selection.ts';
 import { Refusal } from '../refusal.ts';
 import { LaunchedNode } from './launched-node.ts';
 import type { NodeOpener } from './launched-node.ts';
 import type { Addresses } from './rpc.ts';
 
 /** Rejects with a Refusal if `run` would refuse the deployment on any machine, even with a new data folder. */
-export async function rehearse(planned: Deployment): Promise<void> {
-  // The machine that checks a spec rarely has the keys of the nodes.
-  const deployment = { ...planned, nodes: planned.nodes.map((node) => ({ ...node, tls: undefined })) };
-  select(deployment, {});
+export async function rehearse(deployment: Deployment): Promise<void> {
+  // Only nodes with addresses can start separately.
+  if (deployment.nodes.some(({ address }) => address === undefined)) requireFewNodes(deployment.nodes);
+  requireAddresses(deployment, true);
 
   const clock = new HurriedClock();
   const open = openerWith(clock, new SilentTransport());
@@ -55,6 +55,8 @@ function openerWith(clock: Clock, transport: Transport): NodeOpener {
   return ({ directory, ...options }) =>
     openNode({
       ...options,
+      // The machine that checks a spec rarely has the keys of the nodes.
+      tls: undefined,
       storage: directory === undefined ? undefined : newMemoryStorage(),
       transport,
       environment,

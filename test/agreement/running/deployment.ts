@@ -1,5 +1,4 @@
 /** Places and binds a system with the planner of `mpcal-ts run`. */
-import type { MPCalSystem } from '../../../runtime/kernel/archetype.ts';
 import { archetypesIn, planDeployment } from '../../../runtime/launch/planning/deployment.ts';
 import type { Deployment } from '../../../runtime/launch/planning/deployment.ts';
 import { Settings } from '../../../runtime/launch/planning/settings.ts';
@@ -29,11 +28,9 @@ export function deploymentOf(system: System, program: Program, rounds: number, o
 
 /** The message with which `check --settings` would doubt the start. Undefined if there is none. */
 export async function rehearsalOf(system: System, program: Program): Promise<string | undefined> {
-  const [{ module }] = archetypesIn(program, 'Spec.tla');
+  const [archetype] = archetypesIn(program, 'Spec.tla');
   try {
-    await rehearse(
-      planWith(unseenModuleOf(module.system?.() as MPCalSystem), system, program, system.rounds),
-    );
+    await rehearse(planWith(unseenModuleOf(archetype, []), system, program, system.rounds));
     return undefined;
   } catch (error) {
     if (error instanceof Refusal) return error.message;

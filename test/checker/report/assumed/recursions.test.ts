@@ -56,6 +56,19 @@ describe('a note names a recursion that uses the stack', () => {
       expect.stringContaining(`the recursion of ${name}`),
     ]);
   });
+
+  it('in an archetype without a resource', async () => {
+    const spec = tla`---- MODULE Spec ----
+EXTENDS Naturals, Sequences
+${sum}
+(* --mpcal Spec {
+  archetype A(items) { a: print Sum(items) }
+  process (P = 1) == instance A(<<1, 2>>);
+} *)
+====`;
+    const { notes } = await checked(spec, '', await withSettings('{}'));
+    expect(notes).toContainEqual(expect.stringContaining('the recursion of Sum'));
+  });
 });
 
 describe('there is no note', () => {
