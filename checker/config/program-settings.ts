@@ -37,6 +37,8 @@ export interface Capacity {
 export interface Rehearsal {
   /** The message with which `run` would refuse the spec and the settings. Undefined if it would start. */
   readonly refusal: string | undefined;
+  /** The ways in which the program that would start differs from the model, each with its remedy. */
+  readonly departures: readonly string[];
   /** The names that the trial took from `--const`. */
   readonly constantsOfFlags: readonly string[];
 }

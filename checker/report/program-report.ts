@@ -19,6 +19,7 @@ export function withProgramCaveats(model: BuiltModel, report: CheckReport): Chec
   const kindOfFlags = settings === undefined ? 'host' : 'other-program';
   const notes = [
     ...notesOfKind('no-start', settings === undefined ? [] : ofStart(settings, placement)),
+    ...notesOfKind('other-program', settings?.rehearsal?.departures ?? []),
     ...notesOfKind(kindOfFlags, crashes === undefined ? [] : ofFlags(crashes, placement)),
     ...notesOfKind('host', settings === undefined ? [] : ofSettings(model, settings, placement)),
     ...notesOfKind('claim', crashes === undefined ? [] : ofClaimedCrashes(model, placement)),
@@ -99,13 +100,15 @@ function ofStart(
   { parameters }: Placement,
 ): readonly string[] {
   const refusal = rehearsal?.refusal;
+  const claim = `run refuses ${file}${modulePlace === undefined ? '' : ', unless its module supplies what is missing'}.`;
+  const untried = 'The rest of the start was not tried.';
   const unbound = modulePlace === undefined ? parameters.filter((one) => one.model === undefined) : [];
   return [
     ...sentence(
       unbound.map(({ name, mapping }) => withCause(name, mapping.obstacle)),
       (names) => `${file} gives no resource for ${names}. A run needs a claim under macros, or a module.`,
     ),
-    ...(refusal === undefined ? [] : [`run refuses ${file}. ${refusal.replaceAll('\n', '\n  ')}`]),
+    ...(refusal === undefined ? [] : [`${claim} ${refusal}\n${untried}`.replaceAll('\n', '\n  ')]),
   ];
 }
 

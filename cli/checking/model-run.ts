@@ -67,7 +67,7 @@ export async function textsOf(
   const texts = { ...readSpec(request, terminal), ...restarts };
   if (request.settings === undefined) return texts;
   const { file, settings } = await readSettings(request.settings, terminal);
-  const rehearsal = await rehearsalOf(request, texts, file, limit.enforce, terminal);
+  const rehearsal = await rehearsalOf(request, texts, file, limit, terminal);
   return { ...texts, settings: { ...settings, rehearsal } };
 }
 

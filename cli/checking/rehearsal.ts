@@ -7,6 +7,8 @@ import type { Compilation, ConfiguredSpec } from '../launching/configured-spec.t
 import { loadHost } from '../launching/load-host.ts';
 import type { Terminal } from '../terminal.ts';
 import type { SpecArguments } from './spec-files.ts';
+import { Overtime } from './time-limit.ts';
+import type { TimeLimit } from './time-limit.ts';
 
 /** A file of settings, as the check has read it. */
 export interface SettingsFile {
@@ -16,12 +18,12 @@ export interface SettingsFile {
   readonly constants: readonly string[];
 }
 
-/** @param guard Applies the time limit of the check. */
+/** Throws Overtime. */
 export async function rehearsalOf(
   args: SpecArguments,
   texts: SpecTexts,
   file: SettingsFile,
-  guard: <Result>(work: () => Result) => Result,
+  limit: TimeLimit,
   terminal: Terminal,
 ): Promise<Rehearsal> {
   // A `--const` of the check makes the model small. If the settings have that constant, the program has their value.
@@ -29,15 +31,23 @@ export async function rehearsalOf(
   const constantsOfFlags = statements.map(nameIn);
   let diagnostics = '';
   const captured = { ...terminal, color: false, error: (part: string) => void (diagnostics += part) };
-  const configure = (compilation: Compilation): ConfiguredSpec =>
-    configureSpec({ ...args, const: statements, warnings: false }, compilation, captured, texts);
+  const configureWith =
+    (constants: readonly string[]) =>
+    (compilation: Compilation): ConfiguredSpec =>
+      configureSpec({ ...args, const: constants, warnings: false }, compilation, captured, texts);
+  const configureModel = statements.length < args.const.length ? configureWith(args.const) : undefined;
   const { rehearseSpec } = await loadHost();
   try {
-    return { refusal: await rehearseSpec(args.spec, file, configure, guard), constantsOfFlags };
+    const outcome = await rehearseSpec(args.spec, file, configureWith(statements), configureModel, limit);
+    return { ...outcome, constantsOfFlags };
   } catch (error) {
+    if (error instanceof Overtime)
+      terminal.error(
+        `The time ran out while trying the start of run, with the constants and nodes of ${file.name}. Raise --time-limit.\n`,
+      );
     if (!(error instanceof InputProblem)) throw error;
     const [firstDiagnostic = ''] = diagnostics.split('\n');
-    return { refusal: `${error.message} ${firstDiagnostic}`.trim(), constantsOfFlags };
+    return { refusal: `${error.message} ${firstDiagnostic}`.trim(), departures: [], constantsOfFlags };
   }
 }
 

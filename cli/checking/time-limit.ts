@@ -43,6 +43,11 @@ export class TimeLimit {
     return () => clearTimeout(timer);
   }
 
+  /** Throws Overtime if the time is up. */
+  readonly requireTime = (): void => {
+    if (this.#leftMilliseconds === 0) throw new Overtime();
+  };
+
   /** Runs `work`, and throws Overtime if it outlasts the limit and the grace. See `endsWithin`. */
   readonly enforce = <T>(work: () => T): T => {
     if (this.#seconds === undefined || this.#isEnforcing) return work();

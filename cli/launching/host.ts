@@ -2,6 +2,7 @@
 import { realpathSync } from 'node:fs';
 import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
 import { transform } from 'sucrase';
+import type { Rehearsal } from '../../checker/config/index.ts';
 import type { Claim } from '../../compiler/launch/claims.ts';
 import type { ProgramOutline } from '../../compiler/emit/index.ts';
 import type { MPCalArchetype } from '../../runtime/kernel/archetype.ts';
@@ -27,10 +28,11 @@ import { textAsChecked } from '../../runtime/tla/printed.ts';
 import { setStandIns } from '../../runtime/tla/stand-ins.ts';
 import { decoded, deploymentOf, entryPath, exportsOf, settingsFrom } from './compiled-module.ts';
 import type { Inputs } from './compiled-module.ts';
+import type { TimeLimit } from '../checking/time-limit.ts';
 import type { Compilation, ConfiguredSpec } from './configured-spec.ts';
 import type { MigrationModule } from './migration-module.ts';
 import { programOutline } from './program-outline.ts';
-import { constantsIn, encoded, runConstants } from './run-constants.ts';
+import { constantsIn, departuresFrom, encoded, runConstants } from './run-constants.ts';
 import type { RunConstants } from './run-constants.ts';
 import { judgeOf } from './stored-state-judge.ts';
 import type { Judge } from './stored-state-judge.ts';
@@ -86,17 +88,19 @@ export async function runSpec(
 }
 
 /**
- * The message with which `runSpec` would refuse a file of settings before any step, or undefined. It loads no module,
- * and neither reads nor creates stored data. See runtime/launch/running/rehearsal.ts.
- * @param guard Applies the caller's time limit. Planning evaluates the real constants, which may take any time.
+ * Tells how `runSpec` would start with a file of settings. It loads no module, and neither reads nor creates stored data.
+ * See runtime/launch/running/rehearsal.ts.
+ * @param configureModel Given if the check has a `--const` that the program lacks.
+ * @param limit Planning evaluates the real constants, which may take any time.
  */
 export async function rehearseSpec(
   spec: string,
   { name, text }: { readonly name: string; readonly text: string },
   configure: Configure,
-  guard: <Result>(work: () => Result) => Result,
-): Promise<string | undefined> {
-  const plan = (layer: Layer): Deployment => {
+  configureModel: Configure | undefined,
+  limit: Pick<TimeLimit, 'enforce' | 'requireTime'>,
+): Promise<Pick<Rehearsal, 'refusal' | 'departures'>> {
+  const plan = (layer: Layer): readonly [deployment: Deployment, departures: readonly string[]] => {
     const ofFile = new Settings([layer]);
     const compiled = compiledFor(spec, ofFile, configure);
     const { configured, archetype } = compiled;
@@ -104,14 +108,20 @@ export async function rehearseSpec(
     const folder = noStoredData(`${archetype.module.name}.data`);
     const constants = runConstants(configured, archetype, settings, folder, true);
     const sources = { flags: { settings: name }, yaml: text };
-    return deploymentOf(inputsOf(compiled, sources, folder, constants), settings);
+    const deployment = deploymentOf(inputsOf(compiled, sources, folder, constants), settings);
+    const model = configureModel?.(compilationFor(ofFile));
+    return [
+      deployment,
+      model === undefined ? constants.departures : departuresFrom(model, constants, settings),
+    ];
   };
   try {
     const layer = await yamlLayer(name, text);
-    await rehearse(guard(() => plan(layer)));
-    return undefined;
+    const [deployment, ofConstants] = limit.enforce(() => plan(layer));
+    const departures = await rehearse(deployment, limit.requireTime);
+    return { refusal: undefined, departures: [...ofConstants, ...departures] };
   } catch (error) {
-    if (error instanceof Refusal) return error.message;
+    if (error instanceof Refusal) return { refusal: error.message, departures: [] };
     throw error;
   } finally {
     // The check that follows has model values, and may share this copy of the runtime.
@@ -121,22 +131,25 @@ export async function rehearseSpec(
 
 /** Throws a Refusal if the settings do not fit the spec or its configuration. */
 function compiledFor(spec: string, settings: Settings, configure: Configure): CompiledSpec {
-  const claims = claimsIn(settings);
-  const configured = configure({
-    leaveOut: leftOutIn(settings),
-    claims,
-    operators: settings
-      .entries('constants')
-      .flatMap(([name, { value }]) => (typeof value === 'function' ? name : [])),
-  });
+  const configured = configure(compilationFor(settings));
   const { typescript, config, overridden, values } = configured;
-  requireClaimable(claims, configured.claimable);
+  requireClaimable(claimsIn(settings), configured.claimable);
   const commonJs = quickCommonJsOf(typescript);
   const [archetype] = archetypesIn(exportsOf(commonJs), spec);
   for (const [name, { place }] of settings.entries('constants'))
     if (overridden.includes(name) && !(name in values))
       throw new Refusal(`${place}: ${config ?? '--const'} replaces ${name} too. Remove one of the two.`);
   return { spec, configured, commonJs, archetype };
+}
+
+function compilationFor(settings: Settings): Compilation {
+  return {
+    leaveOut: leftOutIn(settings),
+    claims: claimsIn(settings),
+    operators: settings
+      .entries('constants')
+      .flatMap(([name, { value }]) => (typeof value === 'function' ? name : [])),
+  };
 }
 
 function leftOutIn(settings: Settings): readonly string[] {

@@ -1,5 +1,4 @@
 /** `check --settings` must doubt exactly the settings with which `run` would not start. */
-import { readdirSync } from 'node:fs';
 import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -7,11 +6,9 @@ import type { Note } from '../../checker/index.ts';
 import { start } from '../launch/run.ts';
 import { folderWith, jsonOf } from './check-spec.ts';
 import { runIn } from './harness.ts';
+import { notesOf, specOf, textsOf } from './start-notes.ts';
 
 const tla = String.raw;
-
-const specOf = (algorithm: string, units = ''): string =>
-  `---- MODULE s ----\nEXTENDS Naturals, Resources\n${units}\n(* --mpcal s {\n${algorithm}\n} *)\n====\n`;
 
 const watchdog = specOf(`
   archetype ABeat(ref t) { b: t := FALSE }
@@ -58,25 +55,6 @@ const crowd = specOf(
   process (P \in 1..N) == instance A(<<>>) mapping @1 via OutputChannel;`,
   'CONSTANT N',
 );
-
-async function notesOf(spec: string, yaml: string, ...flags: readonly string[]): Promise<readonly Note[]> {
-  const folder = folderWith({ 's.tla': spec, 's.yaml': yaml });
-  const { report } = await jsonOf(
-    folder,
-    'check',
-    's.tla',
-    '--settings',
-    's.yaml',
-    '--no-deadlock',
-    ...flags,
-  );
-  expect(report['result']).toBe('ok');
-  expect(readdirSync(folder).sort()).toEqual(['s.tla', 's.yaml']);
-  return report['noteDetails'] as Note[];
-}
-
-const textsOf = (notes: readonly Note[], wanted: Note['kind']): readonly string[] =>
-  notes.filter(({ kind }) => kind === wanted).map(({ text }) => text);
 
 async function doubtsOf(spec: string, yaml: string, ...flags: readonly string[]): Promise<readonly string[]> {
   return textsOf(await notesOf(spec, yaml, ...flags), 'no-start');
@@ -129,6 +107,22 @@ describe('the doubt has the message of run', () => {
   it('more nodes than one command starts, without addresses', async () => {
     expect(await doubtsOf(crowd, 'constants: { N: 65 }', '--const', 'N=2')).toEqual([
       expect.stringContaining('The run has 65 nodes'),
+    ]);
+  });
+
+  it('nodes on several hosts, without the monitors of their failure detectors', async () => {
+    const spec = specOf(tla`
+      archetype A(ref fd[_], ref out) { a: out := fd[3 - self] }
+      process (P \in 1..2) == instance A(NewFailureDetector(1..2), <<>>) mapping @1[_] via FailureDetector mapping @2 via OutputChannel;`);
+    const nodesOn = (host: string): string =>
+      `nodes: { 1: { address: "a:7400" }, 2: { address: "${host}:7401" } }`;
+    expect(await doubtsOf(spec, nodesOn('b'))).toEqual([expect.stringContaining('Give nodes.1.monitor')]);
+    expect(await doubtsOf(spec, nodesOn('a'))).toEqual([]);
+  });
+
+  it('and says that a module may help, and that the rest was not tried', async () => {
+    expect(await doubtsOf(leader, 'module: mine.ts')).toEqual([
+      expect.stringMatching(/unless its module supplies[^]*The rest of the start was not tried/),
     ]);
   });
 
@@ -230,6 +224,16 @@ it('--time-limit ends a start whose real constants take too long', async () => {
   const flags = ['--settings', 's.yaml', '--const', 'N=2', '--time-limit', '1s'];
   const { report } = await jsonOf(folder, 'check', 's.tla', ...flags);
   expect(report['result']).toBe('incomplete');
+});
+
+it('--time-limit ends a start with very many replicas, and names the start', async () => {
+  const nodes = Array.from({ length: 400 }, (_, at) => `${at + 1}: { address: "host${at}:7400" }`);
+  const yaml = `constants: { N: 400 }\nnodes: { ${nodes.join(', ')} }`;
+  const folder = folderWith({ 's.tla': counters, 's.yaml': yaml });
+  const flags = ['--settings', 's.yaml', '--const', 'N=2', '--time-limit', '1s'];
+  const { code, error } = await runIn(folder, 'check', 's.tla', ...flags);
+  expect(error).toContain('The time ran out while trying the start of run');
+  expect(code).toBe(1);
 });
 
 it('simulate has the doubt too', async () => {

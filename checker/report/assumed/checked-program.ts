@@ -79,11 +79,17 @@ export class CheckedProgram {
   }
 
   private get bodies(): readonly LoweredArchetype[] {
+    return [...new Set(this.runningDeclarations.flatMap((one) => this.bodiesOf(one)))];
+  }
+
+  /** Settings say which instances run. Without them, only a resource shows that an instance is part of a program. */
+  private get runningDeclarations(): readonly number[] {
     const { spec, lowered } = this.model;
-    const bodies = spec.layout.declarations.flatMap(({ name, instance }, declaration) =>
-      instance === undefined || isLeftOut(name, lowered.settings) ? [] : this.bodiesOf(declaration),
+    if (lowered.settings === undefined)
+      return [...new Set(this.parameters.map(({ declaration }) => declaration))];
+    return spec.layout.declarations.flatMap(({ name, instance }, declaration) =>
+      instance === undefined || isLeftOut(name, lowered.settings) ? [] : declaration,
     );
-    return [...new Set(bodies)];
   }
 
   /** All parts of the expressions in those statements and initial values, and in the definitions that they use. */

@@ -12,7 +12,7 @@
  * the elements that a process can touch (variable-uses.ts). runtime/node/binding acts on the result.
  */
 import { hasBehaviour } from '../../../catalogue/resource-behaviours.ts';
-import { bindableModelOf, isMailbox, modelTraits } from '../../../catalogue/resource-models.ts';
+import { bindableModelOf, isMailbox, isReplica, modelTraits } from '../../../catalogue/resource-models.ts';
 import type { BindableModel } from '../../../catalogue/resource-models.ts';
 import {
   anyCore,
@@ -261,7 +261,7 @@ export class Bindings {
     constants: readonly string[],
   ): BoundParameter['widening'] {
     const isSharedTask = model === 'Task' && one.mapping.isShared === true;
-    if (model !== 'Replicated' && model !== 'Crdt' && !isSharedTask) return undefined;
+    if (!isReplica(model) && !isSharedTask) return undefined;
     const widened = model === 'Replicated' ? 'reads' : 'writes';
     const annotationOf = ({ instance, parameter }: MappedParameter, role: 'reads' | 'writes') =>
       this.types.of(`${instance.archetype}.${parameter.name}`, role);

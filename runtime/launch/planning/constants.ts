@@ -40,7 +40,8 @@ interface ReadingOptions {
   readonly keepsModelValues?: boolean;
   /** The model's values of constants such as `Order <- MCOrder`. */
   readonly computed?: Constants;
-  readonly warn?: (warning: string) => void;
+  /** `isUnlikeModel` is true if the value may be one that no check has covered. */
+  readonly warn?: (warning: string, isUnlikeModel: boolean) => void;
 }
 
 /**
@@ -86,16 +87,17 @@ export function constantsOf(
       );
       if (doubt !== undefined) {
         if (settings.get('refuseAmbiguousTexts')?.value === true) throw new Refusal(`${place}: ${doubt}`);
-        warn?.(`${place}: warning: ${doubt}`);
+        warn?.(`${place}: warning: ${doubt}`, true);
       }
       const ofOtherKind = kindWarning(name, setting, read, values[name]);
-      if (ofOtherKind !== undefined) warn?.(ofOtherKind);
+      if (ofOtherKind !== undefined) warn?.(ofOtherKind, true);
       // Release 0.3.0 knew only the given values, and made no set of an inner list.
       const earlier =
         Array.isArray(value) && !isTuple((given[name] ?? false) as Value) ? new Set(value) : value;
       if (mayBeForRelease030(settings) && !isDeepStrictEqual(json, earlier))
         warn?.(
           `${place}: warning: ${name} is ${abbreviate(read)}, with sets and sequences as in the model. Release 0.3.0 read these lists in another way. Write the value with !tla to state its form. In a new project, keepModelValues: false turns this warning off.`,
+          false,
         );
       return read;
     });

@@ -74,7 +74,7 @@ export function notesOn(
 }
 
 /** Compares each value parameter without a type that the settings give with the argument of the process declaration. */
-function parameterWarnings(
+export function parameterWarnings(
   { archetype, declaration, node, iface, values }: BoundProcess,
   settings: Settings,
 ): readonly string[] {

@@ -16,7 +16,8 @@ import { durationOf } from './resource-options.ts';
 import type { Settings } from './settings.ts';
 
 const endings = ['idle', 'answered', 'done', 'stopped'] as const;
-const mostNodes = 64;
+/** One command starts no more. */
+export const mostNodes = 64;
 
 export interface Selection {
   /** The one node of `--node`, or else all. */
@@ -43,7 +44,10 @@ export function select(deployment: Deployment, flags: Flags): Selection {
     );
   const nodes = all.filter(({ name }) => name === (node ?? name));
   const isWhole = nodes.length === all.length;
-  requireFewNodes(nodes);
+  if (nodes.length > mostNodes)
+    throw new Refusal(
+      `The run has ${nodes.length} nodes, and one command starts at most ${mostNodes}. Group the processes with nodes.NAME.processes in the file of --settings.`,
+    );
   requireAddresses(deployment, isWhole);
   requireTlsFiles(nodes, settings);
   if (record !== undefined) requireFreshRecording(record, node !== undefined);
@@ -64,14 +68,6 @@ export function select(deployment: Deployment, flags: Flags): Selection {
     ),
     limitMilliseconds: limit === undefined ? undefined : durationOf(limit, '--time-limit', 2),
   };
-}
-
-/** Throws a Refusal if one command cannot start all these nodes. */
-export function requireFewNodes(nodes: readonly PlannedNode[]): void {
-  if (nodes.length > mostNodes)
-    throw new Refusal(
-      `The run has ${nodes.length} nodes, and one command starts at most ${mostNodes}. Group the processes with nodes.NAME.processes in the file of --settings.`,
-    );
 }
 
 /** No two nodes may have one address. Nodes that start separately cannot exchange free ports, so then all need one. */

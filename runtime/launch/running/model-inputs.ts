@@ -11,6 +11,7 @@
 import { isNearMiss } from '../../../catalogue/near-misses.ts';
 import { emptyTuple, isRecord, isSet, isTuple, makeRecordFromObject } from '../../tla/index.ts';
 import type { TlaRecord, TlaSet, Value } from '../../tla/index.ts';
+import { entriesOf } from '../../tla/leaves.ts';
 import { isListable } from '../../tla/value.ts';
 import type { BoundProcess, Reference } from '../planning/parameters.ts';
 
@@ -19,13 +20,18 @@ const mostExamples = 10_000;
 const samples: Readonly<Record<string, Value>> = { Nat: 0, Int: 0, STRING: '' };
 
 /** The initial state of a parameter's model, if the module has it. See `CompiledMapping.examples`. */
-export function modelStateOf({ iface }: BoundProcess, { mapping }: Reference): Value | undefined {
+function modelStateOf({ iface }: BoundProcess, { mapping }: Reference): Value | undefined {
   try {
     return mapping.examples?.(iface);
   } catch {
     // It depends on a constant that only the model has.
     return undefined;
   }
+}
+
+/** The ids of a failure detector's model. Empty if they are unknown. */
+export function watchedIdsOf(process: BoundProcess, reference: Reference): readonly Value[] {
+  return entriesOf(modelStateOf(process, reference) ?? false).map(([id]) => id);
 }
 
 /** The model's inputs for a parameter. Empty if they are unknown. */

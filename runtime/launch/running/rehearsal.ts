@@ -10,21 +10,25 @@ import { EventEmitter } from 'node:events';
 import { reasonOf } from '../../kernel/errors.ts';
 import { nodeEnvironment } from '../../kernel/index.ts';
 import type { Clock, Timer } from '../../kernel/index.ts';
+import { parseAddress } from '../../net/index.ts';
 import type { Address, Connection, Listener, Transport } from '../../net/index.ts';
 import { openNode } from '../../node/index.ts';
 import { newMemoryStorage } from '../../resources/durable/memory-storage.ts';
 import type { Deployment } from '../planning/deployment.ts';
-import { requireAddresses, requireFewNodes } from '../planning/selection.ts';
+import { mostNodes, requireAddresses } from '../planning/selection.ts';
 import { Refusal } from '../refusal.ts';
+import { departuresOf } from './departures.ts';
 import { LaunchedNode } from './launched-node.ts';
 import type { NodeOpener } from './launched-node.ts';
 import type { Addresses } from './rpc.ts';
 
-/** Rejects with a Refusal if `run` would refuse the deployment on any machine, even with a new data folder. */
-export async function rehearse(deployment: Deployment): Promise<void> {
-  // Only nodes with addresses can start separately.
-  if (deployment.nodes.some(({ address }) => address === undefined)) requireFewNodes(deployment.nodes);
-  requireAddresses(deployment, true);
+/**
+ * Rejects with a Refusal if `run` would refuse the deployment on any machine, even with a new data folder. Otherwise
+ * resolves with its departures from the model (departures.ts).
+ * @param requireTime Is called before the work for each node, and throws to end the rehearsal.
+ */
+export async function rehearse(deployment: Deployment, requireTime?: () => void): Promise<readonly string[]> {
+  requireAddressesOfStart(deployment);
 
   const clock = new HurriedClock();
   const open = openerWith(clock, new SilentTransport());
@@ -34,12 +38,34 @@ export async function rehearse(deployment: Deployment): Promise<void> {
   }));
   const addresses = new Map<string, Addresses>();
   try {
-    for (const { name, node } of nodes)
+    for (const { name, node } of nodes) {
+      requireTime?.();
       addresses.set(name, await node.listen(name, true, undefined).catch(refuseOn(name)));
-    for (const { name, node } of nodes) await node.bind(addresses, []).catch(refuseOn(name));
+    }
+    for (const { name, node } of nodes) {
+      requireTime?.();
+      await node.bind(addresses, []).catch(refuseOn(name));
+    }
   } finally {
     // The nodes hold nothing of the operating system's, so they need not close.
     clock.stop();
+  }
+  return departuresOf(deployment);
+}
+
+/** Nodes that one command cannot start need `--node`, and that needs all their addresses. */
+function requireAddressesOfStart(deployment: Deployment): void {
+  const { nodes } = deployment;
+  const hosts = new Set(nodes.flatMap(({ address }) => (address ? parseAddress(address).host : [])));
+  if (hosts.size <= 1 && nodes.length <= mostNodes) return requireAddresses(deployment, true);
+  try {
+    requireAddresses(deployment, false);
+  } catch (error) {
+    const cause =
+      hosts.size > 1
+        ? 'The nodes are on several hosts'
+        : `The run has ${nodes.length} nodes, and one command starts at most ${mostNodes}`;
+    throw new Refusal(`${cause}, so each starts by itself. ${reasonOf(error)}`);
   }
 }
 

@@ -12,14 +12,13 @@ import { NetworkError } from '../../net/index.ts';
 import type { Plan } from '../../node/binding/plan.ts';
 import { toTlaString, toValue, ValueMap } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
-import { entriesOf } from '../../tla/leaves.ts';
 import type { Deployment, PlannedNode } from '../planning/deployment.ts';
 import type { BoundProcess, Reference } from '../planning/parameters.ts';
 import { filledInByNode } from '../planning/resource-options.ts';
 import { isOfMailboxes } from '../planning/sharing.ts';
 import type { VariableUse } from '../planning/sharing.ts';
 import { formatList } from '../refusal.ts';
-import { modelStateOf } from './model-inputs.ts';
+import { watchedIdsOf } from './model-inputs.ts';
 import type { Addresses } from './rpc.ts';
 
 export class Wiring {
@@ -69,6 +68,13 @@ export class Wiring {
     return all;
   }
 
+  /** A variable has one replica on each node that uses it, however many processes there share that replica. */
+  replicaIds(variable: string | undefined, own: PlannedNode): readonly Value[] {
+    const { uses, nodes } = this.deployment;
+    const users = uses.get(variable ?? '')?.map(({ process }) => process.node) ?? [own.name];
+    return nodes.filter(({ name }) => users.includes(name)).map(({ self }) => self);
+  }
+
   /**
    * A warning if the model of a failure detector has ids that are on no node. It is no refusal, because the archetype
    * may never ask about them.
@@ -76,8 +82,7 @@ export class Wiring {
   unmonitoredWarning(process: BoundProcess, reference: Reference): string | undefined {
     const { name, mapping, plan } = reference;
     if (plan?.options['monitors'] !== filledInByNode || mapping.uses === '') return undefined;
-    const ids = entriesOf(modelStateOf(process, reference) ?? false).map(([id]) => id);
-    const unknown = ids.filter((id) => this.nodeOfId.get(id) === undefined);
+    const unknown = watchedIdsOf(process, reference).filter((id) => this.nodeOfId.get(id) === undefined);
     if (unknown.length === 0) return undefined;
     return `${mapping.place}: warning: ${process.archetype.name} fails if it reads ${name} for an id without a monitor: ${this.unmonitoredText(unknown, name)}`;
   }
@@ -106,13 +111,6 @@ export class Wiring {
       const node = readers.get(id) ?? (hasUserResource ? this.nodeOfId.get(id) : undefined);
       return this.addressesOfNode(node)?.address;
     });
-  }
-
-  /** A variable has one replica on each node that uses it, however many processes there share that replica. */
-  private replicaIds(variable: string | undefined, own: PlannedNode): readonly Value[] {
-    const { uses, nodes } = this.deployment;
-    const users = uses.get(variable ?? '')?.map(({ process }) => process.node) ?? [own.name];
-    return nodes.filter(({ name }) => users.includes(name)).map(({ self }) => self);
   }
 
   private addressesOfNode(node: string | undefined): Addresses | undefined {

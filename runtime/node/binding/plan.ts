@@ -356,7 +356,7 @@ function idsOf(
 
 /** The indices at which the process uses a parameter, if the compiler could tell. See `CompiledMapping.elements`. */
 export function elementsOf(
-  { archetype, iface, params }: Start,
+  { archetype, iface, params }: Pick<Start, 'archetype' | 'iface' | 'params'>,
   { elements }: CompiledMapping,
 ): readonly Value[] | undefined {
   const argument = (name: string): Value =>

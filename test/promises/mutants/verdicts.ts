@@ -522,6 +522,13 @@ export const verdictMutants: readonly CodeMutant[] = [
     caughtBy: [['cli/check-start.test.ts', 'two durations for one timer']],
   },
   {
+    name: 'departure-undoubted',
+    promise: 'An ok says if the settings connect other processes than the model does.',
+    file: 'runtime/launch/running/rehearsal.ts',
+    edit: ['return departuresOf(deployment);', 'return departuresOf(deployment).slice(1);'],
+    caughtBy: [['cli/check-departures.test.ts', 'a name for one user of mailboxes']],
+  },
+  {
     name: 'wide-input-undoubted',
     promise: 'An ok says if an input may have a value that the next resource refuses.',
     file: 'checker/report/assumed/wide-inputs.ts',

@@ -1,0 +1,128 @@
+/**
+ * Some settings start a program, but not the one that the model describes. In the model, a global variable connects all
+ * processes that use it. These settings give two of them different variables:
+ *
+ *     archetypes: { AWeb: { params: { tickets: { name: old } } } }     # AKiosk keeps the default name
+ *
+ * `run` takes them on trust, since the rest of the system may be another program. A check speaks about this spec alone,
+ * so its rehearsal (rehearsal.ts) reports each such *departure*.
+ */
+import { isMailbox, isReplica } from '../../../catalogue/resource-models.ts';
+import { elementsOf } from '../../node/binding/plan.ts';
+import { addressBookOf } from '../../node/peers.ts';
+import type { Peers } from '../../node/peers.ts';
+import { sameValue, toTlaString } from '../../tla/index.ts';
+import type { Value } from '../../tla/index.ts';
+import type { Deployment, PlannedNode } from '../planning/deployment.ts';
+import { parameterWarnings } from '../planning/notes.ts';
+import type { BoundProcess, Reference } from '../planning/parameters.ts';
+import type { Settings } from '../planning/settings.ts';
+import type { VariableUse } from '../planning/sharing.ts';
+import { formatList } from '../refusal.ts';
+import { watchedIdsOf } from './model-inputs.ts';
+import { Wiring } from './wiring.ts';
+
+/** One text for each departure, with its remedy. */
+export function departuresOf(deployment: Deployment): readonly string[] {
+  const { nodes, uses, settings } = deployment;
+  const wiring = new Wiring(deployment);
+  const ofProcess = (process: BoundProcess, node: PlannedNode): readonly string[] => [
+    ...parameterWarnings(process, settings),
+    ...process.references.flatMap((reference) => [
+      ...unlistedMailboxes(process, reference),
+      ...otherReplicas({ ...reference, process }, node, wiring),
+      ...unlistedMonitors(process, reference),
+      ...[wiring.unmonitoredWarning(process, reference) ?? []].flat(),
+    ]),
+  ];
+  const all = [
+    ...waivers(settings),
+    ...[...uses].flatMap(([variable, its]) => differentNames(variable, its)),
+    ...nodes.flatMap((node) => node.processes.flatMap((process) => ofProcess(process, node))),
+  ];
+  return [...new Set(all)];
+}
+
+function waivers(settings: Settings): readonly string[] {
+  const { value = [], place } = settings.get<readonly string[]>('waive') ?? {};
+  if (value.length === 0) return [];
+  return [`${place}: the settings waive ${formatList(value, Infinity)}, but the check has relied on that.`];
+}
+
+/** Nodes find each other's mailboxes and replicas by name. */
+function differentNames(variable: string, all: readonly VariableUse[]): readonly string[] {
+  const uses = all.filter(({ plan }) => isMailbox(plan?.model) || isReplica(plan?.model));
+  const nameOf = ({ plan }: VariableUse): unknown => plan?.options['name'];
+  const named = uses.find((use) => nameOf(use) !== undefined);
+  if (named === undefined) return [];
+  const agreeing = new Set(uses.filter((use) => nameOf(use) === nameOf(named)).map(nodeOf));
+  const other = uses.find((use) => !agreeing.has(nodeOf(use)));
+  if (other === undefined) return [];
+  return [
+    `${other.mapping.place}: the settings give ${variable} the name ${String(nameOf(named))} for ${titleOf(named)}, but not for ${titleOf(other)}, so these would not reach each other. Give all its users the same name.`,
+  ];
+}
+
+function nodeOf({ process }: VariableUse): string {
+  return process.node;
+}
+
+function titleOf({ process, name }: VariableUse): string {
+  return `${name} of ${process.title}`;
+}
+
+/** The option `replicas` or `peers` must list the nodes that use the variable. A node may leave out itself. */
+function otherReplicas(
+  { process, name, plan, mapping }: VariableUse,
+  node: PlannedNode,
+  wiring: Wiring,
+): readonly string[] {
+  if (plan === undefined || !isReplica(plan.model)) return [];
+  const option = plan.model === 'Crdt' ? 'peers' : 'replicas';
+  if (plan.options[option] === undefined) return [];
+  const actual = wiring.replicaIds(mapping.variable, node);
+  const listed = [...plan.ids, node.self];
+  if (without(actual, listed).length === 0 && without(listed, actual).length === 0) return [];
+  return [
+    `${mapping.place}: the settings give ${process.archetype.name}.${name} the ${option} ${textOf(plan.ids)}, but the nodes that use it are ${textOf(actual)}. Remove that option.`,
+  ];
+}
+
+/** The option `local` must have each mailbox that the process reads. */
+function unlistedMailboxes(process: BoundProcess, { name, plan, mapping }: Reference): readonly string[] {
+  if (plan === undefined || !isMailbox(plan.model)) return [];
+  const { archetype, iface, values, title } = process;
+  let read: readonly Value[] | undefined;
+  try {
+    read = elementsOf({ archetype, iface, params: values }, mapping);
+  } catch {
+    // It depends on a constant that only the model has.
+    return [];
+  }
+  const unlisted = without(read ?? [], plan.ids);
+  if (unlisted.length === 0) return [];
+  return [
+    `${mapping.place}: ${title} reads the mailboxes ${textOf(unlisted)} of ${name}, but its option local lacks them. Remove that option.`,
+  ];
+}
+
+/** The option `monitors` must have each id of the failure detector's model. */
+function unlistedMonitors(process: BoundProcess, reference: Reference): readonly string[] {
+  const { name, plan, mapping } = reference;
+  const monitors = plan?.options['monitors'];
+  if (typeof monitors !== 'object') return [];
+  const addressOf = addressBookOf(monitors as Peers);
+  const unlisted = watchedIdsOf(process, reference).filter((id) => addressOf(id) === undefined);
+  if (unlisted.length === 0) return [];
+  return [
+    `${mapping.place}: ${process.archetype.name}.${name} watches ${textOf(unlisted)}, but its option monitors lacks them. Add their addresses.`,
+  ];
+}
+
+function without(ids: readonly Value[], others: readonly Value[]): readonly Value[] {
+  return ids.filter((id) => !others.some((other) => sameValue(id, other)));
+}
+
+function textOf(ids: readonly Value[]): string {
+  return `[${formatList(ids.map((id) => toTlaString(id)))}]`;
+}

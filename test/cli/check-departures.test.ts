@@ -1,0 +1,145 @@
+/** `check --settings` must doubt the settings that start another program than the model describes. */
+import { describe, expect, it } from 'vitest';
+import { start } from '../launch/run.ts';
+import { folderWith } from './check-spec.ts';
+import { runIn } from './harness.ts';
+import { notesOf, specOf, textsOf } from './start-notes.ts';
+
+const tla = String.raw;
+
+const ping = specOf(`
+  archetype AClient(ref net[_], ref out) { ask: net["server"] := "ping"; get: out := net[self] }
+  archetype AServer(ref net[_]) { serve: with (m = net[self]) { net["client"] := "pong" } }
+  variables network = NewMailboxes({"client", "server"});
+  process (Client = "client") == instance AClient(ref network[_], <<>>) mapping @1[_] via TcpMailbox mapping @2 via OutputChannel;
+  process (Server = "server") == instance AServer(ref network[_]) mapping @1[_] via TcpMailbox;`);
+
+const tickets = specOf(tla`
+  archetype AWeb(ref n) { take: n := n + 1 }
+  archetype AKiosk(ref n) { take: n := n + 1 }
+  variables ticket = 0;
+  process (Web \in {1, 2}) == instance AWeb(ref ticket) mapping ticket via Replicated;
+  process (Kiosk = 3) == instance AKiosk(ref ticket) mapping ticket via Replicated;`);
+
+const visits = specOf(tla`
+  archetype AWeb(ref n) { count: n := 1 }
+  archetype AKiosk(ref n) { count: n := 1 }
+  variables total = NewGrowOnlyCounter;
+  process (Web = 1) == instance AWeb(ref total) mapping total via Crdt;
+  process (Kiosk = 2) == instance AKiosk(ref total) mapping total via Crdt;`);
+
+const watching = (id: number): string =>
+  specOf(tla`
+  archetype A(ref fd[_], ref out) { a: out := fd[${id}] }
+  process (P \in 1..2) == instance A(NewFailureDetector({${id}}), <<>>) mapping @1[_] via FailureDetector mapping @2 via OutputChannel;`);
+
+const adder = specOf(
+  `archetype A(ref out, step) { a: out := Base + step }
+  process (P = 1) == instance A(<<>>, 1) mapping @1 via OutputChannel;`,
+  'CONSTANT Base',
+);
+
+/** The settings that give the parameter these options, by archetype. */
+function optionsFor(parameter: string, options: Readonly<Record<string, unknown>>): string {
+  const entries = Object.entries(options).map(([name, own]) => [name, { params: { [parameter]: own } }]);
+  return JSON.stringify({ archetypes: Object.fromEntries(entries) as unknown });
+}
+
+const old = { name: 'old' };
+
+async function departuresOf(spec: string, yaml: string): Promise<readonly string[]> {
+  const notes = await notesOf(spec, yaml, ...(spec === adder ? ['--const', 'Base=1'] : []));
+  expect(textsOf(notes, 'no-start')).toEqual([]);
+  return textsOf(notes, 'other-program');
+}
+
+describe('these settings get a doubt', () => {
+  it.each([
+    [
+      'a name for one user of mailboxes',
+      ping,
+      optionsFor('net', { AServer: old }),
+      /network the name old for net of AServer.*not for net of AClient/,
+    ],
+    [
+      'two names for a replicated variable',
+      tickets,
+      optionsFor('n', { AWeb: old, AKiosk: { name: 'new' } }),
+      /ticket the name old/,
+    ],
+    ['a name for one user of a CRDT', visits, optionsFor('n', { AKiosk: old }), /total the name old/],
+    [
+      'too few replicas',
+      tickets,
+      optionsFor('n', { AWeb: { replicas: [1, 2] } }),
+      /AWeb\.n the replicas \[1, 2\], but the nodes that use it are \[1, 2, 3\]/,
+    ],
+    ['no peers', visits, optionsFor('n', { AWeb: { peers: [] } }), /AWeb\.n the peers \[\]/],
+    [
+      'no local mailbox',
+      ping,
+      optionsFor('net', { AServer: { local: [] } }),
+      /reads the mailboxes \["server"\]/,
+    ],
+    ['a watched id without a node', watching(3), '{}', /no process or mailbox of the run is called 3/],
+    [
+      'a watched id without a monitor',
+      watching(3),
+      optionsFor('fd', { A: { monitors: { 4: 'db:7400' } } }),
+      /A\.fd watches \[3\]/,
+    ],
+    ['a constant of another kind', adder, 'constants: { Base: 30s }', /Base has the string "30s"/],
+    [
+      'a value parameter of another kind',
+      adder,
+      optionsFor('step', { A: '30s' }),
+      /A\.step has the string "30s"/,
+    ],
+    ['a waiver', ping, 'waive: [AClient.net]', /s\.yaml:1: the settings waive AClient\.net/],
+  ])('%s', async (_name, spec, yaml, message) => {
+    expect(await departuresOf(spec, yaml)).toEqual([expect.stringMatching(message)]);
+  });
+});
+
+describe('these settings get none', () => {
+  it.each([
+    ['one name for all users', ping, optionsFor('net', { AServer: old, AClient: old })],
+    ['all replicas, in another order', tickets, optionsFor('n', { AWeb: { replicas: [3, 2, 1] } })],
+    ['the other peers', visits, optionsFor('n', { AWeb: { peers: [2] } })],
+    [
+      'more local mailboxes than are read',
+      ping,
+      optionsFor('net', { AServer: { local: ['server', 'spare'] } }),
+    ],
+    ['a watched node', watching(2), '{}'],
+    [
+      'a watched program with its monitor',
+      watching(3),
+      optionsFor('fd', { A: { monitors: { 3: 'db:7400' } } }),
+    ],
+    ['a larger constant', adder, 'constants: { Base: 30 }'],
+  ])('%s', async (_name, spec, yaml) => {
+    expect(await departuresOf(spec, yaml)).toEqual([]);
+  });
+});
+
+it('a constant is also compared with that of the configuration', async () => {
+  const folder = folderWith({
+    's.tla': adder,
+    's.cfg': 'CONSTANT Base = 1',
+    's.yaml': 'constants: { Base: 30s }',
+  });
+  const { code, out } = await runIn(folder, 'check', 's.tla', '--settings', 's.yaml', '--require-coverage');
+  expect(out).toContain('Base has the string "30s" where the model has the integer 1');
+  expect(code).toBe(1);
+});
+
+it('a real client gets its answer only if both sides have the name', async () => {
+  const outputsWith = async (options: Readonly<Record<string, unknown>>): Promise<readonly unknown[]> => {
+    const run = start({ 's.tla': ping }, optionsFor('net', options), 's.tla --time-limit 3s');
+    await run.closed;
+    return run.values;
+  };
+  expect(await outputsWith({ AServer: old })).toEqual([]);
+  expect(await outputsWith({ AServer: old, AClient: old })).toEqual(['pong']);
+});
