@@ -39,6 +39,8 @@ export interface Rehearsal {
   readonly refusal: string | undefined;
   /** The ways in which the program that would start differs from the model, each with its remedy. */
   readonly departures: readonly string[];
+  /** The warnings of `run` about values that may not be those of the model. A right program can have them too. */
+  readonly warnings: readonly string[];
   /** The names that the trial took from `--const`. */
   readonly constantsOfFlags: readonly string[];
 }

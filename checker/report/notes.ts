@@ -44,6 +44,7 @@ const doubts = {
   'task-error': 'a task may fail with another error',
   'untyped-input': 'an input has no type',
   'wide-input': 'the type of an input admits a value that a later resource refuses',
+  'infinite-set': 'a set is too large to be stored or sent',
   'no-start': 'run would not start with these settings',
 } as const;
 

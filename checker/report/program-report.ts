@@ -145,6 +145,7 @@ function ofSettings(model: BuiltModel, settings: ProgramSettings, placement: Pla
       replacedValues(model, settings),
       (names) => `The check took ${names} from the model, not from ${file}.`,
     ),
+    ...(rehearsal?.warnings ?? []).map((warning) => `run will print: ${warning}`),
     ...sentence(
       rehearsal?.constantsOfFlags ?? [],
       (names) => `The check assumed that run gets the same --const for ${names}.`,

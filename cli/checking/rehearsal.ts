@@ -31,14 +31,11 @@ export async function rehearsalOf(
   const constantsOfFlags = statements.map(nameIn);
   let diagnostics = '';
   const captured = { ...terminal, color: false, error: (part: string) => void (diagnostics += part) };
-  const configureWith =
-    (constants: readonly string[]) =>
-    (compilation: Compilation): ConfiguredSpec =>
-      configureSpec({ ...args, const: constants, warnings: false }, compilation, captured, texts);
-  const configureModel = statements.length < args.const.length ? configureWith(args.const) : undefined;
+  const configure = (compilation: Compilation): ConfiguredSpec =>
+    configureSpec({ ...args, const: statements, warnings: false }, compilation, captured, texts);
   const { rehearseSpec } = await loadHost();
   try {
-    const outcome = await rehearseSpec(args.spec, file, configureWith(statements), configureModel, limit);
+    const outcome = await rehearseSpec(args.spec, file, configure, limit);
     return { ...outcome, constantsOfFlags };
   } catch (error) {
     if (error instanceof Overtime)
@@ -47,7 +44,12 @@ export async function rehearsalOf(
       );
     if (!(error instanceof InputProblem)) throw error;
     const [firstDiagnostic = ''] = diagnostics.split('\n');
-    return { refusal: `${error.message} ${firstDiagnostic}`.trim(), departures: [], constantsOfFlags };
+    return {
+      refusal: `${error.message} ${firstDiagnostic}`.trim(),
+      departures: [],
+      warnings: [],
+      constantsOfFlags,
+    };
   }
 }
 

@@ -13,6 +13,7 @@ import type { DataFolder } from '../../runtime/launch/planning/data-folder.ts';
 import { archetypesIn } from '../../runtime/launch/planning/deployment.ts';
 import type { Deployment } from '../../runtime/launch/planning/deployment.ts';
 import { claimsIn, requireClaimable } from '../../runtime/launch/planning/description.ts';
+import { parameterWarnings } from '../../runtime/launch/planning/notes.ts';
 import { Settings } from '../../runtime/launch/planning/settings.ts';
 import type { Layer } from '../../runtime/launch/planning/settings.ts';
 import { readSources, yamlLayer } from '../../runtime/launch/planning/sources.ts';
@@ -32,7 +33,7 @@ import type { TimeLimit } from '../checking/time-limit.ts';
 import type { Compilation, ConfiguredSpec } from './configured-spec.ts';
 import type { MigrationModule } from './migration-module.ts';
 import { programOutline } from './program-outline.ts';
-import { constantsIn, departuresFrom, encoded, runConstants } from './run-constants.ts';
+import { constantsIn, encoded, runConstants } from './run-constants.ts';
 import type { RunConstants } from './run-constants.ts';
 import { judgeOf } from './stored-state-judge.ts';
 import type { Judge } from './stored-state-judge.ts';
@@ -90,17 +91,15 @@ export async function runSpec(
 /**
  * Tells how `runSpec` would start with a file of settings. It loads no module, and neither reads nor creates stored data.
  * See runtime/launch/running/rehearsal.ts.
- * @param configureModel Given if the check has a `--const` that the program lacks.
  * @param limit Planning evaluates the real constants, which may take any time.
  */
 export async function rehearseSpec(
   spec: string,
   { name, text }: { readonly name: string; readonly text: string },
   configure: Configure,
-  configureModel: Configure | undefined,
   limit: Pick<TimeLimit, 'enforce' | 'requireTime'>,
-): Promise<Pick<Rehearsal, 'refusal' | 'departures'>> {
-  const plan = (layer: Layer): readonly [deployment: Deployment, departures: readonly string[]] => {
+): Promise<Omit<Rehearsal, 'constantsOfFlags'>> {
+  const plan = (layer: Layer): { readonly deployment: Deployment; readonly warnings: readonly string[] } => {
     const ofFile = new Settings([layer]);
     const compiled = compiledFor(spec, ofFile, configure);
     const { configured, archetype } = compiled;
@@ -109,19 +108,20 @@ export async function rehearseSpec(
     const constants = runConstants(configured, archetype, settings, folder, true);
     const sources = { flags: { settings: name }, yaml: text };
     const deployment = deploymentOf(inputsOf(compiled, sources, folder, constants), settings);
-    const model = configureModel?.(compilationFor(ofFile));
-    return [
-      deployment,
-      model === undefined ? constants.departures : departuresFrom(model, constants, settings),
+    const processes = deployment.nodes.flatMap((node) => node.processes);
+    const warnings = [
+      ...keptBoundWarnings(configured),
+      ...constants.notesOnModel,
+      ...new Set(processes.flatMap((process) => parameterWarnings(process, settings))),
     ];
+    return { deployment, warnings };
   };
   try {
     const layer = await yamlLayer(name, text);
-    const [deployment, ofConstants] = limit.enforce(() => plan(layer));
-    const departures = await rehearse(deployment, limit.requireTime);
-    return { refusal: undefined, departures: [...ofConstants, ...departures] };
+    const { deployment, warnings } = limit.enforce(() => plan(layer));
+    return { refusal: undefined, departures: await rehearse(deployment, limit.requireTime), warnings };
   } catch (error) {
-    if (error instanceof Refusal) return { refusal: error.message, departures: [] };
+    if (error instanceof Refusal) return { refusal: error.message, departures: [], warnings: [] };
     throw error;
   } finally {
     // The check that follows has model values, and may share this copy of the runtime.
@@ -131,25 +131,22 @@ export async function rehearseSpec(
 
 /** Throws a Refusal if the settings do not fit the spec or its configuration. */
 function compiledFor(spec: string, settings: Settings, configure: Configure): CompiledSpec {
-  const configured = configure(compilationFor(settings));
+  const claims = claimsIn(settings);
+  const configured = configure({
+    leaveOut: leftOutIn(settings),
+    claims,
+    operators: settings
+      .entries('constants')
+      .flatMap(([name, { value }]) => (typeof value === 'function' ? name : [])),
+  });
   const { typescript, config, overridden, values } = configured;
-  requireClaimable(claimsIn(settings), configured.claimable);
+  requireClaimable(claims, configured.claimable);
   const commonJs = quickCommonJsOf(typescript);
   const [archetype] = archetypesIn(exportsOf(commonJs), spec);
   for (const [name, { place }] of settings.entries('constants'))
     if (overridden.includes(name) && !(name in values))
       throw new Refusal(`${place}: ${config ?? '--const'} replaces ${name} too. Remove one of the two.`);
   return { spec, configured, commonJs, archetype };
-}
-
-function compilationFor(settings: Settings): Compilation {
-  return {
-    leaveOut: leftOutIn(settings),
-    claims: claimsIn(settings),
-    operators: settings
-      .entries('constants')
-      .flatMap(([name, { value }]) => (typeof value === 'function' ? name : [])),
-  };
 }
 
 function leftOutIn(settings: Settings): readonly string[] {
@@ -198,13 +195,8 @@ function homeOf(spec: string, settings: string | undefined): string {
   return isInstalled ? dirname(settings ?? '.') : own;
 }
 
-function notesOnConfig({
-  config,
-  overridden,
-  ofModule,
-  bounds,
-  keptBounds,
-}: ConfiguredSpec): readonly string[] {
+function notesOnConfig(configured: ConfiguredSpec): readonly string[] {
+  const { config, overridden, ofModule, bounds } = configured;
   if (config === undefined) return [];
   const replaced = overridden.length > 0 ? `, with replacements for ${overridden.join(', ')}` : '';
   const unbounded =
@@ -216,11 +208,16 @@ function notesOnConfig({
           `Taking ${formatList(ofModule)} from your module. Checks and validation use the replacement in ${config}, so that must give the same results.`,
         ]
       : []),
-    ...keptBounds.map(
-      (name) =>
-        `warning: the archetypes depend on the elements of ${name}, so the program keeps the replacement of ${config}, also in its types. If that only bounds the search, give the set a constant of its own.`,
-    ),
+    ...keptBoundWarnings(configured),
   ];
+}
+
+function keptBoundWarnings({ config, keptBounds }: ConfiguredSpec): readonly string[] {
+  if (config === undefined) return [];
+  return keptBounds.map(
+    (name) =>
+      `warning: the archetypes depend on the elements of ${name}, so the program keeps the replacement of ${config}, also in its types. If that only bounds the search, give the set a constant of its own.`,
+  );
 }
 
 /** The places of the parts of a program of `compile --program`. */

@@ -11,7 +11,6 @@ import {
   requireStoredForm,
   wantedFormOfIds,
 } from '../../runtime/launch/planning/form-of-ids.ts';
-import { kindWarning } from '../../runtime/launch/planning/kinds.ts';
 import type { Settings } from '../../runtime/launch/planning/settings.ts';
 import { adoptStandIns, standInsAmong, withoutStandIns } from '../../runtime/launch/planning/stand-ins.ts';
 import type { StandInNames } from '../../runtime/launch/planning/stand-ins.ts';
@@ -35,8 +34,8 @@ export interface RunConstants {
   /** The model values of the configuration that have become strings. */
   readonly standIns: StandInNames;
   readonly notes: readonly string[];
-  /** Those notes that name a value unlike the model's. */
-  readonly departures: readonly string[];
+  /** Those notes that compare a value with the model's. */
+  readonly notesOnModel: readonly string[];
 }
 
 export function encoded(values: Values): Encoded {
@@ -104,28 +103,15 @@ export function constantsIn(
   };
   const computed = hasOwn ? allWith({}, true) : {};
   const notes: string[] = [];
-  const departures: string[] = [];
-  const warn = (text: string, isUnlikeModel: boolean): void => {
+  const notesOnModel: string[] = [];
+  const warn = (text: string, isAboutModel: boolean): void => {
     notes.push(text);
-    if (isUnlikeModel) departures.push(text);
+    if (isAboutModel) notesOnModel.push(text);
   };
   const reading = { keepsModelValues, computed, warn };
   const own = valuesAmong(constantsOf(archetype, settings, model, reading));
   const values = allWith(own, false);
-  return { values, ofSettings: Object.keys(own), keepsModelValues, standIns, notes, departures };
-}
-
-/** The departures of a run's constants, and their differences in kind from a model that the run does not know. */
-export function departuresFrom(
-  model: ConfiguredSpec,
-  { values, departures }: RunConstants,
-  settings: Settings,
-): readonly string[] {
-  const examples = decoded(model.values);
-  const own = settings
-    .entries('constants')
-    .flatMap(([name, setting]) => kindWarning(name, setting, values[name] as Value, examples[name]) ?? []);
-  return [...new Set([...departures, ...own])];
+  return { values, ofSettings: Object.keys(own), keepsModelValues, standIns, notes, notesOnModel };
 }
 
 /** The program computes the same with strings. But a peer that was made for release 0.3.0 may not. */

@@ -1,5 +1,7 @@
 /** `check --settings` must doubt the settings that start another program than the model describes. */
 import { describe, expect, it } from 'vitest';
+import { valuesInModels } from '../../runtime/launch/running/departures.ts';
+import { makers } from '../../runtime/node/binding/makers.ts';
 import { start } from '../launch/run.ts';
 import { folderWith } from './check-spec.ts';
 import { runIn } from './harness.ts';
@@ -33,6 +35,10 @@ const watching = (id: number): string =>
   archetype A(ref fd[_], ref out) { a: out := fd[${id}] }
   process (P \in 1..2) == instance A(NewFailureDetector({${id}}), <<>>) mapping @1[_] via FailureDetector mapping @2 via OutputChannel;`);
 
+const ticking = specOf(`
+  archetype A(ref wake, ref out) { a: out := wake }
+  process (P = 1) == instance A(NewIntervalChannel(1, "tick"), <<>>) mapping @1 via IntervalChannel mapping @2 via OutputChannel;`);
+
 const adder = specOf(
   `archetype A(ref out, step) { a: out := Base + step }
   process (P = 1) == instance A(<<>>, 1) mapping @1 via OutputChannel;`,
@@ -48,7 +54,7 @@ function optionsFor(parameter: string, options: Readonly<Record<string, unknown>
 const old = { name: 'old' };
 
 async function departuresOf(spec: string, yaml: string): Promise<readonly string[]> {
-  const notes = await notesOf(spec, yaml, ...(spec === adder ? ['--const', 'Base=1'] : []));
+  const notes = await notesOf(spec, yaml);
   expect(textsOf(notes, 'no-start')).toEqual([]);
   return textsOf(notes, 'other-program');
 }
@@ -88,13 +94,19 @@ describe('these settings get a doubt', () => {
       optionsFor('fd', { A: { monitors: { 4: 'db:7400' } } }),
       /A\.fd watches \[3\]/,
     ],
-    ['a constant of another kind', adder, 'constants: { Base: 30s }', /Base has the string "30s"/],
     [
-      'a value parameter of another kind',
-      adder,
-      optionsFor('step', { A: '30s' }),
-      /A\.step has the string "30s"/,
+      'messages that nobody keeps',
+      ping,
+      optionsFor('net', { AServer: { keepsReceived: false } }),
+      /AServer\.net the option keepsReceived: false/,
     ],
+    [
+      'a default that overtakes signals',
+      ticking,
+      optionsFor('wake', { A: { signalsRestartInterval: false } }),
+      /signalsRestartInterval: false, which its model leaves out/,
+    ],
+    ['a trusted copy', tickets, optionsFor('n', { AWeb: { trustCopy: true } }), /trustCopy: true/],
     ['a waiver', ping, 'waive: [AClient.net]', /s\.yaml:1: the settings waive AClient\.net/],
   ])('%s', async (_name, spec, yaml, message) => {
     expect(await departuresOf(spec, yaml)).toEqual([expect.stringMatching(message)]);
@@ -111,27 +123,89 @@ describe('these settings get none', () => {
       ping,
       optionsFor('net', { AServer: { local: ['server', 'spare'] } }),
     ],
+    ['the default name of a replicated variable', tickets, optionsFor('n', { AWeb: { name: 'ticket' } })],
+    [
+      'an option with the value of the model',
+      ticking,
+      optionsFor('wake', { A: { signalsRestartInterval: true } }),
+    ],
     ['a watched node', watching(2), '{}'],
     [
       'a watched program with its monitor',
       watching(3),
       optionsFor('fd', { A: { monitors: { 3: 'db:7400' } } }),
     ],
-    ['a larger constant', adder, 'constants: { Base: 30 }'],
   ])('%s', async (_name, spec, yaml) => {
     expect(await departuresOf(spec, yaml)).toEqual([]);
   });
 });
 
-it('a constant is also compared with that of the configuration', async () => {
-  const folder = folderWith({
-    's.tla': adder,
-    's.cfg': 'CONSTANT Base = 1',
-    's.yaml': 'constants: { Base: 30s }',
+it('each option of a resource is compared with the model, or is known to fit it', () => {
+  const compared = ['name', 'replicas', 'peers', 'local', 'monitors', ...Object.keys(valuesInModels)];
+  const capacities = /^capacity$|Chan(Size|Bytes)$/;
+  // A model has no durations. The kernel refuses the one that weakens TCP mailboxes.
+  const durations = /milliseconds$/i;
+  const ofModule = [
+    'addressOf',
+    'consumer',
+    'isAcceptable',
+    'isUrgent',
+    'migrate',
+    'onReceived',
+    'onSent',
+    'schema',
+    'senderOf',
+    'urgentSkipsDisk',
+    'work',
+    'concurrency',
+    'group',
+  ];
+  const furtherRoutes = ['connectTo', 'replyRoutes'];
+  const withOwnRule = ['directory', 'inputs'];
+  const known = [...compared, ...ofModule, ...furtherRoutes, ...withOwnRule];
+  const all = Object.values(makers).flatMap(({ options = [], main }) => [...options, main?.[0] ?? []].flat());
+  expect(all.filter((one) => !known.includes(one) && !capacities.test(one) && !durations.test(one))).toEqual(
+    [],
+  );
+});
+
+describe('the verdict repeats a warning of run, without a doubt', () => {
+  const seats = specOf(
+    tla`
+    archetype A(ref out) variables free = Nat; { a: out := 5 \in free }
+    process (P = 1) == instance A(<<>>) mapping @1 via OutputChannel;`,
+    'Small == 0..2',
+  );
+  it.each([
+    [
+      'a constant of another kind',
+      adder,
+      'Base = 1',
+      'constants: { Base: 30s }',
+      'Base has the string "30s"',
+    ],
+    [
+      'a value parameter of another kind',
+      adder,
+      'Base = 1',
+      optionsFor('step', { A: '30s' }),
+      'A.step has the string "30s"',
+    ],
+    [
+      'a bound that the program keeps',
+      seats,
+      'Nat <- Small',
+      '{}',
+      'the archetypes depend on the elements of Nat',
+    ],
+  ])('%s', async (_name, spec, constant, yaml, warning) => {
+    const folder = folderWith({ 's.tla': spec, 's.cfg': `CONSTANT ${constant}`, 's.yaml': yaml });
+    const { code, out } = await runIn(folder, 'check', 's.tla', '--settings', 's.yaml', '--require-coverage');
+    expect(out.split('\n').filter((line) => line.includes('run will print'))).toEqual([
+      expect.stringContaining(warning),
+    ]);
+    expect(code).toBe(0);
   });
-  const { code, out } = await runIn(folder, 'check', 's.tla', '--settings', 's.yaml', '--require-coverage');
-  expect(out).toContain('Base has the string "30s" where the model has the integer 1');
-  expect(code).toBe(1);
 });
 
 it('a real client gets its answer only if both sides have the name', async () => {

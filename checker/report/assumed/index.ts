@@ -24,6 +24,7 @@ import { existingFileNotes, filePathNotes } from './file-paths.ts';
 import { forcedTimerNotes } from './forced-timers.ts';
 import { givenPathNotes } from './given-paths.ts';
 import { heldCallNotes } from './held-calls.ts';
+import { infiniteSetNotes } from './infinite-sets.ts';
 import { initialClockReadsOf, lateStartNotes, sharedTaskNotes } from './late-starts.ts';
 import type { InitialClockRead } from './late-starts.ts';
 import { lastMessageNotes } from './last-messages.ts';
@@ -38,6 +39,7 @@ import { powerNotes } from './powers.ts';
 import { raceNotes } from './races.ts';
 import { readerNotes } from './readers.ts';
 import { recursionNotes } from './recursions.ts';
+import { relaxedCapacityNotes } from './relaxed-capacities.ts';
 import { sharedBufferNotes } from './shared-buffers.ts';
 import { sharedDirectoryNotes } from './shared-directories.ts';
 import { sharedInputNotes } from './shared-input.ts';
@@ -86,6 +88,7 @@ const rules: readonly Rule[] = [
   catchUpNotes,
   powerNotes,
   recursionNotes,
+  infiniteSetNotes,
   callIdNotes,
   answerIdNotes,
   mixedIdNotes,
@@ -96,6 +99,7 @@ const rules: readonly Rule[] = [
   sharedDirectoryNotes,
   backlogNotes,
   sharedBufferNotes,
+  relaxedCapacityNotes,
   readerNotes,
   lastMessageNotes,
   sharedMailboxNotes,

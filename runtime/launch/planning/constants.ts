@@ -40,8 +40,8 @@ interface ReadingOptions {
   readonly keepsModelValues?: boolean;
   /** The model's values of constants such as `Order <- MCOrder`. */
   readonly computed?: Constants;
-  /** `isUnlikeModel` is true if the value may be one that no check has covered. */
-  readonly warn?: (warning: string, isUnlikeModel: boolean) => void;
+  /** `isAboutModel` is true if the warning compares a value with the model's. */
+  readonly warn?: (warning: string, isAboutModel: boolean) => void;
 }
 
 /**

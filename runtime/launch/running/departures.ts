@@ -8,13 +8,13 @@
  * so its rehearsal (rehearsal.ts) reports each such *departure*.
  */
 import { isMailbox, isReplica } from '../../../catalogue/resource-models.ts';
+import { defaultMailboxesName } from '../../node/binding/binder.ts';
 import { elementsOf } from '../../node/binding/plan.ts';
 import { addressBookOf } from '../../node/peers.ts';
 import type { Peers } from '../../node/peers.ts';
 import { sameValue, toTlaString } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import type { Deployment, PlannedNode } from '../planning/deployment.ts';
-import { parameterWarnings } from '../planning/notes.ts';
 import type { BoundProcess, Reference } from '../planning/parameters.ts';
 import type { Settings } from '../planning/settings.ts';
 import type { VariableUse } from '../planning/sharing.ts';
@@ -22,19 +22,29 @@ import { formatList } from '../refusal.ts';
 import { watchedIdsOf } from './model-inputs.ts';
 import { Wiring } from './wiring.ts';
 
+/** The options that change a resource in a way that its model leaves out. Each has the value that the model stands for. */
+export const valuesInModels: Readonly<Record<string, boolean>> = {
+  blockWhenUnreachable: false,
+  dropsUnaddressed: true,
+  keepsReceived: true,
+  signalsRestartInterval: true,
+  trustCopy: false,
+};
+
 /** One text for each departure, with its remedy. */
 export function departuresOf(deployment: Deployment): readonly string[] {
   const { nodes, uses, settings } = deployment;
   const wiring = new Wiring(deployment);
-  const ofProcess = (process: BoundProcess, node: PlannedNode): readonly string[] => [
-    ...parameterWarnings(process, settings),
-    ...process.references.flatMap((reference) => [
-      ...unlistedMailboxes(process, reference),
-      ...otherReplicas({ ...reference, process }, node, wiring),
-      ...unlistedMonitors(process, reference),
-      ...[wiring.unmonitoredWarning(process, reference) ?? []].flat(),
-    ]),
-  ];
+  const ofProcess = (process: BoundProcess, node: PlannedNode): readonly string[] =>
+    process.references
+      .filter(({ mapping }) => mapping.uses !== '')
+      .flatMap((reference) => [
+        ...omittedOptions(process, reference),
+        ...unlistedMailboxes(process, reference),
+        ...otherReplicas({ ...reference, process }, node, wiring),
+        ...unlistedMonitors(process, reference),
+        ...[wiring.unmonitoredWarning(process, reference) ?? []].flat(),
+      ]);
   const all = [
     ...waivers(settings),
     ...[...uses].flatMap(([variable, its]) => differentNames(variable, its)),
@@ -49,11 +59,21 @@ function waivers(settings: Settings): readonly string[] {
   return [`${place}: the settings waive ${formatList(value, Infinity)}, but the check has relied on that.`];
 }
 
+function omittedOptions({ archetype }: BoundProcess, { name, plan, mapping }: Reference): readonly string[] {
+  return Object.entries(valuesInModels).flatMap(([option, inModel]) => {
+    const given = plan?.options[option] ?? inModel;
+    if (given === inModel) return [];
+    return `${mapping.place}: the settings give ${archetype.name}.${name} the option ${option}: ${JSON.stringify(given)}, which its model leaves out.`;
+  });
+}
+
 /** Nodes find each other's mailboxes and replicas by name. */
 function differentNames(variable: string, all: readonly VariableUse[]): readonly string[] {
   const uses = all.filter(({ plan }) => isMailbox(plan?.model) || isReplica(plan?.model));
-  const nameOf = ({ plan }: VariableUse): unknown => plan?.options['name'];
-  const named = uses.find((use) => nameOf(use) !== undefined);
+  const nameOf = ({ process, plan }: VariableUse): unknown =>
+    plan?.options['name'] ??
+    (isMailbox(plan?.model) ? defaultMailboxesName(process.archetype.module, variable) : variable);
+  const named = uses.find(({ plan }) => plan?.options['name'] !== undefined);
   if (named === undefined) return [];
   const agreeing = new Set(uses.filter((use) => nameOf(use) === nameOf(named)).map(nodeOf));
   const other = uses.find((use) => !agreeing.has(nodeOf(use)));
@@ -71,7 +91,7 @@ function titleOf({ process, name }: VariableUse): string {
   return `${name} of ${process.title}`;
 }
 
-/** The option `replicas` or `peers` must list the nodes that use the variable. A node may leave out itself. */
+/** The option `replicas` or `peers` must list all other nodes that use the variable, and no others. */
 function otherReplicas(
   { process, name, plan, mapping }: VariableUse,
   node: PlannedNode,

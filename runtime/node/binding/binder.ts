@@ -278,22 +278,18 @@ export class Binder {
     return toValue(this.node.self as Plain);
   }
 
-  /**
-   * Creates the set of mailboxes for one variable. If the spec has several sets, each gets the name of its variable. A
-   * spec's only set has no name, so it fits peers that create theirs by hand.
-   */
+  /** Creates the set of mailboxes for one variable. */
   private newMailboxes(
     module: MPCalModule,
     { variable, place }: CompiledMapping,
     given: NodeMailboxesOptions,
   ): Mailboxes {
-    const all = (module.system?.().processes ?? [])
-      .flatMap(({ mappings }) => Object.values(mappings))
-      .filter((mapping) => isMailbox(bindableModelOf(mapping)));
-    const isAlone = all.every((mapping) => mapping.variable === variable);
-    const options = { ...(!isAlone && { name: variable as string }), ...given, local: [] };
+    const name = defaultMailboxesName(module, variable);
+    const options = { ...(name !== undefined && { name }), ...given, local: [] };
     if (given.name === undefined) this.warnIfShared(options.name, module.name, place);
-    const isTcp = all.some((mapping) => mapping.variable === variable && mapping.macro === 'TcpMailbox');
+    const isTcp = mailboxMappingsOf(module).some(
+      (mapping) => mapping.variable === variable && mapping.macro === 'TcpMailbox',
+    );
     return isTcp
       ? this.node.tcpMailboxes(undefined, options)
       : this.node.relaxedMailboxes(undefined, options);
@@ -338,4 +334,18 @@ function initialAt({ initial, isUniform, index, mapping }: Plan, indices: readon
   if (isUniform) return initial;
   const path = index === undefined || mapping.isOwnElement === true ? indices : [index, ...indices];
   return path.reduce((whole, key) => applyFunction(whole, key), initial);
+}
+
+/**
+ * If a spec has several sets of mailboxes, each gets the name of its variable. A spec's only set has no name, so it fits
+ * peers that create theirs by hand.
+ */
+export function defaultMailboxesName(module: MPCalModule, variable: string | undefined): string | undefined {
+  return mailboxMappingsOf(module).every((mapping) => mapping.variable === variable) ? undefined : variable;
+}
+
+function mailboxMappingsOf(module: MPCalModule): readonly CompiledMapping[] {
+  return (module.system?.().processes ?? [])
+    .flatMap(({ mappings }) => Object.values(mappings))
+    .filter((mapping) => isMailbox(bindableModelOf(mapping)));
 }

@@ -529,6 +529,13 @@ export const verdictMutants: readonly CodeMutant[] = [
     caughtBy: [['cli/check-departures.test.ts', 'a name for one user of mailboxes']],
   },
   {
+    name: 'infinite-set-undoubted',
+    promise: 'An ok says if a step would store a set that is too large for that.',
+    file: 'checker/report/assumed/infinite-sets.ts',
+    edit: ['    encodeValue(value);', '    void [encodeValue, value];'],
+    caughtBy: [['checker/report/assumed/infinite-sets.test.ts', 'in a persistent variable']],
+  },
+  {
     name: 'wide-input-undoubted',
     promise: 'An ok says if an input may have a value that the next resource refuses.',
     file: 'checker/report/assumed/wide-inputs.ts',

@@ -1,0 +1,39 @@
+/**
+ * The model of a relaxed mailbox may lose any message, so a smaller capacity in the settings breaks no invariant. But a
+ * `@fair` send arrives in the end, and that needs room. A reader that waits for three messages never goes on with
+ * `receiveChanSize: 2`.
+ */
+import { defaultMailboxCapacity } from '../../../runtime/load-limits.ts';
+import { capacitiesOf, isInBytes } from '../../model/index.ts';
+import { withMailboxes } from '../../model/machine/mailboxes.ts';
+import type { ProgramParameter } from '../../model/plan/program-plan.ts';
+import { safetyChecksOf } from '../../search/index.ts';
+import { note } from '../notes.ts';
+import type { Note } from '../notes.ts';
+import type { CheckedProgram } from './checked-program.ts';
+
+export function relaxedCapacityNotes(program: CheckedProgram): readonly Note[] {
+  const { settings } = program.model.lowered;
+  if (settings === undefined || safetyChecksOf(program.model).temporal.length === 0) return [];
+  for (const argument of program.parametersWith('RelaxedMailbox')) {
+    const smaller = capacitiesOf(argument, settings).find(
+      (one) => !isInBytes(one) && one.most < roomInModel(argument, program),
+    );
+    if (smaller === undefined) continue;
+    const { option, most, place } = smaller;
+    const text = `Assumed: the temporal properties hold although ${place} gives ${argument.name} less room than the model has. Raise ${option}, or give the model the same bound with NewBoundedMailboxes(ids, ${most})`;
+    return [note('other-program', text)];
+  }
+  return [];
+}
+
+/** A model without a bound stands for mailboxes of the default size. */
+function roomInModel(argument: ProgramParameter, program: CheckedProgram): number {
+  let room = 0;
+  withMailboxes(program.initialValueOf(argument) ?? false, (mailbox) => {
+    const capacity = mailbox.get('capacity');
+    room = Math.max(room, typeof capacity === 'number' && capacity > 0 ? capacity : defaultMailboxCapacity);
+    return mailbox;
+  });
+  return room;
+}

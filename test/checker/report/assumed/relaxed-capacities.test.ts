@@ -1,0 +1,35 @@
+import { expect, it } from 'vitest';
+import { notesOf, withSettings } from './specs.ts';
+
+const tla = String.raw;
+
+const algorithm = tla`
+  archetype ASensor(ref net[_]) { s: while (TRUE) {
+    \* @fair
+    net["r"] := 1 } }
+  archetype ABatch(ref net[_], ref count[_], ref out) { r: await count[self] >= 3; out := net[self] + net[self] + net[self] }
+  variables network = NewBoundedMailboxes({"r"}, 3);
+  fair process (S = "s") == instance ASensor(ref network[_]) mapping @1[_] via RelaxedMailbox;
+  fair process (R = "r") == instance ABatch(ref network[_], ref network[_], <<>>)
+    mapping @1[_] via RelaxedMailbox mapping @2[_] via MailboxLength mapping @3 via OutputChannel;`;
+
+async function doubtsWith(size: number, config: string): Promise<readonly string[]> {
+  const options = await withSettings(
+    `archetypes: { ABatch: { params: { net: { receiveChanSize: ${size} } } } }`,
+  );
+  return notesOf('other-program', { algorithm, units: 'Sums == <>(pc["r"] = "Done")', config, options });
+}
+
+it('a temporal property is doubted if a relaxed mailbox has less room than its model', async () => {
+  expect(await doubtsWith(2, 'PROPERTY Sums')).toEqual([
+    expect.stringContaining('app.yaml:1 gives ABatch.net less room than the model has'),
+  ]);
+});
+
+it('the room of the model is enough', async () => {
+  expect(await doubtsWith(3, 'PROPERTY Sums')).toEqual([]);
+});
+
+it('safety needs no room', async () => {
+  expect(await doubtsWith(2, '')).toEqual([]);
+});
