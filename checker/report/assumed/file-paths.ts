@@ -24,8 +24,12 @@ export function filePathNotes(program: CheckedProgram): readonly Note[] {
 /** A node creates no file from the initial state of the model. */
 export function existingFileNotes(program: CheckedProgram): readonly Note[] {
   const texts = program.parametersWith('FileSystem').flatMap((files) => {
+    // The variable behind a claim has a value for each path, which a step can read before any write.
+    const { claim, uses } = files.mapping;
+    const exists = (file: Value): boolean =>
+      claim === undefined ? file instanceof TlaRecord && file.get('exists') === true : uses.includes('r');
     const paths = elementsOf(program.initialValueOf(files) ?? false, 1)
-      .filter(([, file]) => file instanceof TlaRecord && file.get('exists') === true)
+      .filter(([, file]) => exists(file))
       .map(([[path]]) => toTlaString(path as Value));
     return paths.length === 0
       ? []

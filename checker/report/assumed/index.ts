@@ -15,6 +15,7 @@ import { backlogNotes } from './backlogs.ts';
 import { callIdNotes } from './call-ids.ts';
 import { CheckedProgram, placeTextOf } from './checked-program.ts';
 import { catchUpNotes } from './catching-up.ts';
+import { claimedCrdtNotes } from './claimed-crdts.ts';
 import { claimedReadNotes } from './claimed-reads.ts';
 import { clockEndNotes } from './clock-ends.ts';
 import { clockSkewNotes, largeTimeNotes, lateDecisionNotes } from './clocks.ts';
@@ -104,6 +105,7 @@ const rules: readonly Rule[] = [
   lastMessageNotes,
   sharedMailboxNotes,
   claimedReadNotes,
+  claimedCrdtNotes,
   obstacleNotes,
 ];
 

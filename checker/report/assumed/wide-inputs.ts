@@ -11,6 +11,8 @@
  */
 import { definitionUsedBy, isMailbox, isOfLibrary, modelTraits } from '../../../compiler/internals.ts';
 import type { Core, CoreArgument, SpecType, WriteStep } from '../../../compiler/internals.ts';
+import { TlaRecord } from '../../../runtime/tla/index.ts';
+import type { Value } from '../../../runtime/tla/index.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
@@ -39,7 +41,18 @@ interface Misfit {
 }
 
 /** These move their operands, or parts of them, without looking at them. */
-const carrying: readonly unknown[] = ['Append', 'Head', 'Tail', '\\o', '\\cup', ':>', '@@', 'ToString'];
+const carrying: readonly unknown[] = [
+  'Append',
+  'Head',
+  'Tail',
+  '\\o',
+  '\\cup',
+  ':>',
+  '@@',
+  'ToString',
+  'AddElement',
+  'RemoveElement',
+];
 /** These look at a string, but not at the elements of a collection. */
 const measuring: readonly unknown[] = ['Len', 'SubSeq', 'Cardinality', 'DOMAIN'];
 
@@ -113,6 +126,8 @@ function misfitsOf(
 /** Undefined if the resource takes anything, as far as the spec tells. */
 function demandOf(program: CheckedProgram, target: ProgramParameter, write: WriteStep): Demand | undefined {
   const { model, name, reads, writes, widening, mapping } = target;
+  if (model === 'Crdt' && isCounter(program.initialValueOf(target)))
+    return { types: [{ kind: 'natural' }], name: `the grow-only counter ${name}` };
   if (model === undefined || widening !== undefined) return undefined;
   if (model === 'FileSystem')
     return mapping.claim === undefined
@@ -126,6 +141,10 @@ function demandOf(program: CheckedProgram, target: ProgramParameter, write: Writ
   }
   const type = model === 'Replicated' ? reads : writes && inField(modelTraits[model].writes, writes);
   return type && { types: [type], name: `that of ${name}` };
+}
+
+function isCounter(crdt: Value | undefined): boolean {
+  return crdt instanceof TlaRecord && crdt.get('type') === 'counter';
 }
 
 /** The inputs that an expression compares or computes with. The spec's own operators count by their bodies. */

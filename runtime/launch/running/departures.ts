@@ -56,14 +56,16 @@ export function departuresOf(deployment: Deployment): readonly string[] {
 function waivers(settings: Settings): readonly string[] {
   const { value = [], place } = settings.get<readonly string[]>('waive') ?? {};
   if (value.length === 0) return [];
-  return [`${place}: the settings waive ${formatList(value, Infinity)}, but the check has relied on that.`];
+  return [
+    `${place}: the settings waive ${formatList(value, Infinity)}, but the check has relied on that. Correct the program or the spec, and remove the waiver.`,
+  ];
 }
 
 function omittedOptions({ archetype }: BoundProcess, { name, plan, mapping }: Reference): readonly string[] {
   return Object.entries(valuesInModels).flatMap(([option, inModel]) => {
     const given = plan?.options[option] ?? inModel;
     if (given === inModel) return [];
-    return `${mapping.place}: the settings give ${archetype.name}.${name} the option ${option}: ${JSON.stringify(given)}, which its model leaves out.`;
+    return `${mapping.place}: the settings give ${archetype.name}.${name} the option ${option}: ${JSON.stringify(given)}, which its model leaves out. Remove that option, unless no property depends on it.`;
   });
 }
 

@@ -532,7 +532,7 @@ export const verdictMutants: readonly CodeMutant[] = [
     name: 'infinite-set-undoubted',
     promise: 'An ok says if a step would store a set that is too large for that.',
     file: 'checker/report/assumed/infinite-sets.ts',
-    edit: ['    encodeValue(value);', '    void [encodeValue, value];'],
+    edit: ['if (bytes < mostBytes)', 'if (bytes > mostBytes)'],
     caughtBy: [['checker/report/assumed/infinite-sets.test.ts', 'in a persistent variable']],
   },
   {

@@ -12,6 +12,15 @@ const inVariable = (macro: string): string => tla`
   variables ids = Nat;
   process (P = 1) == instance A(ref ids) mapping ids via ${macro};`;
 
+const inParameter = tla`
+  archetype A(ref out, free) { a: free := free \ {5}; b: out := 5 \in free }
+  process (P = 1) == instance A(<<>>, Nat) mapping @1 via OutputChannel;`;
+
+const onlyRead = tla`
+  archetype A(ref free) { a: assert 5 \in free }
+  variables ids = Nat \ {0};
+  process (P = 1) == instance A(ref ids) mapping ids via Persistent;`;
+
 const inMessage = tla`
   archetype A(ref net[_]) variables got = {}; { a: net[3 - self] := Nat \ {self}; b: got := net[self] }
   variables network = NewMailboxes(1..2);
@@ -27,6 +36,7 @@ describe('a set that cannot be encoded gets a doubt', () => {
     ['in a local of a durable archetype', inLocal('Nat'), durable, 'free'],
     ['in a persistent variable', inVariable('Persistent'), '{}', 'ids'],
     ['in a replicated variable', inVariable('Replicated'), '{}', 'ids'],
+    ['in a value parameter of a durable archetype', inParameter, durable, 'free'],
     ['in a message', inMessage, '{}', 'network'],
   ])('%s', async (_name, algorithm, yaml, variable) => {
     expect(await doubtsOf(algorithm, yaml)).toEqual([
@@ -35,10 +45,25 @@ describe('a set that cannot be encoded gets a doubt', () => {
   });
 });
 
+it('a VIEW does not hide such a set', async () => {
+  const algorithm = tla`
+    archetype A(ref free) { a: while (TRUE) { free := Nat \ {5} } }
+    variables ids = {};
+    process (P = 1) == instance A(ref ids) mapping ids via Persistent;`;
+  const given = {
+    algorithm,
+    units: 'Nothing == 0',
+    config: 'VIEW Nothing',
+    options: await withSettings('{}'),
+  };
+  expect(await notesOf('infinite-set', given)).toHaveLength(1);
+});
+
 describe('there is no doubt', () => {
   it.each([
     ['for a local in memory', inLocal('Nat'), '{}'],
     ['for a shared variable in memory', inVariable('SharedVariable'), '{}'],
+    ['for a persistent variable that is only read', onlyRead, '{}'],
     ['for a finite set', inLocal('1..9'), durable],
   ])('%s', async (_name, algorithm, yaml) => {
     expect(await doubtsOf(algorithm, yaml)).toEqual([]);

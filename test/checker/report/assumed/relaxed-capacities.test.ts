@@ -3,21 +3,26 @@ import { notesOf, withSettings } from './specs.ts';
 
 const tla = String.raw;
 
-const algorithm = tla`
+const algorithmWith = (senders: string): string => tla`
   archetype ASensor(ref net[_]) { s: while (TRUE) {
     \* @fair
     net["r"] := 1 } }
   archetype ABatch(ref net[_], ref count[_], ref out) { r: await count[self] >= 3; out := net[self] + net[self] + net[self] }
   variables network = NewBoundedMailboxes({"r"}, 3);
-  fair process (S = "s") == instance ASensor(ref network[_]) mapping @1[_] via RelaxedMailbox;
+  fair process (S \in ${senders}) == instance ASensor(ref network[_]) mapping @1[_] via RelaxedMailbox;
   fair process (R = "r") == instance ABatch(ref network[_], ref network[_], <<>>)
     mapping @1[_] via RelaxedMailbox mapping @2[_] via MailboxLength mapping @3 via OutputChannel;`;
 
-async function doubtsWith(size: number, config: string): Promise<readonly string[]> {
+async function doubtsWith(size: number, config: string, senders = '{"s"}'): Promise<readonly string[]> {
   const options = await withSettings(
     `archetypes: { ABatch: { params: { net: { receiveChanSize: ${size} } } } }`,
   );
-  return notesOf('other-program', { algorithm, units: 'Sums == <>(pc["r"] = "Done")', config, options });
+  return notesOf('other-program', {
+    algorithm: algorithmWith(senders),
+    units: 'Sums == <>(pc["r"] = "Done")',
+    config,
+    options,
+  });
 }
 
 it('a temporal property is doubted if a relaxed mailbox has less room than its model', async () => {
@@ -28,6 +33,13 @@ it('a temporal property is doubted if a relaxed mailbox has less room than its m
 
 it('the room of the model is enough', async () => {
   expect(await doubtsWith(3, 'PROPERTY Sums')).toEqual([]);
+});
+
+it('all senders share that room', async () => {
+  expect(await doubtsWith(3, 'PROPERTY Sums', '{"s", "t"}')).toEqual([
+    expect.stringContaining('Raise receiveChanSize to 6'),
+  ]);
+  expect(await doubtsWith(6, 'PROPERTY Sums', '{"s", "t"}')).toEqual([]);
 });
 
 it('safety needs no room', async () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { reportOf, withSettings } from './specs.ts';
+import { notesOf, reportOf, withSettings } from './specs.ts';
 
 interface Relay {
   /** The type of a request, and the one that the model tries. */
@@ -209,5 +209,34 @@ describe('the note is no doubt', () => {
     ] as const;
     const send = 'if (c.request.op = "pick") { net[2] := c.request.n }';
     expect(await notesOn({ request, send, message: '1..3' })).toEqual([expect.stringMatching(/^scope: /)]);
+  });
+});
+
+describe('a CRDT', () => {
+  async function doubtsOn(
+    type: string,
+    crdt: string,
+    write: string,
+    annotation = '',
+  ): Promise<readonly string[]> {
+    const algorithm = `\\* @reads A.api: Calls(${type})
+      ${annotation}
+      archetype A(ref api, ref total) variables c; { take: c := api; add: total := ${write}; answer: api := [id |-> c.id, reply |-> "ok"] }
+      variables shared = ${crdt};
+      process (P = 1) == instance A(NewEndpoint({1}, 1), ref shared) mapping @1 via Endpoint mapping @2 via Crdt;`;
+    return notesOf('wide-input', { algorithm, options: await withSettings('{}') });
+  }
+
+  it('that counts takes no negative number', async () => {
+    expect(await doubtsOn('Int', 'NewGrowOnlyCounter', 'c.request')).toEqual([
+      expect.stringContaining('admits -1 in request, but the grow-only counter A.total does not'),
+    ]);
+    expect(await doubtsOn('Nat', 'NewGrowOnlyCounter', 'c.request')).toEqual([]);
+  });
+
+  it('that is a set takes only the elements of its type', async () => {
+    const annotation = '\\* @writes A.total: SetCommands(1..9)';
+    expect(await doubtsOn('Nat', 'NewAddWinsSet', 'AddElement(c.request)', annotation)).toHaveLength(1);
+    expect(await doubtsOn('1..5', 'NewAddWinsSet', 'AddElement(c.request)', annotation)).toEqual([]);
   });
 });

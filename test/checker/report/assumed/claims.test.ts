@@ -1,0 +1,35 @@
+import { expect, it } from 'vitest';
+import { notesOf, withSettings } from './specs.ts';
+
+const tla = String.raw;
+
+const seats = (initial: string, macro: string): string => tla`
+  mapping macro Add { read { yield $variable } write { yield $variable + $value } }
+  archetype A(ref taken) { a: if (taken < 1) { taken := 1 } }
+  variables seats = ${initial};
+  process (P \in 1..2) == instance A(ref seats) mapping seats via ${macro};`;
+
+it('a claimed CRDT is doubted, and a built-in one is not', async () => {
+  const claimed = await withSettings('macros: { Add: { via: Crdt, type: counter } }');
+  expect(await notesOf('claim', { algorithm: seats('0', 'Add'), options: claimed })).toEqual([
+    expect.stringContaining('the spec lets seats start empty'),
+  ]);
+  const options = await withSettings('{}');
+  expect(await notesOf('claim', { algorithm: seats('NewGrowOnlyCounter', 'Crdt'), options })).toEqual([]);
+});
+
+it.each([
+  ['reads', 'assert files["config"] = "default"', 1],
+  ['only writes', 'files["config"] := "mine"', 0],
+])(
+  'the files of a claimed file system are named if a step needs them: one that %s',
+  async (_name, step, count) => {
+    const algorithm = tla`
+    archetype A(ref files[_]) { a: ${step} }
+    variables disk = [path \in {"config"} |-> "default"];
+    process (P = 1) == instance A(ref disk[_]);`;
+    const options = await withSettings('macros: { disk: { via: FileSystem, directory: files } }');
+    const notes = await notesOf('host', { algorithm, options });
+    expect(notes.filter((text) => text.includes('disk has "config" at the start'))).toHaveLength(count);
+  },
+);
