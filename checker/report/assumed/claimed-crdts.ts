@@ -16,7 +16,7 @@ export function claimedCrdtNotes(program: CheckedProgram): readonly Note[] {
   return [...new Set(claimed.map(({ variable }) => variable.name))].map((name) =>
     note(
       'claim',
-      `Assumed: the spec lets ${name} start empty, and lets a read miss the writes of other nodes, as the claimed Crdt does. Map through Crdt to check that`,
+      `Assumed: the spec lets ${name} start empty, and lets a read miss the writes of other nodes, as the claimed Crdt does. A counter also refuses a negative number. Map through Crdt to check that`,
     ),
   );
 }

@@ -32,7 +32,7 @@ export function infiniteSetNotes(program: CheckedProgram): readonly Note[] {
   return [];
 }
 
-/** The names of the written resources on the disk or the network, and of the locals and value parameters of durable archetypes. */
+/** The names of the resources on the disk or the network, and of the locals and value parameters of durable archetypes. */
 function encodedVariables(
   program: CheckedProgram,
   durable: readonly string[],
@@ -40,8 +40,10 @@ function encodedVariables(
   const { declarations, bySymbol } = program.model.spec.layout;
   const resources = program.parameters.filter(
     ({ model, mapping }) =>
-      mapping.uses.includes('w') &&
-      (isMailbox(model) || isReplica(model) || model === 'Persistent' || model === 'PersistentLog'),
+      // A replica sends its value even if no step writes it.
+      isReplica(model) ||
+      (mapping.uses.includes('w') &&
+        (isMailbox(model) || model === 'Persistent' || model === 'PersistentLog')),
   );
   const locals = declarations
     .flatMap(({ instance }, declaration) =>

@@ -4,7 +4,7 @@
  * `receiveChanSize: 2`.
  */
 import { defaultMailboxCapacity } from '../../../runtime/load-limits.ts';
-import { capacitiesOf } from '../../model/index.ts';
+import { capacitiesOf, isInBytes } from '../../model/index.ts';
 import { withMailboxes } from '../../model/machine/mailboxes.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { safetyChecksOf } from '../../search/index.ts';
@@ -16,25 +16,25 @@ export function relaxedCapacityNotes(program: CheckedProgram): readonly Note[] {
   const { settings } = program.model.lowered;
   if (settings === undefined || safetyChecksOf(program.model).temporal.length === 0) return [];
   for (const argument of program.parametersWith('RelaxedMailbox')) {
-    for (const { option, most, place } of capacitiesOf(argument, settings)) {
+    for (const { option, most, place } of capacitiesOf(argument, settings).filter((one) => !isInBytes(one))) {
       const needed = Math.min(
         defaultMailboxCapacity,
         roomOfSender(argument, program) * sendersSharing(option, argument, program),
       );
       if (most >= needed) continue;
-      const text = `Assumed: the temporal properties hold although ${place} gives ${argument.name} less room than the model has. Raise ${option} to ${needed}, or give the model a smaller bound with NewBoundedMailboxes`;
+      const text = `Assumed: the temporal properties hold although ${place} gives ${argument.name} less room than the model has for all senders together. Raise ${option} to ${needed}, or give the model a smaller bound with NewBoundedMailboxes`;
       return [note('other-program', text)];
     }
   }
   return [];
 }
 
-/** The bound of a model is for each sender, but a real buffer serves several. None if the option limits nothing here. */
+/**
+ * The bound of a model is for each sender, but they all share the receiver's buffer. Any of them may send to any mailbox.
+ * A sender's `receiveChanSize` counts too, since it applies to its whole node, and is the default of `sendChanSize`.
+ */
 function sendersSharing(option: string, argument: ProgramParameter, program: CheckedProgram): number {
-  const { uses } = argument.mapping;
-  if (option === 'receiveChanSize' && uses.includes('r'))
-    return Math.max(1, program.writersOf(argument).length);
-  return option === 'sendChanSize' && uses.includes('w') ? 1 : 0;
+  return option === 'receiveChanSize' ? Math.max(1, program.writersOf(argument).length) : 1;
 }
 
 /** A model without a bound stands for mailboxes of the default size. */

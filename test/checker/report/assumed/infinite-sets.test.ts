@@ -16,10 +16,10 @@ const inParameter = tla`
   archetype A(ref out, free) { a: free := free \ {5}; b: out := 5 \in free }
   process (P = 1) == instance A(<<>>, Nat) mapping @1 via OutputChannel;`;
 
-const onlyRead = tla`
+const onlyRead = (macro: string): string => tla`
   archetype A(ref free) { a: assert 5 \in free }
   variables ids = Nat \ {0};
-  process (P = 1) == instance A(ref ids) mapping ids via Persistent;`;
+  process (P = 1) == instance A(ref ids) mapping ids via ${macro};`;
 
 const inMessage = tla`
   archetype A(ref net[_]) variables got = {}; { a: net[3 - self] := Nat \ {self}; b: got := net[self] }
@@ -37,6 +37,7 @@ describe('a set that cannot be encoded gets a doubt', () => {
     ['in a persistent variable', inVariable('Persistent'), '{}', 'ids'],
     ['in a replicated variable', inVariable('Replicated'), '{}', 'ids'],
     ['in a value parameter of a durable archetype', inParameter, durable, 'free'],
+    ['in a replicated variable that is only read', onlyRead('Replicated'), '{}', 'ids'],
     ['in a message', inMessage, '{}', 'network'],
   ])('%s', async (_name, algorithm, yaml, variable) => {
     expect(await doubtsOf(algorithm, yaml)).toEqual([
@@ -63,7 +64,7 @@ describe('there is no doubt', () => {
   it.each([
     ['for a local in memory', inLocal('Nat'), '{}'],
     ['for a shared variable in memory', inVariable('SharedVariable'), '{}'],
-    ['for a persistent variable that is only read', onlyRead, '{}'],
+    ['for a persistent variable that is only read', onlyRead('Persistent'), '{}'],
     ['for a finite set', inLocal('1..9'), durable],
   ])('%s', async (_name, algorithm, yaml) => {
     expect(await doubtsOf(algorithm, yaml)).toEqual([]);

@@ -13,13 +13,15 @@ const algorithmWith = (senders: string): string => tla`
   fair process (R = "r") == instance ABatch(ref network[_], ref network[_], <<>>)
     mapping @1[_] via RelaxedMailbox mapping @2[_] via MailboxLength mapping @3 via OutputChannel;`;
 
+const sums = 'Sums == <>(pc["r"] = "Done")';
+
 async function doubtsWith(size: number, config: string, senders = '{"s"}'): Promise<readonly string[]> {
   const options = await withSettings(
     `archetypes: { ABatch: { params: { net: { receiveChanSize: ${size} } } } }`,
   );
   return notesOf('other-program', {
     algorithm: algorithmWith(senders),
-    units: 'Sums == <>(pc["r"] = "Done")',
+    units: sums,
     config,
     options,
   });
@@ -40,6 +42,14 @@ it('all senders share that room', async () => {
     expect.stringContaining('Raise receiveChanSize to 6'),
   ]);
   expect(await doubtsWith(6, 'PROPERTY Sums', '{"s", "t"}')).toEqual([]);
+});
+
+it("the option of a sender counts too, since it limits the mailboxes of the sender's node", async () => {
+  const options = await withSettings('archetypes: { ASensor: { params: { net: { receiveChanSize: 2 } } } }');
+  const given = { algorithm: algorithmWith('{"s"}'), units: sums, config: 'PROPERTY Sums', options };
+  expect(await notesOf('other-program', given)).toEqual([
+    expect.stringContaining('gives ASensor.net less room'),
+  ]);
 });
 
 it('safety needs no room', async () => {
