@@ -9,7 +9,7 @@ import type { Warn } from '../connection/database.ts';
 import type { FlightResult, Statement } from '../connection/flight.ts';
 import type { Lanes } from '../connection/lane-pool.ts';
 import type { LockHolder } from '../connection/lock-holder.ts';
-import { ignore, sqlStateOf } from '../connection/session.ts';
+import { ignore, outOfMemoryState, sqlStateOf } from '../connection/session.ts';
 import type { Changes, Session } from '../connection/session.ts';
 import { isAborted } from './backend.ts';
 import { DeferredTriggers } from './deferred-triggers.ts';
@@ -20,7 +20,7 @@ import { ourLockLimit, SharedTransaction } from './shared-transaction.ts';
 import type { Ending } from './shared-transaction.ts';
 import { StallClock } from './stall-clock.ts';
 import type { HostWork } from './statements.ts';
-import { outOfMemoryState, readOnlyState } from './failure.ts';
+import { readOnlyState } from './failure.ts';
 import type { TransactionFailure } from './failure.ts';
 
 /** It is stored whole or not at all. Changes that are in a queue together may commit in any order. */

@@ -45,7 +45,6 @@ export class TransactionFailure extends Error {
 }
 
 export const readOnlyState = '25006';
-export const outOfMemoryState = '53200';
 
 /** The kind of an error by its code, as in the appendix "PostgreSQL Error Codes". */
 export function kindOf(error: unknown): FailureKind {

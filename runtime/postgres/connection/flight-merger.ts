@@ -45,13 +45,18 @@ export class FlightMerger {
     return answers[0]?.rows ?? [];
   }
 
+  /** Runs statements within the turn that has begun. */
+  protected flyNow(statements: readonly Statement[]): Promise<FlightResult> {
+    return this.session.fly(statements);
+  }
+
   private async send(requests: readonly Request[]): Promise<void> {
     if (this.waiting === requests) this.waiting = undefined;
     const parts = requests.map(({ compose, resolve }) => ({ statements: compose(), resolve }));
-    const { answers, error } = await this.session.fly(parts.flatMap(({ statements }) => statements));
+    const { answers, error } = await this.flyNow(parts.flatMap(({ statements }) => statements));
     if (error !== undefined && parts.length > 1) {
       // Nothing has taken effect, unless the session is lost. One request's error must not become another's.
-      for (const { statements, resolve } of parts) resolve(await this.session.fly(statements));
+      for (const { statements, resolve } of parts) resolve(await this.flyNow(statements));
       return;
     }
     let start = 0;

@@ -23,6 +23,9 @@ export type HostResult = Readonly<Omit<QueryResult<Record<string, unknown>>, 'oi
 const emptyQuery = { text: ';' };
 const asText = { getTypeParser: () => (text: string) => text };
 
+/** The code of the error that a statement gets if the server's lock table is full, or its memory. */
+export const outOfMemoryState = '53200';
+
 /** The code of an error that PostgreSQL itself has sent. */
 export function sqlStateOf(error: unknown): string | undefined {
   return error instanceof Error && 'severity' in error && 'code' in error ? String(error.code) : undefined;

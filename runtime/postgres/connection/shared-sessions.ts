@@ -5,6 +5,7 @@
 import type { Database, Warn } from './database.ts';
 import { FlightMerger } from './flight-merger.ts';
 import { LanePool } from './lane-pool.ts';
+import { PatientMerger } from './patient-merger.ts';
 import { Rounds } from '../rounds.ts';
 import { ignore, Session } from './session.ts';
 import { YieldingReads } from './yielding-reads.ts';
@@ -35,7 +36,7 @@ export class SharedSessions {
     this.reader = reader;
     this.lanes = new LanePool(locking, reader, warn);
     this.writes = new FlightMerger(locking);
-    this.messages = new FlightMerger(listener);
+    this.messages = new PatientMerger(listener);
     this.reads = new YieldingReads(reader);
     this.renewals = new Rounds(() => locking.ping().catch(ignore));
   }

@@ -4,6 +4,7 @@ const folder = 'runtime/postgres';
 const tests = `${folder}/settings.postgres.ts`;
 const hostSql = `${folder}/host-sql.postgres.ts`;
 const connections = `${folder}/connections.postgres.ts`;
+const lockTable = `${folder}/lock-table.postgres.ts`;
 const statements = `${folder}/statements.postgres.ts`;
 
 /** Their tests start a server, so they need PostgreSQL's programs. */
@@ -14,6 +15,13 @@ export const postgresMutants: readonly CodeMutant[] = [
     file: `${folder}/committing/shared-transaction.ts`,
     edit: ['if (call !== this.calls.at(-1)) return false;', ''],
     caughtBy: [[statements, 'no update is lost if a function that usually %s goes on from what it has read']],
+  },
+  {
+    name: 'postgres-full-lock-table-ends-member',
+    promise: 'While another transaction keeps the lock table full, requests wait.',
+    file: `${folder}/connection/shared-sessions.ts`,
+    edit: ['new PatientMerger(listener)', 'new FlightMerger(listener)'],
+    caughtBy: [[lockTable, 'requests wait for room in the lock table, and then take effect once']],
   },
   {
     name: 'postgres-transactions-overlap',
