@@ -25,6 +25,8 @@ export type ResourceBehaviour =
   | 'storesValues'
   /** A crash leaves its contents as they are. */
   | 'survivesCrash'
+  /** A crash may lose the latest writes to it, although their steps are on disk. Its macro has `M_Unsent`. */
+  | 'losesUnsent'
   /** A crash does more to it than to reset or keep a variable. */
   | 'hasOwnCrashRule';
 
@@ -43,7 +45,7 @@ const behaviours: Readonly<Record<BindableModel, readonly ResourceBehaviour[]>> 
   RelaxedMailbox: ofMailbox,
   MailboxLength: ['onlyObserves'],
   FailureDetector: ['onlyObserves'],
-  Endpoint: ['consumes', 'waitsForDelivery', 'takesInput', 'hasOwnCrashRule'],
+  Endpoint: ['consumes', 'waitsForDelivery', 'takesInput', 'losesUnsent', 'hasOwnCrashRule'],
   Task: ['consumes', 'startsEmpty', 'waitsForDelivery', 'hasOwnCrashRule'],
   Clock: ['hasOwnCrashRule'],
   Timer: ['startsEmpty'],
@@ -51,8 +53,8 @@ const behaviours: Readonly<Record<BindableModel, readonly ResourceBehaviour[]>> 
   Channel: ['consumes', 'startsEmpty', 'waitsForDelivery', 'takesInput'],
   IntervalChannel: ['consumes', 'startsEmpty', 'waitsForDelivery'],
   InputChannel: ['consumes', 'waitsForDelivery', 'takesInput', 'hasOwnCrashRule'],
-  OutputChannel: ['keepsOffers', 'hasOwnCrashRule'],
-  SingleOutputChannel: ['keepsOffers', 'hasOwnCrashRule'],
+  OutputChannel: ['keepsOffers', 'losesUnsent', 'hasOwnCrashRule'],
+  SingleOutputChannel: ['keepsOffers', 'losesUnsent', 'hasOwnCrashRule'],
   SharedVariable: ['holdsValue'],
   Immutable: ['holdsValue', 'keepsOffers'],
   Dummy: ['keepsOffers'],

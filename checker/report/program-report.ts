@@ -1,8 +1,8 @@
 /** A verdict is about a model. These caveats say where the user's program may differ from it, and what to do then. */
-import { hasBehaviour } from '../../compiler/internals.ts';
 import { capacitiesOf, changesMemory, isInBytes } from '../model/index.ts';
 import type { BuiltModel, Placement } from '../model/index.ts';
 import type { ProgramSettings } from '../config/index.ts';
+import { claimedCrashCaveats } from './claimed-crashes.ts';
 import { notesOfKind, withNotes } from './notes.ts';
 import { hasPassed } from './report.ts';
 import type { CheckReport } from './report.ts';
@@ -22,7 +22,7 @@ export function withProgramCaveats(model: BuiltModel, report: CheckReport): Chec
     ...notesOfKind('other-program', settings?.rehearsal?.departures ?? []),
     ...notesOfKind(kindOfFlags, crashes === undefined ? [] : ofFlags(crashes, placement)),
     ...notesOfKind('host', settings === undefined ? [] : ofSettings(model, settings, placement)),
-    ...notesOfKind('claim', crashes === undefined ? [] : ofClaimedCrashes(model, placement)),
+    ...notesOfKind('claim', crashes === undefined ? [] : claimedCrashCaveats(model, placement)),
   ];
   const overflow = lowered.capacities?.find(({ name }) => name === report.violated);
   const lines = hasPassed(report) ? notes.map(({ text }) => text) : [overflow?.advice ?? []].flat();
@@ -188,19 +188,4 @@ function replacedValues({ spec }: BuiltModel, { constants, parameters }: Program
 
 function isFor({ section, owner }: ProgramSettings['parameters'][number], archetype: string): boolean {
   return section === 'nodes' || owner === archetype;
-}
-
-function ofClaimedCrashes({ spec }: BuiltModel, { parameters }: Placement): readonly string[] {
-  const definesCrashes = (macro: string): boolean =>
-    spec.layout.mappingMacros.some(({ name, restart }) => name === macro && restart !== undefined);
-  const unspecified = parameters.filter(
-    ({ model, mapping: { claim } }) =>
-      claim !== undefined && hasBehaviour(model, 'hasOwnCrashRule') && !definesCrashes(claim),
-  );
-  return sentence(
-    unspecified.map(({ variable, model }) => `${variable.name} (${model})`),
-    (names) =>
-      `The model does not say what a crash does to ${names}, such as losing messages. ` +
-      'Map through the built-in macro. An operator M_Restart for your macro M also works, but can validate only short runs.',
-  );
 }

@@ -13,10 +13,13 @@ import { NO_PARENT } from './state-graph.ts';
 import type { CounterData } from './statistics.ts';
 
 /** Increase this when the format or the fingerprint function changes, because checkpoints store fingerprints. */
-const VERSION = 5;
-/** This version differs only in its graphs under an action constraint, which may lead a step that changes nothing OUTSIDE. */
-const PREVIOUS_VERSION = 4;
-/** These versions differ only in their graphs, and in their fingerprints under a symmetry or a view. */
+const VERSION = 6;
+/**
+ * These versions differ only in their crashes, and in their graphs under an action constraint, which may lead a step that
+ * changes nothing OUTSIDE.
+ */
+const PREVIOUS_VERSIONS: readonly number[] = [4, 5];
+/** These versions differ only in their crashes, their graphs, and their fingerprints under a symmetry or a view. */
 const SIMILAR_VERSIONS: readonly number[] = [2, 3];
 
 /** Ends the identity of a search without optimisations. */
@@ -167,16 +170,16 @@ export function readHead(
   pieces: Iterator<Uint8Array>,
   identity: string,
   mode: string,
-  model: Pick<Model, 'hasSymmetry' | 'hasView' | 'actionConstraints' | 'ledger'>,
+  model: Pick<Model, 'hasSymmetry' | 'hasView' | 'actionConstraints' | 'ledger' | 'mostRestarts'>,
   inputs?: CheckpointInputs,
 ): CheckpointHead {
   const head = headOf(nextPiece(pieces));
-  const { hasSymmetry, hasView, actionConstraints, ledger } = model;
+  const { hasSymmetry, hasView, actionConstraints, ledger, mostRestarts = 0 } = model;
   const hasGraph = mode.endsWith(KEEPS_GRAPH);
-  const isReadable =
-    head.version === VERSION ||
-    (head.version === PREVIOUS_VERSION && (!hasGraph || actionConstraints.length === 0)) ||
+  const hasSameStates =
+    (PREVIOUS_VERSIONS.includes(head.version) && (!hasGraph || actionConstraints.length === 0)) ||
     (SIMILAR_VERSIONS.includes(head.version) && !hasGraph && !hasSymmetry && !hasView);
+  const isReadable = head.version === VERSION || (hasSameStates && mostRestarts === 0);
   if (!isReadable) throw new CheckpointMismatch('another version wrote it');
   if (head.identity === identity + UNOPTIMIZED || head.identity + UNOPTIMIZED === identity)
     throw new CheckpointMismatch('only one of the two searches has --no-optimize');

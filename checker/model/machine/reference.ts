@@ -1,4 +1,5 @@
 import { resourceStates } from '../../../compiler/internals.ts';
+import type { LoweredMappingMacro } from '../../../compiler/internals.ts';
 import type { Site, Value } from '../../../runtime/tla/index.ts';
 import {
   TlaEvaluationError,
@@ -16,6 +17,7 @@ import {
   toTlaString,
 } from '../../../runtime/tla/index.ts';
 import { isTimer } from '../plan/timer-uses.ts';
+import { isBuiltInMacro, isOutputChannel } from '../plan/built-in.ts';
 import { staysUnsent } from './crash-history.ts';
 import type { NamedValue } from './explanation.ts';
 import type { RunningStep } from './running-step.ts';
@@ -153,15 +155,19 @@ export class MappedReference implements Reference {
   readonly builtIn: string | undefined;
   /** Most built-in macros need only the reads. */
   private readonly watchesWrites: boolean;
+  /** See `staysUnsent`. */
+  private readonly hasOwnQueue: boolean;
 
   constructor(
     target: SlotTarget,
     bodies: MappingBodies,
     name: string,
     owner: Value | undefined,
-    macro = '',
-    isBuiltIn = false,
+    definition: LoweredMappingMacro | undefined,
   ) {
+    const macro = definition?.name ?? '';
+    const isBuiltIn = isBuiltInMacro(definition);
+    this.hasOwnQueue = isOutputChannel(definition);
     this.builtIn = isBuiltIn ? macro : undefined;
     this.watchesWrites = isBuiltIn
       ? macro === 'Crdt' || macro === 'Nested' || isTimer(macro)
@@ -294,7 +300,7 @@ export class MappedReference implements Reference {
     if (unsent === undefined || historySlot === undefined) return bodies[1](machine, part, value);
     const before = part.get(machine);
     if (!bodies[1](machine, part, value)) return false;
-    if (staysUnsent(machine, historySlot, this.name, this.withOwner(indices)))
+    if (staysUnsent(machine, historySlot, this.name, this.withOwner(indices), this.hasOwnQueue))
       part.set(machine, unsent(machine, { get: () => before }, value));
     return true;
   }

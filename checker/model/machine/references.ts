@@ -8,7 +8,6 @@ import {
   makeTupleFrom,
   toTlaString,
 } from '../../../runtime/tla/index.ts';
-import { isBuiltInMacro } from '../plan/built-in.ts';
 import { siteOf } from '../sites.ts';
 import type { Machine, ProcessPlace } from './machine.ts';
 import type { Program } from './program.ts';
@@ -45,12 +44,11 @@ export function referencesOf(place: ProcessPlace, layout: ModelLayout, program: 
     const macro = instance?.mappings[position];
     const number = layout.mappingMacros.findIndex(({ name }) => name === macro);
     const bodies = program.mappings[number];
-    const isBuiltIn = isBuiltInMacro(layout.mappingMacros[number]);
     const owner = variable.place.kind === 'own' ? place.self : undefined;
     const reference =
       bodies === undefined
         ? new PlainReference(target)
-        : new MappedReference(target, bodies, variable.name, owner, macro, isBuiltIn);
+        : new MappedReference(target, bodies, variable.name, owner, layout.mappingMacros[number]);
     byName.set(parameter.name, reference);
     return reference;
   });

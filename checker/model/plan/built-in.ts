@@ -6,6 +6,11 @@ export function isOfResources(span: Span | undefined): boolean {
   return span?.source.name === 'Resources.tla';
 }
 
+/** True for the built-in macro `OutputChannel`, whose resource has a queue for each process. */
+export function isOutputChannel(macro: LoweredMappingMacro | undefined): boolean {
+  return macro?.name === 'OutputChannel' && isOfResources(macro.span);
+}
+
 /** True for a macro that has a built-in resource, and so the built-in operator `M_Refused`. */
 export function isBuiltInMacro(macro: LoweredMappingMacro | undefined): boolean {
   return isOfResources(macro?.refused?.[0]?.span);

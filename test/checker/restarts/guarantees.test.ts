@@ -16,6 +16,24 @@ describe('unsent writes', () => {
   });
 
   it.each([
+    ['OutputChannel', 'do not hold back', '<<1, 2>> <<1>> <<2>> <<>>'],
+    ['Topic', 'hold back', '<<1, 2>> <<1>> <<>>'],
+  ])('of one process to %s %s those of its neighbour', async (macro, _, outputs) => {
+    // The shared variable puts both on one node. A crash resets it, so none comes between their writes.
+    const spec = mpcal(
+      `mapping macro Topic { read { assert FALSE; } write { yield Append($variable, $value); } }
+       archetype AEmit(ref out, ref next) { emit: await next = self; out := self; next := self + 1; }
+       variables seen = <<>>, turn = 1;
+       process (Emitter \\in 1..2) == instance AEmit(ref seen, ref turn) mapping seen via ${macro};`,
+      'Topic_Restart(values, crash) == {values}\nTopic_Unsent(values, written) == values',
+      ', Resources',
+    );
+    const state = 'IF pc[2] = "Done" THEN seen ELSE <<>>';
+    const { values } = await reachable(spec, state, { restarts: 1, durable: ['AEmit'] });
+    expect(values.join(' ')).toBe(outputs);
+  });
+
+  it.each([
     ['variable', 'ref a, ref b', 'a := 1; b := 1;', 'a = <<>>, b = <<>>', 'a b', '<<a, b>>'],
     ['element', 'ref a[_]', 'a[1] := 1; a[2] := 1;', 'a = <<<<>>, <<>>>>', 'a[_]', 'a'],
   ])('hold back no write to another %s', async (_, parameters, body, variables, mapped, outputs) => {

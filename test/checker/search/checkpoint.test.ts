@@ -58,7 +58,7 @@ describe('a saved search', () => {
     expect(() => resume({ hasView: true })).toThrow('another version wrote it');
   });
 
-  it('a checkpoint of version 4 is resumed, unless it has a graph and the model an action constraint', () => {
+  it('a checkpoint of version 4 is resumed, unless the model has restarts, or a graph under an action constraint', () => {
     const resume = (recordGraph: boolean, changes: Partial<Model>): void => {
       const [head, ...rest] = saveAfter(100, { recordGraph });
       const older = Buffer.from(
@@ -75,6 +75,7 @@ describe('a saved search', () => {
     resume(true, { hasView: true });
     resume(false, { actionConstraints });
     expect(() => resume(true, { actionConstraints })).toThrow('another version wrote it');
+    expect(() => resume(false, { mostRestarts: 1 })).toThrow('another version wrote it');
   });
 
   it('a truncated checkpoint is rejected', () => {

@@ -125,10 +125,17 @@ export const checkerMutants: readonly CodeMutant[] = [
     caughtBy: [['checker/restarts/guarantees.test.ts', 'hold back no write to another %s']],
   },
   {
+    name: 'unsent-holds-back-other-processes',
+    promise: 'Each process has its own queue for an output.',
+    file: 'checker/model/machine/crash-history.ts',
+    edit: ['hasOwnQueue ? makeSet([machine.self]) : node', 'node'],
+    caughtBy: [['checker/restarts/guarantees.test.ts', 'of one process to %s %s those of its neighbour']],
+  },
+  {
     name: 'unsent-any-node',
     promise: 'A crash loses only the outputs of its own node.',
     file: 'checker/model/machine/crash-history.ts',
-    edit: ['    sameValue(other.node, node) &&\n', ''],
+    edit: ['    sameValue(other.writers, writers) &&\n', ''],
     caughtBy: [
       ['checker/restarts/guarantees.test.ts', 'are lost only by a crash of their own node, with %i restarts'],
     ],

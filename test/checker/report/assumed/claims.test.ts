@@ -18,6 +18,25 @@ it('a claimed CRDT is doubted, and a built-in one is not', async () => {
   expect(await notesOf('claim', { algorithm: seats('NewGrowOnlyCounter', 'Crdt'), options })).toEqual([]);
 });
 
+const keeps = 'Out_Restart(lines_, crash) == {lines_}';
+const loses = `${keeps}\nOut_Unsent(lines_, line) == lines_`;
+
+it.each([
+  ['without M_Unsent', keeps, '{}', ['does not let a crash lose the latest writes to lines']],
+  ['with M_Unsent', loses, '{}', []],
+  ['of two processes on one node', loses, '{ both: { processes: [P] } }', ['each process has its own queue']],
+])('a claimed output %s gets these doubts about its crashes', async (_name, units, nodes, doubts) => {
+  const algorithm = `
+    mapping macro Out { read { assert FALSE; } write { yield Append($variable, $value) } }
+    archetype A(ref out) { a: out := self }
+    variables lines = <<>>;
+    process (P \\in 1..2) == instance A(ref lines) mapping lines via Out;`;
+  const settings = await withSettings(`{ macros: { Out: OutputChannel }, nodes: ${nodes} }`);
+  expect(await notesOf('claim', { algorithm, units, options: { ...settings, restarts: 1 } })).toEqual(
+    doubts.map((text) => expect.stringContaining(text)),
+  );
+});
+
 it.each([
   ['reads', 'assert files["config"] = "default"', 1],
   ['only writes', 'files["config"] := "mine"', 0],
