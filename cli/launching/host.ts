@@ -1,44 +1,33 @@
 /** The parts of `run`, `check --settings`, `compile --program` and `state --spec` that execute a compiled spec. */
 import { realpathSync } from 'node:fs';
 import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
-import { transform } from 'sucrase';
-import type { Rehearsal } from '../../checker/config/index.ts';
 import type { Claim } from '../../compiler/launch/claims.ts';
 import type { ProgramOutline } from '../../compiler/emit/index.ts';
-import type { MPCalArchetype } from '../../runtime/kernel/archetype.ts';
 import { reasonOf } from '../../runtime/kernel/errors.ts';
 import type { Flags } from '../../runtime/launch/flags.ts';
-import { findDataFolder, noStoredData, projectOf } from '../../runtime/launch/planning/data-folder.ts';
-import type { DataFolder } from '../../runtime/launch/planning/data-folder.ts';
+import { findDataFolder, projectOf } from '../../runtime/launch/planning/data-folder.ts';
 import { archetypesIn } from '../../runtime/launch/planning/deployment.ts';
-import type { Deployment } from '../../runtime/launch/planning/deployment.ts';
 import { claimsIn, requireClaimable } from '../../runtime/launch/planning/description.ts';
-import { parameterWarnings } from '../../runtime/launch/planning/notes.ts';
 import { Settings } from '../../runtime/launch/planning/settings.ts';
-import type { Layer } from '../../runtime/launch/planning/settings.ts';
 import { readSources, yamlLayer } from '../../runtime/launch/planning/sources.ts';
-import type { Sources } from '../../runtime/launch/planning/sources.ts';
-import { unseenModuleOf } from '../../runtime/launch/planning/unseen-module.ts';
 import { formatList, orRefuse, Refusal, reportRefusal, say } from '../../runtime/launch/refusal.ts';
-import { rehearse } from '../../runtime/launch/running/rehearsal.ts';
 import { supervise } from '../../runtime/launch/running/supervisor.ts';
 import type { RunResult } from '../../runtime/launch/running/supervisor.ts';
 import { isPlainObject } from '../../runtime/tla/host/plain.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { textAsChecked } from '../../runtime/tla/printed.ts';
-import { setStandIns } from '../../runtime/tla/stand-ins.ts';
 import { decoded, deploymentOf, entryPath, exportsOf, settingsFrom } from './compiled-module.ts';
-import type { Inputs } from './compiled-module.ts';
-import type { TimeLimit } from '../checking/time-limit.ts';
-import type { Compilation, ConfiguredSpec } from './configured-spec.ts';
+import { compiledFor, inputsOf, keptBoundWarnings, quickCommonJsOf } from './compiled-spec.ts';
+import type { Configure } from './compiled-spec.ts';
+import type { ConfiguredSpec } from './configured-spec.ts';
 import type { MigrationModule } from './migration-module.ts';
 import { programOutline } from './program-outline.ts';
-import { constantsIn, encoded, runConstants } from './run-constants.ts';
-import type { RunConstants } from './run-constants.ts';
+import { constantsIn, runConstants } from './run-constants.ts';
 import { judgeOf } from './stored-state-judge.ts';
 import type { Judge } from './stored-state-judge.ts';
 
 export { loadMigration } from './migration-module.ts';
+export { rehearseSpec } from './rehearsed-spec.ts';
 
 /** The parts of a file of settings that validation and `compile` need. */
 export interface Description {
@@ -47,17 +36,6 @@ export interface Description {
   readonly constants: readonly string[];
   /** The absolute path of the user's module. */
   readonly module?: string | undefined;
-}
-
-type Configure = (compilation: Compilation) => ConfiguredSpec;
-
-/** A spec that was compiled for some settings. */
-interface CompiledSpec {
-  readonly spec: string;
-  readonly configured: ConfiguredSpec;
-  readonly commonJs: string;
-  /** Any of its archetypes. All have the same module. */
-  readonly archetype: MPCalArchetype;
 }
 
 /** `constants` are those of the settings, in the form of `--const`. */
@@ -86,81 +64,6 @@ export async function runSpec(
   } catch (error) {
     return { exitCode: reportRefusal(error), hasRun: false, constants: [] };
   }
-}
-
-/**
- * Tells how `runSpec` would start with a file of settings. It loads no module, and neither reads nor creates stored data.
- * See runtime/launch/running/rehearsal.ts.
- * @param limit Planning evaluates the real constants, which may take any time.
- */
-export async function rehearseSpec(
-  spec: string,
-  { name, text }: { readonly name: string; readonly text: string },
-  configure: Configure,
-  limit: Pick<TimeLimit, 'enforce' | 'requireTime'>,
-): Promise<Omit<Rehearsal, 'constantsOfFlags'>> {
-  const plan = (layer: Layer): { readonly deployment: Deployment; readonly warnings: readonly string[] } => {
-    const ofFile = new Settings([layer]);
-    const compiled = compiledFor(spec, ofFile, configure);
-    const { configured, archetype } = compiled;
-    const settings = new Settings([unseenModuleOf(archetype, leftOutIn(ofFile)), layer]);
-    const folder = noStoredData(`${archetype.module.name}.data`);
-    const constants = runConstants(configured, archetype, settings, folder, true);
-    const sources = { flags: { settings: name }, yaml: text };
-    const deployment = deploymentOf(inputsOf(compiled, sources, folder, constants), settings);
-    const processes = deployment.nodes.flatMap((node) => node.processes);
-    const warnings = [
-      ...keptBoundWarnings(configured),
-      ...constants.notesOnModel,
-      ...new Set(processes.flatMap((process) => parameterWarnings(process, settings))),
-    ];
-    return { deployment, warnings };
-  };
-  try {
-    const layer = await yamlLayer(name, text);
-    const { deployment, warnings } = limit.enforce(() => plan(layer));
-    return { refusal: undefined, departures: await rehearse(deployment, limit.requireTime), warnings };
-  } catch (error) {
-    if (error instanceof Refusal) return { refusal: error.message, departures: [], warnings: [] };
-    throw error;
-  } finally {
-    // The check that follows has model values, and may share this copy of the runtime.
-    setStandIns(undefined);
-  }
-}
-
-/** Throws a Refusal if the settings do not fit the spec or its configuration. */
-function compiledFor(spec: string, settings: Settings, configure: Configure): CompiledSpec {
-  const claims = claimsIn(settings);
-  const configured = configure({
-    leaveOut: leftOutIn(settings),
-    claims,
-    operators: settings
-      .entries('constants')
-      .flatMap(([name, { value }]) => (typeof value === 'function' ? name : [])),
-  });
-  const { typescript, config, overridden, values } = configured;
-  requireClaimable(claims, configured.claimable);
-  const commonJs = quickCommonJsOf(typescript);
-  const [archetype] = archetypesIn(exportsOf(commonJs), spec);
-  for (const [name, { place }] of settings.entries('constants'))
-    if (overridden.includes(name) && !(name in values))
-      throw new Refusal(`${place}: ${config ?? '--const'} replaces ${name} too. Remove one of the two.`);
-  return { spec, configured, commonJs, archetype };
-}
-
-function leftOutIn(settings: Settings): readonly string[] {
-  return settings.get<readonly string[]>('leaveOut')?.value ?? [];
-}
-
-function inputsOf(
-  { spec, commonJs, configured: { removed } }: CompiledSpec,
-  sources: Sources,
-  folder: DataFolder,
-  { values, keepsModelValues, standIns }: RunConstants,
-): Inputs {
-  const constants = encoded(values);
-  return { ...sources, spec, commonJs, removed, constants, folder, keepsModelValues, standIns };
 }
 
 /** Reads a file of settings, without the user's module. */
@@ -210,14 +113,6 @@ function notesOnConfig(configured: ConfiguredSpec): readonly string[] {
       : []),
     ...keptBoundWarnings(configured),
   ];
-}
-
-function keptBoundWarnings({ config, keptBounds }: ConfiguredSpec): readonly string[] {
-  if (config === undefined) return [];
-  return keptBounds.map(
-    (name) =>
-      `warning: the archetypes depend on the elements of ${name}, so the program keeps the replacement of ${config}, also in its types. If that only bounds the search, give the set a constant of its own.`,
-  );
 }
 
 /** The places of the parts of a program of `compile --program`. */
@@ -276,9 +171,4 @@ export function judgeFor(
   } catch (error) {
     return { problem: reasonOf(error) };
   }
-}
-
-/** Does the job of the compiler's `commonJsOf` without ts-morph, which takes longer to load than a short run takes. */
-function quickCommonJsOf(typescript: string): string {
-  return transform(typescript, { transforms: ['typescript', 'imports'] }).code;
 }

@@ -45,7 +45,7 @@ export async function compare(system: System, seed: number): Promise<Compared> {
     return { ...result, difference: { kind: 'refused only by the check', text: refusal } };
   } catch (error) {
     // A refusal is an excuse only if `check --settings` foresees it.
-    if (error instanceof Refusal && (refusal !== undefined || (await failsCheck(system))))
+    if (error instanceof Refusal && (refusal !== undefined || (await isRefusalForeseen(system))))
       return unrun('refused by the planner');
     const { message, stack = message } = error as Error;
     return { ...unrun('none'), difference: { kind: `throws ${message.slice(0, 24)}`, text: stack } };
@@ -53,9 +53,11 @@ export async function compare(system: System, seed: number): Promise<Compared> {
 }
 
 /** The search itself doubts a parameter that only a module could bind. A rehearsal assumes such a module. */
-async function failsCheck(system: System): Promise<boolean> {
+async function isRefusalForeseen(system: System): Promise<boolean> {
   const model = await SystemModel.of(system);
-  return model === undefined || excuseOf(await model.check(model.ownQuestion)) !== undefined;
+  const report = await model?.check(model.ownQuestion);
+  // Only a check that has found no violation gets doubts.
+  return report?.result !== 'ok' || report.noteDetails.some(({ kind }) => kind === 'no-start');
 }
 
 async function compared(system: System, program: Program, seed: number): Promise<Compared> {

@@ -19,6 +19,11 @@ export interface ClaimWithOptions extends Claim {
   readonly options: Readonly<Record<string, unknown>>;
 }
 
+/** The names of the process declarations that do not run. */
+export function leftOutIn(settings: Settings): readonly string[] {
+  return settings.get<readonly string[]>('leaveOut')?.value ?? [];
+}
+
 /** The entries of `macros`. Throws a Refusal if one names no built-in macro. */
 export function claimsIn(settings: Settings): readonly ClaimWithOptions[] {
   return settings.entries('macros').map(([subject, { value, place }]) => {

@@ -13,6 +13,7 @@ import type { Plan } from '../../node/binding/plan.ts';
 import { toTlaString, toValue, ValueMap } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
 import type { Deployment, PlannedNode } from '../planning/deployment.ts';
+import { leftOutIn } from '../planning/description.ts';
 import type { BoundProcess, Reference } from '../planning/parameters.ts';
 import { filledInByNode } from '../planning/resource-options.ts';
 import { isOfMailboxes } from '../planning/sharing.ts';
@@ -119,7 +120,7 @@ export class Wiring {
 
   private unmonitoredText(ids: readonly Value[], parameter: string): string {
     const list = formatList(ids.map((id) => toTlaString(id)));
-    const leftOut = this.deployment.settings.get<readonly string[]>('leaveOut')?.value ?? [];
+    const leftOut = leftOutIn(this.deployment.settings);
     const remedy =
       leftOut.length === 0
         ? 'Correct the id.'
