@@ -9,6 +9,7 @@ import {
   deploymentProcesses,
   deploymentLabel,
   differences,
+  lostWritesTo,
   placeOf,
   traceOf,
 } from '../trace/index.ts';
@@ -75,9 +76,7 @@ function takenStep({ path, departure, step }: Leg, arrival: State): TraceStep {
       nextLabel: to.labelIn(values),
       ...(resumed.get(to)?.isMigrated === true && { isMigrated: true }),
     }));
-  const lost = (step.earlier.model.unsentIn?.(path.states.at(-1) as State) ?? []).map(
-    (name) => `the unsent writes to ${name}`,
-  );
+  const lost = lostWritesTo(step.earlier.model.unsentIn?.(path.states.at(-1) as State) ?? []);
   return { ...traceStep(step), fault: { kind: 'deploy', processes, lost } };
 }
 

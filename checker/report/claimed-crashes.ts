@@ -44,9 +44,9 @@ function titleOf({ variable, model }: Parameter): string {
   return `${variable.name} (${model})`;
 }
 
-/** True if several processes of one node map the global variable of a parameter. */
+/** True if several processes of one node map the global variable of a parameter, and may use the same element. */
 function isShared({ variable, mapping }: Parameter, { nodes, resources }: Placement): boolean {
-  if (mapping.variable === undefined) return false;
+  if (mapping.variable === undefined || mapping.isOwnElement === true) return false;
   const users = new Set(
     resources.filter(({ parameter }) => parameter.variable === variable).map(({ process }) => process),
   );

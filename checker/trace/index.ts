@@ -20,6 +20,7 @@ export type {
 export {
   deploymentProcesses,
   deploymentLabel,
+  lostWritesTo,
   placeOf,
   placeText,
   stepOf,

@@ -101,7 +101,7 @@ export function faultDetails({ kind, processes, lost }: TraceFault): readonly (r
 export function unsentDetails(unsent: TraceStep['unsent'] = []): readonly (readonly [string, string])[] {
   return unsent.map((name) => [
     'unsent',
-    `the node crashes before this write to ${name}, or a later one, leaves it`,
+    `the node crashes before this write to ${name}, or one that waits behind it, leaves it`,
   ]);
 }
 

@@ -354,12 +354,17 @@ function faultOf(model: Model, { kind, processes }: Fault, pair: StatePair | und
     })),
     lost: [
       ...differences(variablesIn(model, before), variablesIn(model, after)).map(({ path }) => path),
-      ...unsentOnlyIn(model, before, after).map((name) => `the unsent writes to ${name}`),
+      ...lostWritesTo(unsentOnlyIn(model, before, after)),
     ],
   };
 }
 
-/** Two nodes may have unsent writes to one variable, so names can repeat. */
+/** The entries of a fault's `lost` for the names of `Model.unsentIn`. */
+export function lostWritesTo(names: readonly string[]): readonly string[] {
+  return [...new Set(names)].map((name) => `the unsent writes to ${name}`);
+}
+
+/** Several processes may have unsent writes to one variable, so names can repeat. */
 function unsentOnlyIn(model: Model, state: State, other: State): readonly string[] {
   const names = [...(model.unsentIn?.(state) ?? [])];
   for (const name of model.unsentIn?.(other) ?? [])

@@ -35,7 +35,7 @@ import { mixedIdNotes } from './mixed-ids.ts';
 import { obstacleNotes } from './obstacles.ts';
 import { openRequestNotes } from './open-requests.ts';
 import { openTransactionNotes } from './open-transactions.ts';
-import { outputOrderNotes } from './output-order.ts';
+import { doubledOutputNotes, outputOrderNotes } from './output-order.ts';
 import { powerNotes } from './powers.ts';
 import { raceNotes } from './races.ts';
 import { readerNotes } from './readers.ts';
@@ -68,6 +68,7 @@ const rules: readonly Rule[] = [
   lateStartNotes,
   sharedTaskNotes,
   outputOrderNotes,
+  doubledOutputNotes,
   errorTextNotes,
   collectedErrorNotes,
   untypedInputNotes,

@@ -21,6 +21,27 @@ import { firstUseOfOrder } from './uses-of-order.ts';
 const remedy =
   'Only the writes of one process to one output keep their order. Let one process write them all to one output';
 
+/**
+ * Each parameter gets a channel of its own, also if one instance passes the same variable for two. The model has one queue
+ * for such a process, both in its crashes and in the views of its hosts.
+ */
+export function doubledOutputNotes(program: CheckedProgram): readonly Note[] {
+  const outputs = program.parametersWith('OutputChannel').filter(({ mapping }) => mapping.uses.includes('w'));
+  return outputs.flatMap((output, position) => {
+    const { declaration, variable, argument } = output;
+    const earlier = outputs
+      .slice(0, position)
+      .find((other) => other.declaration === declaration && other.variable === variable);
+    if (earlier === undefined || argument.kind !== 'name') return [];
+    const isObserved = nodesBehind(program.model.spec, observersOf(program, true)).some(
+      (node) => node.kind === 'name' && node.symbol === argument.symbol,
+    );
+    if (!isObserved) return [];
+    const text = `Assumed: the writes of ${earlier.name} and ${output.name} to ${variable.name} keep their order, but each parameter has its own queue. Write them all through one parameter`;
+    return [note('output-order', text)];
+  });
+}
+
 export function outputOrderNotes(program: CheckedProgram): readonly Note[] {
   const { broken, isComplete } = viewsOfInvariants(
     program,

@@ -33,6 +33,16 @@ describe('unsent writes', () => {
     expect(values.join(' ')).toBe(outputs);
   });
 
+  it('of two processes are named once by the crash that loses them', async () => {
+    const spec = withResources(`
+      archetype AEmit(ref out, ref next) { emit: await next = self; out := self; next := self + 1; }
+      variables seen = <<>>, turn = 1;
+      process (Emitter \\in 1..2) == instance AEmit(ref seen, ref turn) mapping seen via OutputChannel;`);
+    const invariants = ['pc[2] = "Done" => seen # <<>>'];
+    const { trace } = await reportOf(spec, { restarts: 1, durable: ['AEmit'], invariants, deadlock: false });
+    expect(trace?.states.at(-1)?.step?.fault?.lost).toEqual(['turn', 'the unsent writes to seen']);
+  });
+
   it.each([
     ['variable', 'ref a, ref b', 'a := 1; b := 1;', 'a = <<>>, b = <<>>', 'a b', '<<a, b>>'],
     ['element', 'ref a[_]', 'a[1] := 1; a[2] := 1;', 'a = <<<<>>, <<>>>>', 'a[_]', 'a'],

@@ -37,6 +37,20 @@ it.each([
   );
 });
 
+it('a claimed output has no doubt if each process of a node writes its own element', async () => {
+  const algorithm = tla`
+    mapping macro Out { read { assert FALSE; } write { yield Append($variable, $value) } }
+    archetype A(ref out[_]) { a: out[self] := 1 }
+    variables lines = [id \in 1..2 |-> <<>>];
+    process (P \in 1..2) == instance A(ref lines[_]) mapping lines[_] via Out;`;
+  const settings = await withSettings(
+    '{ macros: { Out: OutputChannel }, nodes: { both: { processes: [P] } } }',
+  );
+  expect(await notesOf('claim', { algorithm, units: loses, options: { ...settings, restarts: 1 } })).toEqual(
+    [],
+  );
+});
+
 it.each([
   ['reads', 'assert files["config"] = "default"', 1],
   ['only writes', 'files["config"] := "mine"', 0],

@@ -140,3 +140,17 @@ it.each([
     fair process (P = 1) == instance A(ref paid, ref shipped) mapping paid via OutputChannel mapping shipped via OutputChannel;`;
   expect(await notesOf('scope', { algorithm, options })).toHaveLength(count);
 });
+
+it.each([
+  [tla`\A i \in DOMAIN lines : lines[i] = i`, 1],
+  [tla`pc[1] \in {"a", "Done"}`, 0],
+])('with one output for two parameters, %s gets %i doubts', async (invariant, count) => {
+  const algorithm = `archetype A(ref first, ref second) { a: first := 1; second := 2; }
+    variables lines = <<>>;
+    process (P = 1) == instance A(ref lines, ref lines) mapping lines via OutputChannel;`;
+  expect(await notesOf('output-order', { algorithm, options: { invariants: [invariant] } })).toEqual(
+    new Array(count).fill(
+      expect.stringContaining('the writes of A.first and A.second to lines keep their order'),
+    ),
+  );
+});
