@@ -23,7 +23,7 @@ const doubts = {
   'other-program': 'the settings start another program than was checked',
   claim: 'a macro promises more than the resource that the settings claim for it',
   'shared-endpoint': 'a process answers the call of another',
-  'distant-mailbox': 'a process may count a mailbox that its node lacks',
+  'distant-mailbox': 'a process may read or count a mailbox that its node lacks',
   suspicion: 'a process waits to suspect a peer that may stay alive',
   'strong-fairness': 'the runtime gives no strong fairness',
   'forced-timer': 'a timer that keeps being restarted may never expire',

@@ -515,6 +515,13 @@ export const verdictMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'unlisted-mailbox-undoubted',
+    promise: 'An ok says if the settings leave a process apart from a mailbox that it may read.',
+    file: 'checker/report/assumed/shared-mailboxes.ts',
+    edit: ['...unlistedMailboxTexts(program, placement, readers),', ''],
+    caughtBy: [['checker/report/assumed/shared-mailboxes.test.ts', 'is doubted if %s']],
+  },
+  {
     name: 'refused-start-undoubted',
     promise: 'An ok says if run would not start with the settings.',
     file: 'runtime/launch/running/rehearsal.ts',

@@ -55,7 +55,7 @@ it('requests wait for room in the lock table, and then take effect once', async 
   await Promise.all(ids.map((id) => first.ask(id, 'book')));
   const refusals = countRefusals();
   const release = await fillLockTable();
-  const booked = Promise.all(ids.map((id) => first.ask(id, 'book')));
+  const booked = Promise.all(ids.map((id) => first.ask(id, 'book').catch(String)));
   await Promise.race([booked, eventually(refusals).toBeGreaterThan(20)]);
   await release();
   expect(await booked).toEqual(ids.map(() => 1));
