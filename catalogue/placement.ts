@@ -20,8 +20,6 @@ export interface ListedNode {
   readonly name: string;
   /** Ids, or names of declarations. Undefined stands for the node's own name. */
   readonly processes: readonly string[] | undefined;
-  /** The ids of the mailboxes that its processes read where the spec does not tell. */
-  readonly mailboxes?: readonly string[] | undefined;
   /** Its line in the settings. */
   readonly place: string;
 }

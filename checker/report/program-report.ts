@@ -145,6 +145,9 @@ function ofSettings(model: BuiltModel, settings: ProgramSettings, placement: Pla
       replacedValues(model, settings),
       (names) => `The check took ${names} from the model, not from ${file}.`,
     ),
+    ...(rehearsal === undefined
+      ? [`The start of run was not tried. The command check --settings ${file} does that.`]
+      : []),
     ...(rehearsal?.warnings ?? []).map((warning) => `run will print: ${warning}`),
     ...sentence(
       rehearsal?.constantsOfFlags ?? [],

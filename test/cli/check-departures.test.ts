@@ -140,6 +140,44 @@ describe('these settings get none', () => {
   });
 });
 
+describe('a process that may read any mailbox', () => {
+  const reading = (first: string, second: string): string =>
+    specOf(
+      `archetype AReader(ref net[_]) variables x = 0, next = ${first}; { turn: next := ${second}; take: x := net[next] }
+      archetype ASender(ref net[_]) { send: net[${second}] := 7 }
+      variables network = NewMailboxes({${first}, ${second}});
+      process (Reader = 1) == instance AReader(ref network[_]) mapping @1[_] via TcpMailbox;
+      process (Sender = 3) == instance ASender(ref network[_]) mapping @1[_] via TcpMailbox;`,
+    );
+  const numbers = reading('1', '2');
+  const pairs = reading('<<1, "in">>', '<<2, "in">>');
+  const listing = (ids: string, rest = ''): string =>
+    `{ nodes: { main: { processes: [Reader], mailboxes: ${ids} } }, ${rest} }`;
+
+  it.each([
+    ['the list lacks one', numbers, listing('[1]'), '[2]'],
+    ['the list has texts for numbers', numbers, listing('["1", "2"]'), '[1, 2]'],
+    [
+      'the option local replaces the list',
+      numbers,
+      listing('[1, 2]', 'archetypes: { AReader: { params: { net: { local: [1] } } } }'),
+      '[2]',
+    ],
+  ])('is doubted if %s', async (_name, spec, yaml, missing) => {
+    expect(await departuresOf(spec, yaml)).toEqual([
+      expect.stringContaining(`The node main lacks the mailboxes ${missing} of network`),
+    ]);
+  });
+
+  it.each([
+    ['the list', numbers, listing('[1, 2]')],
+    ['a list of tuples', pairs, listing('[[1, in], [2, in]]')],
+    ['the option local', numbers, optionsFor('net', { AReader: { local: [1, 2] } })],
+  ])('is not doubted if %s has them all', async (_name, spec, yaml) => {
+    expect(await departuresOf(spec, yaml)).toEqual([]);
+  });
+});
+
 it('each option of a resource is compared with the model, or is known to fit it', () => {
   const compared = ['name', 'replicas', 'peers', 'local', 'monitors', ...Object.keys(valuesInModels)];
   const capacities = /^capacity$|Chan(Size|Bytes)$/;

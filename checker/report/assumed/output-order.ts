@@ -19,7 +19,7 @@ import type { Answers, ViewResult } from './host-views.ts';
 import { firstUseOfOrder } from './uses-of-order.ts';
 
 const remedy =
-  'Only the writes of one process to one output keep their order. Let one process write them all to one output';
+  'Only the writes of one process through one parameter keep their order. Let one process write them all to one output';
 
 /**
  * Each parameter gets a channel of its own, also if one instance passes the same variable for two. The model has one queue

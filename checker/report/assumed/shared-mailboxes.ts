@@ -2,14 +2,12 @@
  * In the model, any process can read or count any mailbox. A real mailbox is on one node, and only the processes there can.
  * `run` puts them together if the spec tells which mailboxes they read. That is no doubt, because a host can do so too.
  *
- * If the spec does not tell, a step fails when it meets a mailbox that its node lacks. These settings get a doubt:
- *
- * - A process reads `net[next]`, and the list of its node leaves out one of the model's mailboxes.
- * - A process counts `queued[next]`, and runs apart from some reader. Or a mailbox has no reader, so no node creates it.
+ * If the spec does not tell, `run` refuses a reader until the settings list its mailboxes. But it starts a process that
+ * only counts, as in `await queued[next] < 5`, and that step fails if the mailbox is elsewhere. So settings that leave
+ * such a process apart from any reader get a doubt. So does a mailbox without a reader, because no node creates it.
  */
 import { variableUses } from '../../../compiler/internals.ts';
 import type { ModelDeclaration } from '../../../compiler/internals.ts';
-import { nameOf } from '../../../runtime/launch/json.ts';
 import { sameValue, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import type { ProgramSettings } from '../../config/index.ts';
@@ -29,10 +27,7 @@ export function sharedMailboxNotes(program: CheckedProgram): readonly Note[] {
   );
   return [
     ...notesOfKind('host', [...commonMailboxTexts(program, readers), ...unknownMailboxTexts(readers)]),
-    ...notesOfKind('distant-mailbox', [
-      ...unlistedMailboxTexts(program, placement, readers),
-      ...distantMailboxTexts(program, placement, readers),
-    ]),
+    ...notesOfKind('distant-mailbox', distantMailboxTexts(program, placement, readers)),
   ];
 }
 
@@ -61,37 +56,6 @@ function unknownMailboxTexts(readers: readonly Resource[]): readonly string[] {
     `Assumed: each mailbox that is read or counted through ${[...new Set(names)].join(' or ')} is on the node of that process. ` +
       'The spec does not tell run which those are, so put all readers of a mailbox on one node, and list its mailboxes in the settings or in your host',
   ];
-}
-
-/** One text for each parameter that may read a mailbox which its node does not open. */
-function unlistedMailboxTexts(
-  program: CheckedProgram,
-  { settings, nodes, nodeNames }: Placement,
-  readers: readonly Resource[],
-): readonly string[] {
-  if (settings === undefined) return [];
-  const texts = new Map<string, string>();
-  for (const { process, parameter, indices } of readers) {
-    if (parameter.model === 'MailboxLength' || indices !== undefined || texts.has(parameter.name)) continue;
-    const position = nodes.findIndex((node) => node.includes(process));
-    const sharers = readers.filter((other) => other.parameter.variable === parameter.variable);
-    const listed = settings.nodes.find(({ name }) => name === nodeNames[position])?.mailboxes ?? [];
-    const ofNeighbours = sharers
-      .filter((other) => nodes[position]?.includes(other.process))
-      .flatMap((other) => other.indices?.map(nameOf) ?? []);
-    const unlisted = program
-      .keysOf(parameter)
-      .find((id) => ![...listed, ...ofNeighbours].includes(nameOf(id)));
-    if (unlisted === undefined) continue;
-    const declarations = new Set(sharers.map((one) => one.parameter.instance.name));
-    texts.set(
-      parameter.name,
-      `${settings.file} does not give the node of ${program.processName(process)} the mailbox ${parameter.variable.name}[${toTlaString(unlisted)}]. ` +
-        `A step fails if it reads that, and run cannot tell which ones ${parameter.name} reads. ` +
-        `Write nodes: { main: { processes: [${[...declarations].join(', ')}], mailboxes: [...] } }, with the ids of all mailboxes`,
-    );
-  }
-  return [...texts.values()];
 }
 
 /** One text for each parameter that may count a mailbox of another node. */

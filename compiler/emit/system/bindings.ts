@@ -51,7 +51,7 @@ export interface BoundParameter extends MappedParameter {
   readonly initial?: Core | undefined;
   /** Sets of the mailboxes that the process reads, or of the elements of a shared variable that it uses. */
   readonly elements?: readonly Core[] | undefined;
-  /** The model's state of an endpoint, an input channel or a failure detector. See `LoweredInstance.keepsExamples`. */
+  /** The initial state of the model, for the launcher to compare with. See `LoweredInstance.keepsExamples`. */
   readonly examples?: Core | undefined;
   /** The type of the host's data that the resource delivers, if an annotation gives it. */
   readonly reads?: SpecType | undefined;
@@ -231,6 +231,9 @@ export class Bindings {
         ? undefined
         : partOf(this.types.of(`${instance.archetype}.${parameter.name}`, role), traits[role]),
     );
+    const needsExamples = isMailbox(model)
+      ? elements === undefined
+      : reads === undefined && ['Endpoint', 'InputChannel', 'FailureDetector'].includes(model);
     const schemas = expressionsOf([reads ?? [], writes ?? []].flat());
     const constants = constantNamesIn(
       [initial ?? [], isReader || isKeyed ? (elements ?? []) : [], schemas].flat(),
@@ -242,7 +245,7 @@ export class Bindings {
       model,
       initial,
       elements,
-      examples: reads === undefined ? this.examplesOf(one, model, isOwnElement) : undefined,
+      examples: needsExamples ? this.examplesOf(one, isOwnElement) : undefined,
       reads,
       writes,
       widening: this.wideningOf({ ...one, mapping: facts }, model, users, constants),
@@ -283,9 +286,8 @@ export class Bindings {
     return { [widened]: needed.every((name) => constants.includes(name)) ? unionOf(written) : any };
   }
 
-  private examplesOf(one: MappedParameter, model: BindableModel, isOwnElement: boolean): Core | undefined {
+  private examplesOf(one: MappedParameter, isOwnElement: boolean): Core | undefined {
     if (one.instance.keepsExamples !== true) return undefined;
-    if (model !== 'Endpoint' && model !== 'InputChannel' && model !== 'FailureDetector') return undefined;
     const whole = this.computable.initially(one.argument);
     return whole && isOwnElement ? elementAtSelf(whole) : whole;
   }

@@ -55,8 +55,7 @@ export function requireKeysOfDurable(durable: Setting | undefined): void {
 export function listedNodesIn(settings: Settings): readonly ListedNode[] {
   return settings.entries('nodes').map(([name, { place }]) => {
     const listed = settings.get<readonly unknown[]>('nodes', name, 'processes');
-    const mailboxes = settings.get<readonly unknown[]>('nodes', name, 'mailboxes')?.value.map(String);
-    return { name, processes: listed?.value.map(String), mailboxes, place: listed?.place ?? place };
+    return { name, processes: listed?.value.map(String), place: listed?.place ?? place };
   });
 }
 

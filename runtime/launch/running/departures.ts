@@ -19,7 +19,7 @@ import type { BoundProcess, Reference } from '../planning/parameters.ts';
 import type { Settings } from '../planning/settings.ts';
 import type { VariableUse } from '../planning/sharing.ts';
 import { formatList } from '../refusal.ts';
-import { watchedIdsOf } from './model-inputs.ts';
+import { mailboxIdsOf, watchedIdsOf } from './model-inputs.ts';
 import { Wiring } from './wiring.ts';
 
 /** The options that change a resource in a way that its model leaves out. Each has the value that the model stands for. */
@@ -48,6 +48,7 @@ export function departuresOf(deployment: Deployment): readonly string[] {
   const all = [
     ...waivers(settings),
     ...[...uses].flatMap(([variable, its]) => differentNames(variable, its)),
+    ...[...uses].flatMap(([variable, its]) => its.flatMap((use) => distantMailboxes(variable, use, its))),
     ...nodes.flatMap((node) => node.processes.flatMap((process) => ofProcess(process, node))),
   ];
   return [...new Set(all)];
@@ -125,6 +126,31 @@ function unlistedMailboxes(process: BoundProcess, { name, plan, mapping }: Refer
   if (unlisted.length === 0) return [];
   return [
     `${mapping.place}: ${title} reads the mailboxes ${textOf(unlisted)} of ${name}, but its option local lacks them. Remove that option.`,
+  ];
+}
+
+/** A process that reads `net[next]` may read any mailbox of the model, so its node must open them all. */
+function distantMailboxes(
+  variable: string,
+  use: VariableUse,
+  all: readonly VariableUse[],
+): readonly string[] {
+  const { process, plan, mapping } = use;
+  if (!isMailbox(plan?.model) || mapping.elements !== undefined) return [];
+  const risk = `${mapping.place}: run cannot tell which mailboxes ${process.archetype.name}.${use.name} reads, and a step fails if its node lacks one.`;
+  const ids = mailboxIdsOf(process, use);
+  if (ids === undefined)
+    return [
+      `${risk} Give ${variable} one initial value that a program can compute, so that the check sees its ids.`,
+    ];
+  const opened = all
+    .filter((other) => nodeOf(other) === nodeOf(use))
+    .flatMap((other) => other.plan?.ids ?? []);
+  const missing = without(ids, opened);
+  if (missing.length === 0) return [];
+  return [
+    `${risk} The node ${process.node} lacks the mailboxes ${textOf(missing)} of ${variable}. ` +
+      'Put all their readers under one of the nodes, list the ids as its mailboxes, and remove any option local.',
   ];
 }
 

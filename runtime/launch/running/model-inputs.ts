@@ -34,6 +34,12 @@ export function watchedIdsOf(process: BoundProcess, reference: Reference): reado
   return entriesOf(modelStateOf(process, reference) ?? false).map(([id]) => id);
 }
 
+/** The ids of all mailboxes in the model, for a process that may read any of them. Undefined if they are unknown. */
+export function mailboxIdsOf(process: BoundProcess, reference: Reference): readonly Value[] | undefined {
+  const state = modelStateOf(process, reference);
+  return state === undefined ? undefined : entriesOf(state).map(([id]) => id);
+}
+
 /** The model's inputs for a parameter. Empty if they are unknown. */
 export function examplesFor(process: BoundProcess, reference: Reference): readonly Value[] {
   const { mapping, stream } = reference;

@@ -102,7 +102,10 @@ describe('the settings', () => {
     expect((await checkedWith(storedTransfer, '', conserving)).result).toBe('invariant');
     expect((await checkedWith(transfer, durablePay, conserving)).result).toBe('invariant');
     const report = await checkedWith(storedTransfer, durablePay, conserving);
-    expect(report.message).toBe('Nothing wrong was found with up to 1 restart');
+    expect(report.message.split('\n  ')).toEqual([
+      'Nothing wrong was found with up to 1 restart',
+      'The start of run was not tried. The command check --settings app.yaml does that.',
+    ]);
   });
 
   it('store a variable by a claim, which the verdict names', async () => {

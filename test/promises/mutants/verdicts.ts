@@ -517,9 +517,9 @@ export const verdictMutants: readonly CodeMutant[] = [
   {
     name: 'unlisted-mailbox-undoubted',
     promise: 'An ok says if the settings leave a process apart from a mailbox that it may read.',
-    file: 'checker/report/assumed/shared-mailboxes.ts',
-    edit: ['...unlistedMailboxTexts(program, placement, readers),', ''],
-    caughtBy: [['checker/report/assumed/shared-mailboxes.test.ts', 'is doubted if %s']],
+    file: 'runtime/launch/running/departures.ts',
+    edit: ['without(ids, opened)', 'without(ids, ids)'],
+    caughtBy: [['cli/check-departures.test.ts', 'is doubted if %s']],
   },
   {
     name: 'refused-start-undoubted',

@@ -88,27 +88,3 @@ describe('a count of a mailbox that the spec does not tell', () => {
     );
   });
 });
-
-describe('a read of a mailbox that the spec does not tell', () => {
-  const doubtsWith = async (yaml: string): Promise<readonly string[]> =>
-    notesOf('distant-mailbox', { ...taking('x := net[next]'), options: await withSettings(yaml) });
-
-  it.each([
-    ['another node has it', 'nodes: { first: { processes: [First], mailboxes: [1] } }', 2],
-    ['the list lacks it', 'nodes: { main: { processes: [First, Second], mailboxes: [2] } }', 1],
-  ])('is doubted if %s', async (_, yaml, id) => {
-    expect(await doubtsWith(yaml)).toEqual([
-      expect.stringContaining(`app.yaml does not give the node of First(1) the mailbox network[${id}]`),
-    ]);
-  });
-
-  it.each(['[1, 2]', '[1]'])('is not doubted if %s and the known reads of its node make all', async (ids) => {
-    expect(await doubtsWith(`nodes: { main: { processes: [First, Second], mailboxes: ${ids} } }`)).toEqual(
-      [],
-    );
-  });
-
-  it('is not doubted without settings', async () => {
-    expect(await notesOf('distant-mailbox', taking('x := net[next]'))).toEqual([]);
-  });
-});
