@@ -8,6 +8,7 @@
 import { blocksOf, isMailbox, isReplica, stepsWithin } from '../../../compiler/internals.ts';
 import type { Step, WriteStep } from '../../../compiler/internals.ts';
 import type { Placement, Resource } from '../../model/machine/placement.ts';
+import { isLeftOut } from '../../model/plan/program-plan.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { addresseesOf, argumentOf, writesOf } from './addressees.ts';
@@ -28,7 +29,7 @@ export function lastMessageNotes(program: CheckedProgram): readonly Note[] {
 
 function mayLeaveMessage(
   program: CheckedProgram,
-  { nodes, resources }: Placement,
+  { nodes, resources, settings }: Placement,
   sender: Resource,
 ): boolean {
   const nodeOf = ({ process }: Resource): readonly number[] =>
@@ -44,9 +45,24 @@ function mayLeaveMessage(
       .map(nodeOf)
       .filter((node) => node !== home);
   const sends = writesOf(program, argument).filter((send) => destinationsOf(send).length > 0);
-  // An answer may then come from another node than the one that lacks a message.
-  if (new Set(sends.flatMap(destinationsOf)).size > 1) return true;
+  if (sends.length === 0) return false;
+  // A later read shows that the receiver has started, but only if its message can come from nowhere else.
+  const sources = resources.filter((one) => sendsTo(program, one, sender.process)).map(nodeOf);
+  const partners = new Set([...sends.flatMap(destinationsOf), ...sources]);
+  const leavesOutInstance = program.model.spec.layout.declarations.some(
+    ({ name, instance }) => instance !== undefined && isLeftOut(name, settings),
+  );
+  if (partners.size > 1 || leavesOutInstance) return true;
   return sends.some((send) => mayFinishUnanswered(program, argument.declaration, send));
+}
+
+/** True if a statement may send through the resource to a mailbox that the process reads. */
+function sendsTo(program: CheckedProgram, resource: Resource, process: number): boolean {
+  if (!isMailbox(resource.parameter.model)) return false;
+  const argument = argumentOf(program, resource);
+  return writesOf(program, argument).some((send) =>
+    addresseesOf(program, argument, send).some((reader) => reader.process === process),
+  );
 }
 
 /** True if the process can get from the send to its end without a later step that reads a message. */

@@ -40,6 +40,22 @@ it('a client is not doubted for other clients, to which it sends nothing', async
   expect(await notesOf('last-message', { algorithm, options: await withSettings(apart) })).toEqual([]);
 });
 
+it.each([
+  ['a third node', apart],
+  ['a process that is left out', `{ ${apart}, leaveOut: [Front] }`],
+])('a node is doubted if its last read may come from %s', async (_, yaml) => {
+  const algorithm = `archetype AFront(ref net[_]) variables x = 0; { stop: net[1] := 0; idle: while (TRUE) { x := net[self] } }
+    archetype AWorker(ref net[_]) variables x = 0; { report: net[2] := 1; wait: x := net[self] }
+    archetype AArchive(ref net[_]) variables x = 0; { keep: while (TRUE) { x := net[self] } }
+    variables network = NewMailboxes(0..2);
+    process (Front = 0) == instance AFront(ref network[_]) mapping @1[_] via TcpMailbox;
+    process (Worker = 1) == instance AWorker(ref network[_]) mapping @1[_] via TcpMailbox;
+    process (Archive = 2) == instance AArchive(ref network[_]) mapping @1[_] via TcpMailbox;`;
+  expect(await notesOf('last-message', { algorithm, options: await withSettings(yaml) })).toEqual([
+    expect.stringContaining('the last message of Worker(1)'),
+  ]);
+});
+
 it('a node whose last statement calls a procedure that sends is doubted', async () => {
   const algorithm = `procedure Tell(ref net[_]) { tell: net[2] := 1; return }
     archetype AClient(ref net[_]) { ask: call Tell(ref net[_]) }
