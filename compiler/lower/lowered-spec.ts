@@ -243,7 +243,7 @@ export interface LoweredInstance {
   readonly claims?: readonly (string | undefined)[];
   /**
    * True if the compiled module should include the model's inputs for each endpoint and input channel without a type.
-   * It then also has the model's ids for each failure detector, and for mailboxes of which a process may read any.
+   * It then also has the initial state of each failure detector, and of mailboxes of which a process may read any.
    */
   readonly keepsExamples?: boolean;
 }

@@ -1,6 +1,6 @@
 /** `check --settings` must doubt the settings that start another program than the model describes. */
 import { describe, expect, it } from 'vitest';
-import { valuesInModels } from '../../runtime/launch/running/departures.ts';
+import { optionsWithCode, valuesInModels } from '../../runtime/launch/running/departures.ts';
 import { makers } from '../../runtime/node/binding/makers.ts';
 import { start } from '../launch/run.ts';
 import { folderWith } from './check-spec.ts';
@@ -106,6 +106,12 @@ describe('these settings get a doubt', () => {
       optionsFor('wake', { A: { signalsRestartInterval: false } }),
       /signalsRestartInterval: false, which its model leaves out/,
     ],
+    [
+      'data for a function',
+      ping,
+      optionsFor('net', { AClient: { addressOf: { server: 'db:7400' } } }),
+      /AClient\.net the option addressOf, which needs code/,
+    ],
     ['a trusted copy', tickets, optionsFor('n', { AWeb: { trustCopy: true } }), /trustCopy: true/],
     ['a waiver', ping, 'waive: [AClient.net]', /s\.yaml:1: the settings waive AClient\.net/],
   ])('%s', async (_name, spec, yaml, message) => {
@@ -169,6 +175,15 @@ describe('a process that may read any mailbox', () => {
     ]);
   });
 
+  it('is doubted if the program has infinitely many', async () => {
+    const spec = numbers
+      .replace('NewMailboxes({1, 2})', 'NewMailboxes(Nat)')
+      .replace('====', 'Small == 1..2\n====');
+    const folder = folderWith({ 's.tla': spec, 's.cfg': 'CONSTANT Nat <- Small', 's.yaml': listing('[1]') });
+    const { out } = await runIn(folder, 'check', 's.tla', '--settings', 's.yaml');
+    expect(out).toContain('cannot list the mailboxes of network');
+  });
+
   it.each([
     ['the list', numbers, listing('[1, 2]')],
     ['a list of tuples', pairs, listing('[[1, in], [2, in]]')],
@@ -183,21 +198,7 @@ it('each option of a resource is compared with the model, or is known to fit it'
   const capacities = /^capacity$|Chan(Size|Bytes)$/;
   // A model has no durations. The kernel refuses the one that weakens TCP mailboxes.
   const durations = /milliseconds$/i;
-  const ofModule = [
-    'addressOf',
-    'consumer',
-    'isAcceptable',
-    'isUrgent',
-    'migrate',
-    'onReceived',
-    'onSent',
-    'schema',
-    'senderOf',
-    'urgentSkipsDisk',
-    'work',
-    'concurrency',
-    'group',
-  ];
+  const ofModule = [...optionsWithCode, 'consumer', 'urgentSkipsDisk', 'work', 'concurrency', 'group'];
   const furtherRoutes = ['connectTo', 'replyRoutes'];
   const withOwnRule = ['directory', 'inputs'];
   const known = [...compared, ...ofModule, ...furtherRoutes, ...withOwnRule];

@@ -41,7 +41,7 @@ export function receiversOf(
 }
 
 /** The mailboxes that the index of a send stands for. Undefined if only a run could tell. */
-function idsOf(
+export function idsOf(
   program: CheckedProgram,
   sender: ProgramParameter,
   send: WriteStep,

@@ -5,13 +5,13 @@
  *
  * Only nodes with addresses can start separately, so other settings get no note.
  */
-import { blocksOf, isMailbox, isReplica, stepsWithin } from '../../../compiler/internals.ts';
+import { blocksOf, isMailbox, isReplica, stepsWithin, variableUses } from '../../../compiler/internals.ts';
 import type { Step, WriteStep } from '../../../compiler/internals.ts';
 import type { Placement, Resource } from '../../model/machine/placement.ts';
 import { isLeftOut } from '../../model/plan/program-plan.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
-import { addresseesOf, argumentOf, writesOf } from './addressees.ts';
+import { addresseesOf, argumentOf, idsOf, writesOf } from './addressees.ts';
 import { accessesOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { ControlFlow, endsSection, stepsAfter } from './control-flow.ts';
@@ -27,11 +27,8 @@ export function lastMessageNotes(program: CheckedProgram): readonly Note[] {
   return [note('last-message', text)];
 }
 
-function mayLeaveMessage(
-  program: CheckedProgram,
-  { nodes, resources, settings }: Placement,
-  sender: Resource,
-): boolean {
+function mayLeaveMessage(program: CheckedProgram, placement: Placement, sender: Resource): boolean {
+  const { nodes, resources } = placement;
   const nodeOf = ({ process }: Resource): readonly number[] =>
     nodes.find((node) => node.includes(process)) ?? [];
   const home = nodeOf(sender);
@@ -49,10 +46,7 @@ function mayLeaveMessage(
   // A later read shows that the receiver has started, but only if its message can come from nowhere else.
   const sources = resources.filter((one) => sendsTo(program, one, sender.process)).map(nodeOf);
   const partners = new Set([...sends.flatMap(destinationsOf), ...sources]);
-  const leavesOutInstance = program.model.spec.layout.declarations.some(
-    ({ name, instance }) => instance !== undefined && isLeftOut(name, settings),
-  );
-  if (partners.size > 1 || leavesOutInstance) return true;
+  if (partners.size > 1 || hasLeftOutSender(program, placement, sender.process)) return true;
   return sends.some((send) => mayFinishUnanswered(program, argument.declaration, send));
 }
 
@@ -60,9 +54,30 @@ function mayLeaveMessage(
 function sendsTo(program: CheckedProgram, resource: Resource, process: number): boolean {
   if (!isMailbox(resource.parameter.model)) return false;
   const argument = argumentOf(program, resource);
-  return writesOf(program, argument).some((send) =>
-    addresseesOf(program, argument, send).some((reader) => reader.process === process),
+  // `addresseesOf` presumes that an unknown index means another process.
+  const mayBeToItself = (send: WriteStep): boolean =>
+    resource.process === process && idsOf(program, argument, send) === undefined;
+  return writesOf(program, argument).some(
+    (send) =>
+      mayBeToItself(send) ||
+      addresseesOf(program, argument, send).some((reader) => reader.process === process),
   );
+}
+
+/** True if a process that runs elsewhere, if at all, writes one of the sets of mailboxes that this process uses. */
+function hasLeftOutSender(
+  program: CheckedProgram,
+  { resources, settings }: Placement,
+  process: number,
+): boolean {
+  const { layout } = program.model.spec;
+  const variables = resources
+    .filter((one) => one.process === process && isMailbox(one.parameter.model))
+    .map(({ parameter }) => parameter.variable);
+  return layout.declarations
+    .filter(({ name }) => isLeftOut(name, settings))
+    .flatMap((declaration) => variableUses(declaration, layout, () => false))
+    .some(({ variable, isWrite }) => isWrite && variables.includes(variable));
 }
 
 /** True if the process can get from the send to its end without a later step that reads a message. */

@@ -31,6 +31,18 @@ export const valuesInModels: Readonly<Record<string, boolean>> = {
   trustCopy: false,
 };
 
+/** The options that take code. A file of settings can give them only data, at which a later step fails. */
+export const optionsWithCode: readonly string[] = [
+  'addressOf',
+  'isAcceptable',
+  'isUrgent',
+  'migrate',
+  'onReceived',
+  'onSent',
+  'schema',
+  'senderOf',
+];
+
 /** One text for each departure, with its remedy. */
 export function departuresOf(deployment: Deployment): readonly string[] {
   const { nodes, uses, settings } = deployment;
@@ -40,6 +52,7 @@ export function departuresOf(deployment: Deployment): readonly string[] {
       .filter(({ mapping }) => mapping.uses !== '')
       .flatMap((reference) => [
         ...omittedOptions(process, reference),
+        ...dataForCode(process, reference),
         ...unlistedMailboxes(process, reference),
         ...otherReplicas({ ...reference, process }, node, wiring),
         ...unlistedMonitors(process, reference),
@@ -68,6 +81,15 @@ function omittedOptions({ archetype }: BoundProcess, { name, plan, mapping }: Re
     if (given === inModel) return [];
     return `${mapping.place}: the settings give ${archetype.name}.${name} the option ${option}: ${JSON.stringify(given)}, which its model leaves out. Remove that option, unless no property depends on it.`;
   });
+}
+
+function dataForCode({ archetype }: BoundProcess, { name, plan, mapping }: Reference): readonly string[] {
+  return optionsWithCode
+    .filter((option) => plan?.options[option] !== undefined)
+    .map(
+      (option) =>
+        `${mapping.place}: the settings give ${archetype.name}.${name} the option ${option}, which needs code. Remove it, or give it in your module.`,
+    );
 }
 
 /** Nodes find each other's mailboxes and replicas by name. */
@@ -141,7 +163,7 @@ function distantMailboxes(
   const ids = mailboxIdsOf(process, use);
   if (ids === undefined)
     return [
-      `${risk} Give ${variable} one initial value that a program can compute, so that the check sees its ids.`,
+      `${risk} The check cannot list the mailboxes of ${variable} either. Give it a finite set of ids that a program can compute.`,
     ];
   const opened = all
     .filter((other) => nodeOf(other) === nodeOf(use))

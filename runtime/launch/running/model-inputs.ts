@@ -9,7 +9,14 @@
  * of a line.
  */
 import { isNearMiss } from '../../../catalogue/near-misses.ts';
-import { emptyTuple, isRecord, isSet, isTuple, makeRecordFromObject } from '../../tla/index.ts';
+import {
+  emptyTuple,
+  isFunctionLike,
+  isRecord,
+  isSet,
+  isTuple,
+  makeRecordFromObject,
+} from '../../tla/index.ts';
 import type { TlaRecord, TlaSet, Value } from '../../tla/index.ts';
 import { entriesOf } from '../../tla/leaves.ts';
 import { isListable } from '../../tla/value.ts';
@@ -34,10 +41,10 @@ export function watchedIdsOf(process: BoundProcess, reference: Reference): reado
   return entriesOf(modelStateOf(process, reference) ?? false).map(([id]) => id);
 }
 
-/** The ids of all mailboxes in the model, for a process that may read any of them. Undefined if they are unknown. */
+/** The ids of all mailboxes in the model, for a process that may read any of them. Undefined if they are unknown or infinite. */
 export function mailboxIdsOf(process: BoundProcess, reference: Reference): readonly Value[] | undefined {
-  const state = modelStateOf(process, reference);
-  return state === undefined ? undefined : entriesOf(state).map(([id]) => id);
+  const state = modelStateOf(process, reference) ?? false;
+  return isFunctionLike(state) && isListable(state) ? entriesOf(state).map(([id]) => id) : undefined;
 }
 
 /** The model's inputs for a parameter. Empty if they are unknown. */

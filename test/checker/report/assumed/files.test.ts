@@ -180,6 +180,7 @@ describe('the directories in the settings', () => {
 
   it('outlive a crash, so the verdict says if it has explored none', async () => {
     expect(await notesOf('host', await copying(globals, 'live: notes, old: copies'))).toEqual([
+      expect.stringContaining('The start of run was not tried'),
       'No crash of A was explored. Add --restarts 1.',
     ]);
   });

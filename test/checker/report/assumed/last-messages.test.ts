@@ -20,6 +20,7 @@ it.each([
   'ask: net[2] := 1; hear: either { x := net[self] } or { skip }',
   'ask: net[2] := 1; loop: while (x = 0) { x := net[self]; net[2] := x }',
   'ask: net[2] := 1; rest: x := 1',
+  'pick: x := self; note: net[x] := 0; ask: net[2] := 1; hear: x := net[self]',
   'ask: net[2] := 1; hear: x := net[self]; thank: net[2] := 2',
   'ask: net[2] := 1; hear: x := net[self]; net[2] := 2',
   'ask: net[2] := 1; choose: either { goto Done } or { skip }; hear: x := net[self]',
@@ -54,6 +55,21 @@ it.each([
   expect(await notesOf('last-message', { algorithm, options: await withSettings(yaml) })).toEqual([
     expect.stringContaining('the last message of Worker(1)'),
   ]);
+});
+
+it('a node is doubted if its last read may come from an ordinary process', async () => {
+  const algorithm = `mapping macro Queue {
+      read { await $variable # <<>>; with (m = Head($variable)) { $variable := Tail($variable); yield m } }
+      write { yield Append($variable, $value) }
+    }
+    archetype AWorker(ref net[_]) variables x = 0; { report: net[2] := 1; wait: x := net[self] }
+    archetype AArchive(ref net[_]) variables x = 0; { keep: while (TRUE) { x := net[self] } }
+    variables network = [id \\in 1..2 |-> <<>>];
+    process (Worker = 1) == instance AWorker(ref network[_]) mapping @1[_] via Queue;
+    process (Archive = 2) == instance AArchive(ref network[_]) mapping @1[_] via Queue;
+    process (Front = 0) { stop: network[1] := Append(network[1], 0) }`;
+  const options = await withSettings(`{ ${apart}, leaveOut: [Front], macros: { Queue: TcpMailbox } }`);
+  expect(await notesOf('last-message', { algorithm, options })).toHaveLength(1);
 });
 
 it('a node whose last statement calls a procedure that sends is doubted', async () => {
