@@ -6,7 +6,7 @@
  * Only nodes with addresses can start separately, so other settings get no note.
  */
 import { blocksOf, isMailbox, isReplica, stepsWithin, variableUses } from '../../../compiler/internals.ts';
-import type { Step, WriteStep } from '../../../compiler/internals.ts';
+import type { ModelDeclaration, Step, WriteStep } from '../../../compiler/internals.ts';
 import type { Placement, Resource } from '../../model/machine/placement.ts';
 import { isLeftOut } from '../../model/plan/program-plan.ts';
 import { note } from '../notes.ts';
@@ -41,12 +41,15 @@ function mayLeaveMessage(program: CheckedProgram, placement: Placement, sender: 
     addresseesOf(program, argument, send)
       .map(nodeOf)
       .filter((node) => node !== home);
-  const sends = writesOf(program, argument).filter((send) => destinationsOf(send).length > 0);
+  const absent = leftOutPartnersOf(program, placement, sender.process);
+  const sends = writesOf(program, argument).filter(
+    (send) => absent.length > 0 || destinationsOf(send).length > 0,
+  );
   if (sends.length === 0) return false;
   // A later read shows that the receiver has started, but only if its message can come from nowhere else.
   const sources = resources.filter((one) => sendsTo(program, one, sender.process)).map(nodeOf);
   const partners = new Set([...sends.flatMap(destinationsOf), ...sources]);
-  if (partners.size > 1 || hasLeftOutSender(program, placement, sender.process)) return true;
+  if (partners.size + absent.length > 1) return true;
   return sends.some((send) => mayFinishUnanswered(program, argument.declaration, send));
 }
 
@@ -54,9 +57,13 @@ function mayLeaveMessage(program: CheckedProgram, placement: Placement, sender: 
 function sendsTo(program: CheckedProgram, resource: Resource, process: number): boolean {
   if (!isMailbox(resource.parameter.model)) return false;
   const argument = argumentOf(program, resource);
+  const readsVariable = program.parameters.some(
+    ({ declaration, variable, mapping }) =>
+      declaration === argument.declaration && variable === argument.variable && mapping.uses.includes('r'),
+  );
   // `addresseesOf` presumes that an unknown index means another process.
   const mayBeToItself = (send: WriteStep): boolean =>
-    resource.process === process && idsOf(program, argument, send) === undefined;
+    resource.process === process && readsVariable && idsOf(program, argument, send) === undefined;
   return writesOf(program, argument).some(
     (send) =>
       mayBeToItself(send) ||
@@ -64,20 +71,22 @@ function sendsTo(program: CheckedProgram, resource: Resource, process: number): 
   );
 }
 
-/** True if a process that runs elsewhere, if at all, writes one of the sets of mailboxes that this process uses. */
-function hasLeftOutSender(
+/** The processes that run elsewhere, if at all, and use one of this process's sets of mailboxes. */
+function leftOutPartnersOf(
   program: CheckedProgram,
   { resources, settings }: Placement,
   process: number,
-): boolean {
+): readonly number[] {
   const { layout } = program.model.spec;
   const variables = resources
     .filter((one) => one.process === process && isMailbox(one.parameter.model))
     .map(({ parameter }) => parameter.variable);
-  return layout.declarations
-    .filter(({ name }) => isLeftOut(name, settings))
-    .flatMap((declaration) => variableUses(declaration, layout, () => false))
-    .some(({ variable, isWrite }) => isWrite && variables.includes(variable));
+  const isPartner = (declaration: ModelDeclaration): boolean =>
+    isLeftOut(declaration.name, settings) &&
+    variableUses(declaration, layout, () => false).some(({ variable }) => variables.includes(variable));
+  return layout.declarations.flatMap((one, position) =>
+    isPartner(one) ? program.processesOf(position) : [],
+  );
 }
 
 /** True if the process can get from the send to its end without a later step that reads a message. */

@@ -163,7 +163,7 @@ function distantMailboxes(
   const ids = mailboxIdsOf(process, use);
   if (ids === undefined)
     return [
-      `${risk} The check cannot list the mailboxes of ${variable} either. Give it a finite set of ids that a program can compute.`,
+      `${risk} The check cannot list the mailboxes of ${variable} either. Give it at most 10,000 ids that a program can compute.`,
     ];
   const opened = all
     .filter((other) => nodeOf(other) === nodeOf(use))

@@ -41,10 +41,12 @@ export function watchedIdsOf(process: BoundProcess, reference: Reference): reado
   return entriesOf(modelStateOf(process, reference) ?? false).map(([id]) => id);
 }
 
-/** The ids of all mailboxes in the model, for a process that may read any of them. Undefined if they are unknown or infinite. */
+/** The ids of all mailboxes in the model, for a process that may read any of them. Undefined if they are unknown or too many. */
 export function mailboxIdsOf(process: BoundProcess, reference: Reference): readonly Value[] | undefined {
   const state = modelStateOf(process, reference) ?? false;
-  return isFunctionLike(state) && isListable(state) ? entriesOf(state).map(([id]) => id) : undefined;
+  return isFunctionLike(state) && isListable(state) && state.size <= mostExamples
+    ? entriesOf(state).map(([id]) => id)
+    : undefined;
 }
 
 /** The model's inputs for a parameter. Empty if they are unknown. */

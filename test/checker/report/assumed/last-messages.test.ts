@@ -72,6 +72,22 @@ it('a node is doubted if its last read may come from an ordinary process', async
   expect(await notesOf('last-message', { algorithm, options })).toHaveLength(1);
 });
 
+it.each([
+  ['ask: net[2] := 1', 1],
+  ['ask: net[2] := 1; hear: x := net[self]', 0],
+])('with a receiver that is left out, %s gets %i doubts', async (client, count) => {
+  expect(await doubtsOf(client, echo, `{ ${apart}, leaveOut: [Server] }`)).toHaveLength(count);
+});
+
+it('a send to an unknown id is no source of a read from other mailboxes', async () => {
+  const algorithm = `archetype AClient(ref to[_], ref from[_]) variables x = 0; { pick: x := 2; ask: to[x] := 1; hear: x := from[self] }
+    archetype AServer(ref from[_], ref to[_]) variables x = 0; { echo: while (TRUE) { x := from[self]; to[1] := x } }
+    variables requests = NewMailboxes({2}), replies = NewMailboxes({1});
+    process (Client = 1) == instance AClient(ref requests[_], ref replies[_]) mapping @1[_] via TcpMailbox mapping @2[_] via TcpMailbox;
+    process (Server = 2) == instance AServer(ref requests[_], ref replies[_]) mapping @1[_] via TcpMailbox mapping @2[_] via TcpMailbox;`;
+  expect(await notesOf('last-message', { algorithm, options: await withSettings(apart) })).toEqual([]);
+});
+
 it('a node whose last statement calls a procedure that sends is doubted', async () => {
   const algorithm = `procedure Tell(ref net[_]) { tell: net[2] := 1; return }
     archetype AClient(ref net[_]) { ask: call Tell(ref net[_]) }
