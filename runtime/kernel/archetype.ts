@@ -214,7 +214,8 @@ export interface CompiledMapping extends Mapping {
   readonly elements?: (iface: ArchetypeInterface, argument: (name: string) => Value) => readonly Value[];
   /**
    * The state of the model of a failure detector, of mailboxes without `elements`, or of an endpoint or an input channel
-   * without `reads`. Only `mpcal-ts run` and its rehearsal compile it in.
+   * without `reads`. If such mailboxes are read only at constant ids, it is instead a set of the sets of those ids.
+   * Only `mpcal-ts run` and its rehearsal compile it in.
    */
   readonly examples?: Computed;
   /** The schemas of the data that the host gives and gets. */

@@ -150,7 +150,7 @@ export class Bindings {
    * processes, but only one of them may open that mailbox.
    */
   private hasOtherReader(one: MappedParameter, keys: Core): boolean {
-    if (anyCore(keys, (node) => node.kind === 'name' && node.symbol.kind !== 'constant')) return false;
+    if (!isConstant(keys)) return false;
     const others = this.usersOf(one).filter(
       (user) => user.instance !== one.instance && isMailbox(user.mapping.macro),
     );
@@ -245,7 +245,7 @@ export class Bindings {
       model,
       initial,
       elements,
-      examples: needsExamples ? this.examplesOf(one, isOwnElement) : undefined,
+      examples: needsExamples ? this.examplesOf(one, isOwnElement, isReader ? keys : []) : undefined,
       reads,
       writes,
       widening: this.wideningOf({ ...one, mapping: facts }, model, users, constants),
@@ -286,8 +286,15 @@ export class Bindings {
     return { [widened]: needed.every((name) => constants.includes(name)) ? unionOf(written) : any };
   }
 
-  private examplesOf(one: MappedParameter, isOwnElement: boolean): Core | undefined {
+  /** @param read The sets of mailboxes that the process reads. If all are constant, they stand in for the model's state. */
+  private examplesOf(
+    one: MappedParameter,
+    isOwnElement: boolean,
+    read: readonly (Core | undefined)[],
+  ): Core | undefined {
     if (one.instance.keepsExamples !== true) return undefined;
+    if (read.length > 0 && read.every(isConstant))
+      return { kind: 'set', elements: read, span: one.instance.span };
     const whole = this.computable.initially(one.argument);
     return whole && isOwnElement ? elementAtSelf(whole) : whole;
   }
@@ -356,6 +363,12 @@ function isObserver({ mapping }: MappedParameter): boolean {
 function baseOf({ mapping }: MappedParameter): string | undefined {
   const model = bindableModelOf(mapping);
   return model && (modelTraits[model].base ?? model);
+}
+
+function isConstant(keys: Core | undefined): keys is Core {
+  return (
+    keys !== undefined && !anyCore(keys, (node) => node.kind === 'name' && node.symbol.kind !== 'constant')
+  );
 }
 
 function isOnlySelf(keys: Core | undefined): boolean {

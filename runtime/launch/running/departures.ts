@@ -31,7 +31,7 @@ export const valuesInModels: Readonly<Record<string, boolean>> = {
   trustCopy: false,
 };
 
-/** The options that take code. A file of settings can give them only data, at which a later step fails. */
+/** The options that take code. A file of settings can give them only data, at which a later step may fail. */
 export const optionsWithCode: readonly string[] = [
   'addressOf',
   'isAcceptable',

@@ -10,6 +10,7 @@
  */
 import { isNearMiss } from '../../../catalogue/near-misses.ts';
 import {
+  asSet,
   emptyTuple,
   isFunctionLike,
   isRecord,
@@ -41,9 +42,10 @@ export function watchedIdsOf(process: BoundProcess, reference: Reference): reado
   return entriesOf(modelStateOf(process, reference) ?? false).map(([id]) => id);
 }
 
-/** The ids of all mailboxes in the model, for a process that may read any of them. Undefined if they are unknown or too many. */
+/** The mailboxes that a process without `elements` may read. Undefined if they are unknown or too many. */
 export function mailboxIdsOf(process: BoundProcess, reference: Reference): readonly Value[] | undefined {
   const state = modelStateOf(process, reference) ?? false;
+  if (isSet(state)) return [...state].flatMap((ids) => [...asSet(ids)]);
   return isFunctionLike(state) && isListable(state) && state.size <= mostExamples
     ? entriesOf(state).map(([id]) => id)
     : undefined;
