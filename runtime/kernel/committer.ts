@@ -74,6 +74,7 @@ type CommitResult = number | ArchetypeError | undefined;
  * It is a base class and not a member, so that a commit costs no object and no further calls.
  */
 export abstract class Committer implements Attempt, CommitScope, Runnable {
+  readonly identity: object = {};
   abstract readonly self: Value;
   abstract readonly archetype: MPCalArchetype;
   /** Kernel only: identifies the current evaluation. */

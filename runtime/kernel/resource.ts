@@ -193,6 +193,8 @@ export abstract class Resource extends ResourceBookkeeping {
 export interface Attempt extends AttemptBookkeeping {
   /** The context's `self`. */
   readonly self: Value;
+  /** The same object in all attempts of one context. A resource may keep it, to tell contexts apart. */
+  readonly identity?: object | undefined;
   /** The context's label, or undefined once it has ended. */
   readonly currentLabel?: string | undefined;
   /** The line of that label, such as `cart.tla:12`. */

@@ -67,8 +67,8 @@ export class RelaxedLocalChannel extends LossyChannel implements ProbedChannel, 
     this.slot = directory.attach(id, this);
   }
 
-  send(payload: Uint8Array): void {
-    this.slot.deliver(payload, undefined);
+  send(payload: Uint8Array, source: object = this): void {
+    this.slot.deliver(payload, undefined, undefined, source);
   }
 
   inboxChanged(): void {

@@ -20,8 +20,11 @@ export interface OutgoingChannel {
   reserve(bytes: number): void;
   /** Gives back the room of a message that will not be sent. */
   unreserve(bytes: number): void;
-  /** Sends a message after `reserve`. The caller must not modify the payload afterwards. */
-  send(payload: Uint8Array): void;
+  /**
+   * Sends a message after `reserve`. The caller must not modify the payload afterwards. If several processes use a relaxed
+   * channel, each passes an object of its own as `source`, and so gets its share of a full queue.
+   */
+  send(payload: Uint8Array, source?: object): void;
   /** Calls `listener` when room frees up after `hasRoom` returned false. Returns a function that unsubscribes. */
   subscribe(listener: () => void): () => void;
   /** Signals that one user of the channel has finished sending. */
@@ -32,7 +35,7 @@ export interface OutgoingChannel {
 
 /** A channel that drops messages instead of blocking. It always has room, and reserves none. */
 export abstract class LossyChannel implements OutgoingChannel {
-  abstract send(payload: Uint8Array): void;
+  abstract send(payload: Uint8Array, source?: object): void;
 
   hasRoom(): boolean {
     return true;
@@ -97,12 +100,14 @@ export interface Inbox {
    *
    * `peer` is the authenticated sender. It is undefined on plain TCP, and for a message from this process.
    * `features` are those that the sender announced on the relaxed connection that carried the message.
+   * `source` is the same object for all relaxed messages that one process sends on one connection.
    */
   accept(
     payload: Uint8Array,
     origin: MessageOrigin | undefined,
     peer?: PeerIdentity,
     features?: readonly string[],
+    source?: object,
   ): 'taken' | 'full' | 'invalid';
 }
 

@@ -85,14 +85,15 @@ export class MailboxSlot {
 
   /**
    * Delivers a message. A reliable one has an origin and always fits. Returns `refused` if the mailbox rejects it as
-   * invalid.
+   * invalid. See `Inbox.accept` for `source`.
    */
   deliver(
     payload: Uint8Array,
     origin: MessageOrigin | undefined,
     sender?: Sender,
+    source?: object,
   ): 'taken' | 'full' | 'refused' | 'gone' {
-    if (this.inbox !== undefined) return this.hand(this.inbox, payload, origin, sender);
+    if (this.inbox !== undefined) return this.hand(this.inbox, payload, origin, sender, source);
     if (origin === undefined) {
       this.context.counters.messagesDroppedNoMailbox += 1;
       return 'gone';
@@ -154,12 +155,13 @@ export class MailboxSlot {
     payload: Uint8Array,
     origin: MessageOrigin | undefined,
     sender?: Sender,
+    source?: object,
   ): 'taken' | 'full' | 'refused' {
     const { counters } = this.context;
     let answer: 'taken' | 'full' | 'invalid';
     let cause: unknown;
     try {
-      answer = inbox.accept(payload, origin, sender?.wire.peer, sender?.features);
+      answer = inbox.accept(payload, origin, sender?.wire.peer, sender?.features, source);
     } catch (error) {
       answer = 'invalid';
       cause = error;

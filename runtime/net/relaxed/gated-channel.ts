@@ -18,7 +18,7 @@ export function gated(channel: ProbedChannel): OutgoingChannel {
     subscribe: (listener) => channel.watch(listener),
     reserve: (bytes) => channel.reserve(bytes),
     unreserve: (bytes) => channel.unreserve(bytes),
-    send: (payload) => channel.send(payload),
+    send: (payload, source) => channel.send(payload, source),
     connect: () => channel.connect?.(),
   };
 }

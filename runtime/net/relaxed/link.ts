@@ -2,7 +2,7 @@ import { ValueMap, decodeValue, encodeValue } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import type { Address } from '../address.ts';
 import { setLongTimer } from '../../timers.ts';
-import { isAdmitted, LossyChannel } from '../mail.ts';
+import { isAdmitted } from '../mail.ts';
 import type { Admits } from '../mail.ts';
 import { ByteReader } from '../wire/bytes.ts';
 import type { DropCause } from '../counters.ts';
@@ -12,17 +12,20 @@ import type { LinkLimits } from '../wire/dialer.ts';
 import { comfortableBodyBytes } from '../wire/frames.ts';
 import { LifeCheck } from '../wire/life-check.ts';
 import type { ProbedChannel } from './gated-channel.ts';
+import { LaneNumbers, RelaxedChannel } from './channel.ts';
+import type { Lane } from './channel.ts';
 import { sendSuccession } from './succession.ts';
 import type { Duplex } from '../wire/duplex.ts';
 import type { HubContext } from '../hub-context.ts';
 import { sendNotices } from '../lives/notices.ts';
 import { frameKinds, randomId } from '../wire/protocol.ts';
+import { Shares } from '../shares.ts';
 import type { NetTimer } from '../transport.ts';
 import { protocols } from '../wire/wire.ts';
 import type { Wire } from '../wire/wire.ts';
 
 interface Waiting {
-  readonly channel: RelaxedChannel;
+  readonly lane: Lane;
   readonly payload: Uint8Array;
 }
 
@@ -30,16 +33,18 @@ interface Waiting {
  * The sending side of a relaxed link to one process. Messages arrive at most once and in order, and senders never block.
  *
  * Messages to an unreachable peer are dropped immediately. While the connection is opening or full, they wait in a
- * bounded queue. Overflow drops the oldest, because loss-tolerant protocols prefer the newest. Every drop is counted.
+ * bounded queue. Overflow drops the oldest, because loss-tolerant protocols prefer the newest. It spares the lanes that
+ * keep to their share of the queue. Every drop is counted.
  */
 export class RelaxedLink {
   private readonly context: HubContext;
   private readonly limits: LinkLimits;
   private readonly dialer: Dialer;
   private readonly channels = new ValueMap<RelaxedChannel>();
-  private channelCount = 0;
+  private readonly laneNumbers = new LaneNumbers();
   private readonly queue = new Deque<Waiting>();
   private queueBytes = 0;
+  private readonly shares: Shares;
   private connections = 0;
   /** Undefined without an address. The peer then dials, and reads only its latest connection. */
   private readonly id: string | undefined;
@@ -57,6 +62,7 @@ export class RelaxedLink {
   constructor(context: HubContext, address: Address | undefined, limits: LinkLimits) {
     this.context = context;
     this.limits = limits;
+    this.shares = new Shares({ messages: limits.bufferMessages, bytes: limits.bufferBytes });
     this.id = address && randomId(context.environment);
     const { writeTimeoutMilliseconds } = limits;
     this.lifeCheck = new LifeCheck(context.environment, writeTimeoutMilliseconds, () =>
@@ -92,17 +98,12 @@ export class RelaxedLink {
   }
 
   private newChannel(id: Value): RelaxedChannel {
-    this.channelCount += 1;
-    const channel = new RelaxedChannel(
-      this.channelCount,
-      encodeValue(id),
-      (sender, payload) => this.enqueue(sender, payload),
-      {
-        connect: () => void this.dialer.requestNow(),
-        probe: () => this.probe(id),
-        watch: (listener) => this.addWatcher(listener),
-      },
-    );
+    const channel = new RelaxedChannel(encodeValue(id), this.laneNumbers, {
+      enqueue: (lane, payload) => this.enqueue(lane, payload),
+      connect: () => void this.dialer.requestNow(),
+      probe: () => this.probe(id),
+      watch: (listener) => this.addWatcher(listener),
+    });
     this.channels.set(id, channel);
     return channel;
   }
@@ -158,19 +159,20 @@ export class RelaxedLink {
     for (const watcher of [...this.watchers]) watcher();
   }
 
-  private enqueue(channel: RelaxedChannel, payload: Uint8Array): void {
+  private enqueue(lane: Lane, payload: Uint8Array): void {
     const { counters } = this.context;
     if (!this.dialer.requestNow()) {
       counters.messagesDroppedPeerDown += 1;
       return;
     }
-    this.queue.push({ channel, payload });
+    this.queue.push({ lane, payload });
     this.queueBytes += payload.length;
+    this.shares.add(lane, payload.length);
     while (
       this.queue.length > this.limits.bufferMessages ||
       (this.queueBytes > this.limits.bufferBytes && this.queue.length > 1)
     ) {
-      this.takeOldest();
+      this.take(this.positionToDrop());
       counters.messagesDroppedQueueFull += 1;
     }
     const { wire } = this.dialer;
@@ -184,10 +186,18 @@ export class RelaxedLink {
     return undefined;
   }
 
-  private takeOldest(): Waiting {
-    const oldest = this.queue.shift() as Waiting;
-    this.queueBytes -= oldest.payload.length;
-    return oldest;
+  /** The oldest message of a lane that has more than its share. If there is no such lane, the oldest of all. */
+  private positionToDrop(): number {
+    for (let position = 0; position < this.queue.length; position += 1)
+      if (this.shares.isExceededBy(this.queue.at(position)?.lane)) return position;
+    return 0;
+  }
+
+  private take(position: number): Waiting {
+    const message = this.queue.removeAt(position) as Waiting;
+    this.queueBytes -= message.payload.length;
+    this.shares.remove(message.lane, message.payload.length);
+    return message;
   }
 
   private flush(wire: Wire): void {
@@ -197,23 +207,23 @@ export class RelaxedLink {
     this.lifeCheck.noteSent(wire);
   }
 
-  /** Sends one data frame, preceded by an open frame for any new channels. */
+  /** Sends one data frame, preceded by an open frame for any new lanes. */
   private sendSome(wire: Wire): void {
     const { frame } = wire;
     const batch: Waiting[] = [];
-    const unopened: RelaxedChannel[] = [];
+    const unopened: Lane[] = [];
     let bytes = 0;
     for (;;) {
       const payloadBytes = this.queue.at(0)?.payload.length;
       if (payloadBytes === undefined || (batch.length > 0 && bytes + payloadBytes > comfortableBodyBytes))
         break;
-      const message = this.takeOldest();
-      if (!this.mayReceive(wire, message.channel)) continue;
+      const message = this.take(0);
+      if (!this.mayReceive(wire, message.lane.channel)) continue;
       batch.push(message);
       bytes += payloadBytes;
-      if (message.channel.openedOn !== this.connections) {
-        message.channel.openedOn = this.connections;
-        unopened.push(message.channel);
+      if (message.lane.openedOn !== this.connections) {
+        message.lane.openedOn = this.connections;
+        unopened.push(message.lane);
       }
     }
     if (batch.length === 0) return;
@@ -221,16 +231,16 @@ export class RelaxedLink {
     if (duplex !== undefined) sendNotices(this.context, duplex);
     if (unopened.length > 0) {
       frame.begin(frameKinds.open);
-      for (const channel of unopened) {
-        frame.integer(channel.number);
+      for (const { number, channel } of unopened) {
+        frame.integer(number);
         frame.block(channel.id);
       }
       wire.sendFrame();
     }
     frame.begin(frameKinds.data);
     frame.integer(0);
-    for (const { channel, payload } of batch) {
-      frame.integer(channel.number);
+    for (const { lane, payload } of batch) {
+      frame.integer(lane.number);
       frame.block(payload);
     }
     wire.sendFrame();
@@ -280,38 +290,7 @@ export class RelaxedLink {
   private dropQueue(counter: 'messagesDroppedPeerDown' | 'messagesDroppedConnectionLost'): void {
     this.context.counters[counter] += this.queue.length;
     this.queue.clear();
+    this.shares.clear();
     this.queueBytes = 0;
-  }
-}
-
-/** A mailbox at the other end of a relaxed link. It always has room, because overflow is dropped. */
-class RelaxedChannel extends LossyChannel implements ProbedChannel {
-  readonly number: number;
-  readonly id: Uint8Array;
-  /** The number of the last connection on which this channel was opened. */
-  openedOn = 0;
-  admits: Admits | undefined = undefined;
-  readonly connect: () => void;
-  readonly probe: ProbedChannel['probe'];
-  readonly watch: ProbedChannel['watch'];
-  private readonly enqueued: (channel: RelaxedChannel, payload: Uint8Array) => void;
-
-  constructor(
-    number: number,
-    id: Uint8Array,
-    enqueued: (channel: RelaxedChannel, payload: Uint8Array) => void,
-    link: Pick<RelaxedChannel, 'connect' | 'probe' | 'watch'>,
-  ) {
-    super();
-    this.connect = link.connect;
-    this.probe = link.probe;
-    this.watch = link.watch;
-    this.number = number;
-    this.id = id;
-    this.enqueued = enqueued;
-  }
-
-  send(payload: Uint8Array): void {
-    this.enqueued(this, payload);
   }
 }

@@ -14,7 +14,7 @@ export class RoutedChannel extends LossyChannel {
     this.findRoute = findRoute;
   }
 
-  send(payload: Uint8Array): void {
-    this.findRoute()?.send(payload);
+  send(payload: Uint8Array, source?: object): void {
+    this.findRoute()?.send(payload, source);
   }
 }

@@ -160,7 +160,7 @@ export class RelaxedSession implements Half {
       const channel = this.channels.get(reader.integer());
       if (channel === undefined) return 'malformed';
       const payload = reader.block(this.context.frameLimitBytes);
-      const answer = channel.slot.deliver(payload, undefined, this.duplex);
+      const answer = channel.slot.deliver(payload, undefined, this.duplex, channel);
       if (answer === 'taken') this.hasAccepted = true;
       else if (answer === 'refused') hasRefused = true;
     }

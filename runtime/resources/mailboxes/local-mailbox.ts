@@ -1,6 +1,7 @@
 import type { Waiter } from '../../kernel/contract/bookkeeping.ts';
 import { Resource } from '../../kernel/resource.ts';
 import type { Attempt, CommitScope } from '../../kernel/resource.ts';
+import { Shares } from '../../net/shares.ts';
 import type { Hub, Inbox, Letter, MessageOrigin, PeerIdentity, Registration } from '../../net/index.ts';
 import { TlaCodecError, decodeValue, encodeValue } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
@@ -13,6 +14,8 @@ interface Received {
   readonly value: Value;
   readonly bytes: number;
   readonly origin: MessageOrigin | undefined;
+  /** Stands for the sending process, in a relaxed mailbox. */
+  readonly source?: object | undefined;
   /** The sending section's clock, if it was recorded. */
   readonly clock?: Clock | undefined;
 }
@@ -29,6 +32,12 @@ export type Reception = (
   features: readonly string[] | undefined,
 ) => 'kept' | 'consumed' | 'invalid';
 
+/**
+ * A full relaxed mailbox still takes the messages of a sender that has not used up its share. The shares add up to the
+ * capacity, so twice the capacity has room for them all.
+ */
+const overfillFactor = 2;
+
 /** A mailbox in this process. Its archetype reads it, and both the network and local sections write to it. */
 export class LocalMailbox extends Resource implements Inbox {
   readonly capacityMessages: number;
@@ -40,6 +49,8 @@ export class LocalMailbox extends Resource implements Inbox {
   private readonly hub: Hub;
   private queue = new Deque<Received>();
   private queueBytes = 0;
+  /** Undefined for TCP mailboxes. */
+  private readonly shares: Shares | undefined;
   /** The part of the queue without an `origin`. A connected sender has room of its own, so its messages block no local one. */
   private localMessages = 0;
   private localBytes = 0;
@@ -80,6 +91,7 @@ export class LocalMailbox extends Resource implements Inbox {
     this.capacityMessages = capacity.messages;
     this.capacityBytes = capacity.bytes;
     this.dropsOverflow = dropsOverflow;
+    this.shares = dropsOverflow ? new Shares(capacity) : undefined;
     this.readers = dropsOverflow ? hub.readers : undefined;
     this.receive = receive;
     this.registration = hub.register(id, this, addressOf);
@@ -94,15 +106,16 @@ export class LocalMailbox extends Resource implements Inbox {
     origin: MessageOrigin | undefined,
     peer?: PeerIdentity,
     features?: readonly string[],
+    source?: object,
   ): 'taken' | 'full' | 'invalid' {
-    if (origin === undefined && this.isFull) return 'full';
+    if (origin === undefined && !this.hasRoomFor(source)) return 'full';
     const { payload: message, clock } = unsealed(payload);
     const value = decodeValue(message);
     const outcome = this.receive(value, peer, features);
     if (outcome === 'invalid') return outcome;
     if (outcome === 'consumed') origin?.consumed(payload.length);
     else {
-      this.push({ value, bytes: payload.length, origin, clock });
+      this.push({ value, bytes: payload.length, origin, source, clock });
       this.wake();
     }
     return 'taken';
@@ -127,6 +140,7 @@ export class LocalMailbox extends Resource implements Inbox {
       const message = this.queue.shift();
       if (message === undefined) break;
       this.queueBytes -= message.bytes;
+      this.shares?.remove(message.source, message.bytes);
       if (message.origin === undefined) {
         this.localMessages -= 1;
         this.localBytes -= message.bytes;
@@ -188,7 +202,8 @@ export class LocalMailbox extends Resource implements Inbox {
     const isFull = waiting >= this.capacityMessages || (waiting > 0 && waitingBytes >= this.capacityBytes);
     if (!this.dropsOverflow && isFull && this.returnableBy(attempt) === 0) return false;
     this.user = attempt;
-    this.written.push({ value, bytes: encoded(value)?.length ?? 0, origin: undefined });
+    const source = attempt.identity;
+    this.written.push({ value, bytes: encoded(value)?.length ?? 0, origin: undefined, source });
     return true;
   }
 
@@ -205,13 +220,16 @@ export class LocalMailbox extends Resource implements Inbox {
     return Math.max(0, earlier + this.takenLocal + this.takenOwn - this.written.length);
   }
 
-  private get isFull(): boolean {
-    return this.queue.length >= this.capacityMessages || this.queueBytes >= this.capacityBytes;
+  /** For a message that is dropped if it finds no room. */
+  private hasRoomFor(source: object | undefined): boolean {
+    const fill = Math.max(this.queue.length / this.capacityMessages, this.queueBytes / this.capacityBytes);
+    return fill < 1 || (fill < overfillFactor && this.shares?.hasRoom(source) === true);
   }
 
   private push(message: Received): void {
     this.queue.push(message);
     this.queueBytes += message.bytes;
+    this.shares?.add(message.source, message.bytes);
     if (message.origin !== undefined) return;
     this.localMessages += 1;
     this.localBytes += message.bytes;
@@ -236,7 +254,7 @@ export class LocalMailbox extends Resource implements Inbox {
 
   private deliver(messages: readonly Received[]): void {
     for (const message of messages) {
-      if (this.dropsOverflow && this.isFull) this.registration.noteDropped();
+      if (this.dropsOverflow && !this.hasRoomFor(message.source)) this.registration.noteDropped();
       else this.push(message);
     }
     if (this.closed) this.handOver();
@@ -248,6 +266,7 @@ export class LocalMailbox extends Resource implements Inbox {
     const all = this.queue;
     this.queue = new Deque();
     this.queueBytes = 0;
+    this.shares?.clear();
     this.localMessages = 0;
     this.localBytes = 0;
     while (this.queue.length < this.taken) this.push(all.shift() as Received);

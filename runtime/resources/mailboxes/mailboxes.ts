@@ -73,12 +73,13 @@ export interface MailboxesOptions<T = Plain> {
   readonly blockWhenUnreachable?: boolean;
   /**
    * The capacity of a local mailbox in messages. Default: 1,024. TCP mailboxes apply it per sending process, and block
-   * that sender. Relaxed mailboxes apply it to the total, and drop the excess.
+   * that sender. Relaxed mailboxes apply it to the total, and drop the excess. But they take the messages of a sender that
+   * has less than its share, until they hold twice as many.
    */
   readonly receiveChanSize?: number;
   /**
    * The send buffer for one remote mailbox, in messages. When it is full, TCP mailboxes block and relaxed ones drop the
-   * oldest. Default: `receiveChanSize`.
+   * oldest of a busy sender. Default: `receiveChanSize`.
    */
   readonly sendChanSize?: number;
   /** Like `receiveChanSize`, in bytes. Default: 16 MiB. One message may exceed it, so that large messages still arrive. */

@@ -1,5 +1,5 @@
 import { Resource, UnsupportedOperation } from '../../kernel/resource.ts';
-import type { CommitScope } from '../../kernel/resource.ts';
+import type { Attempt, CommitScope } from '../../kernel/resource.ts';
 import { NetworkError } from '../../net/index.ts';
 import type { Hub, OutgoingChannel } from '../../net/index.ts';
 import { encodeValue, toTlaString } from '../../tla/index.ts';
@@ -30,6 +30,8 @@ export class RemoteMailbox extends Resource {
   private written: Uint8Array[] = [];
   /** The values of `written`, if `onSent` needs them. */
   private messages: Value[] | undefined = undefined;
+  /** The `identity` of the context that has written them. */
+  private writer: object | undefined = undefined;
   private closed = false;
 
   constructor(id: Value, channel: OutgoingChannel, hub: Hub, rules: SendingRules) {
@@ -47,7 +49,7 @@ export class RemoteMailbox extends Resource {
 
   override commit(scope: CommitScope & Witness): void {
     if (this.written.length === 0) return;
-    const { channel, messages } = this;
+    const { channel, messages, writer } = this;
     const skipsDisk = this.rules.skipsDisk?.() === true;
     // Validation takes a clock as proof that the sender's earlier writes are on disk.
     const clock = skipsDisk ? undefined : scope.clock;
@@ -55,7 +57,7 @@ export class RemoteMailbox extends Resource {
     this.written = [];
     this.messages = undefined;
     const send = (): void => {
-      for (const payload of written) channel.send(payload);
+      for (const payload of written) channel.send(payload, writer);
       if (messages !== undefined) for (const message of messages) this.rules.onSent?.(message);
     };
     if (skipsDisk) {
@@ -109,7 +111,7 @@ export class RemoteMailbox extends Resource {
   }
 
   /** Only a section's first write checks for room. Its later writes may exceed the capacity. */
-  protected override writeValue(value: Value): boolean {
+  protected override writeValue(value: Value, attempt: Attempt): boolean {
     if (this.closed) throw closedError('mailbox');
     const { hub } = this;
     if (hub.isClosed) {
@@ -127,6 +129,7 @@ export class RemoteMailbox extends Resource {
     }
     this.channel.reserve(payload.length);
     this.written.push(payload);
+    this.writer = attempt.identity;
     if (this.rules.onSent !== undefined) (this.messages ??= []).push(value);
     return true;
   }

@@ -389,6 +389,33 @@ export const networkMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'flood-takes-all-room',
+    promise: 'A full relaxed mailbox takes a message from a sender that has less than its share.',
+    file: 'runtime/resources/mailboxes/local-mailbox.ts',
+    edit: ['const overfillFactor = 2;', 'const overfillFactor = 1;'],
+    caughtBy: [['runtime/resources/mailboxes/shares.test.ts', 'takes the share of %s']],
+  },
+  {
+    name: 'node-is-one-sender',
+    promise: 'Each process of a node has its own share of a relaxed mailbox.',
+    file: 'runtime/resources/mailboxes/remote-mailbox.ts',
+    edit: ['this.writer = attempt.identity;', ''],
+    caughtBy: [['runtime/node/busy-senders.test.ts', 'a flood leaves room for a process beside it, on %s']],
+  },
+  {
+    name: 'flood-empties-send-buffer',
+    promise:
+      'A relaxed send buffer that overflows drops the messages of a sender that has more than its share.',
+    file: 'runtime/net/relaxed/link.ts',
+    edit: ['this.take(this.positionToDrop());', 'this.take(0);'],
+    caughtBy: [
+      [
+        'runtime/resources/mailboxes/shares.test.ts',
+        'spares the older messages of a quiet sender, and keeps the order',
+      ],
+    ],
+  },
+  {
     name: 'reader-waits-for-itself',
     promise: 'A reader may put back the messages that it has taken from senders of its node.',
     file: 'runtime/resources/mailboxes/local-mailbox.ts',
