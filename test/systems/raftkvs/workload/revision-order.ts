@@ -3,7 +3,12 @@
  * Each result has a revision, so there is seldom a choice. The calls in doubt fill the revisions that no answer claims.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { KeyRange, Operation, Result } from '../../../../systems/raftkvs/protocol/operations.ts';
+import type {
+  KeyRange,
+  Operation,
+  Result,
+  StoredPair,
+} from '../../../../systems/raftkvs/protocol/operations.ts';
 import { contains, emptyStore, execute, revisionsAfter } from './reference-store.ts';
 import type { KeyChange, Revision, Store } from './reference-store.ts';
 
@@ -65,6 +70,8 @@ class Search {
   private readonly answered: readonly Call[];
   private readonly names: ReadonlyMap<Call, number>;
   private readonly sightings = new Map<number, Sighting[]>();
+  /** The pairs in all results, by the revision that has written them. */
+  private readonly readPairs = new Map<number, StoredPair[]>();
   /** For each revision, the earliest time at which a watcher knew of it or a later one. */
   private readonly knownBy: number[] = [];
   private mismatch = { revision: 0, text: '' };
@@ -80,6 +87,8 @@ class Search {
       const { revision } = sighting;
       this.sightings.set(revision, [...(this.sightings.get(revision) ?? []), sighting]);
     }
+    for (const pair of this.answered.flatMap(({ result }) => pairsIn(result as Result)))
+      this.readPairs.set(pair.modified, [...(this.readPairs.get(pair.modified) ?? []), pair]);
     for (const { revision, milliseconds } of [...sightings, ...losses])
       this.knownBy[revision] = Math.min(milliseconds, this.knownBy[revision] ?? Infinity);
     for (let revision = this.knownBy.length - 2; revision >= 0; revision -= 1)
@@ -157,7 +166,7 @@ class Search {
       const isUseful =
         store.latest === before.latest
           ? store !== before && open.some((other) => mayReveal(other, call.operation))
-          : mayAdvance && this.wasSeen(before, store);
+          : mayAdvance && this.wasSeen(before, store) && this.wasRead(store.latest);
       if (!isUseful) return [];
       const guesses = `${prefix.guesses} ${this.names.get(call)}@${store.latest.number}`;
       return [{ ...prefix, store, guesses, doubts: doubts.filter((other) => other !== call) }];
@@ -193,6 +202,17 @@ class Search {
     });
   }
 
+  /**
+   * True if the revision writes each pair that a result dates to it. Without this test, a wrong guess would last until that
+   * result is due, and the search would try all later guesses on top of it.
+   */
+  private wasRead({ number, changes }: Revision): boolean {
+    // A range that asks only for keys has no values.
+    const isWritten = (read: StoredPair): boolean =>
+      changes.some(({ pair }) => isDeepStrictEqual(read, read.value === '' ? { ...pair, value: '' } : pair));
+    return (this.readPairs.get(number) ?? []).every(isWritten);
+  }
+
   private describe({ store, open }: Prefix): string {
     const { number, pairs } = store.latest;
     return [
@@ -201,6 +221,11 @@ class Search {
       ...open.map((call) => `${show(call)} would get ${show(execute(store, call.operation)[0])}`),
     ].join('\n  ');
   }
+}
+
+function pairsIn(result: Result): readonly StoredPair[] {
+  if (result.kind === 'txn') return result.results.flatMap(pairsIn);
+  return result.kind === 'pairs' ? result.pairs : [];
 }
 
 function changesAfter(latest: Revision, number: number): number {
