@@ -10,6 +10,7 @@ import { ExecutableModel } from '../../model/executable-model.ts';
 import type { BuiltModel } from '../../model/index.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import type { Note } from '../notes.ts';
+import { absentProcessNotes } from './absent-processes.ts';
 import { answerIdNotes } from './answer-ids.ts';
 import { backlogNotes } from './backlogs.ts';
 import { callIdNotes } from './call-ids.ts';
@@ -103,6 +104,7 @@ const rules: readonly Rule[] = [
   sharedBufferNotes,
   relaxedCapacityNotes,
   readerNotes,
+  absentProcessNotes,
   lastMessageNotes,
   sharedMailboxNotes,
   claimedReadNotes,

@@ -5,12 +5,12 @@
  *
  * Only nodes with addresses can start separately, so other settings get no note.
  */
-import { blocksOf, isMailbox, isReplica, stepsWithin, variableUses } from '../../../compiler/internals.ts';
-import type { ModelDeclaration, Step, WriteStep } from '../../../compiler/internals.ts';
+import { blocksOf, isMailbox, isReplica, stepsWithin } from '../../../compiler/internals.ts';
+import type { Step, WriteStep } from '../../../compiler/internals.ts';
 import type { Placement, Resource } from '../../model/machine/placement.ts';
-import { isLeftOut } from '../../model/plan/program-plan.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
+import { absentDeclarationsOf } from './absent-processes.ts';
 import { addresseesOf, argumentOf, idsOf, writesOf } from './addressees.ts';
 import { accessesOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
@@ -41,7 +41,7 @@ function mayLeaveMessage(program: CheckedProgram, placement: Placement, sender: 
     addresseesOf(program, argument, send)
       .map(nodeOf)
       .filter((node) => node !== home);
-  const absent = leftOutPartnersOf(program, placement, sender.process);
+  const absent = absentPartnersOf(program, placement, sender.process);
   const sends = writesOf(program, argument).filter(
     (send) => absent.length > 0 || destinationsOf(send).length > 0,
   );
@@ -72,21 +72,17 @@ function sendsTo(program: CheckedProgram, resource: Resource, process: number): 
 }
 
 /** The processes that run elsewhere, if at all, and use one of this process's sets of mailboxes. */
-function leftOutPartnersOf(
+function absentPartnersOf(
   program: CheckedProgram,
-  { resources, settings }: Placement,
+  { resources }: Placement,
   process: number,
 ): readonly number[] {
-  const { layout } = program.model.spec;
   const variables = resources
     .filter((one) => one.process === process && isMailbox(one.parameter.model))
     .map(({ parameter }) => parameter.variable);
-  const isPartner = (declaration: ModelDeclaration): boolean =>
-    isLeftOut(declaration.name, settings) &&
-    variableUses(declaration, layout, () => false).some(({ variable }) => variables.includes(variable));
-  return layout.declarations.flatMap((one, position) =>
-    isPartner(one) ? program.processesOf(position) : [],
-  );
+  return absentDeclarationsOf(program)
+    .filter(({ uses }) => uses.some(({ variable }) => variables.includes(variable)))
+    .flatMap(({ processes }) => processes);
 }
 
 /** True if the process can get from the send to its end without a later step that reads a message. */

@@ -6,15 +6,12 @@
  * only counts, as in `await queued[next] < 5`, and that step fails if the mailbox is elsewhere. So settings that leave
  * such a process apart from any reader get a doubt. So does a mailbox without a reader, because no node creates it.
  */
-import { variableUses } from '../../../compiler/internals.ts';
-import type { ModelDeclaration } from '../../../compiler/internals.ts';
 import { sameValue, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
-import type { ProgramSettings } from '../../config/index.ts';
 import type { Placement, Resource } from '../../model/machine/placement.ts';
-import { isLeftOut } from '../../model/plan/program-plan.ts';
 import { notesOfKind } from '../notes.ts';
 import type { Note } from '../notes.ts';
+import { absentDeclarationsOf, readsVariable } from './absent-processes.ts';
 import type { CheckedProgram } from './checked-program.ts';
 
 const readingModels: readonly unknown[] = ['TcpMailbox', 'RelaxedMailbox', 'MailboxLength'];
@@ -72,7 +69,7 @@ function distantMailboxTexts(
     const risk = `A step fails if it counts a mailbox of another node, and run cannot tell which ones ${parameter.name} counts`;
     const sharers = readers.filter((other) => other.parameter.variable === parameter.variable);
     const distant = sharers.find((other) => nodeOf.get(other.process) !== nodeOf.get(process));
-    const absent = leftOutReaderOf(parameter, program, settings);
+    const absent = leftOutReaderOf(parameter, program);
     const unread = program.keysOf(parameter).find((id) => !isCreated(id, sharers));
     if (absent !== undefined) {
       texts.set(
@@ -108,14 +105,8 @@ function isCreated(id: Value, users: readonly Resource[]): boolean {
 }
 
 /** The name of an instance that reads the parameter's variable, and that runs elsewhere if at all. */
-function leftOutReaderOf(
-  { variable }: Resource['parameter'],
-  program: CheckedProgram,
-  settings: ProgramSettings,
-): string | undefined {
-  const { layout } = program.model.spec;
-  const isReader = (declaration: ModelDeclaration): boolean =>
-    declaration.instance !== undefined &&
-    variableUses(declaration, layout, () => false).some((use) => use.variable === variable && !use.isWrite);
-  return layout.declarations.find((one) => isLeftOut(one.name, settings) && isReader(one))?.name;
+function leftOutReaderOf({ variable }: Resource['parameter'], program: CheckedProgram): string | undefined {
+  return absentDeclarationsOf(program).find(
+    (absent) => absent.declaration.instance !== undefined && readsVariable(absent, variable),
+  )?.declaration.name;
 }

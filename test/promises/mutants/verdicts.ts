@@ -522,6 +522,13 @@ export const verdictMutants: readonly CodeMutant[] = [
     caughtBy: [['cli/check-departures.test.ts', 'is doubted if %s']],
   },
   {
+    name: 'absent-process-undoubted',
+    promise: 'An ok says if it may depend on a process that the settings do not start.',
+    file: 'checker/report/assumed/index.ts',
+    edit: ['  absentProcessNotes,\n', ''],
+    caughtBy: [['checker/report/assumed/absent-processes.test.ts', 'is doubted in a check of deadlocks']],
+  },
+  {
     name: 'refused-start-undoubted',
     promise: 'An ok says if run would not start with the settings.',
     file: 'runtime/launch/running/rehearsal.ts',
