@@ -36,16 +36,6 @@ export class Deque<T> {
     for (let left = Math.min(count, this.count); left > 0; left -= 1) this.shift();
   }
 
-  /** Takes out the item at an offset from the front. Its time grows with the offset. */
-  removeAt(position: number): T | undefined {
-    const item = this.at(position);
-    if (item === undefined) return undefined;
-    for (let gap = position; gap > 0; gap -= 1)
-      this.ring[(this.first + gap) & (this.ring.length - 1)] = this.at(gap - 1);
-    this.shift();
-    return item;
-  }
-
   /** The item at an offset from the front, or undefined if it is out of range. */
   at(position: number): T | undefined {
     if (position < 0 || position >= this.count) return undefined;

@@ -14,7 +14,7 @@ export { NetworkError } from './errors.ts';
 export type { NetworkErrorCode } from './errors.ts';
 export { Hub, startHub } from './hub.ts';
 export type { ChannelOptions, HubOptions, Registration } from './hub.ts';
-export type { Inbox, Letter, MessageOrigin, OutgoingChannel } from './mail.ts';
+export type { Inbox, Letter, MessageOrigin, MessageSource, OutgoingChannel } from './mail.ts';
 export { MonitorClient } from './monitor/client.ts';
 export { MonitorServer } from './monitor/server.ts';
 export type { MonitorServerOptions } from './monitor/server.ts';

@@ -86,6 +86,9 @@ export abstract class BufferedChannel implements OutgoingChannel {
   }
 }
 
+/** Stands for the process that has sent a relaxed message. Compare two with `===`. */
+export type MessageSource = object | string;
+
 /** The receiving end: a mailbox of this process. */
 export interface Inbox {
   /** The most unread messages that one reliable sender may have here before it is blocked. At least 1. */
@@ -100,14 +103,14 @@ export interface Inbox {
    *
    * `peer` is the authenticated sender. It is undefined on plain TCP, and for a message from this process.
    * `features` are those that the sender announced on the relaxed connection that carried the message.
-   * `source` is the same object for all relaxed messages that one process sends on one connection.
+   * `source` is the same for all relaxed messages that one process sends on one connection.
    */
   accept(
     payload: Uint8Array,
     origin: MessageOrigin | undefined,
     peer?: PeerIdentity,
     features?: readonly string[],
-    source?: object,
+    source?: object | string,
   ): 'taken' | 'full' | 'invalid';
 }
 

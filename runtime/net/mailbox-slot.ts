@@ -3,7 +3,7 @@ import type { Value } from '../tla/index.ts';
 import { TlaValueError, toTlaString } from '../tla/index.ts';
 import type { MutableCounters } from './counters.ts';
 import { NetworkError } from './errors.ts';
-import type { Inbox, Letter, MessageOrigin } from './mail.ts';
+import type { Inbox, Letter, MessageOrigin, MessageSource } from './mail.ts';
 import type { NetEnvironment, PeerIdentity } from './transport.ts';
 
 /** A sender attached to a mailbox id. The mailbox may not currently exist. */
@@ -91,7 +91,7 @@ export class MailboxSlot {
     payload: Uint8Array,
     origin: MessageOrigin | undefined,
     sender?: Sender,
-    source?: object,
+    source?: MessageSource,
   ): 'taken' | 'full' | 'refused' | 'gone' {
     if (this.inbox !== undefined) return this.hand(this.inbox, payload, origin, sender, source);
     if (origin === undefined) {
@@ -155,7 +155,7 @@ export class MailboxSlot {
     payload: Uint8Array,
     origin: MessageOrigin | undefined,
     sender?: Sender,
-    source?: object,
+    source?: MessageSource,
   ): 'taken' | 'full' | 'refused' {
     const { counters } = this.context;
     let answer: 'taken' | 'full' | 'invalid';

@@ -2,49 +2,46 @@ import { ValueMap, decodeValue, encodeValue } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import type { Address } from '../address.ts';
 import { setLongTimer } from '../../timers.ts';
-import { isAdmitted } from '../mail.ts';
+import { isAdmitted, LossyChannel } from '../mail.ts';
 import type { Admits } from '../mail.ts';
 import { ByteReader } from '../wire/bytes.ts';
 import type { DropCause } from '../counters.ts';
-import { Deque } from '../../deque.ts';
 import { Dialer, shortestSilenceMilliseconds } from '../wire/dialer.ts';
 import type { LinkLimits } from '../wire/dialer.ts';
 import { comfortableBodyBytes } from '../wire/frames.ts';
 import { LifeCheck } from '../wire/life-check.ts';
 import type { ProbedChannel } from './gated-channel.ts';
-import { LaneNumbers, RelaxedChannel } from './channel.ts';
-import type { Lane } from './channel.ts';
+import { Lane, SendQueue } from './send-queue.ts';
+import type { QueuedMessage } from './send-queue.ts';
 import { sendSuccession } from './succession.ts';
 import type { Duplex } from '../wire/duplex.ts';
 import type { HubContext } from '../hub-context.ts';
 import { sendNotices } from '../lives/notices.ts';
-import { frameKinds, randomId } from '../wire/protocol.ts';
-import { Shares } from '../shares.ts';
+import { frameKinds, randomId, relaxedLayouts } from '../wire/protocol.ts';
 import type { NetTimer } from '../transport.ts';
 import { protocols } from '../wire/wire.ts';
 import type { Wire } from '../wire/wire.ts';
 
-interface Waiting {
-  readonly lane: Lane;
-  readonly payload: Uint8Array;
+/** The ends of a lane of the queue. */
+interface Way {
+  readonly channel: RelaxedChannel;
+  /** Tells the processes that send on the channel apart. */
+  readonly sourceNumber: number;
 }
 
 /**
  * The sending side of a relaxed link to one process. Messages arrive at most once and in order, and senders never block.
  *
  * Messages to an unreachable peer are dropped immediately. While the connection is opening or full, they wait in a
- * bounded queue. Overflow drops the oldest, because loss-tolerant protocols prefer the newest. It spares the lanes that
- * keep to their share of the queue. Every drop is counted.
+ * bounded queue. Overflow drops old messages, because loss-tolerant protocols prefer the newest. Every drop is counted.
  */
 export class RelaxedLink {
   private readonly context: HubContext;
   private readonly limits: LinkLimits;
   private readonly dialer: Dialer;
   private readonly channels = new ValueMap<RelaxedChannel>();
-  private readonly laneNumbers = new LaneNumbers();
-  private readonly queue = new Deque<Waiting>();
-  private queueBytes = 0;
-  private readonly shares: Shares;
+  private channelCount = 0;
+  private readonly queue: SendQueue<Way>;
   private connections = 0;
   /** Undefined without an address. The peer then dials, and reads only its latest connection. */
   private readonly id: string | undefined;
@@ -62,7 +59,7 @@ export class RelaxedLink {
   constructor(context: HubContext, address: Address | undefined, limits: LinkLimits) {
     this.context = context;
     this.limits = limits;
-    this.shares = new Shares({ messages: limits.bufferMessages, bytes: limits.bufferBytes });
+    this.queue = new SendQueue(limits);
     this.id = address && randomId(context.environment);
     const { writeTimeoutMilliseconds } = limits;
     this.lifeCheck = new LifeCheck(context.environment, writeTimeoutMilliseconds, () =>
@@ -98,12 +95,17 @@ export class RelaxedLink {
   }
 
   private newChannel(id: Value): RelaxedChannel {
-    const channel = new RelaxedChannel(encodeValue(id), this.laneNumbers, {
-      enqueue: (lane, payload) => this.enqueue(lane, payload),
-      connect: () => void this.dialer.requestNow(),
-      probe: () => this.probe(id),
-      watch: (listener) => this.addWatcher(listener),
-    });
+    this.channelCount += 1;
+    const channel = new RelaxedChannel(
+      this.channelCount,
+      encodeValue(id),
+      (lane, payload) => this.enqueue(lane, payload),
+      {
+        connect: () => void this.dialer.requestNow(),
+        probe: () => this.probe(id),
+        watch: (listener) => this.addWatcher(listener),
+      },
+    );
     this.channels.set(id, channel);
     return channel;
   }
@@ -159,22 +161,13 @@ export class RelaxedLink {
     for (const watcher of [...this.watchers]) watcher();
   }
 
-  private enqueue(lane: Lane, payload: Uint8Array): void {
+  private enqueue(lane: Lane<Way>, payload: Uint8Array): void {
     const { counters } = this.context;
     if (!this.dialer.requestNow()) {
       counters.messagesDroppedPeerDown += 1;
       return;
     }
-    this.queue.push({ lane, payload });
-    this.queueBytes += payload.length;
-    this.shares.add(lane, payload.length);
-    while (
-      this.queue.length > this.limits.bufferMessages ||
-      (this.queueBytes > this.limits.bufferBytes && this.queue.length > 1)
-    ) {
-      this.take(this.positionToDrop());
-      counters.messagesDroppedQueueFull += 1;
-    }
+    counters.messagesDroppedQueueFull += this.queue.push(lane, payload);
     const { wire } = this.dialer;
     if (wire?.hasRoom === false) this.watch();
     wire?.requestFlush();
@@ -186,20 +179,6 @@ export class RelaxedLink {
     return undefined;
   }
 
-  /** The oldest message of a lane that has more than its share. If there is no such lane, the oldest of all. */
-  private positionToDrop(): number {
-    for (let position = 0; position < this.queue.length; position += 1)
-      if (this.shares.isExceededBy(this.queue.at(position)?.lane)) return position;
-    return 0;
-  }
-
-  private take(position: number): Waiting {
-    const message = this.queue.removeAt(position) as Waiting;
-    this.queueBytes -= message.payload.length;
-    this.shares.remove(message.lane, message.payload.length);
-    return message;
-  }
-
   private flush(wire: Wire): void {
     this.drains += 1;
     while (this.queue.length > 0 && wire.hasRoom) this.sendSome(wire);
@@ -207,23 +186,25 @@ export class RelaxedLink {
     this.lifeCheck.noteSent(wire);
   }
 
-  /** Sends one data frame, preceded by an open frame for any new lanes. */
+  /** Sends one data frame, preceded by an open frame for any new channels. */
   private sendSome(wire: Wire): void {
     const { frame } = wire;
-    const batch: Waiting[] = [];
-    const unopened: Lane[] = [];
+    const batch: QueuedMessage<Way>[] = [];
+    const unopened: RelaxedChannel[] = [];
     let bytes = 0;
     for (;;) {
-      const payloadBytes = this.queue.at(0)?.payload.length;
-      if (payloadBytes === undefined || (batch.length > 0 && bytes + payloadBytes > comfortableBodyBytes))
-        break;
-      const message = this.take(0);
-      if (!this.mayReceive(wire, message.lane.channel)) continue;
+      const message = this.queue.oldest;
+      if (message === undefined) break;
+      const { lane, payload } = message;
+      if (batch.length > 0 && bytes + payload.length > comfortableBodyBytes) break;
+      this.queue.shift();
+      const { channel } = lane.label;
+      if (!this.mayReceive(wire, channel)) continue;
       batch.push(message);
-      bytes += payloadBytes;
-      if (message.lane.openedOn !== this.connections) {
-        message.lane.openedOn = this.connections;
-        unopened.push(message.lane);
+      bytes += payload.length;
+      if (channel.openedOn !== this.connections) {
+        channel.openedOn = this.connections;
+        unopened.push(channel);
       }
     }
     if (batch.length === 0) return;
@@ -231,16 +212,18 @@ export class RelaxedLink {
     if (duplex !== undefined) sendNotices(this.context, duplex);
     if (unopened.length > 0) {
       frame.begin(frameKinds.open);
-      for (const { number, channel } of unopened) {
-        frame.integer(number);
+      for (const channel of unopened) {
+        frame.integer(channel.number);
         frame.block(channel.id);
       }
       wire.sendFrame();
     }
     frame.begin(frameKinds.data);
-    frame.integer(0);
+    const namesSources = duplex?.readsSources === true;
+    frame.integer(namesSources ? relaxedLayouts.withSources : relaxedLayouts.plain);
     for (const { lane, payload } of batch) {
-      frame.integer(lane.number);
+      frame.integer(lane.label.channel.number);
+      if (namesSources) frame.integer(lane.label.sourceNumber);
       frame.block(payload);
     }
     wire.sendFrame();
@@ -290,7 +273,47 @@ export class RelaxedLink {
   private dropQueue(counter: 'messagesDroppedPeerDown' | 'messagesDroppedConnectionLost'): void {
     this.context.counters[counter] += this.queue.length;
     this.queue.clear();
-    this.shares.clear();
-    this.queueBytes = 0;
+  }
+}
+
+/** A mailbox at the other end of a relaxed link. It always has room, because overflow is dropped. */
+class RelaxedChannel extends LossyChannel implements ProbedChannel {
+  readonly number: number;
+  readonly id: Uint8Array;
+  /** The number of the last connection on which this channel was opened. */
+  openedOn = 0;
+  admits: Admits | undefined = undefined;
+  readonly connect: () => void;
+  readonly probe: ProbedChannel['probe'];
+  readonly watch: ProbedChannel['watch'];
+  private readonly enqueued: (lane: Lane<Way>, payload: Uint8Array) => void;
+  /** By source. */
+  private readonly lanes = new WeakMap<object, Lane<Way>>();
+  private sourceCount = 0;
+
+  constructor(
+    number: number,
+    id: Uint8Array,
+    enqueued: (lane: Lane<Way>, payload: Uint8Array) => void,
+    link: Pick<RelaxedChannel, 'connect' | 'probe' | 'watch'>,
+  ) {
+    super();
+    this.connect = link.connect;
+    this.probe = link.probe;
+    this.watch = link.watch;
+    this.number = number;
+    this.id = id;
+    this.enqueued = enqueued;
+  }
+
+  send(payload: Uint8Array, source: object = this): void {
+    this.enqueued(this.lanes.get(source) ?? this.newLane(source), payload);
+  }
+
+  private newLane(source: object): Lane<Way> {
+    const lane = new Lane<Way>({ channel: this, sourceNumber: this.sourceCount });
+    this.sourceCount += 1;
+    this.lanes.set(source, lane);
+    return lane;
   }
 }

@@ -1,3 +1,4 @@
+import { encodeValue, makeTuple } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { noteAnnouncement } from './announcements.ts';
 import { ByteReader } from '../wire/bytes.ts';
@@ -7,12 +8,15 @@ import type { Duplex, Half } from '../wire/duplex.ts';
 import type { HubContext } from '../hub-context.ts';
 import { introductionId, readIntroductionId } from '../wire/introduction.ts';
 import { isNotice, takeNotice } from '../lives/notices.ts';
+import type { MessageSource } from '../mail.ts';
 import type { Deliverer, MailboxSlot } from '../mailbox-slot.ts';
 import {
   frameKinds,
   idLimitBytes,
   introductionChannel,
   readId,
+  relaxedLayouts,
+  sourcesChannel,
   successionChannel,
 } from '../wire/protocol.ts';
 import { channelLimit } from '../reliable/session.ts';
@@ -36,6 +40,8 @@ export class RelaxedSession implements Half {
   private isIntroduced = false;
   /** Undefined if the sender does not number its connections. */
   private isSuperseded: (() => boolean) | undefined = undefined;
+  /** Spares the next message of the same source a new string. */
+  private latestSource: { readonly number: number; readonly name: string } | undefined = undefined;
   private introductionTimer: NetTimer | undefined = undefined;
 
   constructor(context: HubContext, duplex: Duplex) {
@@ -94,6 +100,8 @@ export class RelaxedSession implements Half {
     wire.frame.begin(frameKinds.open);
     wire.frame.integer(introductionChannel);
     wire.frame.block(introductionId(this.context.peers.own, this.duplex.isUrgent));
+    wire.frame.integer(sourcesChannel);
+    wire.frame.block(encodeValue(makeTuple(false)));
     wire.sendFrame();
     this.context.announcements.begin(this.duplex);
   }
@@ -126,6 +134,10 @@ export class RelaxedSession implements Half {
   }
 
   private openReserved(number: number, id: Value): DropCause | undefined {
+    if (number === sourcesChannel) {
+      this.duplex.readsSources = true;
+      return undefined;
+    }
     if (isNotice(number)) return takeNotice(this.context, this.duplex, number, id);
     return number === introductionChannel ? this.noteIntroduction(id) : this.noteMailboxes(id);
   }
@@ -151,7 +163,8 @@ export class RelaxedSession implements Half {
   }
 
   private data(reader: ByteReader): DropCause | undefined {
-    if (reader.integer() !== 0) return 'malformed';
+    const layout = reader.integer();
+    if (layout !== relaxedLayouts.plain && layout !== relaxedLayouts.withSources) return 'malformed';
     if (this.isSuperseded?.() === true) return 'superseded';
     // Only a link with an address numbers its connections.
     if (this.isSuperseded === undefined) this.duplex.carriesRoutedMessages = true;
@@ -159,12 +172,20 @@ export class RelaxedSession implements Half {
     while (!reader.atEnd) {
       const channel = this.channels.get(reader.integer());
       if (channel === undefined) return 'malformed';
+      const source = this.sourceOf(layout === relaxedLayouts.withSources ? reader.integer() : 0);
       const payload = reader.block(this.context.frameLimitBytes);
-      const answer = channel.slot.deliver(payload, undefined, this.duplex, channel);
+      const answer = channel.slot.deliver(payload, undefined, this.duplex, source);
       if (answer === 'taken') this.hasAccepted = true;
       else if (answer === 'refused') hasRefused = true;
     }
     return hasRefused && !this.hasAccepted ? 'badMessage' : undefined;
+  }
+
+  /** The peer numbers the sources of each mailbox, and other connections have the same numbers. */
+  private sourceOf(number: number): MessageSource {
+    if (this.latestSource?.number !== number)
+      this.latestSource = { number, name: `${this.duplex.serial}/${number}` };
+    return this.latestSource.name;
   }
 }
 

@@ -26,6 +26,8 @@ export class Duplex implements WireHandler {
   features: readonly string[] | undefined;
   /** The peer has not introduced itself in time, so its version does not announce mailboxes either. */
   isAnonymous = false;
+  /** The peer has said that it reads relaxed messages with the numbers of their sources. */
+  readsSources = false;
   /** The peer has sent relaxed messages here through a link that has no address, and so cannot dial us. */
   carriesRoutedMessages = false;
   /** The number of known lives when we last told the peer about them. */

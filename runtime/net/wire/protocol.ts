@@ -12,12 +12,15 @@ import type { NetEnvironment } from '../transport.ts';
  * - hello (reliable, dialling side first): name, session, target, link.
  * - welcome (reliable, the reply): link, number of the last message delivered.
  * - open: any number of (channel, mailbox id). The sender numbers a link's channels from 1.
- * - data: number of the first message (0 on relaxed links), then any number of (channel, payload).
+ * - data: number of the first message (on relaxed links, one of `relaxedLayouts`), then any number of (channel, payload).
  *   Channel 0 has no payload and requests an immediate acknowledgement.
  * - control (reliable): number of the last message delivered, then any number of
  *   (channel, message limit, byte limit). The limits count from the start of the link.
  */
 export const frameKinds = { hello: 1, welcome: 2, open: 3, data: 4, control: 5 } as const;
+
+/** In a frame `withSources`, a message is (channel, number of its source, payload). See `sourcesChannel`. */
+export const relaxedLayouts = { plain: 0, withSources: 1 } as const;
 
 /** Longest text in a handshake, in bytes. */
 const textLimitBytes = 512;
@@ -30,6 +33,11 @@ export const idLimitBytes = 2 * 1024;
 export const introductionChannel = 2 ** 32;
 /** A relaxed link opens this channel to number its connections; see relaxed/succession.ts. */
 export const successionChannel = 2 ** 33;
+/**
+ * A hub opens this channel after its introduction on a relaxed connection, to say that it reads frames `withSources`. The
+ * id is `<<FALSE>>`, which older versions read as an announcement of no mailboxes, or as an unknown mailbox.
+ */
+export const sourcesChannel = successionChannel + 1;
 /** This channel names the sender, and those above the next one carry the ids of lives; see lives/notices.ts. */
 export const senderChannel = 2 ** 34;
 export const newsChannel = 2 ** 35;

@@ -1,21 +1,29 @@
 import type { Waiter } from '../../kernel/contract/bookkeeping.ts';
 import { Resource } from '../../kernel/resource.ts';
 import type { Attempt, CommitScope } from '../../kernel/resource.ts';
-import { Shares } from '../../net/shares.ts';
-import type { Hub, Inbox, Letter, MessageOrigin, PeerIdentity, Registration } from '../../net/index.ts';
+import type {
+  Hub,
+  Inbox,
+  Letter,
+  MessageOrigin,
+  MessageSource,
+  PeerIdentity,
+  Registration,
+} from '../../net/index.ts';
 import { TlaCodecError, decodeValue, encodeValue } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { unsealed } from '../../tracing/index.ts';
 import type { Clock, Listener, Witness } from '../../tracing/index.ts';
 import { closedError } from '../errors.ts';
 import { Deque } from '../../deque.ts';
+import { Shares } from './shares.ts';
 
 interface Received {
   readonly value: Value;
   readonly bytes: number;
   readonly origin: MessageOrigin | undefined;
   /** Stands for the sending process, in a relaxed mailbox. */
-  readonly source?: object | undefined;
+  readonly source?: MessageSource | undefined;
   /** The sending section's clock, if it was recorded. */
   readonly clock?: Clock | undefined;
 }
@@ -33,8 +41,9 @@ export type Reception = (
 ) => 'kept' | 'consumed' | 'invalid';
 
 /**
- * A full relaxed mailbox still takes the messages of a sender that has not used up its share. The shares add up to the
- * capacity, so twice the capacity has room for them all.
+ * A full relaxed mailbox still takes the messages of a source that has not used up its share, up to this multiple of its
+ * capacity. Floods that begin one after another may reach even that. But the reader then makes room, and a source that has
+ * more than its share cannot take it again.
  */
 const overfillFactor = 2;
 
@@ -106,7 +115,7 @@ export class LocalMailbox extends Resource implements Inbox {
     origin: MessageOrigin | undefined,
     peer?: PeerIdentity,
     features?: readonly string[],
-    source?: object,
+    source?: MessageSource,
   ): 'taken' | 'full' | 'invalid' {
     if (origin === undefined && !this.hasRoomFor(source)) return 'full';
     const { payload: message, clock } = unsealed(payload);
@@ -221,7 +230,7 @@ export class LocalMailbox extends Resource implements Inbox {
   }
 
   /** For a message that is dropped if it finds no room. */
-  private hasRoomFor(source: object | undefined): boolean {
+  private hasRoomFor(source: MessageSource | undefined): boolean {
     const fill = Math.max(this.queue.length / this.capacityMessages, this.queueBytes / this.capacityBytes);
     return fill < 1 || (fill < overfillFactor && this.shares?.hasRoom(source) === true);
   }

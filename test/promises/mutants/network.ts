@@ -406,8 +406,8 @@ export const networkMutants: readonly CodeMutant[] = [
     name: 'flood-empties-send-buffer',
     promise:
       'A relaxed send buffer that overflows drops the messages of a sender that has more than its share.',
-    file: 'runtime/net/relaxed/link.ts',
-    edit: ['this.take(this.positionToDrop());', 'this.take(0);'],
+    file: 'runtime/net/relaxed/send-queue.ts',
+    edit: ['this.removeOldestOf(greedy);', 'this.shift();'],
     caughtBy: [
       [
         'runtime/resources/mailboxes/shares.test.ts',

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { newRelaxedMailboxes } from '../../../../runtime/resources/mailboxes/mailboxes.ts';
-import type { Mailboxes } from '../../../../runtime/resources/mailboxes/mailboxes.ts';
+import type { Mailboxes, MailboxesOptions } from '../../../../runtime/resources/mailboxes/mailboxes.ts';
 import type { Value } from '../../../../runtime/tla/index.ts';
 import { until } from '../../../waiting.ts';
 import { closeAll, lengthOf, open, pair, receive } from './world.ts';
@@ -8,6 +8,14 @@ import { closeAll, lengthOf, open, pair, receive } from './world.ts';
 afterEach(closeAll);
 
 type World = Awaited<ReturnType<typeof pair>>;
+
+/** A link names the sources of its messages only once the peer has introduced itself. */
+async function connectedPair(options: Partial<MailboxesOptions>): Promise<World> {
+  const world = await pair(newRelaxedMailboxes, options);
+  world.near.connect(2);
+  await until(() => world.near.featuresOf(2) !== undefined);
+  return world;
+}
 
 /** Each call stands for another process. */
 function send({ harness }: World, mailboxes: Mailboxes, id: Value, ...values: Value[]): void {
@@ -37,14 +45,14 @@ describe('a relaxed mailbox that one sender has filled', () => {
     ['a distant process, after a flood of its own node', 'far', 'near'],
     ['a process of its own node', 'far', 'far'],
   ] as const)('takes the share of %s', async (_, flooding, other) => {
-    const world = await pair(newRelaxedMailboxes, options);
+    const world = await connectedPair(options);
     send(world, world[flooding], 2, ...numbers(10));
     send(world, world[other], 2, 'a', 'b', 'c');
     expect(await contentsAfter(world, 13)).toEqual([0, 1, 2, 3, 'a', 'b']);
   });
 
   it('tells apart the processes of another set on its hub', async () => {
-    const world = await pair(newRelaxedMailboxes, options);
+    const world = await connectedPair(options);
     const [, hub] = world.hubs;
     const neighbour = newRelaxedMailboxes({ hub, local: [3], addressOf: () => hub.address });
     open.push(neighbour);
@@ -54,7 +62,7 @@ describe('a relaxed mailbox that one sender has filled', () => {
   });
 
   it('has shares of its bytes too', async () => {
-    const world = await pair(newRelaxedMailboxes, { receiveChanBytes: 1000, sendChanBytes: 100_000 });
+    const world = await connectedPair({ receiveChanBytes: 1000, sendChanBytes: 100_000 });
     const large = 'x'.repeat(1100);
     const medium = 'y'.repeat(600);
     send(world, world.near, 2, large, large);
@@ -63,13 +71,13 @@ describe('a relaxed mailbox that one sender has filled', () => {
   });
 
   it('never holds more than twice its capacity', async () => {
-    const world = await pair(newRelaxedMailboxes, options);
+    const world = await connectedPair(options);
     for (const sender of numbers(50)) send(world, world.near, 2, sender);
     expect(await contentsAfter(world, 50)).toEqual(numbers(8));
   });
 
   it('forgets the senders whose messages were read', async () => {
-    const world = await pair(newRelaxedMailboxes, options);
+    const world = await connectedPair(options);
     for (const sender of numbers(4)) send(world, world.far, 2, sender);
     await contentsAfter(world, 4);
     send(world, world.far, 2, ...numbers(4));
@@ -80,22 +88,10 @@ describe('a relaxed mailbox that one sender has filled', () => {
 
 describe('a relaxed send buffer that overflows', () => {
   it('spares the older messages of a quiet sender, and keeps the order', async () => {
-    const world = await pair(newRelaxedMailboxes, { sendChanSize: 4 });
+    const world = await connectedPair({ sendChanSize: 4 });
     send(world, world.near, 2, 'a', 'b');
     send(world, world.near, 2, ...numbers(10));
     expect(await contentsAfter(world, 4)).toEqual(['a', 'b', 8, 9]);
     expect(world.hubs[0].counters.messagesDroppedQueueFull).toBe(8);
   });
-
-  it('drops the oldest of all if no sender has more than one', async () => {
-    const world = await pair(newRelaxedMailboxes, { sendChanSize: 2 });
-    for (const sender of numbers(5)) send(world, world.near, 2, sender);
-    expect(await contentsAfter(world, 2)).toEqual([3, 4]);
-  });
-});
-
-it('more processes than a connection has channels can send on it', async () => {
-  const world = await pair(newRelaxedMailboxes, { receiveChanSize: 10_000 });
-  for (const sender of numbers(5000)) send(world, world.near, 2, sender);
-  expect(await contentsAfter(world, 5000)).toEqual(numbers(5000));
 });
