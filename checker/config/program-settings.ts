@@ -41,6 +41,8 @@ export interface Rehearsal {
   readonly departures: readonly string[];
   /** The warnings of `run` about values that may not be those of the model. A right program can have them too. */
   readonly warnings: readonly string[];
+  /** The name of its declaration for each process that would start. Undefined if none would. */
+  readonly started?: readonly string[];
   /** The names that the trial took from `--const`. */
   readonly constantsOfFlags: readonly string[];
 }

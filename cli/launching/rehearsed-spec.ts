@@ -47,7 +47,11 @@ export async function rehearseSpec(
   try {
     const layer = await yamlLayer(name, text);
     const { deployment, warnings } = limit.enforce(() => plan(layer));
-    return { refusal: undefined, departures: await rehearse(deployment, limit.requireTime), warnings };
+    const departures = await rehearse(deployment, limit.requireTime);
+    const started = deployment.nodes.flatMap((node) =>
+      node.processes.map(({ declaration }) => declaration.name),
+    );
+    return { refusal: undefined, departures, warnings, started };
   } catch (error) {
     if (error instanceof Refusal) return { refusal: error.message, departures: [], warnings: [] };
     throw error;

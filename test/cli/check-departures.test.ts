@@ -247,6 +247,46 @@ describe('the verdict repeats a warning of run, without a doubt', () => {
   });
 });
 
+describe('the processes that the settings start', () => {
+  const gather = (bound: number): string =>
+    specOf(
+      tla`
+  archetype ASensor(ref net[_]) { tell: net[0] := 1 }
+  archetype AStore(ref net[_]) variables m = 0; { take: m := net[self] }
+  variables network = NewBoundedMailboxes({0, 100}, ${bound});
+  fair process (Sensor \in 1..Sensors) == instance ASensor(ref network[_]) mapping @1[_] via RelaxedMailbox;
+  fair process (Store \in {0, 100}) == instance AStore(ref network[_]) mapping @1[_] via RelaxedMailbox;`,
+      'CONSTANT Sensors',
+    ).replace('====', 'Told == <>(pc[1] = "Done")\n====');
+  const doubtsOf = async (yaml: string, bound = 1): Promise<readonly string[]> =>
+    textsOf(await notesOf(gather(bound), yaml, '--const', 'Sensors=1', '--prop', 'Told'), 'other-program');
+  const small = (size: number): string =>
+    `archetypes: { ASensor: { params: { net: { sendChanSize: ${size} } } } }`;
+
+  it('may be none of a declaration', async () => {
+    expect(await doubtsOf('constants: { Sensors: 0 }')).toEqual([
+      expect.stringMatching(/^Assumed: Sensor runs.*Give it ids under constants/),
+    ]);
+  });
+
+  it.each([
+    [3, [expect.stringContaining('Raise receiveChanSize to 3')]],
+    [2, []],
+  ])('may be more senders than a relaxed mailbox has room for: %i', async (count, doubts) => {
+    const yaml = `{ constants: { Sensors: ${count} }, archetypes: { AStore: { params: { net: { receiveChanSize: 2 } } } } }`;
+    expect(await doubtsOf(yaml)).toEqual(doubts);
+  });
+
+  it('need room in a send buffer for each mailbox of a node', async () => {
+    const together = 'constants: { Sensors: 1 }, nodes: { main: { processes: [Store] } }';
+    expect(await doubtsOf(`{ ${together}, ${small(3)} }`, 2)).toEqual([
+      expect.stringContaining('Raise sendChanSize to 4'),
+    ]);
+    expect(await doubtsOf(`{ ${together}, ${small(1)} }`, 1)).toEqual([]);
+    expect(await doubtsOf(`{ constants: { Sensors: 1 }, ${small(2)} }`, 2)).toEqual([]);
+  });
+});
+
 it('a real client gets its answer only if both sides have the name', async () => {
   const outputsWith = async (options: Readonly<Record<string, unknown>>): Promise<readonly unknown[]> => {
     const run = start({ 's.tla': ping }, optionsFor('net', options), 's.tla --time-limit 3s');

@@ -1,49 +1,54 @@
 /**
- * Two kinds of process take their steps in the model, but do not run with `run`: those of `leaveOut`, and ordinary PlusCal
- * processes. The verdict may depend on them. A client that asks a left-out server gets its answer only in the model.
+ * Some processes take their steps in the model, but do not run with `run`: ordinary PlusCal processes, those of `leaveOut`, and
+ * those whose set of ids the settings make empty. A client that asks such a server gets its answer only in the model.
+ *
+ * A program without them has some of the model's behaviours, so it keeps the invariants. But it may deadlock where the model
+ * does not, and its behaviours need not be fair ones.
  */
-import { isMailbox, variableUses } from '../../../compiler/internals.ts';
-import type { ModelDeclaration, VariableUse } from '../../../compiler/internals.ts';
+import { hasBehaviour, isMailbox, variableUses } from '../../../compiler/internals.ts';
+import type { ModelDeclaration, Section, VariableUse } from '../../../compiler/internals.ts';
 import { sameValue, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
+import type { ProgramSettings } from '../../config/index.ts';
 import { isLeftOut } from '../../model/plan/program-plan.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { idsOf, writesOf } from './addressees.ts';
 import type { CheckedProgram } from './checked-program.ts';
+import { ControlFlow } from './control-flow.ts';
 
 /** A declaration whose processes run elsewhere, if at all. */
 export interface AbsentDeclaration {
   readonly declaration: ModelDeclaration;
+  /** Its index in the layout. */
+  readonly position: number;
   /** Never empty. */
   readonly processes: readonly number[];
   readonly uses: readonly VariableUse[];
+  /** How to let it run. */
+  readonly remedy: string;
 }
-
-/** The host or the runtime is at the other end of these resources. An ordinary process there only plays their part. */
-const servedFromOutside: readonly ProgramParameter['model'][] = [
-  'Clock',
-  'ElectionTimer',
-  'Endpoint',
-  'FailureDetector',
-  'InputChannel',
-  'OutputChannel',
-  'SingleOutputChannel',
-  'Task',
-  'Timer',
-];
 
 /** Empty without settings, since only those say what runs. */
 export function absentDeclarationsOf(program: CheckedProgram): readonly AbsentDeclaration[] {
   const { spec, lowered } = program.model;
-  if (lowered.settings === undefined) return [];
+  const { settings } = lowered;
+  if (settings === undefined) return [];
   return spec.layout.declarations.flatMap((declaration, position) => {
-    const runs = declaration.instance !== undefined && !isLeftOut(declaration.name, lowered.settings);
     const processes = program.processesOf(position);
-    if (runs || processes.length === 0) return [];
-    return [{ declaration, processes, uses: variableUses(declaration, spec.layout, () => false) }];
+    const remedy = remedyFor(declaration, settings);
+    if (remedy === undefined || processes.length === 0) return [];
+    const uses = variableUses(declaration, spec.layout, () => false);
+    return [{ declaration, position, processes, uses, remedy }];
   });
+}
+
+/** Undefined if the declaration runs. */
+function remedyFor({ name, instance }: ModelDeclaration, settings: ProgramSettings): string | undefined {
+  if (instance === undefined) return 'Make it an archetype';
+  if (isLeftOut(name, settings)) return 'Remove it from leaveOut';
+  return settings.rehearsal?.started?.includes(name) === false ? 'Give it ids under constants' : undefined;
 }
 
 export function readsVariable({ uses }: AbsentDeclaration, variable: ProgramParameter['variable']): boolean {
@@ -53,11 +58,11 @@ export function readsVariable({ uses }: AbsentDeclaration, variable: ProgramPara
 /** At most one note for each declaration. */
 export function absentProcessNotes(program: CheckedProgram): readonly Note[] {
   return absentDeclarationsOf(program).flatMap((absent) => {
-    const cause = droppedMessagesText(program, absent) ?? missingStepsText(program, absent);
-    if (cause === undefined) return [];
-    const { name, instance } = absent.declaration;
-    const remedy = instance === undefined ? 'Make it an archetype' : 'Remove it from leaveOut';
-    const text = `Assumed: ${name} runs, but these settings do not start it. ${cause}. ${remedy}, or accept this if another program does its work`;
+    const risk = droppedMessagesText(program, absent) ?? missingStepsText(program, absent);
+    if (risk === undefined) return [];
+    const text =
+      `Assumed: ${absent.declaration.name} runs, but these settings do not start it. ${risk}. ${absent.remedy}. ` +
+      'Accept this if another program does its work, or if it only injects faults';
     return [note('other-program', text)];
   });
 }
@@ -86,31 +91,30 @@ function hasRunningReader({ model }: CheckedProgram, { variable }: ProgramParame
   );
 }
 
-/**
- * A program without the process has some of the model's behaviours, so it keeps the invariants. It also keeps the temporal
- * properties if the process may stop at any time. But a state in which only that process has a step is no deadlock of the model.
- */
 function missingStepsText(program: CheckedProgram, absent: AbsentDeclaration): string | undefined {
   const { lowered, parts } = program.model;
-  const needsItsSteps =
-    lowered.checksDeadlock || (parts.waiting.checksLiveness === true && mustTakeSteps(program, absent));
-  if (!needsItsSteps) return undefined;
-  // A read through a macro may change the variable too.
-  const changed = absent.uses.filter(({ isWrite, macro }) => isWrite || macro !== undefined);
+  if (parts.waiting.checksLiveness === true) return 'The temporal properties may need its steps';
+  if (!lowered.checksDeadlock) return undefined;
   const dependent = program.parameters.find(
-    ({ model, mapping, variable }) =>
-      !servedFromOutside.includes(model) &&
-      mapping.uses !== '' &&
-      changed.some((use) => use.variable === variable),
+    (one) => one.declaration !== absent.position && absent.uses.some((use) => mayAffect(use, one)),
   );
-  if (dependent === undefined) return undefined;
-  return `${dependent.name} shares ${dependent.variable.name} with it, and may wait for ever without its steps`;
+  if (dependent !== undefined)
+    return `${dependent.name} shares ${dependent.variable.name} with it, and may wait for ever without its steps`;
+  // A model in which one process always has a step never deadlocks, whatever the others wait for.
+  const looping = loopingSectionOf(program, absent);
+  return looping && `Its loop at ${looping.label} may hide a deadlock of the other processes`;
 }
 
-/** True for a fair process. A further assumption of the specification, such as `<>(pc[1] = "Done")`, may force any process to move. */
-function mustTakeSteps(program: CheckedProgram, { processes }: AbsentDeclaration): boolean {
-  const { steps, parts } = program.model;
-  if (parts.plan.specification.assumptions.some(({ kind }) => kind !== 'algorithmFairness')) return true;
-  const fairSteps = program.fairness.flatMap((condition) => [...condition.steps]);
-  return fairSteps.some((step) => processes.includes(steps[step]?.process ?? -1));
+/** True if an access of the absent process may change what an access of the argument does. */
+function mayAffect(use: VariableUse, { model, mapping, variable }: ProgramParameter): boolean {
+  if (use.variable !== variable) return false;
+  if (hasBehaviour(model, 'holdsValue')) return use.isWrite && mapping.uses.includes('r');
+  // A read through a macro may take something out, and so make room for a writer.
+  return mapping.uses !== '' && (use.isWrite || use.macro !== undefined);
+}
+
+function loopingSectionOf(program: CheckedProgram, { position }: AbsentDeclaration): Section | undefined {
+  const bodies = program.bodiesOf(position);
+  const flow = new ControlFlow(bodies);
+  return bodies.flatMap(({ sections }) => sections).find((one) => flow.loopThrough(one).length > 0);
 }

@@ -23,7 +23,7 @@ describe('a receiver that does not run', () => {
 
   it.each(['net[2]', 'net[x]'])('is doubted if it is left out, and a process writes %s', async (send) => {
     expect(await doubtsOf('leaveOut: [Server]', system(send))).toEqual([
-      'Assumed: Server runs, but these settings do not start it. AClient.net may send to network[2], which no running process reads, and run drops such a message. Remove it from leaveOut, or accept this if another program does its work',
+      'Assumed: Server runs, but these settings do not start it. AClient.net may send to network[2], which no running process reads, and run drops such a message. Remove it from leaveOut. Accept this if another program does its work, or if it only injects faults',
     ]);
   });
 
@@ -45,10 +45,10 @@ describe('a receiver that does not run', () => {
 });
 
 describe('a process that does not run, and changes a variable', () => {
-  const system = (fairness: string, ids = '{2}'): string => `archetype AWait(ref go) { wait: await go }
+  const system = (fairness: string): string => `archetype AWait(ref go) { wait: await go }
     variables isOpen = FALSE;
     fair process (Waiter = 1) == instance AWait(ref isOpen);
-    ${fairness} process (Opener \\in ${ids}) { open: isOpen := TRUE }`;
+    ${fairness} process (Opener \\in {2}) { open: isOpen := TRUE }`;
   const doubt = [expect.stringContaining('AWait.go shares isOpen with it, and may wait for ever')];
   const yaml = 'leaveOut: [Opener]';
   const ends = { units: 'Ends == <>(pc[1] = "Done")', config: 'PROPERTY Ends' };
@@ -57,26 +57,31 @@ describe('a process that does not run, and changes a variable', () => {
     expect(await doubtsOf(yaml, { algorithm: system(''), checksDeadlock: true })).toEqual(doubt);
   });
 
-  it('is doubted in a check of liveness, if it is fair', async () => {
-    expect(await doubtsOf(yaml, { algorithm: system('fair'), ...ends })).toEqual(doubt);
+  it('is doubted in a check of liveness', async () => {
+    expect(await doubtsOf(yaml, { algorithm: system('fair'), ...ends })).toEqual([
+      expect.stringContaining('The temporal properties may need its steps'),
+    ]);
   });
 
-  it.each(['<>isOpen', 'WF_vars(Opener(2))'])('or if the specification assumes %s', async (assumption) => {
-    const units = `${ends.units}\nEager == Spec /\\ ${assumption}`;
-    const config = `SPECIFICATION Eager ${ends.config}`;
-    expect(await doubtsOf(yaml, { algorithm: system(''), units, config })).toEqual(doubt);
-  });
-
-  it('is not doubted if it may stop at any time', async () => {
-    const units = 'Follows == isOpen ~> (pc[1] = "Done")';
-    expect(await doubtsOf(yaml, { algorithm: system(''), units, config: 'PROPERTY Follows' })).toEqual([]);
+  it('also if only the property says that it is fair', async () => {
+    const units = 'Ends == WF_vars(Opener(2)) => <>(pc[1] = "Done")';
+    expect(await doubtsOf(yaml, { algorithm: system(''), ...ends, units })).toHaveLength(1);
   });
 
   it('is not doubted in a check of invariants', async () => {
     expect(await doubtsOf(yaml, { algorithm: system('fair') })).toEqual([]);
   });
 
-  it('is not doubted if it plays the host', async () => {
+  it('is not doubted if it only reads a stored value', async () => {
+    const algorithm = `archetype ACount(ref n) { add: n := n + 1 }
+      archetype AWatch(ref n) variables x = 0; { look: x := n }
+      variables count = 0;
+      process (Counter = 1) == instance ACount(ref count) mapping @1 via Persistent;
+      process (Watcher = 2) == instance AWatch(ref count) mapping @1 via Persistent;`;
+    expect(await doubtsOf('leaveOut: [Watcher]', { algorithm, checksDeadlock: true })).toEqual([]);
+  });
+
+  it('is doubted if it plays the host, which need not do the same', async () => {
     const algorithm = `mapping macro Take {
         read { await $variable # <<>>; with (m = Head($variable)) { $variable := Tail($variable); yield m } }
         write { assert FALSE; yield $value }
@@ -86,6 +91,25 @@ describe('a process that does not run, and changes a variable', () => {
       process (Waiter = 1) == instance AWait(ref inputs) mapping @1 via Take;
       process (Feeder = 2) { feed: inputs := <<1>> }`;
     const settings = '{ leaveOut: [Feeder], macros: { Take: InputChannel } }';
-    expect(await doubtsOf(settings, { algorithm, checksDeadlock: true })).toEqual([]);
+    expect(await doubtsOf(settings, { algorithm, checksDeadlock: true })).toHaveLength(1);
+  });
+});
+
+describe('a process that does not run, and shares nothing', () => {
+  const system = (ticker: string): string => `archetype AWork() { work: skip }
+    variables tock = FALSE;
+    process (Worker = 1) == instance AWork();
+    process (Ticker = 2) { tick: ${ticker} }`;
+  const endless = system('while (TRUE) { tock := ~tock }');
+
+  it('is doubted if its loop may hide a deadlock', async () => {
+    expect(await doubtsOf('{}', { algorithm: endless, checksDeadlock: true })).toEqual([
+      expect.stringContaining('Its loop at tick may hide a deadlock'),
+    ]);
+  });
+
+  it('is not doubted without a loop, or without a check of deadlocks', async () => {
+    expect(await doubtsOf('{}', { algorithm: system('tock := TRUE'), checksDeadlock: true })).toEqual([]);
+    expect(await doubtsOf('{}', { algorithm: endless })).toEqual([]);
   });
 });
