@@ -11,8 +11,8 @@ import type { LinkLimits } from '../wire/dialer.ts';
 import { comfortableBodyBytes } from '../wire/frames.ts';
 import { LifeCheck } from '../wire/life-check.ts';
 import type { ProbedChannel } from './gated-channel.ts';
-import { Lane, SendQueue } from './send-queue.ts';
-import type { QueuedMessage } from './send-queue.ts';
+import { SendQueue } from './send-queue.ts';
+import type { LaneLoad, QueuedMessage } from './send-queue.ts';
 import { sendSuccession } from './succession.ts';
 import type { Duplex } from '../wire/duplex.ts';
 import type { HubContext } from '../hub-context.ts';
@@ -22,8 +22,8 @@ import type { NetTimer } from '../transport.ts';
 import { protocols } from '../wire/wire.ts';
 import type { Wire } from '../wire/wire.ts';
 
-/** The ends of a lane of the queue. */
-interface Way {
+/** The way from one process to one mailbox. */
+interface Lane extends LaneLoad {
   readonly channel: RelaxedChannel;
   /** Tells the processes that send on the channel apart. */
   readonly sourceNumber: number;
@@ -41,7 +41,7 @@ export class RelaxedLink {
   private readonly dialer: Dialer;
   private readonly channels = new ValueMap<RelaxedChannel>();
   private channelCount = 0;
-  private readonly queue: SendQueue<Way>;
+  private readonly queue: SendQueue<Lane>;
   private connections = 0;
   /** Undefined without an address. The peer then dials, and reads only its latest connection. */
   private readonly id: string | undefined;
@@ -161,7 +161,7 @@ export class RelaxedLink {
     for (const watcher of [...this.watchers]) watcher();
   }
 
-  private enqueue(lane: Lane<Way>, payload: Uint8Array): void {
+  private enqueue(lane: Lane, payload: Uint8Array): void {
     const { counters } = this.context;
     if (!this.dialer.requestNow()) {
       counters.messagesDroppedPeerDown += 1;
@@ -189,7 +189,7 @@ export class RelaxedLink {
   /** Sends one data frame, preceded by an open frame for any new channels. */
   private sendSome(wire: Wire): void {
     const { frame } = wire;
-    const batch: QueuedMessage<Way>[] = [];
+    const batch: QueuedMessage<Lane>[] = [];
     const unopened: RelaxedChannel[] = [];
     let bytes = 0;
     for (;;) {
@@ -198,7 +198,7 @@ export class RelaxedLink {
       const { lane, payload } = message;
       if (batch.length > 0 && bytes + payload.length > comfortableBodyBytes) break;
       this.queue.shift();
-      const { channel } = lane.label;
+      const { channel } = lane;
       if (!this.mayReceive(wire, channel)) continue;
       batch.push(message);
       bytes += payload.length;
@@ -222,8 +222,8 @@ export class RelaxedLink {
     const namesSources = duplex?.readsSources === true;
     frame.integer(namesSources ? relaxedLayouts.withSources : relaxedLayouts.plain);
     for (const { lane, payload } of batch) {
-      frame.integer(lane.label.channel.number);
-      if (namesSources) frame.integer(lane.label.sourceNumber);
+      frame.integer(lane.channel.number);
+      if (namesSources) frame.integer(lane.sourceNumber);
       frame.block(payload);
     }
     wire.sendFrame();
@@ -286,15 +286,15 @@ class RelaxedChannel extends LossyChannel implements ProbedChannel {
   readonly connect: () => void;
   readonly probe: ProbedChannel['probe'];
   readonly watch: ProbedChannel['watch'];
-  private readonly enqueued: (lane: Lane<Way>, payload: Uint8Array) => void;
+  private readonly enqueued: (lane: Lane, payload: Uint8Array) => void;
   /** By source. */
-  private readonly lanes = new WeakMap<object, Lane<Way>>();
+  private readonly lanes = new WeakMap<object, Lane>();
   private sourceCount = 0;
 
   constructor(
     number: number,
     id: Uint8Array,
-    enqueued: (lane: Lane<Way>, payload: Uint8Array) => void,
+    enqueued: (lane: Lane, payload: Uint8Array) => void,
     link: Pick<RelaxedChannel, 'connect' | 'probe' | 'watch'>,
   ) {
     super();
@@ -310,8 +310,8 @@ class RelaxedChannel extends LossyChannel implements ProbedChannel {
     this.enqueued(this.lanes.get(source) ?? this.newLane(source), payload);
   }
 
-  private newLane(source: object): Lane<Way> {
-    const lane = new Lane<Way>({ channel: this, sourceNumber: this.sourceCount });
+  private newLane(source: object): Lane {
+    const lane: Lane = { channel: this, sourceNumber: this.sourceCount, messages: 0, bytes: 0 };
     this.sourceCount += 1;
     this.lanes.set(source, lane);
     return lane;

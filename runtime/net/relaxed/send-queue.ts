@@ -1,132 +1,125 @@
 /**
  * The messages that wait for the connection of a relaxed link, in the order in which they were sent.
  *
- * All processes of a node share that queue, for all mailboxes of the peer. If an overflow simply dropped the oldest message,
- * a flood could push out each retry of another process. So the queue has a *lane* for each process and mailbox. It drops the
- * oldest message of a lane that has more than its *share*: the limit, divided by the number of lanes that have messages.
+ * An overflow pushes out the oldest message. But all processes of a node share the queue, for all mailboxes of the peer, so
+ * a flood could push out each retry of another process. The queue therefore counts what it has in each *lane*, which is the
+ * way from one process to one mailbox. A message of a quiet lane is not dropped, but moves to a *reserve*, which leaves first.
  *
- * A lane keeps its only message, unless that is too large for its share. And the newest message always stays.
+ * A lane is quiet if it has only one message, or at most its *share*: the limit, divided by the number of lanes with messages.
  */
+import { Deque } from '../../deque.ts';
+import { channelLimit } from '../reliable/session.ts';
 import type { LinkLimits } from '../wire/dialer.ts';
 
-/** The way from one process to one mailbox. Only the queue changes its fields. */
-export class Lane<Label> {
-  readonly label: Label;
-  messages = 0;
-  bytes = 0;
-  oldest: Entry<Label> | undefined = undefined;
-  newest: Entry<Label> | undefined = undefined;
-
-  constructor(label: Label) {
-    this.label = label;
-  }
+/** What one lane has in the queue. Only the queue changes it. */
+export interface LaneLoad {
+  messages: number;
+  bytes: number;
 }
 
-export interface QueuedMessage<Label> {
-  readonly lane: Lane<Label>;
+export interface QueuedMessage<Lane> {
+  readonly lane: Lane;
   readonly payload: Uint8Array;
 }
 
-/** A message is in two linked lists, so that it can leave the middle of the queue in constant time. */
-interface Entry<Label> extends QueuedMessage<Label> {
-  previous: Entry<Label> | undefined;
-  next: Entry<Label> | undefined;
-  nextInLane: Entry<Label> | undefined;
-}
+type BufferLimits = Pick<LinkLimits, 'bufferMessages' | 'bufferBytes'>;
 
-export class SendQueue<Label> {
-  private readonly limits: Pick<LinkLimits, 'bufferMessages' | 'bufferBytes'>;
-  /** The lanes that have messages. */
-  private readonly lanes = new Set<Lane<Label>>();
-  private first: Entry<Label> | undefined = undefined;
-  private last: Entry<Label> | undefined = undefined;
-  private messages = 0;
-  private bytes = 0;
+export class SendQueue<Lane extends LaneLoad> {
+  private readonly limits: BufferLimits;
+  /** The newest messages, up to the limits. */
+  private readonly recent = new Messages<Lane>();
+  /** Each of these is older than all recent ones. */
+  private readonly reserve = new Messages<Lane>();
+  private laneCount = 0;
 
-  constructor(limits: Pick<LinkLimits, 'bufferMessages' | 'bufferBytes'>) {
+  constructor(limits: BufferLimits) {
     this.limits = limits;
   }
 
   get length(): number {
-    return this.messages;
+    return this.reserve.length + this.recent.length;
   }
 
-  get oldest(): QueuedMessage<Label> | undefined {
-    return this.first;
+  get oldest(): QueuedMessage<Lane> | undefined {
+    return this.reserve.oldest ?? this.recent.oldest;
   }
 
   /** Returns the number of older messages that it has dropped to make room. */
-  push(lane: Lane<Label>, payload: Uint8Array): number {
-    this.append(lane, payload);
+  push(lane: Lane, payload: Uint8Array): number {
+    this.recent.push({ lane, payload });
+    if (lane.messages === 0) this.laneCount += 1;
+    lane.messages += 1;
+    lane.bytes += payload.length;
+
     let dropped = 0;
-    for (let greedy = this.greedyLane(lane); greedy !== undefined; greedy = this.greedyLane(lane)) {
-      this.removeOldestOf(greedy);
-      dropped += 1;
+    while (this.overflows) {
+      const message = this.recent.shift() as QueuedMessage<Lane>;
+      if (this.isQuiet(message.lane) && this.reserveHasRoom) this.reserve.push(message);
+      else {
+        this.forget(message);
+        dropped += 1;
+      }
     }
     return dropped;
   }
 
   /** Removes the oldest message, if there is one. */
   shift(): void {
-    if (this.first !== undefined) this.removeOldestOf(this.first.lane);
+    const message = this.reserve.shift() ?? this.recent.shift();
+    if (message !== undefined) this.forget(message);
   }
 
   clear(): void {
-    while (this.messages > 0) this.shift();
+    while (this.length > 0) this.shift();
   }
 
-  /** A lane that must give up a message, if the queue overflows. In a flood that is the one that sends, so it is asked first. */
-  private greedyLane(sending: Lane<Label>): Lane<Label> | undefined {
+  /** A single message may exceed the limit in bytes. */
+  private get overflows(): boolean {
+    const { length, bytes } = this.recent;
+    return length > this.limits.bufferMessages || (bytes > this.limits.bufferBytes && length > 1);
+  }
+
+  /** Even the reserve of a small queue has room for a broadcast to all mailboxes of a connection. */
+  private get reserveHasRoom(): boolean {
+    const { length, bytes } = this.reserve;
+    return length < Math.max(this.limits.bufferMessages, channelLimit) && bytes < this.limits.bufferBytes;
+  }
+
+  private isQuiet({ messages, bytes }: Lane): boolean {
     const { bufferMessages, bufferBytes } = this.limits;
-    const laneCount = this.lanes.size;
-    const hasTooMany = this.messages > Math.max(bufferMessages, laneCount);
-    const isTooLarge = this.bytes > bufferBytes;
-    if (!hasTooMany && !isTooLarge) return undefined;
-    const isGreedy = ({ messages, bytes, oldest }: Lane<Label>): boolean =>
-      (hasTooMany && messages > 1 && messages * laneCount > bufferMessages) ||
-      (isTooLarge && oldest !== this.last && bytes * laneCount > bufferBytes);
-    if (isGreedy(sending)) return sending;
-    for (const lane of this.lanes) if (isGreedy(lane)) return lane;
-    return undefined;
+    return (
+      messages === 1 || (messages * this.laneCount <= bufferMessages && bytes * this.laneCount <= bufferBytes)
+    );
   }
 
-  private append(lane: Lane<Label>, payload: Uint8Array): void {
-    const entry: Entry<Label> = {
-      lane,
-      payload,
-      previous: this.last,
-      next: undefined,
-      nextInLane: undefined,
-    };
-    if (this.last === undefined) this.first = entry;
-    else this.last.next = entry;
-    this.last = entry;
-    this.messages += 1;
-    this.bytes += payload.length;
-
-    if (lane.newest === undefined) {
-      lane.oldest = entry;
-      this.lanes.add(lane);
-    } else lane.newest.nextInLane = entry;
-    lane.newest = entry;
-    lane.messages += 1;
-    lane.bytes += payload.length;
-  }
-
-  private removeOldestOf(lane: Lane<Label>): void {
-    const { payload, previous, next, nextInLane } = lane.oldest as Entry<Label>;
-    if (previous === undefined) this.first = next;
-    else previous.next = next;
-    if (next === undefined) this.last = previous;
-    else next.previous = previous;
-    this.messages -= 1;
-    this.bytes -= payload.length;
-
-    lane.oldest = nextInLane;
+  private forget({ lane, payload }: QueuedMessage<Lane>): void {
     lane.messages -= 1;
     lane.bytes -= payload.length;
-    if (nextInLane !== undefined) return;
-    lane.newest = undefined;
-    this.lanes.delete(lane);
+    if (lane.messages === 0) this.laneCount -= 1;
+  }
+}
+
+/** A queue that knows the size of its messages. */
+class Messages<Lane> {
+  bytes = 0;
+  private readonly queue = new Deque<QueuedMessage<Lane>>();
+
+  get length(): number {
+    return this.queue.length;
+  }
+
+  get oldest(): QueuedMessage<Lane> | undefined {
+    return this.queue.at(0);
+  }
+
+  push(message: QueuedMessage<Lane>): void {
+    this.queue.push(message);
+    this.bytes += message.payload.length;
+  }
+
+  shift(): QueuedMessage<Lane> | undefined {
+    const message = this.queue.shift();
+    this.bytes -= message?.payload.length ?? 0;
+    return message;
   }
 }

@@ -404,10 +404,9 @@ export const networkMutants: readonly CodeMutant[] = [
   },
   {
     name: 'flood-empties-send-buffer',
-    promise:
-      'A relaxed send buffer that overflows drops the messages of a sender that has more than its share.',
+    promise: 'A relaxed send buffer that overflows spares the messages of a sender that keeps to its share.',
     file: 'runtime/net/relaxed/send-queue.ts',
-    edit: ['this.removeOldestOf(greedy);', 'this.shift();'],
+    edit: ['this.isQuiet(message.lane) && this.reserveHasRoom', 'false'],
     caughtBy: [
       [
         'runtime/resources/mailboxes/shares.test.ts',

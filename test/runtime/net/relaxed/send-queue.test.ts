@@ -1,25 +1,32 @@
 import { expect, it } from 'vitest';
-import { Lane, SendQueue } from '../../../../runtime/net/relaxed/send-queue.ts';
+import { SendQueue } from '../../../../runtime/net/relaxed/send-queue.ts';
+import type { LaneLoad } from '../../../../runtime/net/relaxed/send-queue.ts';
+
+interface Lane extends LaneLoad {
+  readonly name: string;
+}
+
+const newLane = (name: string): Lane => ({ name, messages: 0, bytes: 0 });
 
 /**
  * Sends messages such as `a3`, whose letter is its lane and whose number is its size.
  * Returns those that stay, in the order in which they leave.
  */
 function kept(messages: string, bufferMessages: number, bufferBytes = Infinity): string {
-  const queue = new SendQueue<string>({ bufferMessages, bufferBytes });
-  const lanes = new Map<string, Lane<string>>();
+  const queue = new SendQueue<Lane>({ bufferMessages, bufferBytes });
+  const lanes = new Map<string, Lane>();
   const all = messages.split(' ');
   let dropped = 0;
   for (const message of all) {
     const name = message.slice(0, 1);
-    const lane = lanes.get(name) ?? new Lane(name);
+    const lane = lanes.get(name) ?? newLane(name);
     lanes.set(name, lane);
     dropped += queue.push(lane, new Uint8Array(Number(message.slice(1))));
   }
   expect(queue.length).toBe(all.length - dropped);
   const left: string[] = [];
   for (let message = queue.oldest; message !== undefined; message = queue.oldest) {
-    left.push(`${message.lane.label}${message.payload.length}`);
+    left.push(`${message.lane.name}${message.payload.length}`);
     queue.shift();
   }
   return left.join(' ');
@@ -27,11 +34,10 @@ function kept(messages: string, bufferMessages: number, bufferBytes = Infinity):
 
 it.each([
   ['one lane keeps its newest messages', 'a1 a2 a3 a4 a5', 'a2 a3 a4 a5'],
-  ['a flood spares the older messages of a quiet lane', 'q1 q2 a1 a2 a3 a4', 'q1 q2 a3 a4'],
-  ['a quiet lane takes its room from the flood', 'a1 a2 a3 a4 q1 q2', 'a3 a4 q1 q2'],
-  ['no lane gets more than its share of a full queue', 'a1 a2 a3 a4 b1 b2 b3', 'a3 a4 b2 b3'],
-  ['a message leaves from the middle', 'q1 a1 q2 a2 a3', 'q1 q2 a2 a3'],
-  ['more lanes than places keep one message each', 'a1 b1 c1 d1 e1 f1 a2', 'b1 c1 d1 e1 f1 a2'],
+  ['a flood spares the older messages of a quiet lane', 'q1 q2 a1 a2 a3 a4 a5', 'q1 q2 a2 a3 a4 a5'],
+  ['a lane with more than its share is not quiet', 'q1 q2 q3 a1 a2 a3 a4', 'q2 q3 a1 a2 a3 a4'],
+  ['the newest four always stay', 'a1 a2 a3 b1 b2 b3 b4', 'a2 a3 b1 b2 b3 b4'],
+  ['more lanes than places keep one message each', 'a1 b1 c1 d1 e1 f1', 'a1 b1 c1 d1 e1 f1'],
 ])('with room for four messages, %s', (_, sent, expected) => {
   expect(kept(sent, 4)).toBe(expected);
 });
@@ -40,18 +46,21 @@ it.each([
   ['one lane keeps its newest messages', 'a40 a41 a42', 'a41 a42'],
   ['a message that is too large stays while it is the newest', 'a1 a200', 'a200'],
   ['such messages spare a quiet lane', 'q1 a200 a201', 'q1 a201'],
-  ['two lanes of large messages spare a quiet one', 'q1 a60 b61 a62 b63', 'q1 b63'],
+  ['a flood spares a single large message', 'q90 a30 a31 a32 a33', 'q90 a31 a32 a33'],
+  ['the reserve takes nothing once it has as many', 'a60 b60 c60 d60', 'a60 b60 d60'],
 ])('with room for 100 bytes, %s', (_, sent, expected) => {
   expect(kept(sent, 1000, 100)).toBe(expected);
 });
 
-it('a large message is not dropped because others are too many', () => {
-  expect(kept('q70 a1 a2 a3', 3, 100)).toBe('q70 a2 a3');
+it('processes that come and go fill a reserve of at most 4,096 messages', () => {
+  const queue = new SendQueue<Lane>({ bufferMessages: 10, bufferBytes: Infinity });
+  for (let count = 0; count < 5000; count += 1) queue.push(newLane('a'), new Uint8Array(1));
+  expect(queue.length).toBe(4106);
 });
 
 it('a lane starts empty again after the queue was cleared', () => {
-  const queue = new SendQueue<string>({ bufferMessages: 2, bufferBytes: 2 });
-  const lane = new Lane('a');
+  const queue = new SendQueue<Lane>({ bufferMessages: 2, bufferBytes: 2 });
+  const lane = newLane('a');
   const fill = (): number[] => [1, 2, 3].map(() => queue.push(lane, new Uint8Array(1)));
   fill();
   queue.clear();

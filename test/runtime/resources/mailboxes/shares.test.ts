@@ -91,7 +91,7 @@ describe('a relaxed send buffer that overflows', () => {
     const world = await connectedPair({ sendChanSize: 4 });
     send(world, world.near, 2, 'a', 'b');
     send(world, world.near, 2, ...numbers(10));
-    expect(await contentsAfter(world, 4)).toEqual(['a', 'b', 8, 9]);
-    expect(world.hubs[0].counters.messagesDroppedQueueFull).toBe(8);
+    expect(await contentsAfter(world, 6)).toEqual(['a', 'b', 6, 7, 8, 9]);
+    expect(world.hubs[0].counters.messagesDroppedQueueFull).toBe(6);
   });
 });
