@@ -248,20 +248,17 @@ describe('the verdict repeats a warning of run, without a doubt', () => {
 });
 
 describe('the processes that the settings start', () => {
-  const gather = (bound: number): string =>
-    specOf(
-      tla`
+  const gather = specOf(
+    tla`
   archetype ASensor(ref net[_]) { tell: net[0] := 1 }
   archetype AStore(ref net[_]) variables m = 0; { take: m := net[self] }
-  variables network = NewBoundedMailboxes({0, 100}, ${bound});
+  variables network = NewBoundedMailboxes({0, 100}, 1);
   fair process (Sensor \in 1..Sensors) == instance ASensor(ref network[_]) mapping @1[_] via RelaxedMailbox;
   fair process (Store \in {0, 100}) == instance AStore(ref network[_]) mapping @1[_] via RelaxedMailbox;`,
-      'CONSTANT Sensors',
-    ).replace('====', 'Told == <>(pc[1] = "Done")\n====');
-  const doubtsOf = async (yaml: string, bound = 1): Promise<readonly string[]> =>
-    textsOf(await notesOf(gather(bound), yaml, '--const', 'Sensors=1', '--prop', 'Told'), 'other-program');
-  const small = (size: number): string =>
-    `archetypes: { ASensor: { params: { net: { sendChanSize: ${size} } } } }`;
+    'CONSTANT Sensors',
+  ).replace('====', 'Told == <>(pc[1] = "Done")\n====');
+  const doubtsOf = async (yaml: string): Promise<readonly string[]> =>
+    textsOf(await notesOf(gather, yaml, '--const', 'Sensors=1', '--prop', 'Told'), 'other-program');
 
   it('may be none of a declaration', async () => {
     expect(await doubtsOf('constants: { Sensors: 0 }')).toEqual([
@@ -277,13 +274,30 @@ describe('the processes that the settings start', () => {
     expect(await doubtsOf(yaml)).toEqual(doubts);
   });
 
-  it('need room in a send buffer for each mailbox of a node', async () => {
-    const together = 'constants: { Sensors: 1 }, nodes: { main: { processes: [Store] } }';
-    expect(await doubtsOf(`{ ${together}, ${small(3)} }`, 2)).toEqual([
-      expect.stringContaining('Raise sendChanSize to 4'),
+  it('may lack the reader of a message', async () => {
+    const spec = specOf(
+      tla`
+  archetype AClient(ref net[_]) { ask: net[1] := 1 }
+  archetype AServer(ref net[_]) variables m = 0; { take: m := net[self] }
+  variables network = NewMailboxes({1});
+  process (Client = 0) == instance AClient(ref network[_]) mapping @1[_] via TcpMailbox;
+  process (Server \in 1..Servers) == instance AServer(ref network[_]) mapping @1[_] via TcpMailbox;`,
+      'CONSTANT Servers',
+    );
+    const notes = await notesOf(spec, 'constants: { Servers: 0 }', '--const', 'Servers=1');
+    expect(textsOf(notes, 'other-program')).toEqual([
+      expect.stringContaining('which no running process reads'),
     ]);
-    expect(await doubtsOf(`{ ${together}, ${small(1)} }`, 1)).toEqual([]);
-    expect(await doubtsOf(`{ constants: { Sensors: 1 }, ${small(2)} }`, 2)).toEqual([]);
+  });
+
+  it.each([
+    ['ASensor', '{ sendChanSize: 100 }', 1],
+    ['ASensor', '{ receiveChanSize: 100 }', 1],
+    ['ASensor', '{ receiveChanSize: 100, sendChanSize: 1024 }', 0],
+    ['AStore', '{ receiveChanSize: 100 }', 0],
+  ])('may have a small send buffer: %s with %s', async (archetype, options, count) => {
+    const yaml = `{ constants: { Sensors: 1 }, archetypes: { ${archetype}: { params: { net: ${options} } } } }`;
+    expect(await doubtsOf(yaml)).toEqual(Array(count).fill(expect.stringContaining('a send buffer of 100')));
   });
 });
 

@@ -5,7 +5,7 @@
  * A program without them has some of the model's behaviours, so it keeps the invariants. But it may deadlock where the model
  * does not, and its behaviours need not be fair ones.
  */
-import { hasBehaviour, isMailbox, variableUses } from '../../../compiler/internals.ts';
+import { hasBehaviour, isMailbox, isReplica, variableUses } from '../../../compiler/internals.ts';
 import type { ModelDeclaration, Section, VariableUse } from '../../../compiler/internals.ts';
 import { sameValue, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
@@ -62,7 +62,7 @@ export function absentProcessNotes(program: CheckedProgram): readonly Note[] {
     if (risk === undefined) return [];
     const text =
       `Assumed: ${absent.declaration.name} runs, but these settings do not start it. ${risk}. ${absent.remedy}. ` +
-      'Accept this if another program does its work, or if it only injects faults';
+      'Accept this if your host or another program does its work, or if it only injects faults';
     return [note('other-program', text)];
   });
 }
@@ -70,7 +70,8 @@ export function absentProcessNotes(program: CheckedProgram): readonly Note[] {
 /** A node opens only the mailboxes that its processes read. */
 function droppedMessagesText(program: CheckedProgram, absent: AbsentDeclaration): string | undefined {
   for (const sender of program.parameters) {
-    if (!isMailbox(sender.model) || !readsVariable(absent, sender.variable)) continue;
+    if (!isMailbox(sender.model) || !runs(program, sender) || !readsVariable(absent, sender.variable))
+      continue;
     const addressed = writesOf(program, sender).flatMap(
       (send) => idsOf(program, sender, send) ?? program.keysOf(sender),
     );
@@ -81,10 +82,16 @@ function droppedMessagesText(program: CheckedProgram, absent: AbsentDeclaration)
   return undefined;
 }
 
-function hasRunningReader({ model }: CheckedProgram, { variable }: ProgramParameter, id: Value): boolean {
-  return (model.placement?.resources ?? []).some(
+/** The model's placement has the processes whose set of ids is empty only in the settings. */
+function runs({ model }: CheckedProgram, { instance }: Pick<ProgramParameter, 'instance'>): boolean {
+  return model.lowered.settings?.rehearsal?.started?.includes(instance.name) ?? true;
+}
+
+function hasRunningReader(program: CheckedProgram, { variable }: ProgramParameter, id: Value): boolean {
+  return (program.model.placement?.resources ?? []).some(
     ({ parameter, indices }) =>
       parameter.variable === variable &&
+      runs(program, parameter) &&
       isMailbox(parameter.model) &&
       parameter.mapping.uses.includes('r') &&
       (indices?.some((index) => sameValue(index, id)) ?? true),
@@ -96,7 +103,7 @@ function missingStepsText(program: CheckedProgram, absent: AbsentDeclaration): s
   if (parts.waiting.checksLiveness === true) return 'The temporal properties may need its steps';
   if (!lowered.checksDeadlock) return undefined;
   const dependent = program.parameters.find(
-    (one) => one.declaration !== absent.position && absent.uses.some((use) => mayAffect(use, one)),
+    (one) => runs(program, one) && absent.uses.some((use) => mayAffect(use, one)),
   );
   if (dependent !== undefined)
     return `${dependent.name} shares ${dependent.variable.name} with it, and may wait for ever without its steps`;
@@ -108,7 +115,7 @@ function missingStepsText(program: CheckedProgram, absent: AbsentDeclaration): s
 /** True if an access of the absent process may change what an access of the argument does. */
 function mayAffect(use: VariableUse, { model, mapping, variable }: ProgramParameter): boolean {
   if (use.variable !== variable) return false;
-  if (hasBehaviour(model, 'holdsValue')) return use.isWrite && mapping.uses.includes('r');
+  if (hasBehaviour(model, 'holdsValue') || isReplica(model)) return use.isWrite && mapping.uses.includes('r');
   // A read through a macro may take something out, and so make room for a writer.
   return mapping.uses !== '' && (use.isWrite || use.macro !== undefined);
 }

@@ -4,10 +4,9 @@
  * `receiveChanSize: 2`.
  */
 import { defaultMailboxCapacity } from '../../../runtime/load-limits.ts';
-import { toTlaString } from '../../../runtime/tla/index.ts';
-import { capacitiesOf, isInBytes } from '../../model/index.ts';
+import type { ProgramSettings } from '../../config/index.ts';
+import { capacitiesOf } from '../../model/index.ts';
 import { withMailboxes } from '../../model/machine/mailboxes.ts';
-import type { Resource } from '../../model/machine/placement.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { safetyChecksOf } from '../../search/index.ts';
 import { note } from '../notes.ts';
@@ -18,26 +17,63 @@ export function relaxedCapacityNotes(program: CheckedProgram): readonly Note[] {
   const { settings } = program.model.lowered;
   if (settings === undefined || safetyChecksOf(program.model).temporal.length === 0) return [];
   for (const argument of program.parametersWith('RelaxedMailbox')) {
-    for (const { option, most, place } of capacitiesOf(argument, settings).filter((one) => !isInBytes(one))) {
-      const room = roomOfSender(argument, program);
-      // A send buffer always keeps one message of each lane. `receiveChanSize` is the default of its size.
-      const sharers = Math.max(sendersSharing(option, argument, program), room > 1 ? mostLanes(program) : 1);
-      const needed = Math.min(defaultMailboxCapacity, room * sharers);
-      if (most >= needed) continue;
-      const text = `Assumed: the temporal properties hold although ${place} gives ${argument.name} less room than the model has for all senders together. Raise ${option} to ${needed}, or give the model a smaller bound with NewBoundedMailboxes`;
-      return [note('other-program', text)];
-    }
+    const ofMailbox = smallestOf(capacitiesOf(argument, settings), ['receiveChanSize']);
+    const ofBuffer = smallestOf(capacitiesOf(argument, settings), optionsOfBuffer(argument, settings));
+    const text =
+      smallMailboxText(program, argument, ofMailbox) ?? smallBufferText(program, argument, ofBuffer);
+    if (text !== undefined) return [note('other-program', text)];
   }
   return [];
 }
 
+type Capacity = ReturnType<typeof capacitiesOf>[number];
+
+/** Each node may have its own value. */
+function smallestOf(capacities: readonly Capacity[], options: readonly string[]): Capacity | undefined {
+  return capacities.filter(({ option }) => options.includes(option)).sort((a, b) => a.most - b.most)[0];
+}
+
+/** `receiveChanSize` is the default of `sendChanSize`, so it counts unless the settings give that for all nodes. */
+function optionsOfBuffer(argument: ProgramParameter, settings: ProgramSettings): readonly string[] {
+  const parameters = settings.parameters.filter(({ section }) => section !== 'nodes');
+  const ofAllNodes = capacitiesOf(argument, { ...settings, parameters });
+  const isGiven = ofAllNodes.some(({ option }) => option === 'sendChanSize');
+  return isGiven ? ['sendChanSize'] : ['sendChanSize', 'receiveChanSize'];
+}
+
 /**
  * The bound of a model is for each sender, but they all share the receiver's buffer. Any of them may send to any mailbox.
- * A sender's `receiveChanSize` counts too, since it applies to its whole node, and is the default of `sendChanSize`.
+ * A sender's `receiveChanSize` counts too, since it applies to its whole node.
  */
-function sendersSharing(option: string, argument: ProgramParameter, program: CheckedProgram): number {
-  if (option !== 'receiveChanSize') return 1;
-  return Math.max(1, program.writersOf(argument).length, startedWritersOf(argument, program));
+function smallMailboxText(
+  program: CheckedProgram,
+  argument: ProgramParameter,
+  capacity: Capacity | undefined,
+): string | undefined {
+  if (capacity === undefined) return undefined;
+  const senders = Math.max(1, program.writersOf(argument).length, startedWritersOf(argument, program));
+  const needed = Math.min(defaultMailboxCapacity, roomOfSender(argument, program) * senders);
+  if (capacity.most >= needed) return undefined;
+  return `Assumed: the temporal properties hold although ${capacity.place} gives ${argument.name} less room than the model has for all senders together. Raise receiveChanSize to ${needed}, or give the model a smaller bound with NewBoundedMailboxes`;
+}
+
+/**
+ * The model has nothing like the send buffer. A node has one for each peer, which all its processes and sets of mailboxes
+ * share. It drops the oldest message, where the model drops the newest. So no bound of the model tells which size suffices.
+ */
+function smallBufferText(
+  program: CheckedProgram,
+  argument: ProgramParameter,
+  capacity: Capacity | undefined,
+): string | undefined {
+  if (capacity === undefined || capacity.most >= defaultMailboxCapacity) return undefined;
+  const own = program.processesOf(argument.declaration);
+  const writers = program.writersOf(argument);
+  const isOnSendingNode = program.model.placement?.nodes.some(
+    (node) => node.some((one) => own.includes(one)) && node.some((one) => writers.includes(one)),
+  );
+  if (isOnSendingNode === false) return undefined;
+  return `Assumed: the temporal properties hold although ${capacity.place} gives ${argument.name} a send buffer of ${capacity.most}, which may drop the same message of each burst. Give it sendChanSize: ${defaultMailboxCapacity}`;
 }
 
 /** The constants of the settings may start more of them than the model has. */
@@ -47,28 +83,6 @@ function startedWritersOf({ variable }: ProgramParameter, program: CheckedProgra
     .map(({ instance }) => instance.name);
   const started = program.model.lowered.settings?.rehearsal?.started ?? [];
   return started.filter((name) => writing.includes(name)).length;
-}
-
-/** A node has one send buffer for each peer, with a lane for each of its processes and each mailbox there. */
-function mostLanes(program: CheckedProgram): number {
-  const { nodes = [], resources = [] } = program.model.placement ?? {};
-  const usersOn = (node: readonly number[], use: string): readonly Resource[] =>
-    resources.filter(
-      ({ process, parameter }) =>
-        node.includes(process) &&
-        parameter.model === 'RelaxedMailbox' &&
-        parameter.mapping.uses.includes(use),
-    );
-  const mailboxesOf = ({ parameter, indices }: Resource): readonly string[] =>
-    (indices ?? program.keysOf(parameter)).map((id) => `${parameter.variable.name}[${toTlaString(id)}]`);
-  const counts = nodes.map((node) => ({
-    senders: new Set(usersOn(node, 'w').map(({ process }) => process)).size,
-    mailboxes: new Set(usersOn(node, 'r').flatMap(mailboxesOf)).size,
-  }));
-  const laneCounts = counts.flatMap((from) =>
-    counts.filter((to) => to !== from).map((to) => from.senders * to.mailboxes),
-  );
-  return laneCounts.reduce((most, count) => Math.max(most, count), 1);
 }
 
 /** A model without a bound stands for mailboxes of the default size. */

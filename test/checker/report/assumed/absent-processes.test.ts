@@ -23,7 +23,7 @@ describe('a receiver that does not run', () => {
 
   it.each(['net[2]', 'net[x]'])('is doubted if it is left out, and a process writes %s', async (send) => {
     expect(await doubtsOf('leaveOut: [Server]', system(send))).toEqual([
-      'Assumed: Server runs, but these settings do not start it. AClient.net may send to network[2], which no running process reads, and run drops such a message. Remove it from leaveOut. Accept this if another program does its work, or if it only injects faults',
+      'Assumed: Server runs, but these settings do not start it. AClient.net may send to network[2], which no running process reads, and run drops such a message. Remove it from leaveOut. Accept this if your host or another program does its work, or if it only injects faults',
     ]);
   });
 
@@ -72,12 +72,12 @@ describe('a process that does not run, and changes a variable', () => {
     expect(await doubtsOf(yaml, { algorithm: system('fair') })).toEqual([]);
   });
 
-  it('is not doubted if it only reads a stored value', async () => {
+  it.each(['Persistent', 'Replicated'])('is not doubted if it only reads a value via %s', async (macro) => {
     const algorithm = `archetype ACount(ref n) { add: n := n + 1 }
       archetype AWatch(ref n) variables x = 0; { look: x := n }
       variables count = 0;
-      process (Counter = 1) == instance ACount(ref count) mapping @1 via Persistent;
-      process (Watcher = 2) == instance AWatch(ref count) mapping @1 via Persistent;`;
+      process (Counter = 1) == instance ACount(ref count) mapping @1 via ${macro};
+      process (Watcher = 2) == instance AWatch(ref count) mapping @1 via ${macro};`;
     expect(await doubtsOf('leaveOut: [Watcher]', { algorithm, checksDeadlock: true })).toEqual([]);
   });
 
