@@ -5,7 +5,8 @@
  * a flood could push out each retry of another process. The queue therefore counts what it has in each *lane*, which is the
  * way from one process to one mailbox. A message of a quiet lane is not dropped, but moves to a *reserve*, which leaves first.
  *
- * A lane is quiet if it has only one message, or at most its *share*: the limit, divided by the number of lanes with messages.
+ * A lane is quiet if it has only one message, or at most half its *share*. That is the limit, divided by the number of lanes
+ * with messages. Equal floods each have about a whole share, and their old messages must not crowd the reserve.
  */
 import { Deque } from '../../deque.ts';
 import { channelLimit } from '../reliable/session.ts';
@@ -86,10 +87,9 @@ export class SendQueue<Lane extends LaneLoad> {
   }
 
   private isQuiet({ messages, bytes }: Lane): boolean {
-    const { bufferMessages, bufferBytes } = this.limits;
-    return (
-      messages === 1 || (messages * this.laneCount <= bufferMessages && bytes * this.laneCount <= bufferBytes)
-    );
+    if (messages === 1) return true;
+    const parts = 2 * this.laneCount;
+    return messages * parts <= this.limits.bufferMessages && bytes * parts <= this.limits.bufferBytes;
   }
 
   private forget({ lane, payload }: QueuedMessage<Lane>): void {

@@ -79,7 +79,7 @@ export interface MailboxesOptions<T = Plain> {
   readonly receiveChanSize?: number;
   /**
    * The send buffer for one remote mailbox, in messages. When it is full, TCP mailboxes block and relaxed ones drop the
-   * oldest, unless its sender keeps to its share. Default: `receiveChanSize`.
+   * oldest, unless its sender has only few there. Default: `receiveChanSize`.
    */
   readonly sendChanSize?: number;
   /** Like `receiveChanSize`, in bytes. Default: 16 MiB. One message may exceed it, so that large messages still arrive. */

@@ -404,7 +404,7 @@ export const networkMutants: readonly CodeMutant[] = [
   },
   {
     name: 'flood-empties-send-buffer',
-    promise: 'A relaxed send buffer that overflows spares the messages of a sender that keeps to its share.',
+    promise: 'A relaxed send buffer that overflows spares the messages of a quiet sender.',
     file: 'runtime/net/relaxed/send-queue.ts',
     edit: ['this.isQuiet(message.lane) && this.reserveHasRoom', 'false'],
     caughtBy: [

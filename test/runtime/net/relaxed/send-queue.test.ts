@@ -34,9 +34,9 @@ function kept(messages: string, bufferMessages: number, bufferBytes = Infinity):
 
 it.each([
   ['one lane keeps its newest messages', 'a1 a2 a3 a4 a5', 'a2 a3 a4 a5'],
-  ['a flood spares the older messages of a quiet lane', 'q1 q2 a1 a2 a3 a4 a5', 'q1 q2 a2 a3 a4 a5'],
-  ['a lane with more than its share is not quiet', 'q1 q2 q3 a1 a2 a3 a4', 'q2 q3 a1 a2 a3 a4'],
-  ['the newest four always stay', 'a1 a2 a3 b1 b2 b3 b4', 'a2 a3 b1 b2 b3 b4'],
+  ['a flood spares the only message of a lane', 'q1 a1 a2 a3 a4 a5', 'q1 a2 a3 a4 a5'],
+  ['a lane with a whole share is not quiet', 'q1 q2 a1 a2 a3 a4', 'q2 a1 a2 a3 a4'],
+  ['the newest four always stay', 'a1 a2 a3 b1 b2 b3 b4', 'a3 b1 b2 b3 b4'],
   ['more lanes than places keep one message each', 'a1 b1 c1 d1 e1 f1', 'a1 b1 c1 d1 e1 f1'],
 ])('with room for four messages, %s', (_, sent, expected) => {
   expect(kept(sent, 4)).toBe(expected);

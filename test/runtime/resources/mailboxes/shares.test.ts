@@ -88,10 +88,10 @@ describe('a relaxed mailbox that one sender has filled', () => {
 
 describe('a relaxed send buffer that overflows', () => {
   it('spares the older messages of a quiet sender, and keeps the order', async () => {
-    const world = await connectedPair({ sendChanSize: 4 });
+    const world = await connectedPair({ sendChanSize: 8 });
     send(world, world.near, 2, 'a', 'b');
     send(world, world.near, 2, ...numbers(10));
-    expect(await contentsAfter(world, 6)).toEqual(['a', 'b', 6, 7, 8, 9]);
-    expect(world.hubs[0].counters.messagesDroppedQueueFull).toBe(6);
+    expect(await contentsAfter(world, 10)).toEqual(['a', 'b', 2, 3, 4, 5, 6, 7, 8, 9]);
+    expect(world.hubs[0].counters.messagesDroppedQueueFull).toBe(2);
   });
 });
