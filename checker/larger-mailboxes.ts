@@ -26,7 +26,7 @@ import { safetyChecksOf } from './search/index.ts';
 import type { SearchOutcome } from './search/index.ts';
 import { checkSmallVariant, isSmall, variantOf } from './small-variants.ts';
 
-const unfinishedText = `Liveness was checked in full only for the capacity that NewBoundedMailboxes gives each sender. A real mailbox holds ${grouped(defaultMailboxCapacity)} messages by default, and fewer if they are large`;
+const unfinishedText = `Liveness was checked in full only for the capacity that NewBoundedMailboxes gives each sender. A real mailbox holds ${grouped(defaultMailboxCapacity)} messages by default, and fewer if they are large. So does a node's send buffer for a peer`;
 
 /** @param first The outcome of the search that has found no violation. */
 export async function largerMailboxNotes(

@@ -299,6 +299,12 @@ describe('the processes that the settings start', () => {
     const yaml = `{ constants: { Sensors: 1 }, archetypes: { ${archetype}: { params: { net: ${options} } } } }`;
     expect(await doubtsOf(yaml)).toEqual(Array(count).fill(expect.stringContaining('a send buffer of 100')));
   });
+
+  it('need no send buffer on one node', async () => {
+    const nodes = 'nodes: { main: { processes: [Sensor, Store] } }';
+    const small = 'archetypes: { ASensor: { params: { net: { sendChanSize: 100 } } } }';
+    expect(await doubtsOf(`{ constants: { Sensors: 1 }, ${nodes}, ${small} }`)).toEqual([]);
+  });
 });
 
 it('a real client gets its answer only if both sides have the name', async () => {

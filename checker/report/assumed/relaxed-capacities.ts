@@ -67,13 +67,26 @@ function smallBufferText(
   capacity: Capacity | undefined,
 ): string | undefined {
   if (capacity === undefined || capacity.most >= defaultMailboxCapacity) return undefined;
+  if (!maySendToPeer(program, argument)) return undefined;
+  const remedy =
+    capacity.option === 'sendChanSize'
+      ? `Raise sendChanSize to ${defaultMailboxCapacity}`
+      : `Add sendChanSize: ${defaultMailboxCapacity} to its options under archetypes.${argument.instance.archetype}`;
+  return `Assumed: the temporal properties hold although ${capacity.place} gives ${argument.name} a send buffer of ${capacity.most}, which may drop the same message of each burst. ${remedy}`;
+}
+
+/** True if a node with this argument writes its variable, and some process is not on that node. */
+function maySendToPeer(program: CheckedProgram, argument: ProgramParameter): boolean {
+  const { placement, processes, lowered } = program.model;
   const own = program.processesOf(argument.declaration);
   const writers = program.writersOf(argument);
-  const isOnSendingNode = program.model.placement?.nodes.some(
-    (node) => node.some((one) => own.includes(one)) && node.some((one) => writers.includes(one)),
-  );
-  if (isOnSendingNode === false) return undefined;
-  return `Assumed: the temporal properties hold although ${capacity.place} gives ${argument.name} a send buffer of ${capacity.most}, which may drop the same message of each burst. Give it sendChanSize: ${defaultMailboxCapacity}`;
+  // The constants of the settings may start further processes, on further nodes.
+  const processCount = Math.max(processes.length, lowered.settings?.rehearsal?.started?.length ?? 0);
+  const maySend = (node: readonly number[]): boolean =>
+    node.length < processCount &&
+    node.some((one) => own.includes(one)) &&
+    node.some((one) => writers.includes(one));
+  return placement?.nodes.some(maySend) ?? true;
 }
 
 /** The constants of the settings may start more of them than the model has. */

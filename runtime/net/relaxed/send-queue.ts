@@ -6,7 +6,11 @@
  * way from one process to one mailbox. A message of a quiet lane is not dropped, but moves to a *reserve*, which leaves first.
  *
  * A lane is quiet if it has only one message, or at most half its *share*. That is the limit, divided by the number of lanes
- * with messages. Equal floods each have about a whole share, and their old messages must not crowd the reserve.
+ * with messages.
+ *
+ * Quiet lanes can be so many that they alone saturate the connection, as in a broadcast. If they could keep the reserve
+ * filled, no other message would ever leave. So once the reserve has sent something, it takes nothing until the rest of the
+ * queue has sent as many bytes, or is empty.
  */
 import { Deque } from '../../deque.ts';
 import { channelLimit } from '../reliable/session.ts';
@@ -32,6 +36,8 @@ export class SendQueue<Lane extends LaneLoad> {
   /** Each of these is older than all recent ones. */
   private readonly reserve = new Messages<Lane>();
   private laneCount = 0;
+  /** The bytes that `recent` may send before the reserve takes another message. */
+  private owedBytes = 0;
 
   constructor(limits: BufferLimits) {
     this.limits = limits;
@@ -55,7 +61,7 @@ export class SendQueue<Lane extends LaneLoad> {
     let dropped = 0;
     while (this.overflows) {
       const message = this.recent.shift() as QueuedMessage<Lane>;
-      if (this.isQuiet(message.lane) && this.reserveHasRoom) this.reserve.push(message);
+      if (this.isQuiet(message.lane) && this.reserveIsOpen) this.reserve.push(message);
       else {
         this.forget(message);
         dropped += 1;
@@ -66,8 +72,13 @@ export class SendQueue<Lane extends LaneLoad> {
 
   /** Removes the oldest message, if there is one. */
   shift(): void {
-    const message = this.reserve.shift() ?? this.recent.shift();
-    if (message !== undefined) this.forget(message);
+    const isOfReserve = this.reserve.length > 0;
+    const message = isOfReserve ? this.reserve.shift() : this.recent.shift();
+    if (message === undefined) return;
+    this.forget(message);
+    const bytes = message.payload.length;
+    if (isOfReserve) this.owedBytes += bytes;
+    else this.owedBytes = this.length === 0 ? 0 : Math.max(0, this.owedBytes - bytes);
   }
 
   clear(): void {
@@ -81,15 +92,16 @@ export class SendQueue<Lane extends LaneLoad> {
   }
 
   /** Even the reserve of a small queue has room for a broadcast to all mailboxes of a connection. */
-  private get reserveHasRoom(): boolean {
+  private get reserveIsOpen(): boolean {
+    if (this.owedBytes > 0) return false;
     const { length, bytes } = this.reserve;
     return length < Math.max(this.limits.bufferMessages, channelLimit) && bytes < this.limits.bufferBytes;
   }
 
   private isQuiet({ messages, bytes }: Lane): boolean {
-    if (messages === 1) return true;
-    const parts = 2 * this.laneCount;
-    return messages * parts <= this.limits.bufferMessages && bytes * parts <= this.limits.bufferBytes;
+    const partOfLimit = Math.max(messages / this.limits.bufferMessages, bytes / this.limits.bufferBytes);
+    const halfShare = 0.5 / this.laneCount;
+    return messages === 1 || partOfLimit <= halfShare;
   }
 
   private forget({ lane, payload }: QueuedMessage<Lane>): void {

@@ -406,11 +406,23 @@ export const networkMutants: readonly CodeMutant[] = [
     name: 'flood-empties-send-buffer',
     promise: 'A relaxed send buffer that overflows spares the messages of a quiet sender.',
     file: 'runtime/net/relaxed/send-queue.ts',
-    edit: ['this.isQuiet(message.lane) && this.reserveHasRoom', 'false'],
+    edit: ['this.isQuiet(message.lane) && this.reserveIsOpen', 'false'],
     caughtBy: [
       [
         'runtime/resources/mailboxes/shares.test.ts',
         'spares the older messages of a quiet sender, and keeps the order',
+      ],
+    ],
+  },
+  {
+    name: 'reserve-takes-the-link',
+    promise: 'The reserve of a relaxed send buffer takes at most half of a saturated link.',
+    file: 'runtime/net/relaxed/send-queue.ts',
+    edit: ['if (this.owedBytes > 0) return false;', ''],
+    caughtBy: [
+      [
+        'runtime/net/relaxed/send-queue.test.ts',
+        'a broadcast that saturates the link leaves room for a busy lane',
       ],
     ],
   },

@@ -58,6 +58,37 @@ it('processes that come and go fill a reserve of at most 4,096 messages', () => 
   expect(queue.length).toBe(4106);
 });
 
+it('a broadcast that saturates the link leaves room for a busy lane', () => {
+  const queue = new SendQueue<Lane>({ bufferMessages: 30, bufferBytes: Infinity });
+  const viewers = Array.from({ length: 101 }, () => newLane('viewer'));
+  const busy = newLane('busy');
+  let arrived = 0;
+  // The link takes 2 of the 7 messages of a round. Without a reserve, 2 in 7 of the busy lane's 4,000 would arrive.
+  for (let round = 0; round < 2000; round += 1) {
+    for (let count = 0; count < 7; count += 1) {
+      const isBusy = (round + count) % 7 < 2;
+      queue.push(isBusy ? busy : (viewers[(round * 7 + count) % viewers.length] as Lane), new Uint8Array(1));
+    }
+    for (let count = 0; count < 2; count += 1) {
+      if (queue.oldest?.lane === busy) arrived += 1;
+      queue.shift();
+    }
+  }
+  expect(arrived).toBeGreaterThan(500);
+});
+
+it('the reserve opens again once the queue is empty', () => {
+  const queue = new SendQueue<Lane>({ bufferMessages: 1, bufferBytes: Infinity });
+  const burst = (): number => {
+    const dropped =
+      queue.push(newLane('large'), new Uint8Array(100)) + queue.push(newLane('small'), new Uint8Array(1));
+    queue.shift();
+    queue.shift();
+    return dropped;
+  };
+  expect([burst(), burst()]).toEqual([0, 0]);
+});
+
 it('a lane starts empty again after the queue was cleared', () => {
   const queue = new SendQueue<Lane>({ bufferMessages: 2, bufferBytes: 2 });
   const lane = newLane('a');
