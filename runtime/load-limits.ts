@@ -8,3 +8,6 @@ export const mostPendingLines = 4096;
 
 /** A mailbox takes this many unread messages, unless its host gives it another `receiveChanSize`. */
 export const defaultMailboxCapacity = 1024;
+
+/** It takes this many bytes, unless its host gives it another `receiveChanBytes`. */
+export const defaultMailboxBytes = 16_777_216;

@@ -29,6 +29,7 @@ export class Directory {
     this.context = {
       counters,
       environment,
+      warnings: this.warnings,
       noteKept: (slot, bytes) => this.noteKept(slot, bytes),
       noteIdle: (slot) => this.forgetIdle(slot),
     };

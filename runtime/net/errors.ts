@@ -11,6 +11,7 @@ import type { OptionCheck } from '../option-faults.ts';
  * - `MAILBOX_COPIED` (a warning): a node opens the mailbox of a process that may run on another node.
  * - `MAILBOX_UNREACHABLE` (a warning): a node does not listen, and may wait for a peer to which it has not connected.
  * - `MESSAGE_REFUSED` (a warning): a mailbox rejected an incoming message.
+ * - `BUFFER_FULL` (a warning): a relaxed mailbox or its send buffer has begun to drop messages for lack of room.
  * - `MESSAGES_UNDELIVERED` (a warning): the hub closed or gave up on a peer before all messages arrived.
  * - `PEER_UNREACHABLE` (a warning): attempts to connect to a peer have failed for five seconds.
  * - `MAILBOX_MISSING` (a warning): a message was sent to a mailbox that this hub does not have.
@@ -34,6 +35,7 @@ export type NetworkErrorCode =
   | 'MAILBOX_COPIED'
   | 'MAILBOX_UNREACHABLE'
   | 'MESSAGE_REFUSED'
+  | 'BUFFER_FULL'
   | 'MESSAGES_UNDELIVERED'
   | 'PEER_UNREACHABLE'
   | 'MAILBOX_MISSING'

@@ -98,7 +98,7 @@ export interface HubOptions extends TransportOptions {
 
 /**
  * The buffers and time limits of an outgoing channel. A link keeps the options of the first channel that is opened on
- * it.
+ * it. Only the buffer of a relaxed link grows to the largest that a channel asks for.
  */
 export interface ChannelOptions extends LinkLimits {
   /** Relaxed channels to an address: have no room while the mailbox is unreachable. */
@@ -292,9 +292,7 @@ export class Hub {
         }
         this.directory.takeBack(id, unread);
       },
-      noteDropped: () => {
-        this.context.counters.messagesDroppedMailboxFull += 1;
-      },
+      noteDropped: () => slot.noteDropped(),
     };
   }
 

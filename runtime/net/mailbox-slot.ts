@@ -5,6 +5,7 @@ import type { MutableCounters } from './counters.ts';
 import { NetworkError } from './errors.ts';
 import type { Inbox, Letter, MessageOrigin, MessageSource } from './mail.ts';
 import type { NetEnvironment, PeerIdentity } from './transport.ts';
+import type { Warnings } from './warnings.ts';
 
 /** A sender attached to a mailbox id. The mailbox may not currently exist. */
 export interface Deliverer {
@@ -25,6 +26,7 @@ interface Sender {
 export interface SlotContext {
   readonly counters: MutableCounters;
   readonly environment: NetEnvironment;
+  readonly warnings: Warnings;
   /** Reports a change in the bytes held at `slot`. */
   noteKept(slot: MailboxSlot, bytes: number): void;
   /** Reports that `slot` may no longer be in use. */
@@ -51,10 +53,19 @@ export class MailboxSlot {
   private readonly curtailed = new Set<Deliverer>();
   private refusals = 0;
   private warnedMilliseconds = -Infinity;
+  private hasOverflowed = false;
 
   constructor(context: SlotContext, id: Value) {
     this.context = context;
     this.id = id;
+  }
+
+  /** Counts a relaxed message that has found no room, and reports the first. */
+  noteDropped(): void {
+    this.context.counters.messagesDroppedMailboxFull += 1;
+    if (this.hasOverflowed) return;
+    this.hasOverflowed = true;
+    this.context.warnings.mailboxFull(this.id);
   }
 
   /** The number of messages that are held for the next mailbox. */
@@ -172,7 +183,7 @@ export class MailboxSlot {
     }
     origin?.consumed(payload.length);
     if (answer === 'full') {
-      counters.messagesDroppedMailboxFull += 1;
+      this.noteDropped();
       return answer;
     }
     counters.messagesRefused += 1;

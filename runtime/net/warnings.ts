@@ -40,6 +40,7 @@ export class Throttle {
 /** Explains, once each, the mistakes that leave a sender waiting without an error. */
 export class Warnings {
   private readonly refusals: Throttle;
+  private readonly overflows: Throttle;
   private readonly environment: NetEnvironment;
   private readonly mailboxes: () => Iterable<Value>;
   /** The addresses whose present outage has been reported. Several links may lead to one address. */
@@ -53,6 +54,7 @@ export class Warnings {
     this.environment = environment;
     this.mailboxes = mailboxes;
     this.refusals = new Throttle(environment);
+    this.overflows = new Throttle(environment);
   }
 
   /** The process at `address` may not receive the messages for mailbox `id`. */
@@ -63,6 +65,24 @@ export class Warnings {
 
   refused(message: string): void {
     this.refusals.warn('PEER_REFUSED', message);
+  }
+
+  /** A relaxed mailbox has dropped its first message. */
+  mailboxFull(id: Value): void {
+    this.overflows.warn(
+      'BUFFER_FULL',
+      `mailbox ${abbreviate(id)} is full, and drops messages. ` +
+        'If its reader needs more of them at once, raise receiveChanSize or receiveChanBytes.',
+    );
+  }
+
+  /** The send buffer of a relaxed link has dropped its first message. */
+  sendBufferFull(address: string | undefined): void {
+    this.overflows.warn(
+      'BUFFER_FULL',
+      `the send buffer for ${address ?? 'a client without an address'} is full, and drops its oldest messages. ` +
+        'If a whole burst must arrive, raise sendChanSize or sendChanBytes.',
+    );
   }
 
   /** An attempt to connect has failed. */

@@ -1,5 +1,6 @@
 import { ValueMap, decodeValue, encodeValue } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
+import { formatAddress } from '../address.ts';
 import type { Address } from '../address.ts';
 import { setLongTimer } from '../../timers.ts';
 import { isAdmitted, LossyChannel } from '../mail.ts';
@@ -37,11 +38,13 @@ interface Lane extends LaneLoad {
  */
 export class RelaxedLink {
   private readonly context: HubContext;
+  private readonly address: Address | undefined;
   private readonly limits: LinkLimits;
   private readonly dialer: Dialer;
   private readonly channels = new ValueMap<RelaxedChannel>();
   private channelCount = 0;
   private readonly queue: SendQueue<Lane>;
+  private hasOverflowed = false;
   private connections = 0;
   /** Undefined without an address. The peer then dials, and reads only its latest connection. */
   private readonly id: string | undefined;
@@ -58,6 +61,7 @@ export class RelaxedLink {
 
   constructor(context: HubContext, address: Address | undefined, limits: LinkLimits) {
     this.context = context;
+    this.address = address;
     this.limits = limits;
     this.queue = new SendQueue(limits);
     this.id = address && randomId(context.environment);
@@ -86,6 +90,11 @@ export class RelaxedLink {
       },
       limits.isUrgent,
     );
+  }
+
+  /** All sets of mailboxes on a hub share the link, so its buffer must have room for what any of them has asked for. */
+  widenBuffer(limits: LinkLimits): void {
+    this.queue.widen(limits);
   }
 
   open(id: Value, admits?: Admits): ProbedChannel {
@@ -162,15 +171,23 @@ export class RelaxedLink {
   }
 
   private enqueue(lane: Lane, payload: Uint8Array): void {
-    const { counters } = this.context;
     if (!this.dialer.requestNow()) {
-      counters.messagesDroppedPeerDown += 1;
+      this.context.counters.messagesDroppedPeerDown += 1;
       return;
     }
-    counters.messagesDroppedQueueFull += this.queue.push(lane, payload);
+    const dropped = this.queue.push(lane, payload);
     const { wire } = this.dialer;
     if (wire?.hasRoom === false) this.watch();
     wire?.requestFlush();
+    if (dropped > 0) this.noteDropped(dropped);
+  }
+
+  /** Counts the messages that an overflow has pushed out, and reports the first. */
+  private noteDropped(count: number): void {
+    this.context.counters.messagesDroppedQueueFull += count;
+    if (this.hasOverflowed) return;
+    this.hasOverflowed = true;
+    this.context.warnings.sendBufferFull(this.address && formatAddress(this.address));
   }
 
   private onFrame(reader: ByteReader): DropCause | undefined {

@@ -23,7 +23,10 @@ export class RelaxedLinks {
     const address = formatAddress(target);
     const key = linkKey(address, limits.isUrgent === true);
     const known = this.byAddress.get(key);
-    if (known !== undefined) return known;
+    if (known !== undefined) {
+      known.widenBuffer(limits);
+      return known;
+    }
     const link = new RelaxedLink(this.context, target, limits);
     this.byAddress.set(key, link);
     this.context.peers.hold(address);
@@ -56,7 +59,10 @@ export class RelaxedLinks {
   /** Only one link may send on a connection. If the peer has an address, it is that address's link. */
   private by(duplex: Duplex, limits: LinkLimits): RelaxedLink {
     const known = this.byCaller.get(duplex) ?? this.of(duplex);
-    if (known !== undefined) return known;
+    if (known !== undefined) {
+      known.widenBuffer(limits);
+      return known;
+    }
     const link = new RelaxedLink(this.context, undefined, limits);
     this.byCaller.set(duplex, link);
     link.offer(duplex);

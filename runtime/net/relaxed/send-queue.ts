@@ -30,7 +30,7 @@ export interface QueuedMessage<Lane> {
 type BufferLimits = Pick<LinkLimits, 'bufferMessages' | 'bufferBytes'>;
 
 export class SendQueue<Lane extends LaneLoad> {
-  private readonly limits: BufferLimits;
+  private readonly limits: { bufferMessages: number; bufferBytes: number };
   /** The newest messages, up to the limits. */
   private readonly recent = new Messages<Lane>();
   /** Each of these is older than all recent ones. */
@@ -39,8 +39,14 @@ export class SendQueue<Lane extends LaneLoad> {
   /** The bytes that `recent` may send before the reserve takes another message. */
   private owedBytes = 0;
 
-  constructor(limits: BufferLimits) {
-    this.limits = limits;
+  constructor({ bufferMessages, bufferBytes }: BufferLimits) {
+    this.limits = { bufferMessages, bufferBytes };
+  }
+
+  /** Raises each limit that is below the given one. */
+  widen({ bufferMessages, bufferBytes }: BufferLimits): void {
+    this.limits.bufferMessages = Math.max(this.limits.bufferMessages, bufferMessages);
+    this.limits.bufferBytes = Math.max(this.limits.bufferBytes, bufferBytes);
   }
 
   get length(): number {

@@ -2,7 +2,7 @@ import type { NeedsIndex, Supplies } from '../../kernel/contract/directions.ts';
 import { Resource } from '../../kernel/resource.ts';
 import type { Carrier } from '../../kernel/contract/carrier.ts';
 import type { Attempt } from '../../kernel/resource.ts';
-import { defaultMailboxCapacity } from '../../load-limits.ts';
+import { defaultMailboxBytes, defaultMailboxCapacity } from '../../load-limits.ts';
 import { NetworkError } from '../../net/index.ts';
 import type { ChannelOptions, Hub, PeerIdentity } from '../../net/index.ts';
 import { rule } from '../../option-faults.ts';
@@ -204,7 +204,7 @@ export class Mailboxes<T = Plain> extends Resource {
     checkResourceOptions('mailboxes', options, mailboxesRules);
     const receiveChanSize = options.receiveChanSize ?? defaultMailboxCapacity;
     const bufferMessages = options.sendChanSize ?? receiveChanSize;
-    const receiveChanBytes = options.receiveChanBytes ?? 16 * 1024 * 1024;
+    const receiveChanBytes = options.receiveChanBytes ?? defaultMailboxBytes;
     const bufferBytes = options.sendChanBytes ?? receiveChanBytes;
     const dialTimeoutMilliseconds = options.dialTimeoutMilliseconds ?? 2_000;
     const writeTimeoutMilliseconds = options.writeTimeoutMilliseconds ?? 10_000;

@@ -4,7 +4,7 @@ import type { RaftkvsConfig } from '../config/config.ts';
 /** Room for a hundred clients that send or get the largest values at the same time. */
 const bufferBytes = 160 * 1024 * 1024;
 
-/** The limits of every link of a process. They must agree, because a link keeps those of its first user. */
+/** The limits of every link of a process. They must agree, because a link keeps the timeouts of its first user. */
 export function linkOptions({ mailboxes }: RaftkvsConfig): ChannelOptions {
   return {
     bufferMessages: mailboxes.receiveChanSize,

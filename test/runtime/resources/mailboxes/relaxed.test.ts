@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { nodeEnvironment } from '../../../../runtime/kernel/node-environment.ts';
 import { startHub } from '../../../../runtime/net/index.ts';
 import { newRelaxedMailboxes, newTcpMailboxes } from '../../../../runtime/resources/mailboxes/mailboxes.ts';
@@ -33,6 +33,42 @@ describe('relaxed mailboxes', () => {
     await until(() => counters.dialFailures > 0);
     await until(() => counters.messagesDroppedPeerDown + counters.messagesDroppedQueueFull >= 1_000);
   });
+});
+
+describe('a buffer that drops relaxed messages', () => {
+  it.each([
+    ['a remote mailbox', { receiveChanSize: 2, sendChanSize: 100 }, 2, /^mailbox 2 is full.*receiveChanSize/],
+    ['a local mailbox', { receiveChanSize: 2 }, 1, /^mailbox 1 is full.*receiveChanSize/],
+    ['a send buffer', { sendChanBytes: 250 }, 2, /^the send buffer for 127.0.0.1:\d+ is full.*sendChanBytes/],
+  ])('warns once: %s', async (_, options, id, text) => {
+    const world = await pair(newRelaxedMailboxes, options);
+    const warnings: Error[] = [];
+    for (const { environment } of world.hubs)
+      vi.spyOn(environment, 'warn').mockImplementation((warning) => void warnings.push(warning));
+
+    send(world, world.near, id, ...Array<Value>(5).fill('x'.repeat(100)));
+    await until(() =>
+      world.hubs.some(
+        ({ counters }) => counters.messagesDroppedMailboxFull + counters.messagesDroppedQueueFull === 3,
+      ),
+    );
+    expect(warnings).toMatchObject([{ code: 'BUFFER_FULL', message: expect.stringMatching(text) }]);
+  });
+
+  it.each([{ sendChanSize: 2 }, { sendChanBytes: 2 }])(
+    'has the room that a set asks for, even if one with %j has sent first',
+    async (small) => {
+      const world = await pair(newRelaxedMailboxes);
+      const addressOf = (): string | undefined => world.hubs[1].address;
+      const first = newRelaxedMailboxes({ hub: world.hubs[0], local: [], addressOf, ...small });
+      open.push(first);
+
+      send(world, first, 2, 0);
+      send(world, world.near, 2, 1, 2, 3, 4);
+      expect(world.hubs[0].counters.messagesDroppedQueueFull).toBe(0);
+      for (const expected of [0, 1, 2, 3, 4]) expect(await receive(world, world.far, 2)).toBe(expected);
+    },
+  );
 });
 
 describe('the options of relaxed mailboxes', () => {
