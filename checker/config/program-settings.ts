@@ -41,8 +41,10 @@ export interface Rehearsal {
   readonly departures: readonly string[];
   /** The warnings of `run` about values that may not be those of the model. A right program can have them too. */
   readonly warnings: readonly string[];
-  /** The name of its declaration for each process that would start. Undefined if none would. */
-  readonly started?: readonly string[];
+  /** The nodes that would start. Each lists its processes, by the names of their declarations. Undefined after a refusal. */
+  readonly nodes?: readonly (readonly string[])[];
+  /** The constants that are integers, and such value parameters, as in `ABatch.size`. Processes may differ in those. */
+  readonly integers?: readonly { readonly name: string; readonly largest: number }[];
   /** The names that the trial took from `--const`. */
   readonly constantsOfFlags: readonly string[];
 }

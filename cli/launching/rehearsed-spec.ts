@@ -48,10 +48,10 @@ export async function rehearseSpec(
     const layer = await yamlLayer(name, text);
     const { deployment, warnings } = limit.enforce(() => plan(layer));
     const departures = await rehearse(deployment, limit.requireTime);
-    const started = deployment.nodes.flatMap((node) =>
-      node.processes.map(({ declaration }) => declaration.name),
+    const nodes = deployment.nodes.map(({ processes }) =>
+      processes.map(({ declaration }) => declaration.name),
     );
-    return { refusal: undefined, departures, warnings, started };
+    return { refusal: undefined, departures, warnings, nodes, integers: integersOf(deployment) };
   } catch (error) {
     if (error instanceof Refusal) return { refusal: error.message, departures: [], warnings: [] };
     throw error;
@@ -59,4 +59,16 @@ export async function rehearseSpec(
     // The check that follows has model values, and may share this copy of the runtime.
     setStandIns(undefined);
   }
+}
+
+function integersOf({ constants, nodes }: Deployment): NonNullable<Rehearsal['integers']> {
+  const parameters = nodes
+    .flatMap(({ processes }) => processes)
+    .flatMap(({ archetype, values }) =>
+      Object.entries(values).map(([name, value]) => [`${archetype.name}.${name}`, value] as const),
+    );
+  const integers = new Map<string, number>();
+  for (const [name, value] of [...Object.entries(constants), ...parameters])
+    if (typeof value === 'number') integers.set(name, Math.max(value, integers.get(name) ?? value));
+  return Array.from(integers, ([name, largest]) => ({ name, largest }));
 }

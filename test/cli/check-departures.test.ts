@@ -300,10 +300,10 @@ describe('the processes that the settings start', () => {
     expect(await doubtsOf(yaml)).toEqual(Array(count).fill(expect.stringContaining('a send buffer of 100')));
   });
 
-  it('need no send buffer on one node', async () => {
+  it.each([1, 5])('need no send buffer on one node: %i senders', async (count) => {
     const nodes = 'nodes: { main: { processes: [Sensor, Store] } }';
     const small = 'archetypes: { ASensor: { params: { net: { sendChanSize: 100 } } } }';
-    expect(await doubtsOf(`{ constants: { Sensors: 1 }, ${nodes}, ${small} }`)).toEqual([]);
+    expect(await doubtsOf(`{ constants: { Sensors: ${count} }, ${nodes}, ${small} }`)).toEqual([]);
   });
 });
 

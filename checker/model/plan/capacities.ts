@@ -49,6 +49,15 @@ export function capacitiesOf(
   return [...ofNodes, ...(own?.capacities ?? []), ...(defaults ?? [])];
 }
 
+/** Leaves out those that the settings give for one node. */
+export function capacitiesOnAllNodes(
+  argument: ProgramParameter,
+  settings: ProgramSettings,
+): readonly Capacity[] {
+  const parameters = settings.parameters.filter(({ section }) => section !== 'nodes');
+  return capacitiesOf(argument, { ...settings, parameters });
+}
+
 export function capacityInvariants(
   settings: ProgramSettings,
   spec: SpecTools,

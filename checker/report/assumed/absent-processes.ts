@@ -37,18 +37,16 @@ export function absentDeclarationsOf(program: CheckedProgram): readonly AbsentDe
   if (settings === undefined) return [];
   return spec.layout.declarations.flatMap((declaration, position) => {
     const processes = program.processesOf(position);
+    if (processes.length === 0 || runs(program, declaration)) return [];
     const remedy = remedyFor(declaration, settings);
-    if (remedy === undefined || processes.length === 0) return [];
     const uses = variableUses(declaration, spec.layout, () => false);
     return [{ declaration, position, processes, uses, remedy }];
   });
 }
 
-/** Undefined if the declaration runs. */
-function remedyFor({ name, instance }: ModelDeclaration, settings: ProgramSettings): string | undefined {
+function remedyFor({ name, instance }: ModelDeclaration, settings: ProgramSettings): string {
   if (instance === undefined) return 'Make it an archetype';
-  if (isLeftOut(name, settings)) return 'Remove it from leaveOut';
-  return settings.rehearsal?.started?.includes(name) === false ? 'Give it ids under constants' : undefined;
+  return isLeftOut(name, settings) ? 'Remove it from leaveOut' : 'Give it ids under constants';
 }
 
 export function readsVariable({ uses }: AbsentDeclaration, variable: ProgramParameter['variable']): boolean {
@@ -70,7 +68,11 @@ export function absentProcessNotes(program: CheckedProgram): readonly Note[] {
 /** A node opens only the mailboxes that its processes read. */
 function droppedMessagesText(program: CheckedProgram, absent: AbsentDeclaration): string | undefined {
   for (const sender of program.parameters) {
-    if (!isMailbox(sender.model) || !runs(program, sender) || !readsVariable(absent, sender.variable))
+    if (
+      !isMailbox(sender.model) ||
+      !runs(program, sender.instance) ||
+      !readsVariable(absent, sender.variable)
+    )
       continue;
     const addressed = writesOf(program, sender).flatMap(
       (send) => idsOf(program, sender, send) ?? program.keysOf(sender),
@@ -82,16 +84,16 @@ function droppedMessagesText(program: CheckedProgram, absent: AbsentDeclaration)
   return undefined;
 }
 
-/** The model's placement has the processes whose set of ids is empty only in the settings. */
-function runs({ model }: CheckedProgram, { instance }: Pick<ProgramParameter, 'instance'>): boolean {
-  return model.lowered.settings?.rehearsal?.started?.includes(instance.name) ?? true;
+/** True if the program has a process of the declaration. */
+function runs({ startedNodes }: CheckedProgram, { name }: { readonly name: string }): boolean {
+  return startedNodes.some((node) => node.includes(name));
 }
 
 function hasRunningReader(program: CheckedProgram, { variable }: ProgramParameter, id: Value): boolean {
   return (program.model.placement?.resources ?? []).some(
     ({ parameter, indices }) =>
       parameter.variable === variable &&
-      runs(program, parameter) &&
+      runs(program, parameter.instance) &&
       isMailbox(parameter.model) &&
       parameter.mapping.uses.includes('r') &&
       (indices?.some((index) => sameValue(index, id)) ?? true),
@@ -103,7 +105,7 @@ function missingStepsText(program: CheckedProgram, absent: AbsentDeclaration): s
   if (parts.waiting.checksLiveness === true) return 'The temporal properties may need its steps';
   if (!lowered.checksDeadlock) return undefined;
   const dependent = program.parameters.find(
-    (one) => runs(program, one) && absent.uses.some((use) => mayAffect(use, one)),
+    (one) => runs(program, one.instance) && absent.uses.some((use) => mayAffect(use, one)),
   );
   if (dependent !== undefined)
     return `${dependent.name} shares ${dependent.variable.name} with it, and may wait for ever without its steps`;

@@ -183,6 +183,17 @@ export class CheckedProgram {
     return places.flatMap((place, process) => (place.declaration === declaration ? [process] : []));
   }
 
+  /**
+   * The nodes of the program. Each lists its processes, by the names of their declarations. Only a rehearsal knows the real
+   * sets of ids, so without one these are the model's nodes.
+   */
+  get startedNodes(): readonly (readonly string[])[] {
+    const { lowered, placement, processes } = this.model;
+    const namesOf = (node: readonly number[]): readonly string[] =>
+      node.map((process) => (processes[process] as ModelProcess).name);
+    return lowered.settings?.rehearsal?.nodes ?? placement?.nodes.map(namesOf) ?? [];
+  }
+
   /** Such as `Worker(1)`. */
   processName(process: number): string {
     const { name, self } = this.model.processes[process] as ModelProcess;

@@ -12,7 +12,9 @@ import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import type { Note } from '../notes.ts';
 import { absentProcessNotes } from './absent-processes.ts';
 import { answerIdNotes } from './answer-ids.ts';
+import { awaitedCountNotes } from './awaited-counts.ts';
 import { backlogNotes } from './backlogs.ts';
+import { byteLimitNotes } from './byte-limits.ts';
 import { callIdNotes } from './call-ids.ts';
 import { CheckedProgram, placeTextOf } from './checked-program.ts';
 import { catchUpNotes } from './catching-up.ts';
@@ -103,6 +105,8 @@ const rules: readonly Rule[] = [
   backlogNotes,
   sharedBufferNotes,
   relaxedCapacityNotes,
+  awaitedCountNotes,
+  byteLimitNotes,
   readerNotes,
   absentProcessNotes,
   lastMessageNotes,

@@ -4,29 +4,29 @@
  * `receiveChanSize: 2`.
  */
 import { defaultMailboxCapacity } from '../../../runtime/load-limits.ts';
-import type { ProgramSettings } from '../../config/index.ts';
-import { capacitiesOf } from '../../model/index.ts';
+import type { Capacity, ProgramSettings } from '../../config/index.ts';
 import { withMailboxes } from '../../model/machine/mailboxes.ts';
+import { capacitiesOf, capacitiesOnAllNodes } from '../../model/plan/capacities.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { safetyChecksOf } from '../../search/index.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
+import { absentDeclarationsOf } from './absent-processes.ts';
 import type { CheckedProgram } from './checked-program.ts';
 
 export function relaxedCapacityNotes(program: CheckedProgram): readonly Note[] {
   const { settings } = program.model.lowered;
   if (settings === undefined || safetyChecksOf(program.model).temporal.length === 0) return [];
   for (const argument of program.parametersWith('RelaxedMailbox')) {
-    const ofMailbox = smallestOf(capacitiesOf(argument, settings), ['receiveChanSize']);
-    const ofBuffer = smallestOf(capacitiesOf(argument, settings), optionsOfBuffer(argument, settings));
+    const capacities = capacitiesOf(argument, settings);
+    const ofMailbox = smallestOf(capacities, ['receiveChanSize']);
+    const ofBuffer = smallestOf(capacities, optionsOfBuffer(argument, settings));
     const text =
       smallMailboxText(program, argument, ofMailbox) ?? smallBufferText(program, argument, ofBuffer);
     if (text !== undefined) return [note('other-program', text)];
   }
   return [];
 }
-
-type Capacity = ReturnType<typeof capacitiesOf>[number];
 
 /** Each node may have its own value. */
 function smallestOf(capacities: readonly Capacity[], options: readonly string[]): Capacity | undefined {
@@ -35,9 +35,7 @@ function smallestOf(capacities: readonly Capacity[], options: readonly string[])
 
 /** `receiveChanSize` is the default of `sendChanSize`, so it counts unless the settings give that for all nodes. */
 function optionsOfBuffer(argument: ProgramParameter, settings: ProgramSettings): readonly string[] {
-  const parameters = settings.parameters.filter(({ section }) => section !== 'nodes');
-  const ofAllNodes = capacitiesOf(argument, { ...settings, parameters });
-  const isGiven = ofAllNodes.some(({ option }) => option === 'sendChanSize');
+  const isGiven = capacitiesOnAllNodes(argument, settings).some(({ option }) => option === 'sendChanSize');
   return isGiven ? ['sendChanSize'] : ['sendChanSize', 'receiveChanSize'];
 }
 
@@ -51,7 +49,10 @@ function smallMailboxText(
   capacity: Capacity | undefined,
 ): string | undefined {
   if (capacity === undefined) return undefined;
-  const senders = Math.max(1, program.writersOf(argument).length, startedWritersOf(argument, program));
+  // The constants of the settings may start more of them than the model has.
+  const writing = writingDeclarationsOf(program, argument);
+  const startedWriters = program.startedNodes.flat().filter((name) => writing.includes(name));
+  const senders = Math.max(1, program.writersOf(argument).length, startedWriters.length);
   const needed = Math.min(defaultMailboxCapacity, roomOfSender(argument, program) * senders);
   if (capacity.most >= needed) return undefined;
   return `Assumed: the temporal properties hold although ${capacity.place} gives ${argument.name} less room than the model has for all senders together. Raise receiveChanSize to ${needed}, or give the model a smaller bound with NewBoundedMailboxes`;
@@ -77,25 +78,18 @@ function smallBufferText(
 
 /** True if a node with this argument writes its variable, and some process is not on that node. */
 function maySendToPeer(program: CheckedProgram, argument: ProgramParameter): boolean {
-  const { placement, processes, lowered } = program.model;
-  const own = program.processesOf(argument.declaration);
-  const writers = program.writersOf(argument);
-  // The constants of the settings may start further processes, on further nodes.
-  const processCount = Math.max(processes.length, lowered.settings?.rehearsal?.started?.length ?? 0);
-  const maySend = (node: readonly number[]): boolean =>
-    node.length < processCount &&
-    node.some((one) => own.includes(one)) &&
-    node.some((one) => writers.includes(one));
-  return placement?.nodes.some(maySend) ?? true;
+  const nodes = program.startedNodes;
+  if (nodes.length === 1 && absentDeclarationsOf(program).length === 0) return false;
+  const writing = writingDeclarationsOf(program, argument);
+  return nodes.some(
+    (node) => node.includes(argument.instance.name) && node.some((name) => writing.includes(name)),
+  );
 }
 
-/** The constants of the settings may start more of them than the model has. */
-function startedWritersOf({ variable }: ProgramParameter, program: CheckedProgram): number {
-  const writing = program.parameters
+function writingDeclarationsOf(program: CheckedProgram, { variable }: ProgramParameter): readonly string[] {
+  return program.parameters
     .filter((one) => one.variable === variable && one.mapping.uses.includes('w'))
     .map(({ instance }) => instance.name);
-  const started = program.model.lowered.settings?.rehearsal?.started ?? [];
-  return started.filter((name) => writing.includes(name)).length;
 }
 
 /** A model without a bound stands for mailboxes of the default size. */

@@ -69,12 +69,12 @@ function distantMailboxTexts(
     const risk = `A step fails if it counts a mailbox of another node, and run cannot tell which ones ${parameter.name} counts`;
     const sharers = readers.filter((other) => other.parameter.variable === parameter.variable);
     const distant = sharers.find((other) => nodeOf.get(other.process) !== nodeOf.get(process));
-    const absent = leftOutReaderOf(parameter, program);
+    const absent = absentReaderOf(parameter, program);
     const unread = program.keysOf(parameter).find((id) => !isCreated(id, sharers));
     if (absent !== undefined) {
       texts.set(
         parameter.name,
-        `${settings.file} leaves out ${absent}. ${risk}. Run ${absent} on the node of ${parameter.instance.name}`,
+        `${settings.file} does not start ${absent}. ${risk}. Run ${absent} on the node of ${parameter.instance.name}`,
       );
     } else if (distant !== undefined) {
       const pair = `${program.processName(process)} and ${program.processName(distant.process)}`;
@@ -105,7 +105,7 @@ function isCreated(id: Value, users: readonly Resource[]): boolean {
 }
 
 /** The name of an instance that reads the parameter's variable, and that runs elsewhere if at all. */
-function leftOutReaderOf({ variable }: Resource['parameter'], program: CheckedProgram): string | undefined {
+function absentReaderOf({ variable }: Resource['parameter'], program: CheckedProgram): string | undefined {
   return absentDeclarationsOf(program).find(
     (absent) => absent.declaration.instance !== undefined && readsVariable(absent, variable),
   )?.declaration.name;

@@ -522,6 +522,20 @@ export const verdictMutants: readonly CodeMutant[] = [
     caughtBy: [['cli/check-departures.test.ts', 'is doubted if %s']],
   },
   {
+    name: 'large-batch-undoubted',
+    promise: "An ok says if a step may wait for more messages than the program's mailbox holds.",
+    file: 'checker/report/assumed/index.ts',
+    edit: ['  awaitedCountNotes,\n', ''],
+    caughtBy: [['cli/check-batches.test.ts', 'is doubted from the first value that cannot be reached: %s']],
+  },
+  {
+    name: 'few-bytes-undoubted',
+    promise: 'An ok says if the settings give mailboxes fewer bytes than the default.',
+    file: 'checker/report/assumed/index.ts',
+    edit: ['  byteLimitNotes,\n', ''],
+    caughtBy: [['cli/check-batches.test.ts', '%s is doubted below its default']],
+  },
+  {
     name: 'absent-process-undoubted',
     promise: 'An ok says if it may depend on a process that the settings do not start.',
     file: 'checker/report/assumed/index.ts',

@@ -65,7 +65,7 @@ describe('a count of a mailbox that the spec does not tell', () => {
 
   it('is doubted if they leave out a process with mailboxes', async () => {
     expect(await doubtsWith('x := queued[next]', 'leaveOut: [Second]')).toEqual([
-      expect.stringContaining('app.yaml leaves out Second'),
+      expect.stringContaining('app.yaml does not start Second'),
     ]);
   });
 
