@@ -43,8 +43,11 @@ export interface Rehearsal {
   readonly warnings: readonly string[];
   /** The nodes that would start. Each lists its processes, by the names of their declarations. Undefined after a refusal. */
   readonly nodes?: readonly (readonly string[])[];
-  /** The constants that are integers, and such value parameters, as in `ABatch.size`. Processes may differ in those. */
-  readonly integers?: readonly { readonly name: string; readonly largest: number }[];
+  /**
+   * The constants, and the value parameters with names such as `ABatch.size`, in which processes may differ. The size of
+   * an integer is its value, and that of a set or a sequence is the number of its elements. Other values are left out.
+   */
+  readonly sizes?: readonly { readonly name: string; readonly largest: number }[];
   /** The names that the trial took from `--const`. */
   readonly constantsOfFlags: readonly string[];
 }

@@ -1,5 +1,6 @@
 /** The trial start of `check --settings`. runtime/launch/running/rehearsal.ts opens the nodes. */
 import type { Rehearsal } from '../../checker/config/index.ts';
+import { valuesAmong } from '../../runtime/launch/planning/constants.ts';
 import { noStoredData } from '../../runtime/launch/planning/data-folder.ts';
 import type { Deployment } from '../../runtime/launch/planning/deployment.ts';
 import { leftOutIn } from '../../runtime/launch/planning/description.ts';
@@ -10,7 +11,10 @@ import { yamlLayer } from '../../runtime/launch/planning/sources.ts';
 import { unseenModuleOf } from '../../runtime/launch/planning/unseen-module.ts';
 import { Refusal } from '../../runtime/launch/refusal.ts';
 import { rehearse } from '../../runtime/launch/running/rehearsal.ts';
+import { isSet, isTuple } from '../../runtime/tla/index.ts';
+import type { Value } from '../../runtime/tla/index.ts';
 import { setStandIns } from '../../runtime/tla/stand-ins.ts';
+import { isListable } from '../../runtime/tla/value.ts';
 import type { TimeLimit } from '../checking/time-limit.ts';
 import { deploymentOf } from './compiled-module.ts';
 import { compiledFor, inputsOf, keptBoundWarnings } from './compiled-spec.ts';
@@ -51,7 +55,7 @@ export async function rehearseSpec(
     const nodes = deployment.nodes.map(({ processes }) =>
       processes.map(({ declaration }) => declaration.name),
     );
-    return { refusal: undefined, departures, warnings, nodes, integers: integersOf(deployment) };
+    return { refusal: undefined, departures, warnings, nodes, sizes: sizesOf(deployment) };
   } catch (error) {
     if (error instanceof Refusal) return { refusal: error.message, departures: [], warnings: [] };
     throw error;
@@ -61,14 +65,21 @@ export async function rehearseSpec(
   }
 }
 
-function integersOf({ constants, nodes }: Deployment): NonNullable<Rehearsal['integers']> {
+function sizesOf({ constants, nodes }: Deployment): NonNullable<Rehearsal['sizes']> {
   const parameters = nodes
     .flatMap(({ processes }) => processes)
     .flatMap(({ archetype, values }) =>
       Object.entries(values).map(([name, value]) => [`${archetype.name}.${name}`, value] as const),
     );
-  const integers = new Map<string, number>();
-  for (const [name, value] of [...Object.entries(constants), ...parameters])
-    if (typeof value === 'number') integers.set(name, Math.max(value, integers.get(name) ?? value));
-  return Array.from(integers, ([name, largest]) => ({ name, largest }));
+  const sizes = new Map<string, number>();
+  for (const [name, value] of [...Object.entries(valuesAmong(constants)), ...parameters]) {
+    const size = sizeOf(value);
+    if (size !== undefined) sizes.set(name, Math.max(size, sizes.get(name) ?? size));
+  }
+  return Array.from(sizes, ([name, largest]) => ({ name, largest }));
+}
+
+function sizeOf(value: Value): number | undefined {
+  if (typeof value === 'number') return value;
+  return (isSet(value) || isTuple(value)) && isListable(value) ? value.size : undefined;
 }

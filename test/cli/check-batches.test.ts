@@ -1,6 +1,8 @@
 /** `check --settings` must doubt a batch that fits into the model's mailbox, but not into the program's. */
 import { describe, expect, it } from 'vitest';
+import type { Note } from '../../checker/index.ts';
 import { start } from '../launch/run.ts';
+import { folderWith, jsonOf } from './check-spec.ts';
 import { notesOf, specOf, textsOf } from './start-notes.ts';
 
 const tla = String.raw;
@@ -19,7 +21,7 @@ function specWith(wait: string): string {
   fair process (Sensor = "sensor") == instance ASensor(ref network[_]) mapping @1[_] via RelaxedMailbox;
   fair process (Store = "store") == instance AStore(ref network[_], ref network[_], <<>>, Batch)
     mapping @1[_] via RelaxedMailbox mapping @2[_] via MailboxLength mapping @3 via OutputChannel;`,
-    'CONSTANT Batch\nTwice == 2 * Batch\nIsBatch(n) == n >= Batch',
+    'INSTANCE FiniteSets\nCONSTANT Batch\nTwice == 2 * Batch\nIsBatch(n) == n >= Batch',
   ).replace('====', 'Stored == <>(pc["store"] = "Done")\n====');
 }
 
@@ -43,13 +45,14 @@ describe('a wait for the length of a mailbox', () => {
     ['await count[self] >= Twice', 512],
     ['await count[self] >= size', 1024],
     ['await IsBatch(count[self])', 1024],
-    ['await count[self] - Batch >= 0', 1024],
+    ['await count[self] >= goal', 1024],
+    ['with (most = Batch) { await count[self] >= most }', 1024],
     ['seen := count[self]; await seen >= Batch', 1024],
   ])('is doubted from the first value that cannot be reached: %s', async (wait, most) => {
     expect(await doubtsOf(wait, settingsWith(most))).toEqual([]);
     expect(await doubtsOf(wait, settingsWith(most + 1))).toEqual([
       expect.stringMatching(
-        /s\.tla:\d+:\d+ needs. A real one holds 1,024 .* Raise receiveChanSize to 102[56] /,
+        /s\.tla:\d+:\d+ needs. A real one may hold only 1,024 .* Raise receiveChanSize to 102[56] /,
       ),
     ]);
   });
@@ -60,12 +63,39 @@ describe('a wait for the length of a mailbox', () => {
     ]);
   });
 
-  it('is doubted if the settings change its threshold in an unknown way', async () => {
-    expect(await doubtsOf('await count[self] >= goal', settingsWith(2))).toEqual([]);
-    expect(await doubtsOf('await count[self] >= goal', settingsWith(2000))).toEqual([
+  it.each([
+    'await count[self] - 1 >= Batch',
+    tla`await count[self] \div Batch >= 2`,
+    'seen := count[self] * 0; await count[self] >= seen + Batch',
+    'seen := Batch; await count[self] >= seen',
+    tla`await count[self] \in Batch..4000`,
+  ])('is doubted if the check cannot tell how many messages it needs: %s', async (wait) => {
+    expect(await doubtsOf(wait, '{}')).toEqual([]);
+    expect(await doubtsOf(wait, settingsWith(1000))).toEqual([
       expect.stringContaining('cannot tell how many'),
     ]);
   });
+
+  it.each([
+    ['(Batch)', '2', (size: number): unknown => size],
+    ['Cardinality(Batch)', '1..2', (size: number): unknown => Array.from({ length: size }, (_, id) => id)],
+  ])(
+    'has the real value of a constant that the configuration replaces: %s',
+    async (threshold, small, valueOf) => {
+      const spec = specWith(`await count[self] >= ${threshold}`).replace('====', `Small == ${small}\n====`);
+      const doubtsAt = async (size: number): Promise<readonly string[]> => {
+        const folder = folderWith({
+          's.tla': spec,
+          's.cfg': 'CONSTANT Batch <- Small PROPERTY Stored CHECK_DEADLOCK FALSE',
+          's.yaml': JSON.stringify({ constants: { Batch: valueOf(size) } }),
+        });
+        const { report } = await jsonOf(folder, 'check', 's.tla', '--settings', 's.yaml');
+        return textsOf(report['noteDetails'] as Note[], 'backlog');
+      };
+      expect(await doubtsAt(1024)).toEqual([]);
+      expect(await doubtsAt(1025)).toEqual([expect.stringContaining('Raise receiveChanSize to 1025')]);
+    },
+  );
 
   it('gets no doubt for a constant that it does not use', async () => {
     expect(await doubtsOf('await count[self] > seen', settingsWith(2000))).toEqual([]);

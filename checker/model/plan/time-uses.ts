@@ -7,7 +7,7 @@ import type {
   ModelLayout,
   ModelSection,
 } from '../../../compiler/internals.ts';
-import type { LoweredOperator, NameSymbol } from '../../../compiler/internals.ts';
+import type { LoweredOperator } from '../../../compiler/internals.ts';
 import {
   coreChildren,
   definitionChildren,
@@ -124,31 +124,24 @@ export function constantsOfSteps(spec: Spec, label: string): readonly Value[] {
   return nodesBehind(spec, cores).flatMap((node) => constantOf(spec, node) ?? []);
 }
 
-/**
- * The value of a constant, of an integer, or of arithmetic on those.
- * @param valueOf By default, only constants have values, which are the model's.
- */
+/** The value of a constant, of an integer, or of arithmetic on those. `around` has the definitions that are being unfolded. */
 export function constantOf(
   spec: Spec,
-  expression: CoreArgument,
-  valueOf: (symbol: NameSymbol) => Value | undefined = (symbol) =>
-    symbol.kind === 'constant' ? spec.bound.values.get(symbol) : undefined,
+  node: CoreArgument,
+  around: readonly CoreArgument[] = [],
 ): Value | undefined {
-  /** `around` has the definitions that are being unfolded. */
-  const evaluate = (node: CoreArgument, around: readonly CoreArgument[]): Value | undefined => {
-    if (node.kind === 'integer') return Number(node.value);
-    if (node.kind === 'name') return valueOf(node.symbol);
-    if (node.kind !== 'apply' || around.includes(node)) return undefined;
-    const [body] = node.args.length === 0 ? bodyUsedBy(spec, node) : [];
-    if (body !== undefined) return evaluate(body, [...around, node]);
-    const operate = arithmetic.get(node.operator.name);
-    const [a, b] = operate === undefined ? [] : node.args.map((each) => evaluate(each, around));
-    return typeof a === 'number' && typeof b === 'number' ? operate?.(a, b) : undefined;
-  };
-  return evaluate(expression, []);
+  if (node.kind === 'integer') return Number(node.value);
+  if (node.kind === 'name' && node.symbol.kind === 'constant') return spec.bound.values.get(node.symbol);
+  if (node.kind !== 'apply' || around.includes(node)) return undefined;
+  const [body] = node.args.length === 0 ? bodyUsedBy(spec, node) : [];
+  if (body !== undefined) return constantOf(spec, body, [...around, node]);
+  const operate = arithmetic.get(node.operator.name);
+  const [a, b] = operate === undefined ? [] : node.args.map((each) => constantOf(spec, each, around));
+  return typeof a === 'number' && typeof b === 'number' ? operate?.(a, b) : undefined;
 }
 
-const arithmetic = new Map<string, (a: number, b: number) => number>([
+/** The operators on integers that `constantOf` evaluates, by name. */
+export const arithmetic: ReadonlyMap<string, (a: number, b: number) => number> = new Map([
   ['+', (a, b) => a + b],
   ['-', (a, b) => a - b],
   ['*', (a, b) => a * b],

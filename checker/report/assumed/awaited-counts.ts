@@ -17,19 +17,29 @@ import { notesOfKind } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { DataFlow, isComparison, operandsOf, operatorOf } from './data-flow.ts';
+import { DataFlow, isComparison, isOrdering, operandsOf, operatorOf } from './data-flow.ts';
 import { GivenValues } from './given-values.ts';
 
+/** The values that come from the length of a mailbox. */
+interface Counts {
+  readonly all: DataFlow;
+  /** Those that have passed through arithmetic. */
+  readonly computed: DataFlow;
+}
+
+/** An operand that meets such a value. */
 interface Threshold {
   readonly expression: Core;
-  /** True if the result changes only above the threshold, as in `count > Batch`. */
-  readonly mustBeExceeded: boolean;
+  /** The messages that the test needs beyond it: 1 in `count > Batch`. Undefined if the count is in arithmetic. */
+  readonly margin: number | undefined;
 }
 
 export function awaitedCountNotes(program: CheckedProgram): readonly Note[] {
   const { lowered, parts } = program.model;
   const { settings } = lowered;
   if (settings === undefined || !parts.waiting.checksProgress) return [];
+  // The real values are unknown then, and the verdict has the doubt `no-start`.
+  if (settings.rehearsal?.refusal !== undefined) return [];
   const texts = program
     .parametersWith('MailboxLength')
     .flatMap((counter) => textsOf(program, settings, counter));
@@ -44,18 +54,20 @@ function textsOf(
   const room = roomOf(program, settings, counter);
   const given = new GivenValues(program, settings);
   const counts = countsOf(program, counter);
+  const { name } = counter.variable;
   return program.expressions.flatMap((node) => {
     const threshold = thresholdIn(node, counts);
     if (threshold === undefined) return [];
-    const claim = `Assumed: a mailbox of ${counter.variable.name} can get as long as the test at ${placeTextOf(node.span)} needs. A real one holds ${grouped(room)} messages`;
-    const value = given.integerOf(threshold.expression);
-    if (value === undefined)
-      return given.mayChange(threshold.expression)
-        ? `${claim}, and the check cannot tell how many the test needs with ${settings.file}. Accept this if it needs no more`
+    const { expression, margin } = threshold;
+    const claim = `Assumed: a mailbox of ${name} can get as long as the test at ${placeTextOf(node.span)} needs. A real one may hold only ${grouped(room)} messages`;
+    const value = given.integerOf(expression);
+    if (value === undefined || margin === undefined)
+      return given.mayChange(expression)
+        ? `${claim}, and the check cannot tell how many the test needs with ${settings.file}. Compare the length itself with a constant, or accept this if the test needs no more`
         : [];
-    const needed = value + Number(threshold.mustBeExceeded);
+    const needed = value + margin;
     return needed > room
-      ? `${claim}, and the program's test needs ${grouped(needed)}. Raise receiveChanSize to ${needed} for the archetypes that read it. Accept this if no step waits for that many`
+      ? `${claim}, and the program's test needs ${grouped(needed)}. Raise receiveChanSize to ${needed} under archetypes, for each one that uses ${name}. Accept this if no step waits for that many`
       : [];
   });
 }
@@ -85,26 +97,34 @@ function sizesAmong(capacities: readonly Capacity[]): readonly number[] {
   return capacities.filter(({ option }) => option === 'receiveChanSize').map(({ most }) => most);
 }
 
-/** Follows the lengths that the argument gives, also through sums, differences and products. */
-function countsOf(program: CheckedProgram, counter: ProgramParameter): DataFlow {
-  return new DataFlow(program, {
-    decide: (core, flow) => {
-      if (core.kind === 'nestedRead' && program.symbolsOf(counter).has(core.parameter)) return true;
-      if (['+', '-', '*'].includes(operatorOf(core) ?? ''))
-        return operandsOf(core).some((one) => flow.carries(one));
-      return undefined;
-    },
+function countsOf(program: CheckedProgram, counter: ProgramParameter): Counts {
+  const computesWith = (core: Core, flow: DataFlow): boolean =>
+    isArithmetic(core) && operandsOf(core).some((operand) => flow.carries(operand));
+  const isRead = (core: Core): boolean =>
+    core.kind === 'nestedRead' && program.symbolsOf(counter).has(core.parameter);
+  const all = new DataFlow(program, {
+    decide: (core, flow) => isRead(core) || computesWith(core, flow) || undefined,
   });
+  const computed = new DataFlow(program, {
+    decide: (core) => (isRead(core) ? false : computesWith(core, all) || undefined),
+  });
+  return { all, computed };
 }
 
-/** Besides a comparison, that can be arithmetic such as `count - Batch` or `count \div Batch`. */
-function thresholdIn(node: CoreArgument, counts: DataFlow): Threshold | undefined {
-  const operator = operatorOf(node) ?? '';
-  if (!isComparison(node) && !['-', '\\div', '%'].includes(operator)) return undefined;
+/** Arithmetic has a threshold too, as in `count >= seen + Batch`, where `seen` is an earlier count. */
+function thresholdIn(node: CoreArgument, { all, computed }: Counts): Threshold | undefined {
+  if (!isComparison(node) && !isArithmetic(node)) return undefined;
   const [left, right] = operandsOf(node);
-  if (left === undefined || right === undefined || counts.carries(left) === counts.carries(right))
-    return undefined;
-  return counts.carries(left)
-    ? { expression: right, mustBeExceeded: ['>', '<=', '=<', '\\leq'].includes(operator) }
-    : { expression: left, mustBeExceeded: ['<', '>=', '\\geq'].includes(operator) };
+  if (left === undefined || right === undefined || all.carries(left) === all.carries(right)) return undefined;
+  const count = all.carries(left) ? left : right;
+  const expression = count === left ? right : left;
+  const operator = operatorOf(node) ?? '';
+  const isPlain = isOrdering(node) || operator === '=' || operator === '/=';
+  if (!isPlain || computed.carries(count)) return { expression, margin: undefined };
+  const exceeding = count === left ? ['>', '<=', '=<', '\\leq'] : ['<', '>=', '\\geq'];
+  return { expression, margin: exceeding.includes(operator) ? 1 : 0 };
+}
+
+function isArithmetic(node: CoreArgument): boolean {
+  return ['+', '-', '*', '\\div', '%'].includes(operatorOf(node) ?? '');
 }

@@ -2,12 +2,14 @@
  * A check keeps the model's small constants, while the settings give the program its real ones. This file tells which
  * expressions of the archetypes that concerns, and evaluates the simple ones as the program would.
  */
-import type { Core, NameSymbol } from '../../../compiler/internals.ts';
-import type { Value } from '../../../runtime/tla/index.ts';
+import { definitionUsedBy, spanText } from '../../../compiler/internals.ts';
+import type { Core } from '../../../compiler/internals.ts';
 import type { ProgramSettings } from '../../config/index.ts';
-import { constantOf } from '../../model/plan/time-uses.ts';
+import { arithmetic } from '../../model/plan/time-uses.ts';
+import { assignmentsOf } from './assignments.ts';
+import type { Holder } from './assignments.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { DataFlow, operandsOf } from './data-flow.ts';
+import { DataFlow, operandsOf, operatorOf } from './data-flow.ts';
 
 export class GivenValues {
   private readonly program: CheckedProgram;
@@ -24,7 +26,7 @@ export class GivenValues {
         if (!parameter.ref) this.parameters.set(parameter, `${body.name}.${parameter.name}`);
     this.dependents = new DataFlow(program, {
       decide: (core, flow) => {
-        if (core.kind === 'name' && this.isGiven(core.symbol)) return true;
+        if (this.givenNameOf(core) !== undefined) return true;
         return operandsOf(core).some((operand) => flow.carries(operand)) || undefined;
       },
     });
@@ -35,27 +37,59 @@ export class GivenValues {
     return this.dependents.carries(expression);
   }
 
-  /** The program's value of arithmetic on integers, constants and value parameters. Undefined for any other expression. */
-  integerOf(expression: Core): number | undefined {
-    const value = constantOf(this.program.model.spec, expression, (symbol) => this.valueOf(symbol));
-    return typeof value === 'number' ? value : undefined;
+  /**
+   * The program's value of an integer expression. It knows arithmetic, the sizes of given sets and sequences, and names
+   * that get only one value. Undefined for anything else.
+   * @param around The names whose values are being worked out.
+   */
+  integerOf(core: Core, around: readonly Holder[] = []): number | undefined {
+    if (core.kind === 'integer') return Number(core.value);
+    if (this.givenNameOf(core) !== undefined) return this.sizeOf(core);
+    if (core.kind === 'name' && core.symbol.kind === 'constant') {
+      const value = this.program.model.spec.bound.values.get(core.symbol);
+      return typeof value === 'number' ? value : undefined;
+    }
+
+    const holder = holderOf(core);
+    if (holder !== undefined) {
+      const value = around.includes(holder) ? undefined : this.onlyValueOf(holder);
+      return value && this.integerOf(value, [...around, holder]);
+    }
+
+    const operator = operatorOf(core) ?? '';
+    const operands = operandsOf(core);
+    if (operator === 'Cardinality' || operator === 'Len') return this.sizeOf(operands[0] as Core);
+    const operate = arithmetic.get(operator);
+    if (operate === undefined) return undefined;
+    const [a, b] = operands.map((operand) => this.integerOf(operand, around));
+    return a === undefined || b === undefined ? undefined : operate(a, b);
   }
 
-  /** Each value parameter counts, since its argument may have a constant. */
-  private isGiven(symbol: NameSymbol): boolean {
-    if (symbol.kind !== 'constant') return this.parameters.has(symbol);
-    return this.valueOf(symbol) !== this.program.model.spec.bound.values.get(symbol);
+  /** For a constant of the settings, or any value parameter, since its argument may have such a constant. */
+  private givenNameOf(core: Core): string | undefined {
+    if (core.kind === 'name' && core.symbol.kind !== 'constant') return this.parameters.get(core.symbol);
+    if (core.kind !== 'name' && core.kind !== 'apply') return undefined;
+    // After `Batch <- Small` in the configuration, only the text of a use still has the constant's name.
+    const name = core.kind === 'name' ? core.symbol.name : spanText(core.span);
+    return this.settings.constants.find((constant) => constant.name === name)?.name;
   }
 
-  private valueOf(symbol: NameSymbol): Value | undefined {
-    if (symbol.kind !== 'constant') return this.rehearsed(this.parameters.get(symbol));
-    const isInSettings = this.settings.constants.some(({ name }) => name === symbol.name);
-    const ofModel = isInSettings ? undefined : this.program.model.spec.bound.values.get(symbol);
-    return this.rehearsed(symbol.name) ?? ofModel;
+  /** Undefined for a value parameter that the code changes. */
+  private sizeOf(given: Core): number | undefined {
+    if (given.kind === 'name' && assignmentsOf(this.program).to(given.symbol).length > 0) return undefined;
+    const wanted = this.givenNameOf(given);
+    return this.settings.rehearsal?.sizes?.find(({ name }) => name === wanted)?.largest;
   }
 
-  /** The largest, if processes differ in a value parameter. */
-  private rehearsed(wanted: string | undefined): number | undefined {
-    return this.settings.rehearsal?.integers?.find(({ name }) => name === wanted)?.largest;
+  private onlyValueOf(holder: Holder): Core | undefined {
+    const assignments = assignmentsOf(this.program).to(holder);
+    if (assignments.some(([, , part]) => part === 'element')) return undefined;
+    const [value, ...others] = new Set(assignments.map(([, one]) => one));
+    return others.length === 0 ? value : undefined;
   }
+}
+
+function holderOf(core: Core): Holder | undefined {
+  if (core.kind === 'name') return core.symbol;
+  return core.kind === 'temporary' ? core.temporary : definitionUsedBy(core);
 }
