@@ -274,6 +274,15 @@ describe('the processes that the settings start', () => {
     expect(await doubtsOf(yaml)).toEqual(doubts);
   });
 
+  it('may have one id twice, of which run warns too', async () => {
+    const settingsWith = (count: number): string =>
+      `{ constants: { Sensors: ${count} }, nodes: { main: { processes: [Sensor, Store] } } }`;
+    const problem = 'ASensor(100) and AStore(100) have the same id';
+    expect(await doubtsOf(settingsWith(99))).toEqual([]);
+    expect(await doubtsOf(settingsWith(100))).toEqual([expect.stringContaining(problem)]);
+    await start({ 's.tla': gather }, settingsWith(100), 's.tla').says(problem);
+  });
+
   it('may lack the reader of a message', async () => {
     const spec = specOf(
       tla`

@@ -3,6 +3,7 @@
  * them later. So a run begins with notes on what the launcher has chosen, has left out, or takes on trust. None stops
  * the run.
  */
+import { ValueMap } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { formatList } from '../refusal.ts';
 import { sharedDirectoryWarnings } from './file-systems.ts';
@@ -68,6 +69,8 @@ export function notesOn(
   // integers.
   if (standIns.length === 0 && kindsOfIds.has('number') && kindsOfIds.has('string'))
     notes.push('warning: the ids mix integers and strings, so check and validation refuse this spec.');
+  const sharedId = sharedIdProblem(processes);
+  if (sharedId !== undefined) notes.push(`warning: ${sharedId}`);
   notes.push(...sharedDirectoryWarnings(processes.flatMap(fileUsesOf)));
   notes.push(...new Set(processes.flatMap((process) => parameterWarnings(process, settings))));
   return notes;
@@ -101,4 +104,19 @@ function fileUsesOf(process: BoundProcess): readonly FileUse[] {
       ? { process, parameter: name, mapping, directory: plan.options['directory'] as string }
       : [],
   );
+}
+
+/**
+ * The checker refuses two processes with one id. But the real constants may give them one where the model's do not, as with
+ * workers `1..N` beside a coordinator 10. Such a program works if the two have no mailbox or element in common, so it runs.
+ */
+export function sharedIdProblem(processes: readonly BoundProcess[]): string | undefined {
+  const owners = new ValueMap<BoundProcess>();
+  for (const process of processes) {
+    const owner = owners.get(process.self);
+    if (owner !== undefined)
+      return `${process.declaration.place}: ${owner.title} and ${process.title} have the same id, so they share each mailbox and element at that id. No check covers that. Change the constants so that all ids differ.`;
+    owners.set(process.self, process);
+  }
+  return undefined;
 }

@@ -15,6 +15,7 @@ import type { Peers } from '../../node/peers.ts';
 import { sameValue, toTlaString } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import type { Deployment, PlannedNode } from '../planning/deployment.ts';
+import { sharedIdProblem } from '../planning/notes.ts';
 import type { BoundProcess, Reference } from '../planning/parameters.ts';
 import type { Settings } from '../planning/settings.ts';
 import type { VariableUse } from '../planning/sharing.ts';
@@ -58,7 +59,9 @@ export function departuresOf(deployment: Deployment): readonly string[] {
         ...unlistedMonitors(process, reference),
         ...[wiring.unmonitoredWarning(process, reference) ?? []].flat(),
       ]);
+  const sharedId = sharedIdProblem(nodes.flatMap(({ processes }) => processes));
   const all = [
+    ...(sharedId === undefined ? [] : [sharedId]),
     ...waivers(settings),
     ...[...uses].flatMap(([variable, its]) => differentNames(variable, its)),
     ...[...uses].flatMap(([variable, its]) => its.flatMap((use) => distantMailboxes(variable, use, its))),
