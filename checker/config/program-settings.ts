@@ -45,7 +45,8 @@ export interface Rehearsal {
   readonly nodes?: readonly (readonly string[])[];
   /**
    * The constants, and the value parameters with names such as `ABatch.size`, in which processes may differ. The size of
-   * an integer is its value, and that of a set or a sequence is the number of its elements. Other values are left out.
+   * an integer is its value, and that of a set or a sequence is the number of its elements.
+   * The fields of a record have names such as `Limits.batch`. Other values are left out.
    */
   readonly sizes?: readonly { readonly name: string; readonly largest: number }[];
   /** The names that the trial took from `--const`. */

@@ -11,8 +11,9 @@ import { yamlLayer } from '../../runtime/launch/planning/sources.ts';
 import { unseenModuleOf } from '../../runtime/launch/planning/unseen-module.ts';
 import { Refusal } from '../../runtime/launch/refusal.ts';
 import { rehearse } from '../../runtime/launch/running/rehearsal.ts';
-import { isSet, isTuple } from '../../runtime/tla/index.ts';
+import { isRecord, isSet, isTuple } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
+import { entriesOf } from '../../runtime/tla/leaves.ts';
 import { setStandIns } from '../../runtime/tla/stand-ins.ts';
 import { isListable } from '../../runtime/tla/value.ts';
 import type { TimeLimit } from '../checking/time-limit.ts';
@@ -72,10 +73,13 @@ function sizesOf({ constants, nodes }: Deployment): NonNullable<Rehearsal['sizes
       Object.entries(values).map(([name, value]) => [`${archetype.name}.${name}`, value] as const),
     );
   const sizes = new Map<string, number>();
-  for (const [name, value] of [...Object.entries(valuesAmong(constants)), ...parameters]) {
+  const add = (name: string, value: Value): void => {
     const size = sizeOf(value);
     if (size !== undefined) sizes.set(name, Math.max(size, sizes.get(name) ?? size));
-  }
+    if (isRecord(value))
+      for (const [field, part] of entriesOf(value)) add(`${name}.${field as string}`, part);
+  };
+  for (const [name, value] of [...Object.entries(valuesAmong(constants)), ...parameters]) add(name, value);
   return Array.from(sizes, ([name, largest]) => ({ name, largest }));
 }
 

@@ -58,6 +58,25 @@ export function capacitiesOnAllNodes(
   return capacitiesOf(argument, { ...settings, parameters });
 }
 
+/**
+ * The smallest value that an option has for these arguments, on any node.
+ * @param byDefault Counts for an argument unless the settings give the option for all its nodes.
+ */
+export function smallestCapacityOf(
+  users: readonly ProgramParameter[],
+  settings: ProgramSettings,
+  option: string,
+  byDefault: number,
+): number {
+  const valuesAmong = (capacities: readonly Capacity[]): readonly number[] =>
+    capacities.filter((one) => one.option === option).map(({ most }) => most);
+  const values = users.flatMap((user) => {
+    const [onAllNodes = byDefault] = valuesAmong(capacitiesOnAllNodes(user, settings));
+    return [onAllNodes, ...valuesAmong(capacitiesOf(user, settings))];
+  });
+  return values.length === 0 ? byDefault : Math.min(...values);
+}
+
 export function capacityInvariants(
   settings: ProgramSettings,
   spec: SpecTools,

@@ -9,16 +9,16 @@
  */
 import { grouped, isMailbox } from '../../../compiler/internals.ts';
 import type { Core, CoreArgument } from '../../../compiler/internals.ts';
-import { defaultMailboxCapacity } from '../../../runtime/load-limits.ts';
-import type { Capacity, ProgramSettings } from '../../config/index.ts';
-import { capacitiesOf, capacitiesOnAllNodes } from '../../model/plan/capacities.ts';
+import { defaultMailboxBytes, defaultMailboxCapacity } from '../../../runtime/load-limits.ts';
+import type { ProgramSettings } from '../../config/index.ts';
+import { smallestCapacityOf } from '../../model/plan/capacities.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
-import { notesOfKind } from '../notes.ts';
+import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { DataFlow, isComparison, isOrdering, operandsOf, operatorOf } from './data-flow.ts';
-import { GivenValues } from './given-values.ts';
+import { givenValuesOf } from './given-values.ts';
 
 /** The values that come from the length of a mailbox. */
 interface Counts {
@@ -40,45 +40,46 @@ export function awaitedCountNotes(program: CheckedProgram): readonly Note[] {
   if (settings === undefined || !parts.waiting.checksProgress) return [];
   // The real values are unknown then, and the verdict has the doubt `no-start`.
   if (settings.rehearsal?.refusal !== undefined) return [];
-  const texts = program
+  const notes = program
     .parametersWith('MailboxLength')
-    .flatMap((counter) => textsOf(program, settings, counter));
-  return notesOfKind('backlog', [...new Set(texts)]);
+    .flatMap((counter) => notesOn(program, settings, counter));
+  // Several instances may have one archetype.
+  return [...new Map(notes.map((one) => [one.text, one])).values()];
 }
 
-function textsOf(
+function notesOn(
   program: CheckedProgram,
   settings: ProgramSettings,
   counter: ProgramParameter,
-): readonly string[] {
-  const room = roomOf(program, settings, counter);
-  const given = new GivenValues(program, settings);
+): readonly Note[] {
+  const readers = readersCountedBy(program, counter);
+  const room = smallestCapacityOf(readers, settings, 'receiveChanSize', defaultMailboxCapacity);
+  const roomBytes = smallestCapacityOf(readers, settings, 'receiveChanBytes', defaultMailboxBytes);
+  const given = givenValuesOf(program, settings);
   const counts = countsOf(program, counter);
   const { name } = counter.variable;
+
   return program.expressions.flatMap((node) => {
     const threshold = thresholdIn(node, counts);
     if (threshold === undefined) return [];
     const { expression, margin } = threshold;
-    const claim = `Assumed: a mailbox of ${name} can get as long as the test at ${placeTextOf(node.span)} needs. A real one may hold only ${grouped(room)} messages`;
+    const claim = `Assumed: a mailbox of ${name} can get as long as the test at ${placeTextOf(node.span)} needs`;
+    const limit = `A real one may hold only ${grouped(room)} messages`;
     const value = given.integerOf(expression);
-    if (value === undefined || margin === undefined)
-      return given.mayChange(expression)
-        ? `${claim}, and the check cannot tell how many the test needs with ${settings.file}. Compare the length itself with a constant, or accept this if the test needs no more`
-        : [];
+    if (value === undefined || margin === undefined) {
+      const text = `${claim}. ${limit}, and the check cannot tell how many the test needs with ${settings.file}. Compare the length itself with a constant, or accept this if the test needs no more`;
+      return given.mayChange(expression) ? note('large-batch', text) : [];
+    }
     const needed = value + margin;
-    return needed > room
-      ? `${claim}, and the program's test needs ${grouped(needed)}. Raise receiveChanSize to ${needed} under archetypes, for each one that uses ${name}. Accept this if no step waits for that many`
-      : [];
+    if (needed > room) {
+      const text = `${claim}. ${limit}, and the program's test needs ${grouped(needed)}. Raise receiveChanSize to ${needed} under archetypes, for each one that uses ${name}. Accept this if no step waits for that many`;
+      return note('large-batch', text);
+    }
+    // A single message may exceed the limit in bytes.
+    if (needed <= 1) return [];
+    const text = `${claim}. For that, ${grouped(needed)} messages must have at most ${grouped(Math.floor(roomBytes / needed))} bytes on average. Otherwise raise receiveChanBytes`;
+    return note('scope', text);
   });
-}
-
-/** The smallest capacity among the mailboxes that the argument may count. */
-function roomOf(program: CheckedProgram, settings: ProgramSettings, counter: ProgramParameter): number {
-  const sizes = readersCountedBy(program, counter).flatMap((reader) => {
-    const [own = defaultMailboxCapacity] = sizesAmong(capacitiesOnAllNodes(reader, settings));
-    return [own, ...sizesAmong(capacitiesOf(reader, settings))];
-  });
-  return sizes.length === 0 ? defaultMailboxCapacity : Math.min(...sizes);
 }
 
 /** A process can count only the mailboxes of its own node. */
@@ -91,10 +92,6 @@ function readersCountedBy(program: CheckedProgram, counter: ProgramParameter): r
       mapping.uses.includes('r') &&
       neighbours.includes(instance.name),
   );
-}
-
-function sizesAmong(capacities: readonly Capacity[]): readonly number[] {
-  return capacities.filter(({ option }) => option === 'receiveChanSize').map(({ most }) => most);
 }
 
 function countsOf(program: CheckedProgram, counter: ProgramParameter): Counts {

@@ -194,6 +194,14 @@ export class CheckedProgram {
     return lowered.settings?.rehearsal?.nodes ?? placement?.nodes.map(namesOf) ?? [];
   }
 
+  /** For each of those nodes, only the processes that write the variable of an argument. */
+  startedWritersOf({ variable }: ProgramParameter): readonly (readonly string[])[] {
+    const writing = this.parameters
+      .filter((one) => one.variable === variable && one.mapping.uses.includes('w'))
+      .map(({ instance }) => instance.name);
+    return this.startedNodes.map((node) => node.filter((name) => writing.includes(name)));
+  }
+
   /** Such as `Worker(1)`. */
   processName(process: number): string {
     const { name, self } = this.model.processes[process] as ModelProcess;

@@ -2,14 +2,22 @@
  * A check keeps the model's small constants, while the settings give the program its real ones. This file tells which
  * expressions of the archetypes that concerns, and evaluates the simple ones as the program would.
  */
-import { definitionUsedBy, spanText } from '../../../compiler/internals.ts';
-import type { Core } from '../../../compiler/internals.ts';
+import { definitionUsedBy, isExpression, spanText } from '../../../compiler/internals.ts';
+import type { Core, CoreArgument } from '../../../compiler/internals.ts';
 import type { ProgramSettings } from '../../config/index.ts';
 import { arithmetic } from '../../model/plan/time-uses.ts';
 import { assignmentsOf } from './assignments.ts';
 import type { Holder } from './assignments.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { DataFlow, operandsOf, operatorOf } from './data-flow.ts';
+
+const knownValues = new WeakMap<CheckedProgram, GivenValues>();
+
+export function givenValuesOf(program: CheckedProgram, settings: ProgramSettings): GivenValues {
+  const values = knownValues.get(program) ?? new GivenValues(program, settings);
+  knownValues.set(program, values);
+  return values;
+}
 
 export class GivenValues {
   private readonly program: CheckedProgram;
@@ -65,8 +73,24 @@ export class GivenValues {
     return a === undefined || b === undefined ? undefined : operate(a, b);
   }
 
-  /** For a constant of the settings, or any value parameter, since its argument may have such a constant. */
+  /** The largest integer that it can evaluate within a test, such as `Window` in `sent < got + Window`. At least 0. */
+  largestIn(node: CoreArgument): number {
+    const own = isExpression(node) ? this.integerOf(node) : undefined;
+    return Math.max(
+      0,
+      ...(own === undefined ? operandsOf(node).map((operand) => this.largestIn(operand)) : [own]),
+    );
+  }
+
+  /**
+   * Such as `Batch` or `Limits.batch` for a constant of the settings. Each value parameter has one too, since its argument
+   * may have such a constant.
+   */
   private givenNameOf(core: Core): string | undefined {
+    if (core.kind === 'field') {
+      const record = this.givenNameOf(core.record);
+      return record && `${record}.${core.name}`;
+    }
     if (core.kind === 'name' && core.symbol.kind !== 'constant') return this.parameters.get(core.symbol);
     if (core.kind !== 'name' && core.kind !== 'apply') return undefined;
     // After `Batch <- Small` in the configuration, only the text of a use still has the constant's name.

@@ -26,6 +26,7 @@ import { deciderNotes } from './deciders.ts';
 import { fileContentNotes } from './file-contents.ts';
 import { existingFileNotes, filePathNotes } from './file-paths.ts';
 import { forcedTimerNotes } from './forced-timers.ts';
+import { gatheredCallNotes } from './gathered-calls.ts';
 import { givenPathNotes } from './given-paths.ts';
 import { heldCallNotes } from './held-calls.ts';
 import { infiniteSetNotes } from './infinite-sets.ts';
@@ -80,6 +81,7 @@ const rules: readonly Rule[] = [
   forcedTimerNotes,
   steadyLoadNotes,
   heldCallNotes,
+  gatheredCallNotes,
   openRequestNotes,
   openTransactionNotes,
   lockedResourceNotes,

@@ -50,8 +50,7 @@ function smallMailboxText(
 ): string | undefined {
   if (capacity === undefined) return undefined;
   // The constants of the settings may start more of them than the model has.
-  const writing = writingDeclarationsOf(program, argument);
-  const startedWriters = program.startedNodes.flat().filter((name) => writing.includes(name));
+  const startedWriters = program.startedWritersOf(argument).flat();
   const senders = Math.max(1, program.writersOf(argument).length, startedWriters.length);
   const needed = Math.min(defaultMailboxCapacity, roomOfSender(argument, program) * senders);
   if (capacity.most >= needed) return undefined;
@@ -80,16 +79,9 @@ function smallBufferText(
 function maySendToPeer(program: CheckedProgram, argument: ProgramParameter): boolean {
   const nodes = program.startedNodes;
   if (nodes.length === 1 && absentDeclarationsOf(program).length === 0) return false;
-  const writing = writingDeclarationsOf(program, argument);
-  return nodes.some(
-    (node) => node.includes(argument.instance.name) && node.some((name) => writing.includes(name)),
-  );
-}
-
-function writingDeclarationsOf(program: CheckedProgram, { variable }: ProgramParameter): readonly string[] {
-  return program.parameters
-    .filter((one) => one.variable === variable && one.mapping.uses.includes('w'))
-    .map(({ instance }) => instance.name);
+  return program
+    .startedWritersOf(argument)
+    .some((writers, node) => writers.length > 0 && nodes[node]?.includes(argument.instance.name) === true);
 }
 
 /** A model without a bound stands for mailboxes of the default size. */

@@ -64,6 +64,8 @@ const hintMilliseconds = 5000;
 const allFinished = 'All archetypes have finished.';
 const congestionRemedy =
   '  Limit the messages that are under way, and check the spec with NewBoundedMailboxes. Or raise receiveChanSize and sendChanSize in the options of the mailboxes.';
+const backlogWarning =
+  'warning: some TCP messages are still at their sender, so their mailbox may be full. If its reader waits for more of them at once, raise receiveChanSize or receiveChanBytes.';
 
 /**
  * Runs the nodes that the flags select, and resolves when none is left. A Refusal is thrown only before any node
@@ -369,6 +371,7 @@ class Supervisor implements SupervisorCalls {
     const waiting = round.flatMap((one) => one.waiting);
     const congested = round.flatMap((one) => one.congested);
     if (congested.length > 0) await this.lose([...congested, congestionRemedy].join('\n'));
+    else if (waiting.length > 0 && round.some(({ undelivered }) => undelivered > 0)) say(backlogWarning);
     const reason =
       waiting.length === 0 ? allFinished : ['Nothing can happen any more.', ...waiting].join('\n  ');
     this.end(reason, { isUrgent: false });

@@ -536,6 +536,27 @@ export const verdictMutants: readonly CodeMutant[] = [
     caughtBy: [['cli/check-batches.test.ts', '%s is doubted below its default']],
   },
   {
+    name: 'wide-window-undoubted',
+    promise: 'An ok says if a real window is wider than a mailbox.',
+    file: 'checker/report/assumed/sending-loops.ts',
+    edit: ['.filter(isTight)', ''],
+    caughtBy: [['cli/check-batches.test.ts', 'the window %s must fit into a mailbox']],
+  },
+  {
+    name: 'gathered-calls-undoubted',
+    promise: 'An ok says if a step may wait for more calls than a program keeps open.',
+    file: 'checker/report/assumed/index.ts',
+    edit: ['  gatheredCallNotes,\n', ''],
+    caughtBy: [['cli/check-batches.test.ts', 'a batch of %s calls must fit into its endpoint: %s']],
+  },
+  {
+    name: 'shared-id-undoubted',
+    promise: 'An ok says if the real constants give two processes one id.',
+    file: 'runtime/launch/planning/notes.ts',
+    edit: ['owners.set(process.self, process);', ''],
+    caughtBy: [['cli/check-departures.test.ts', 'may have one id twice, of which run warns too']],
+  },
+  {
     name: 'absent-process-undoubted',
     promise: 'An ok says if it may depend on a process that the settings do not start.',
     file: 'checker/report/assumed/index.ts',

@@ -536,7 +536,7 @@ describe('a capacity in the settings', () => {
 
   it('is doubted only if its senders share a node', async () => {
     expect(await notesOf('backlog', await sendingWith(`${small}\n${together}`))).toEqual([
-      expect.stringContaining('P(1), P(2) run on one node'),
+      expect.stringContaining('2 processes of P run on one node'),
     ]);
     expect(await notesOf('backlog', await sendingWith(small))).toEqual([]);
     expect(await notesOf('backlog', await sendingWith(together))).toEqual([]);
