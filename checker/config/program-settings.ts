@@ -33,6 +33,18 @@ export interface Capacity {
   readonly place: string;
 }
 
+/** A constant or a value parameter, as the program would have it. */
+export interface RealValue {
+  /** Such as `Batch` or `ABatch.size`. */
+  readonly name: string;
+  /** For messages. A long one is cut. */
+  readonly text: string;
+  /** The result of `outlineOf`. */
+  readonly outline: string;
+  /** The first string within the value that looks like a duration, such as `2s`. */
+  readonly duration: string | undefined;
+}
+
 /** The outcome of a trial start of `run`. */
 export interface Rehearsal {
   /** The message with which `run` would refuse the spec and the settings. Undefined if it would start. */
@@ -43,12 +55,8 @@ export interface Rehearsal {
   readonly warnings: readonly string[];
   /** The nodes that would start. Each lists its processes, by the names of their declarations. Undefined after a refusal. */
   readonly nodes?: readonly (readonly string[])[];
-  /**
-   * The constants, and the value parameters with names such as `ABatch.size`, in which processes may differ. The size of
-   * an integer is its value, and that of a set or a sequence is the number of its elements.
-   * The fields of a record have names such as `Limits.batch`. Other values are left out.
-   */
-  readonly sizes?: readonly { readonly name: string; readonly largest: number }[];
+  /** The constants and the value parameters. The name of a parameter comes again if its processes differ. */
+  readonly values?: readonly RealValue[];
   /** The names that the trial took from `--const`. */
   readonly constantsOfFlags: readonly string[];
 }

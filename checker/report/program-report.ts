@@ -180,7 +180,10 @@ function withCause(name: string, cause: string | undefined): string {
 }
 
 /** The constants and value parameters that the settings give. */
-function replacedValues({ spec }: BuiltModel, { constants, parameters }: ProgramSettings): readonly string[] {
+export function replacedValues(
+  { spec }: BuiltModel,
+  { constants, parameters }: ProgramSettings,
+): readonly string[] {
   const values = spec.layout.declarations.flatMap(({ body }) =>
     body.params
       .filter(({ name, ref }) => !ref && parameters.some((one) => one.name === name && isFor(one, body.name)))

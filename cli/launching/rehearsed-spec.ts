@@ -1,21 +1,21 @@
 /** The trial start of `check --settings`. runtime/launch/running/rehearsal.ts opens the nodes. */
-import type { Rehearsal } from '../../checker/config/index.ts';
+import { outlineOf } from '../../checker/config/index.ts';
+import type { RealValue, Rehearsal } from '../../checker/config/index.ts';
 import { valuesAmong } from '../../runtime/launch/planning/constants.ts';
 import { noStoredData } from '../../runtime/launch/planning/data-folder.ts';
 import type { Deployment } from '../../runtime/launch/planning/deployment.ts';
 import { leftOutIn } from '../../runtime/launch/planning/description.ts';
 import { parameterWarnings } from '../../runtime/launch/planning/notes.ts';
+import { isDurationText } from '../../runtime/launch/planning/resource-options.ts';
 import { Settings } from '../../runtime/launch/planning/settings.ts';
 import type { Layer } from '../../runtime/launch/planning/settings.ts';
 import { yamlLayer } from '../../runtime/launch/planning/sources.ts';
 import { unseenModuleOf } from '../../runtime/launch/planning/unseen-module.ts';
 import { Refusal } from '../../runtime/launch/refusal.ts';
 import { rehearse } from '../../runtime/launch/running/rehearsal.ts';
-import { isRecord, isSet, isTuple } from '../../runtime/tla/index.ts';
-import type { Value } from '../../runtime/tla/index.ts';
-import { entriesOf } from '../../runtime/tla/leaves.ts';
+import { abbreviate } from '../../runtime/tla/errors.ts';
+import { stringsIn } from '../../runtime/tla/leaves.ts';
 import { setStandIns } from '../../runtime/tla/stand-ins.ts';
-import { isListable } from '../../runtime/tla/value.ts';
 import type { TimeLimit } from '../checking/time-limit.ts';
 import { deploymentOf } from './compiled-module.ts';
 import { compiledFor, inputsOf, keptBoundWarnings } from './compiled-spec.ts';
@@ -56,7 +56,7 @@ export async function rehearseSpec(
     const nodes = deployment.nodes.map(({ processes }) =>
       processes.map(({ declaration }) => declaration.name),
     );
-    return { refusal: undefined, departures, warnings, nodes, sizes: sizesOf(deployment) };
+    return { refusal: undefined, departures, warnings, nodes, values: valuesOf(deployment) };
   } catch (error) {
     if (error instanceof Refusal) return { refusal: error.message, departures: [], warnings: [] };
     throw error;
@@ -66,24 +66,18 @@ export async function rehearseSpec(
   }
 }
 
-function sizesOf({ constants, nodes }: Deployment): NonNullable<Rehearsal['sizes']> {
+/** The constants and the value parameters. It leaves out a value that tells a check no more than another of its name. */
+function valuesOf({ constants, nodes }: Deployment): readonly RealValue[] {
   const parameters = nodes
     .flatMap(({ processes }) => processes)
     .flatMap(({ archetype, values }) =>
       Object.entries(values).map(([name, value]) => [`${archetype.name}.${name}`, value] as const),
     );
-  const sizes = new Map<string, number>();
-  const add = (name: string, value: Value): void => {
-    const size = sizeOf(value);
-    if (size !== undefined) sizes.set(name, Math.max(size, sizes.get(name) ?? size));
-    if (isRecord(value))
-      for (const [field, part] of entriesOf(value)) add(`${name}.${field as string}`, part);
-  };
-  for (const [name, value] of [...Object.entries(valuesAmong(constants)), ...parameters]) add(name, value);
-  return Array.from(sizes, ([name, largest]) => ({ name, largest }));
-}
-
-function sizeOf(value: Value): number | undefined {
-  if (typeof value === 'number') return value;
-  return (isSet(value) || isTuple(value)) && isListable(value) ? value.size : undefined;
+  const values = [...Object.entries(valuesAmong(constants)), ...parameters].map(([name, value]) => ({
+    name,
+    text: abbreviate(value),
+    outline: outlineOf(value),
+    duration: stringsIn(value).find(isDurationText),
+  }));
+  return [...new Map(values.map((one) => [[one.name, one.outline, one.duration].join(), one])).values()];
 }

@@ -220,15 +220,15 @@ describe('the verdict repeats a warning of run, without a doubt', () => {
       'a constant of another kind',
       adder,
       'Base = 1',
-      'constants: { Base: 30s }',
-      'Base has the string "30s"',
+      'constants: { Base: ann }',
+      'Base has the string "ann"',
     ],
     [
       'a value parameter of another kind',
       adder,
       'Base = 1',
-      optionsFor('step', { A: '30s' }),
-      'A.step has the string "30s"',
+      optionsFor('step', { A: 'ann' }),
+      'A.step has the string "ann"',
     ],
     [
       'a bound that the program keeps',
@@ -245,6 +245,26 @@ describe('the verdict repeats a warning of run, without a doubt', () => {
     ]);
     expect(code).toBe(0);
   });
+});
+
+it.each([
+  ['Base', 'constants: { Base: 30s }'],
+  ['A.step', optionsFor('step', { A: '30s' })],
+])('a duration is doubted where the model has an integer: %s', async (name, yaml) => {
+  expect(textsOf(await notesOf(adder, yaml, '--const', 'Base=1'), 'other-program')).toEqual([
+    expect.stringContaining(`computes with the "30s" that s.yaml gives for ${name}.`),
+  ]);
+});
+
+it('a duration gets no doubt where the model has a string', async () => {
+  const spec = specOf(
+    `
+    archetype A(ref out) { a: out := Base }
+    process (P = 1) == instance A(<<>>) mapping @1 via OutputChannel;`,
+    'CONSTANT Base',
+  );
+  const notes = await notesOf(spec, 'constants: { Base: 30s }', '--const', 'Base="soon"');
+  expect(textsOf(notes, 'other-program')).toEqual([]);
 });
 
 describe('the processes that the settings start', () => {

@@ -140,8 +140,7 @@ export function constantOf(
   return typeof a === 'number' && typeof b === 'number' ? operate?.(a, b) : undefined;
 }
 
-/** The operators on integers that `constantOf` evaluates, by name. */
-export const arithmetic: ReadonlyMap<string, (a: number, b: number) => number> = new Map([
+const arithmetic = new Map<string, (a: number, b: number) => number>([
   ['+', (a, b) => a + b],
   ['-', (a, b) => a - b],
   ['*', (a, b) => a * b],

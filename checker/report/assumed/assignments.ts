@@ -38,11 +38,6 @@ export class Assignments {
     ];
   }
 
-  /** Those with this target. */
-  to(holder: Holder): readonly Assignment[] {
-    return this.all.filter(([target]) => target === holder);
-  }
-
   /** The holders that a write to a `ref` parameter changes. In a procedure, it may also stand for a local of the caller. */
   behind(parameter: object): readonly Holder[] {
     return [parameter, ...(this.variables.get(parameter) ?? [])];

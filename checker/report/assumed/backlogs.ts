@@ -53,7 +53,7 @@ export function backlogNotes(program: CheckedProgram): readonly Note[] {
     )
     .map(
       ({ loop: { sender, body, section }, obstacle }) =>
-        `Assumed: ${sender.variable.name} holds all that the loop at ${body.name}.${section.label} (${placeTextOf(section.span)}) sends, while ${obstacle}. A real sender blocks at a full mailbox. Limit the messages that are under way to its receiveChanSize, or read in a branch that sends nothing`,
+        `Assumed: ${sender.variable.name} holds all that the loop at ${body.name}.${section.label} (${placeTextOf(section.span)}) sends, while ${obstacle}. A real sender blocks at a full mailbox. Limit the messages that are under way, or read in a branch that sends nothing`,
     );
   // A hang breaks no invariant, so a check of invariants alone is right. Its user should still hear of the loop.
   const { checksProgress } = program.model.parts.waiting;

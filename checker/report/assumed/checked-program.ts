@@ -18,10 +18,12 @@ import type {
 } from '../../../compiler/internals.ts';
 import { domain, elements, isFunctionLike } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
+import type { RealValue } from '../../config/index.ts';
 import type { ExecutableModel } from '../../model/executable-model.ts';
 import { firstInitialState } from '../../model/first-initial-state.ts';
 import type { ModelProcess } from '../../model/index.ts';
 import { algorithmFairness } from '../../model/machine/fairness.ts';
+import { withMailboxes } from '../../model/machine/mailboxes.ts';
 import { partsOfPlan } from '../../model/plan/formula-plan.ts';
 import { bodyOf } from '../../model/plan/plan.ts';
 import { isLeftOut, programParameters, withAnyResource } from '../../model/plan/program-plan.ts';
@@ -29,6 +31,7 @@ import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { nodesBehind } from '../../model/plan/time-uses.ts';
 import { placeOf, placeText, stepName } from '../../trace/index.ts';
 import { inSilence } from '../outside-search.ts';
+import { replacedValues } from '../program-report.ts';
 import { firstStates } from './first-states.ts';
 import type { Vertex } from './first-states.ts';
 import { queuesOf } from './stranded-messages.ts';
@@ -161,6 +164,17 @@ export class CheckedProgram {
     return state !== undefined && isFunctionLike(state) ? elements(domain(state)) : [];
   }
 
+  /** The largest capacity among the model's mailboxes in an argument's variable. Undefined if one of them has none. */
+  boundOfMailboxes(argument: Pick<ProgramParameter, 'variable'>): number | undefined {
+    const bounds: number[] = [];
+    withMailboxes(this.initialValueOf(argument) ?? false, (mailbox) => {
+      const capacity = mailbox.get('capacity');
+      bounds.push(typeof capacity === 'number' && capacity > 0 ? capacity : Infinity);
+      return mailbox;
+    });
+    return bounds.length === 0 || bounds.includes(Infinity) ? undefined : Math.max(...bounds);
+  }
+
   /** See first-states.ts. The rules share a search, unless a VIEW makes it depend on their variable of interest. */
   firstStates(slot?: number, mostGenerated?: number): readonly Vertex[] {
     const key = [this.model.hasView ? slot : undefined, mostGenerated].join();
@@ -194,7 +208,21 @@ export class CheckedProgram {
     return lowered.settings?.rehearsal?.nodes ?? placement?.nodes.map(namesOf) ?? [];
   }
 
-  /** For each of those nodes, only the processes that write the variable of an argument. */
+  /** The values of the model's constants, by name. It lacks those that a definition replaces. */
+  get constants(): ReadonlyMap<string, Value> {
+    return new Map([...this.model.spec.bound.values].map(([{ name }, value]) => [name, value]));
+  }
+
+  /** The values that the settings give, each with the model's if that is among `constants`. None without a rehearsal. */
+  get givenValues(): readonly (RealValue & { readonly checked: Value | undefined })[] {
+    const { settings } = this.model.lowered;
+    const names = settings === undefined ? [] : replacedValues(this.model, settings);
+    return (settings?.rehearsal?.values ?? [])
+      .filter(({ name }) => names.includes(name))
+      .map((value) => ({ ...value, checked: this.constants.get(value.name) }));
+  }
+
+  /** For each started node, only the processes that write the variable of an argument. */
   startedWritersOf({ variable }: ProgramParameter): readonly (readonly string[])[] {
     const writing = this.parameters
       .filter((one) => one.variable === variable && one.mapping.uses.includes('w'))

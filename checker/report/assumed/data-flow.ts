@@ -155,7 +155,3 @@ export function isOrdering(node: CoreArgument): boolean {
 export function isComparison(node: CoreArgument): boolean {
   return isOrdering(node) || ['=', '/=', '\\in', '\\notin'].includes(operatorOf(node) ?? '');
 }
-
-export function isOne(core: Core | undefined): boolean {
-  return core?.kind === 'integer' && Number(core.value) === 1;
-}

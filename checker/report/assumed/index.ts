@@ -12,7 +12,6 @@ import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import type { Note } from '../notes.ts';
 import { absentProcessNotes } from './absent-processes.ts';
 import { answerIdNotes } from './answer-ids.ts';
-import { awaitedCountNotes } from './awaited-counts.ts';
 import { backlogNotes } from './backlogs.ts';
 import { byteLimitNotes } from './byte-limits.ts';
 import { callIdNotes } from './call-ids.ts';
@@ -26,7 +25,7 @@ import { deciderNotes } from './deciders.ts';
 import { fileContentNotes } from './file-contents.ts';
 import { existingFileNotes, filePathNotes } from './file-paths.ts';
 import { forcedTimerNotes } from './forced-timers.ts';
-import { gatheredCallNotes } from './gathered-calls.ts';
+import { givenDurationNotes } from './given-durations.ts';
 import { givenPathNotes } from './given-paths.ts';
 import { heldCallNotes } from './held-calls.ts';
 import { infiniteSetNotes } from './infinite-sets.ts';
@@ -42,6 +41,7 @@ import { openTransactionNotes } from './open-transactions.ts';
 import { doubledOutputNotes, outputOrderNotes } from './output-order.ts';
 import { powerNotes } from './powers.ts';
 import { raceNotes } from './races.ts';
+import { realConstantNotes } from './real-constants.ts';
 import { readerNotes } from './readers.ts';
 import { recursionNotes } from './recursions.ts';
 import { relaxedCapacityNotes } from './relaxed-capacities.ts';
@@ -81,7 +81,6 @@ const rules: readonly Rule[] = [
   forcedTimerNotes,
   steadyLoadNotes,
   heldCallNotes,
-  gatheredCallNotes,
   openRequestNotes,
   openTransactionNotes,
   lockedResourceNotes,
@@ -101,13 +100,14 @@ const rules: readonly Rule[] = [
   mixedIdNotes,
   filePathNotes,
   givenPathNotes,
+  givenDurationNotes,
   existingFileNotes,
   fileContentNotes,
   sharedDirectoryNotes,
   backlogNotes,
   sharedBufferNotes,
   relaxedCapacityNotes,
-  awaitedCountNotes,
+  realConstantNotes,
   byteLimitNotes,
   readerNotes,
   absentProcessNotes,

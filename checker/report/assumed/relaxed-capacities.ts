@@ -5,7 +5,6 @@
  */
 import { defaultMailboxCapacity } from '../../../runtime/load-limits.ts';
 import type { Capacity, ProgramSettings } from '../../config/index.ts';
-import { withMailboxes } from '../../model/machine/mailboxes.ts';
 import { capacitiesOf, capacitiesOnAllNodes } from '../../model/plan/capacities.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { safetyChecksOf } from '../../search/index.ts';
@@ -52,7 +51,9 @@ function smallMailboxText(
   // The constants of the settings may start more of them than the model has.
   const startedWriters = program.startedWritersOf(argument).flat();
   const senders = Math.max(1, program.writersOf(argument).length, startedWriters.length);
-  const needed = Math.min(defaultMailboxCapacity, roomOfSender(argument, program) * senders);
+  // A model without a bound stands for mailboxes of the default size.
+  const roomOfSender = program.boundOfMailboxes(argument) ?? defaultMailboxCapacity;
+  const needed = Math.min(defaultMailboxCapacity, roomOfSender * senders);
   if (capacity.most >= needed) return undefined;
   return `Assumed: the temporal properties hold although ${capacity.place} gives ${argument.name} less room than the model has for all senders together. Raise receiveChanSize to ${needed}, or give the model a smaller bound with NewBoundedMailboxes`;
 }
@@ -82,15 +83,4 @@ function maySendToPeer(program: CheckedProgram, argument: ProgramParameter): boo
   return program
     .startedWritersOf(argument)
     .some((writers, node) => writers.length > 0 && nodes[node]?.includes(argument.instance.name) === true);
-}
-
-/** A model without a bound stands for mailboxes of the default size. */
-function roomOfSender(argument: ProgramParameter, program: CheckedProgram): number {
-  let room = 0;
-  withMailboxes(program.initialValueOf(argument) ?? false, (mailbox) => {
-    const capacity = mailbox.get('capacity');
-    room = Math.max(room, typeof capacity === 'number' && capacity > 0 ? capacity : defaultMailboxCapacity);
-    return mailbox;
-  });
-  return room;
 }

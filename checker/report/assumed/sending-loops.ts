@@ -7,8 +7,6 @@
  *     while (to < Peers) { to := to + 1; net[to] := m }                a broadcast: each mailbox gets one message
  *     while (sent - got < 8) { sent := sent + 1; net[1] := sent }      a window, if each answer raises `got`
  *     either { await ~asked; asked := TRUE; net[1] := m } or { ... }   a flag lets it send only once
- *
- * A window counts only if it fits into the mailboxes. Settings may make it larger than the model's.
  */
 import { anyCore, coreNodes, stepsWithin } from '../../../compiler/internals.ts';
 import type {
@@ -20,16 +18,13 @@ import type {
   Step,
   WriteStep,
 } from '../../../compiler/internals.ts';
-import { defaultMailboxCapacity } from '../../../runtime/load-limits.ts';
-import { smallestCapacityOf } from '../../model/plan/capacities.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { nodesBehind } from '../../model/plan/time-uses.ts';
 import { isTimer } from '../../model/plan/timer-uses.ts';
 import { isInput } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { ControlFlow, stepsAfter, stepsBeside } from './control-flow.ts';
-import { isComparison, isOne, operandsOf, operatorOf } from './data-flow.ts';
-import { givenValuesOf } from './given-values.ts';
+import { isComparison, operandsOf, operatorOf } from './data-flow.ts';
 
 /** A statement in a loop that sends through the argument `sender`. */
 export interface SendingLoop {
@@ -63,7 +58,7 @@ export function burstsOf(program: CheckedProgram, sender: ProgramParameter): rea
         pace.comesBack(section, send) &&
         !isBroadcast(program, loop, send, pace.assignmentsBetweenSends(loop, section)) &&
         (!readsElsewhere || pace.branchRepeatsFreely(section, send)) &&
-        !pace.isWindow(loop, section, send, (test) => fitsMailboxes(program, sender, test));
+        !pace.isWindow(loop, section, send);
       const send = writesIn(section.body).find(isBurst);
       if (send === undefined) continue;
       const later = writesAfter(program, declaration, flow, section, loop);
@@ -78,17 +73,6 @@ export function burstsOf(program: CheckedProgram, sender: ProgramParameter): rea
       });
     }
   return bursts;
-}
-
-/** False if the settings show that a test of the sender has a number beyond the capacity of the mailboxes. */
-function fitsMailboxes(program: CheckedProgram, sender: ProgramParameter, test: CoreArgument): boolean {
-  const { settings } = program.model.lowered;
-  if (settings === undefined || sender.model !== 'TcpMailbox') return true;
-  const readers = program
-    .parametersWith('TcpMailbox')
-    .filter(({ variable, mapping }) => variable === sender.variable && mapping.uses.includes('r'));
-  const room = smallestCapacityOf(readers, settings, 'receiveChanSize', defaultMailboxCapacity);
-  return givenValuesOf(program, settings).largestIn(test) <= room;
 }
 
 /** Tells what slows down the loops of one archetype. */
@@ -148,18 +132,13 @@ class Pace {
   }
 
   /** True if a test of the loop compares its sends with the answers, and if it can send again after a single answer. */
-  isWindow(
-    loop: readonly Section[],
-    section: Section,
-    send: WriteStep,
-    isTight: (test: CoreArgument) => boolean,
-  ): boolean {
+  isWindow(loop: readonly Section[], section: Section, send: WriteStep): boolean {
     const steps = [
       ...stepsBeside(section.body, send),
       ...loop.filter((one) => one !== section).flatMap(({ body }) => stepsWithin(body)),
     ];
     const ofSends = new Set<object>(assignmentsAmong(steps).map(({ target }) => target));
-    const comparisons = coreNodes(conditionsAmong(steps)).filter(isComparison).filter(isTight);
+    const comparisons = coreNodes(conditionsAmong(steps)).filter(isComparison);
     const countsAnswers = (other: Section): boolean =>
       assignmentsAmong(stepsWithin(other.body))
         .filter((step) => !steps.includes(step))
@@ -195,6 +174,10 @@ function testsForWork(test: CoreArgument): boolean {
   if (['>=', '\\geq'].includes(operator) && isOne(right)) return true;
   if (['<=', '=<', '\\leq'].includes(operator) && isOne(left)) return true;
   return operator !== '=' && operandsOf(test).some(isNothing);
+}
+
+function isOne(core: Core | undefined): boolean {
+  return core?.kind === 'integer' && Number(core.value) === 1;
 }
 
 /** 0, `{}` or `<<>>`. */

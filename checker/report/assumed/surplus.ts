@@ -9,7 +9,8 @@
  *     while (todo # <<>>) { net[Head(todo)] := job; todo := Tail(todo) }      one message in each round
  *
  * Many right programs have a surplus, such as each broadcast and each pipeline. So the note names the assumption, but does
- * not doubt the verdict.
+ * not doubt the verdict. real-constants.ts asks the same of the other buffers, and doubts a surplus if the program has
+ * other constants than the search.
  */
 import { blocksOf, grouped } from '../../../compiler/internals.ts';
 import type { Section, Step } from '../../../compiler/internals.ts';
@@ -17,7 +18,7 @@ import { defaultMailboxCapacity } from '../../../runtime/load-limits.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
-import { placeTextOf } from './checked-program.ts';
+import { accessesOf, placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { ControlFlow, endsSection } from './control-flow.ts';
 
@@ -28,19 +29,44 @@ interface Edge {
   readonly surplus: number;
 }
 
+/** The resources that hold messages or calls until a step takes or answers them. */
+type BufferKind = 'TcpMailbox' | 'RelaxedMailbox' | 'Channel' | 'Endpoint';
+
+export interface LoopWithSurplus {
+  /** Such as `ABoss.send (s.tla:7:5)`. */
+  readonly place: string;
+  /** An argument whose buffer it may fill. */
+  readonly parameter: ProgramParameter;
+}
+
 export function surplusNotes(program: CheckedProgram): readonly Note[] {
-  const declarations = new Set(program.parametersWith('TcpMailbox').map(({ declaration }) => declaration));
-  const places = [...declarations].flatMap((declaration) => {
-    const section = senderInLoopWithSurplus(edgesOf(program, declaration));
-    const body = program.bodiesOf(declaration).find(({ sections }) => section && sections.includes(section));
-    return section && body ? [`${body.name}.${section.label} (${placeTextOf(section.span)})`] : [];
-  });
-  if (places.length === 0) return [];
-  const text = `Assumed: no sender waits for ever at a full mailbox. A real one holds ${grouped(defaultMailboxCapacity)} messages by default, and a loop may send more than it reads at ${[...new Set(places)].join(', ')}`;
+  const places = new Set(loopsWithSurplus(program, 'TcpMailbox').map(({ place }) => place));
+  if (places.size === 0) return [];
+  const text = `Assumed: no sender waits for ever at a full mailbox. A real one holds ${grouped(defaultMailboxCapacity)} messages by default, and a loop may send more than it reads at ${[...places].join(', ')}`;
   return [note('scope', text)];
 }
 
-function edgesOf(program: CheckedProgram, declaration: number): readonly Edge[] {
+/** Finds one such loop in each process declaration that has any. It counts all buffers of one kind together. */
+export function loopsWithSurplus(program: CheckedProgram, buffer: BufferKind): readonly LoopWithSurplus[] {
+  const users = program.parametersWith(buffer);
+  return [...new Set(users.map(({ declaration }) => declaration))].flatMap((declaration) => {
+    const section = senderInLoopWithSurplus(edgesOf(program, declaration, buffer));
+    const body = program.bodiesOf(declaration).find(({ sections }) => section && sections.includes(section));
+    if (section === undefined || body === undefined) return [];
+    const place = `${body.name}.${section.label} (${placeTextOf(section.span)})`;
+    const filled = isFilledByWrites(buffer)
+      ? program.writtenBy(section.body, declaration)
+      : program.readBy(section.body, declaration);
+    return filled.filter(({ model }) => model === buffer).map((parameter) => ({ place, parameter }));
+  });
+}
+
+/** A call stays open from its read to the write of its answer. */
+function isFilledByWrites(buffer: BufferKind): boolean {
+  return buffer !== 'Endpoint';
+}
+
+function edgesOf(program: CheckedProgram, declaration: number, buffer: BufferKind): readonly Edge[] {
   const bodies = program.bodiesOf(declaration);
   const flow = new ControlFlow(bodies);
   const edges: Edge[] = [];
@@ -53,7 +79,7 @@ function edgesOf(program: CheckedProgram, declaration: number): readonly Edge[] 
         edges.push(...flow.after([step]).map((to) => ({ from, to, surplus })));
         return -Infinity;
       }
-      surplus += surplusOf(program, declaration, step);
+      surplus += surplusOf(program, declaration, step, buffer);
       const afterBlocks = blocksOf(step).map((block) => follow(from, block, surplus));
       if (afterBlocks.length > 0) surplus = Math.max(...afterBlocks);
     }
@@ -64,14 +90,21 @@ function edgesOf(program: CheckedProgram, declaration: number): readonly Edge[] 
   return edges;
 }
 
-/** Counts a statement that may send, and one that is sure to read. A procedure may get a mailbox from only some callers. */
-function surplusOf(program: CheckedProgram, declaration: number, step: Step): number {
-  if (step.kind !== 'read' && step.kind !== 'write') return 0;
-  const targets = program.targetsOf({ symbol: step.parameter }, declaration);
-  const isMailbox = ({ model }: ProgramParameter): boolean => model === 'TcpMailbox';
-  if (!targets.some(isMailbox)) return 0;
-  if (step.kind === 'write') return 1;
-  return targets.every(isMailbox) ? -1 : 0;
+/**
+ * Counts each access that may fill a buffer, and a statement that is sure to empty one. A procedure may get a buffer from
+ * only some callers.
+ */
+function surplusOf(program: CheckedProgram, declaration: number, step: Step, buffer: BufferKind): number {
+  const isBuffer = ({ model }: ProgramParameter): boolean => model === buffer;
+  const filling = accessesOf(step).filter(
+    (access) =>
+      access.isWrite === isFilledByWrites(buffer) && program.targetsOf(access, declaration).some(isBuffer),
+  );
+  const isAccess = step.kind === 'read' || step.kind === 'write';
+  const targets = isAccess ? program.targetsOf({ symbol: step.parameter }, declaration) : [];
+  const empties =
+    (step.kind === 'read') === isFilledByWrites(buffer) && targets.length > 0 && targets.every(isBuffer);
+  return filling.length - Number(empties);
 }
 
 /**

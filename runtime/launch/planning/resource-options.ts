@@ -154,9 +154,17 @@ function withUnits(given: Readonly<Options>, setting: Setting | undefined): Opti
   return options;
 }
 
+export function isDurationText(text: string): boolean {
+  return !Number.isNaN(millisecondsOfSetting(text));
+}
+
+function millisecondsOfSetting(text: string): number {
+  return millisecondsIn(text.replaceAll(' ', '').replace('min', 'm'));
+}
+
 /** The milliseconds in a text such as `5s`. Throws a Refusal. */
 export function durationOf(text: string, place: string, exitCode?: number): number {
-  const milliseconds = millisecondsIn(text.replaceAll(' ', '').replace('min', 'm'));
+  const milliseconds = millisecondsOfSetting(text);
   if (!Number.isNaN(milliseconds)) return milliseconds;
   throw new Refusal(`${place}: "${text}" is no duration. Write one such as 200ms, 5s or 10min.`, exitCode);
 }

@@ -1,0 +1,219 @@
+/** `check --settings` must doubt real constants that may need more room than the program's buffers have. */
+import { describe, expect, it } from 'vitest';
+import type { Note } from '../../checker/index.ts';
+import { start } from '../launch/run.ts';
+import { folderWith, jsonOf } from './check-spec.ts';
+import { notesOf, specOf, textsOf } from './start-notes.ts';
+
+const tla = String.raw;
+const units = 'INSTANCE FiniteSets\nCONSTANT Batch\nSlots == 1..Batch';
+const finishes = ['--prop', '<>(pc[0] = "Done")'];
+
+function settingsWith(batch: unknown, params: object = {}): string {
+  return JSON.stringify({ constants: { Batch: batch }, archetypes: { AStore: { params } } });
+}
+
+/** The doubts with `Batch = 2` in the model. Each spec's process 0 finishes. */
+async function doubtsOfKind(kind: Note['kind'], algorithm: string, yaml: string): Promise<readonly string[]> {
+  return textsOf(await notesOf(specOf(algorithm, units), yaml, '--const', 'Batch=2', ...finishes), kind);
+}
+
+function doubtsOf(algorithm: string, yaml: string): Promise<readonly string[]> {
+  return doubtsOfKind('real-constants', algorithm, yaml);
+}
+
+function waitingFor(test: string): string {
+  return tla`
+  archetype ASensor(ref net[_]) { send: while (TRUE) {
+    \* @fair
+    net[0] := 1 } }
+  archetype AStore(ref net[_], ref count[_], ref out, size) {
+    wait: await ${test};
+    take: out := net[self];
+  }
+  variables network = NewBoundedMailboxes({0}, 4);
+  fair process (Sensor = 1) == instance ASensor(ref network[_]) mapping @1[_] via RelaxedMailbox;
+  fair process (Store = 0) == instance AStore(ref network[_], ref network[_], <<>>, 2)
+    mapping @1[_] via RelaxedMailbox mapping @2[_] via MailboxLength mapping @3 via OutputChannel;`;
+}
+
+const batchOfMessages = waitingFor('count[self] >= Batch');
+
+function windowOf(test: string, mailboxes = 'NewMailboxes({0, 1})'): string {
+  return tla`
+  archetype AStore(ref net[_]) variables sent = 0, got = 0, width = Batch; {
+    go: while (got < 3) {
+      if (sent < 3 /\ ${test}) { sent := sent + 1; net[1] := 1 } else { got := got + net[self] }
+    }
+  }
+  archetype AWorker(ref net[_]) { work: while (TRUE) { net[0] := net[self] } }
+  variables network = ${mailboxes};
+  fair process (Store = 0) == instance AStore(ref network[_]) mapping @1[_] via TcpMailbox;
+  fair process (Worker = 1) == instance AWorker(ref network[_]) mapping @1[_] via TcpMailbox;`;
+}
+
+const window = windowOf('sent - got < Batch');
+
+const windowOverChannels = tla`
+  archetype AStore(ref jobs, ref results) variables sent = 0, got = 0; {
+    go: while (got < 3) {
+      if (sent < 3 /\ sent - got < Batch) { sent := sent + 1; jobs := 1 } else { got := got + results }
+    }
+  }
+  archetype AWorker(ref jobs, ref results) { work: while (TRUE) { results := jobs } }
+  variables asked = NewChannel(16), done = NewChannel(16);
+  fair process (Store = 0) == instance AStore(ref asked, ref done) mapping @1 via Channel mapping @2 via Channel;
+  fair process (Worker = 1) == instance AWorker(ref asked, ref done) mapping @1 via Channel mapping @2 via Channel;`;
+
+const crowdAtChannel = tla`
+  archetype AWorker(ref results, ref done) { put: results := self; done := done + 1 }
+  archetype AStore(ref results, ref done) variables m = 0; { join: await done = Batch; m := results }
+  variables queue = NewChannel(16), finished = 0;
+  fair process (Worker \in Slots) == instance AWorker(ref queue, ref finished) mapping @1 via Channel;
+  fair process (Store = 0) == instance AStore(ref queue, ref finished) mapping @1 via Channel;`;
+
+function serverWith(step: string): string {
+  return tla`
+  archetype AStore(ref api) variables waiting = <<>>, room = Batch; {
+    take: while (room > 0) { ${step}; room := room - 1 }
+  }
+  fair process (Store = 0) == instance AStore(NewEndpoint({1}, 2)) mapping @1 via Endpoint;`;
+}
+
+const batchOfCalls = serverWith('waiting := Append(waiting, api.id)');
+
+describe('a constant that differs from that of the search', () => {
+  it.each([
+    ['a batch of messages', batchOfMessages, 'AStore.count may wait for more messages than network holds'],
+    ['a window', window, /the loop at AStore\.go \(s\.tla:\d+:\d+\) may fill network \(room for 1,024\)/],
+    ['a window in a variable', windowOf('sent - got < width'), 'may fill network'],
+    ['a window that is a set', windowOf('sent - got < Cardinality(Slots)'), 'may fill network'],
+    ['a window over channels', windowOverChannels, 'may fill the channel asked'],
+    ['writers of a channel', crowdAtChannel, 'more processes than in the model may fill the channel queue'],
+    ['a batch of calls', batchOfCalls, 'may keep many calls of AStore.api open (room for 4,096)'],
+    [
+      'calls that are read within an expression',
+      serverWith('waiting := Append(waiting, IF room > 0 THEN api.id ELSE 0)'),
+      'may keep many calls',
+    ],
+  ])('is doubted with %s', async (_name, algorithm, cause) => {
+    expect(await doubtsOf(algorithm, settingsWith(2))).toEqual([]);
+    const doubts = await doubtsOf(algorithm, settingsWith(100));
+    expect(doubts).toEqual([expect.stringContaining('Batch = 100 (2 in the model)')]);
+    expect(doubts[0]).toMatch(cause);
+  });
+
+  it.each([
+    [
+      'calls that are answered at once',
+      serverWith('with (one = api) { api := [id |-> one.id, reply |-> 1] }'),
+    ],
+    ['one request at a time', window.replace(/if \(sent.*/, 'net[1] := 1; answer: got := got + net[self]')],
+  ])('is not doubted with %s', async (_name, algorithm) => {
+    expect(await doubtsOf(algorithm, settingsWith(100_000))).toEqual([]);
+  });
+
+  it('is not doubted in a check of safety', async () => {
+    const notes = await notesOf(specOf(window, units), settingsWith(2000), '--const', 'Batch=2');
+    expect(textsOf(notes, 'real-constants')).toEqual([]);
+  });
+
+  it('may be a value parameter', async () => {
+    expect(await doubtsOf(waitingFor('count[self] >= size'), settingsWith(2, { size: 2000 }))).toEqual([
+      expect.stringContaining('a program with AStore.size = 2000.'),
+    ]);
+  });
+
+  it.each([
+    ['other names', 'Batch = {a, b}', ['ann', 'bob'], undefined],
+    ['more names', 'Batch = {a, b}', ['ann', 'bob', 'cy'], '({a, b} in the model)'],
+    ['another Boolean', 'Batch = FALSE', true, 'Batch = TRUE (FALSE in the model)'],
+    ['a value in place of a definition', 'Batch <- Small', { size: 2000 }, 'Batch = [size |-> 2000].'],
+  ])('is compared by its numbers and sizes: %s', async (_name, constant, real, doubt) => {
+    const algorithm = windowOf('sent - got < 2');
+    const folder = folderWith({
+      's.tla': specOf(algorithm, 'CONSTANT Batch\nSmall == [size |-> 2]'),
+      's.cfg': `CONSTANT ${constant} CHECK_DEADLOCK FALSE`,
+      's.yaml': settingsWith(real),
+    });
+    const { report } = await jsonOf(folder, 'check', 's.tla', '--settings', 's.yaml', ...finishes);
+    expect(report['result']).toBe('ok');
+    expect(textsOf(report['noteDetails'] as Note[], 'real-constants')).toEqual(
+      doubt === undefined ? [] : [expect.stringContaining(doubt)],
+    );
+  });
+});
+
+describe('a search with a real constant that exceeds a capacity', () => {
+  const doubtsAt = async (batch: number, algorithm: string): Promise<readonly string[]> => {
+    const notes = await notesOf(specOf(algorithm, units), '{}', '--const', `Batch=${batch}`, ...finishes);
+    return textsOf(notes, 'real-constants');
+  };
+
+  it('is doubted if the model lacks that capacity', async () => {
+    expect(await doubtsAt(1024, window)).toEqual([]);
+    expect(await doubtsAt(1025, window)).toEqual([
+      expect.stringMatching(/Batch = 1025\. .* give the model the real capacities/),
+    ]);
+  });
+
+  it('is not doubted if the model has it', async () => {
+    const bounded = windowOf('sent - got < Batch', 'NewBoundedMailboxes({0, 1}, 1024)');
+    expect(await doubtsAt(1025, bounded)).toEqual([]);
+    expect(await doubtsAt(1025, windowOverChannels)).toEqual([]);
+  });
+});
+
+it('the doubt names the capacity of the settings', async () => {
+  expect(await doubtsOf(window, settingsWith(17, { net: { receiveChanSize: 16 } }))).toEqual([
+    expect.stringContaining('(room for 16)'),
+  ]);
+  expect(await doubtsOf(batchOfCalls, settingsWith(101, { api: { capacity: 100 } }))).toEqual([
+    expect.stringContaining('(room for 100)'),
+  ]);
+});
+
+it('a program that waits for more than a relaxed mailbox holds warns, and ends with the remedy', async () => {
+  const files = { 's.tla': specOf(batchOfMessages, units) };
+  const stuck = start(files, settingsWith(2000), 's.tla');
+  await stuck.says('raise receiveChanSize');
+  expect(stuck.values).toEqual([]);
+
+  const run = start(files, settingsWith(2000, { net: { receiveChanSize: 2000 } }), 's.tla');
+  await expect.poll(() => run.values).toEqual([1]);
+});
+
+it.each(['receiveChanBytes', 'sendChanBytes'])('%s is doubted below its default', async (option) => {
+  const doubtsAt = (bytes: number): Promise<readonly string[]> =>
+    doubtsOfKind('other-program', batchOfMessages, settingsWith(2, { net: { [option]: bytes } }));
+  expect(await doubtsAt(2 ** 24)).toEqual([]);
+  expect(await doubtsAt(100)).toEqual([expect.stringContaining(`s.yaml:1 lowers ${option} to 100`)]);
+});
+
+it('a mailbox must hold one message of each sender on its node', async () => {
+  const algorithm = tla`
+  archetype AWorker(ref net[_], ref done) { put: net[0] := self; done := done + 1 }
+  archetype AStore(ref net[_], ref done) variables m = 0; { join: await done = Batch; m := net[self] }
+  variables network = NewMailboxes({0}), finished = 0;
+  fair process (Worker \in 1..Batch) == instance AWorker(ref network[_], ref finished) mapping @1[_] via TcpMailbox;
+  fair process (Store = 0) == instance AStore(ref network[_], ref finished) mapping @1[_] via TcpMailbox;`;
+  expect(await doubtsOfKind('backlog', algorithm, settingsWith(3))).toEqual([]);
+  expect(await doubtsOfKind('backlog', algorithm, settingsWith(1025))).toEqual([
+    expect.stringContaining('1,025 processes of Worker run on one node'),
+  ]);
+});
+
+it('a run that ends with TCP messages behind a full mailbox names the limits', async () => {
+  const spec = specOf(
+    `
+  archetype ASensor(ref net[_]) variables sent = 0; { send: while (sent < 20) { sent := sent + 1; net[0] := sent } }
+  archetype AStore(ref net[_], ref count[_]) variables m = 0; { wait: await count[self] >= Batch; m := net[self] }
+  variables network = NewMailboxes({0});
+  process (Sensor = 1) == instance ASensor(ref network[_]) mapping @1[_] via TcpMailbox;
+  process (Store = 0) == instance AStore(ref network[_], ref network[_]) mapping @1[_] via TcpMailbox mapping @2[_] via MailboxLength;`,
+    'CONSTANT Batch',
+  );
+  const run = start({ 's.tla': spec }, settingsWith(20, { net: { receiveChanSize: 2 } }), 's.tla');
+  await run.says('so their mailbox may be full');
+  expect(run.error).toContain('raise receiveChanSize or receiveChanBytes');
+});
