@@ -41,6 +41,8 @@ export interface RealValue {
   readonly text: string;
   /** The result of `outlineOf`. */
   readonly outline: string;
+  /** The result of `largestNumberIn`. */
+  readonly largest: number;
   /** The first string within the value that looks like a duration, such as `2s`. */
   readonly duration: string | undefined;
 }

@@ -37,7 +37,7 @@ const doubts = {
   'file-path': 'a path may not work on a disk',
   'file-content': 'a file gets a value that is no string',
   backlog: 'a sender may block at a full mailbox',
-  'real-constants': 'the real constants may need more room than a buffer has',
+  'real-load': 'the real constants or inputs may fill a buffer',
   'no-reader': 'a message goes to a mailbox that no process reads',
   'last-message': 'a node may exit before its last message has arrived',
   'no-answer': 'a nested archetype may leave a request unanswered',

@@ -159,7 +159,7 @@ function ofSettings(model: BuiltModel, settings: ProgramSettings, placement: Pla
     ),
     ...(modulePlace === undefined
       ? []
-      : [`The resources and options in the module of ${modulePlace} were not checked.`]),
+      : [`The resources, options and values in the module of ${modulePlace} were not checked.`]),
     ...sentence(
       modulePlace === undefined ? tasks.map(({ name }) => name) : [],
       (names) => `${file} names no module, so run needs --module with a function for ${names}.`,

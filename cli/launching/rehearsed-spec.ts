@@ -1,5 +1,5 @@
 /** The trial start of `check --settings`. runtime/launch/running/rehearsal.ts opens the nodes. */
-import { outlineOf } from '../../checker/config/index.ts';
+import { largestNumberIn, outlineOf } from '../../checker/config/index.ts';
 import type { RealValue, Rehearsal } from '../../checker/config/index.ts';
 import { valuesAmong } from '../../runtime/launch/planning/constants.ts';
 import { noStoredData } from '../../runtime/launch/planning/data-folder.ts';
@@ -56,7 +56,8 @@ export async function rehearseSpec(
     const nodes = deployment.nodes.map(({ processes }) =>
       processes.map(({ declaration }) => declaration.name),
     );
-    return { refusal: undefined, departures, warnings, nodes, values: valuesOf(deployment) };
+    const values = limit.enforce(() => valuesOf(deployment));
+    return { refusal: undefined, departures, warnings, nodes, values };
   } catch (error) {
     if (error instanceof Refusal) return { refusal: error.message, departures: [], warnings: [] };
     throw error;
@@ -77,6 +78,7 @@ function valuesOf({ constants, nodes }: Deployment): readonly RealValue[] {
     name,
     text: abbreviate(value),
     outline: outlineOf(value),
+    largest: largestNumberIn(value),
     duration: stringsIn(value).find(isDurationText),
   }));
   return [...new Map(values.map((one) => [[one.name, one.outline, one.duration].join(), one])).values()];

@@ -37,6 +37,9 @@ export class Throttle {
   }
 }
 
+/** They use relaxed mailboxes too, and have no option for the buffers. */
+const harmlessLosses = 'Replicated variables and CRDTs need no remedy, because they send again.';
+
 /** Explains, once each, the mistakes that leave a sender waiting without an error. */
 export class Warnings {
   private readonly refusals: Throttle;
@@ -72,7 +75,7 @@ export class Warnings {
     this.overflows.warn(
       'BUFFER_FULL',
       `mailbox ${abbreviate(id)} is full, and drops messages. ` +
-        'If its reader needs more of them at once, raise receiveChanSize or receiveChanBytes.',
+        `If its reader needs more of them at once, raise receiveChanSize or receiveChanBytes. ${harmlessLosses}`,
     );
   }
 
@@ -81,7 +84,7 @@ export class Warnings {
     this.overflows.warn(
       'BUFFER_FULL',
       `the send buffer for ${address ?? 'a client without an address'} is full, and drops its oldest messages. ` +
-        'If a whole burst must arrive, raise sendChanSize or sendChanBytes.',
+        `If a whole burst must arrive, raise sendChanSize or sendChanBytes of its mailboxes. ${harmlessLosses}`,
     );
   }
 

@@ -37,7 +37,7 @@ import type { Downstream } from './message-routes.ts';
 import { hasReader } from './readers.ts';
 import { conditionsAmong, pacesSender, resourcesReadBeside } from './sending-loops.ts';
 import type { Burst, SendingLoop } from './sending-loops.ts';
-import { surplusNotes } from './surplus.ts';
+import { channelSurplusNotes, surplusNotes } from './surplus.ts';
 
 /** A loop that sends to a mailbox, and the reason why it may block for ever. */
 interface Backlog {
@@ -58,7 +58,9 @@ export function backlogNotes(program: CheckedProgram): readonly Note[] {
   // A hang breaks no invariant, so a check of invariants alone is right. Its user should still hear of the loop.
   const { checksProgress } = program.model.parts.waiting;
   if (texts.length > 0) return notesOfKind(checksProgress ? 'backlog' : 'scope', [...new Set(texts)]);
-  return checksProgress ? [...channelNotes(program, routes), ...surplusNotes(program)] : [];
+  if (!checksProgress) return [];
+  const ofBursts = channelNotes(program, routes);
+  return [...(ofBursts.length > 0 ? ofBursts : channelSurplusNotes(program)), ...surplusNotes(program)];
 }
 
 /**

@@ -208,18 +208,17 @@ export class CheckedProgram {
     return lowered.settings?.rehearsal?.nodes ?? placement?.nodes.map(namesOf) ?? [];
   }
 
-  /** The values of the model's constants, by name. It lacks those that a definition replaces. */
-  get constants(): ReadonlyMap<string, Value> {
-    return new Map([...this.model.spec.bound.values].map(([{ name }, value]) => [name, value]));
-  }
-
-  /** The values that the settings give, each with the model's if that is among `constants`. None without a rehearsal. */
+  /**
+   * The values that the settings give. None without a rehearsal. `checked` is the model's value, which is unknown for a value
+   * parameter, and for a constant that a definition replaces.
+   */
   get givenValues(): readonly (RealValue & { readonly checked: Value | undefined })[] {
-    const { settings } = this.model.lowered;
-    const names = settings === undefined ? [] : replacedValues(this.model, settings);
-    return (settings?.rehearsal?.values ?? [])
+    const { lowered, spec } = this.model;
+    const names = lowered.settings === undefined ? [] : replacedValues(this.model, lowered.settings);
+    const ofModel = new Map([...spec.bound.values].map(([{ name }, value]) => [name, value]));
+    return (lowered.settings?.rehearsal?.values ?? [])
       .filter(({ name }) => names.includes(name))
-      .map((value) => ({ ...value, checked: this.constants.get(value.name) }));
+      .map((value) => ({ ...value, checked: ofModel.get(value.name) }));
   }
 
   /** For each started node, only the processes that write the variable of an argument. */

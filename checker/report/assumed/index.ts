@@ -41,8 +41,8 @@ import { openTransactionNotes } from './open-transactions.ts';
 import { doubledOutputNotes, outputOrderNotes } from './output-order.ts';
 import { powerNotes } from './powers.ts';
 import { raceNotes } from './races.ts';
-import { realConstantNotes } from './real-constants.ts';
 import { readerNotes } from './readers.ts';
+import { realLoadNotes } from './real-load.ts';
 import { recursionNotes } from './recursions.ts';
 import { relaxedCapacityNotes } from './relaxed-capacities.ts';
 import { sharedBufferNotes } from './shared-buffers.ts';
@@ -107,7 +107,7 @@ const rules: readonly Rule[] = [
   backlogNotes,
   sharedBufferNotes,
   relaxedCapacityNotes,
-  realConstantNotes,
+  realLoadNotes,
   byteLimitNotes,
   readerNotes,
   absentProcessNotes,

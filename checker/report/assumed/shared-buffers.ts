@@ -3,7 +3,6 @@
  * share their buffer for a mailbox, so one of them may block because of another's messages.
  */
 import { grouped } from '../../../compiler/internals.ts';
-import { defaultMailboxCapacity } from '../../../runtime/load-limits.ts';
 import { capacitiesOf, isInBytes } from '../../model/index.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
@@ -15,16 +14,11 @@ export function sharedBufferNotes(program: CheckedProgram): readonly Note[] {
   if (settings === undefined || !parts.waiting.checksProgress) return [];
   for (const argument of program.parametersWith('TcpMailbox')) {
     const capacity = capacitiesOf(argument, settings).find((one) => !isInBytes(one));
-    // The default is doubted only if it lacks room for one message of each.
-    const mostSenders = capacity === undefined ? defaultMailboxCapacity : 1;
-    const senders = program.startedWritersOf(argument).find(({ length }) => length > mostSenders);
+    if (capacity === undefined) continue;
+    const senders = program.startedWritersOf(argument).find(({ length }) => length > 1);
     if (senders === undefined) continue;
-    const room =
-      capacity === undefined
-        ? `the default receiveChanSize ${defaultMailboxCapacity}`
-        : `the ${capacity.option} ${capacity.most} (${capacity.place})`;
     const names = `${grouped(senders.length)} processes of ${[...new Set(senders)].join(', ')}`;
-    const text = `Assumed: each sender to ${argument.variable.name} has ${room} to itself, but ${names} run on one node and share it. Accept this if it has room for the messages of them all`;
+    const text = `Assumed: each sender to ${argument.variable.name} has the ${capacity.option} ${capacity.most} (${capacity.place}) to itself, but ${names} run on one node and share it. Accept this if it has room for the messages of them all`;
     return [note('backlog', text)];
   }
   return [];

@@ -9,25 +9,20 @@
  *     while (todo # <<>>) { net[Head(todo)] := job; todo := Tail(todo) }      one message in each round
  *
  * Many right programs have a surplus, such as each broadcast and each pipeline. So the note names the assumption, but does
- * not doubt the verdict. real-constants.ts asks the same of the other buffers, and doubts a surplus if the program has
- * other constants than the search.
+ * not doubt the verdict. A check with settings is about one program, and there real-load.ts doubts a surplus that this
+ * program may use.
  */
-import { blocksOf, grouped } from '../../../compiler/internals.ts';
-import type { Section, Step } from '../../../compiler/internals.ts';
-import { defaultMailboxCapacity } from '../../../runtime/load-limits.ts';
+import { grouped, stepsWithin } from '../../../compiler/internals.ts';
+import type { Step } from '../../../compiler/internals.ts';
+import { defaultMailboxBytes, defaultMailboxCapacity } from '../../../runtime/load-limits.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { accessesOf, placeTextOf } from './checked-program.ts';
-import type { CheckedProgram } from './checked-program.ts';
-import { ControlFlow, endsSection } from './control-flow.ts';
-
-/** A step from one label to the next. `surplus` is the most messages that it sends beyond those that it reads. */
-interface Edge {
-  readonly from: Section;
-  readonly to: Section;
-  readonly surplus: number;
-}
+import type { Access, CheckedProgram } from './checked-program.ts';
+import { sectionInGrowingLoop } from './growing-loops.ts';
+import { hostInputs } from './load-sources.ts';
+import { SteadyReaders } from './steady-readers.ts';
 
 /** The resources that hold messages or calls until a step takes or answers them. */
 type BufferKind = 'TcpMailbox' | 'RelaxedMailbox' | 'Channel' | 'Endpoint';
@@ -40,100 +35,69 @@ export interface LoopWithSurplus {
 }
 
 export function surplusNotes(program: CheckedProgram): readonly Note[] {
-  const places = new Set(loopsWithSurplus(program, 'TcpMailbox').map(({ place }) => place));
-  if (places.size === 0) return [];
-  const text = `Assumed: no sender waits for ever at a full mailbox. A real one holds ${grouped(defaultMailboxCapacity)} messages by default, and a loop may send more than it reads at ${[...places].join(', ')}`;
+  const loops = loopsWithSurplus(program, 'TcpMailbox');
+  if (loops.length === 0) return [];
+  const room = `${grouped(defaultMailboxCapacity)} messages or ${bytesText(defaultMailboxBytes)}`;
+  const text = `Assumed: no sender waits for ever at a full mailbox. A real one holds ${room} by default, and a loop may send more than it reads at ${placesOf(loops)}`;
   return [note('scope', text)];
 }
 
+/** A channel has its real capacity in the model, but a few inputs may never fill it. */
+export function channelSurplusNotes(program: CheckedProgram): readonly Note[] {
+  const readers = new SteadyReaders(program);
+  const loops = loopsWithSurplus(program, 'Channel').filter(
+    ({ parameter }) => !readers.takeAllOf(parameter.declaration),
+  );
+  if (loops.length === 0 || hostInputs(program).length === 0) return [];
+  const text = `Assumed: no sender waits for ever at a full channel. A run may get more inputs than the model has, and a loop may send more than it reads at ${placesOf(loops)}`;
+  return [note('scope', text)];
+}
+
+/** Such as `16 MiB` or `1,000 bytes`. */
+export function bytesText(bytes: number): string {
+  const mebibytes = bytes / 2 ** 20;
+  return Number.isInteger(mebibytes) ? `${grouped(mebibytes)} MiB` : `${grouped(bytes)} bytes`;
+}
+
+function placesOf(loops: readonly LoopWithSurplus[]): string {
+  return [...new Set(loops.map(({ place }) => place))].join(', ');
+}
+
 /** Finds one such loop in each process declaration that has any. It counts all buffers of one kind together. */
-export function loopsWithSurplus(program: CheckedProgram, buffer: BufferKind): readonly LoopWithSurplus[] {
-  const users = program.parametersWith(buffer);
+export function loopsWithSurplus(program: CheckedProgram, kind: BufferKind): readonly LoopWithSurplus[] {
+  const users = program.parametersWith(kind);
   return [...new Set(users.map(({ declaration }) => declaration))].flatMap((declaration) => {
-    const section = senderInLoopWithSurplus(edgesOf(program, declaration, buffer));
-    const body = program.bodiesOf(declaration).find(({ sections }) => section && sections.includes(section));
+    const bodies = program.bodiesOf(declaration);
+    const section = sectionInGrowingLoop(bodies, (step) => surplusOf(program, declaration, step, kind));
+    const body = bodies.find(({ sections }) => section && sections.includes(section));
     if (section === undefined || body === undefined) return [];
     const place = `${body.name}.${section.label} (${placeTextOf(section.span)})`;
-    const filled = isFilledByWrites(buffer)
-      ? program.writtenBy(section.body, declaration)
-      : program.readBy(section.body, declaration);
-    return filled.filter(({ model }) => model === buffer).map((parameter) => ({ place, parameter }));
+    return stepsWithin(section.body)
+      .flatMap(accessesOf)
+      .filter((access) => fills(access, kind))
+      .flatMap((access) => program.targetsOf(access, declaration))
+      .filter(({ model }) => model === kind)
+      .map((parameter) => ({ place, parameter }));
   });
-}
-
-/** A call stays open from its read to the write of its answer. */
-function isFilledByWrites(buffer: BufferKind): boolean {
-  return buffer !== 'Endpoint';
-}
-
-function edgesOf(program: CheckedProgram, declaration: number, buffer: BufferKind): readonly Edge[] {
-  const bodies = program.bodiesOf(declaration);
-  const flow = new ControlFlow(bodies);
-  const edges: Edge[] = [];
-
-  /** Adds an edge for each way out of the statements. Returns the surplus at their end, or -Infinity if no way gets there. */
-  const follow = (from: Section, steps: readonly Step[], before: number): number => {
-    let surplus = before;
-    for (const step of steps) {
-      if (endsSection(step)) {
-        edges.push(...flow.after([step]).map((to) => ({ from, to, surplus })));
-        return -Infinity;
-      }
-      surplus += surplusOf(program, declaration, step, buffer);
-      const afterBlocks = blocksOf(step).map((block) => follow(from, block, surplus));
-      if (afterBlocks.length > 0) surplus = Math.max(...afterBlocks);
-    }
-    return surplus;
-  };
-
-  for (const section of bodies.flatMap(({ sections }) => sections)) follow(section, section.body, 0);
-  return edges;
 }
 
 /**
  * Counts each access that may fill a buffer, and a statement that is sure to empty one. A procedure may get a buffer from
  * only some callers.
  */
-function surplusOf(program: CheckedProgram, declaration: number, step: Step, buffer: BufferKind): number {
-  const isBuffer = ({ model }: ProgramParameter): boolean => model === buffer;
-  const filling = accessesOf(step).filter(
-    (access) =>
-      access.isWrite === isFilledByWrites(buffer) && program.targetsOf(access, declaration).some(isBuffer),
-  );
-  const isAccess = step.kind === 'read' || step.kind === 'write';
-  const targets = isAccess ? program.targetsOf({ symbol: step.parameter }, declaration) : [];
-  const empties =
-    (step.kind === 'read') === isFilledByWrites(buffer) && targets.length > 0 && targets.every(isBuffer);
+function surplusOf(program: CheckedProgram, declaration: number, step: Step, kind: BufferKind): number {
+  const isBuffer = ({ model }: ProgramParameter): boolean => model === kind;
+  const filling = accessesOf(step)
+    .filter((access) => fills(access, kind))
+    .filter((access) => program.targetsOf(access, declaration).some(isBuffer));
+  if (step.kind !== 'read' && step.kind !== 'write') return filling.length;
+  const own = { symbol: step.parameter, isWrite: step.kind === 'write' };
+  const targets = program.targetsOf(own, declaration);
+  const empties = !fills(own, kind) && targets.length > 0 && targets.every(isBuffer);
   return filling.length - Number(empties);
 }
 
-/**
- * Finds a cycle with a surplus, by the algorithm of Bellman and Ford, and returns a section on it that sends. Without such a
- * cycle, the largest surplus on the way to each section stops growing after one round for each section.
- */
-function senderInLoopWithSurplus(edges: readonly Edge[]): Section | undefined {
-  const sections = new Set(edges.flatMap(({ from, to }) => [from, to]));
-  const largest = new Map<Section, number>();
-  const arrivals = new Map<Section, Edge>();
-  let grown: Edge | undefined;
-  for (let round = 0; round <= sections.size; round += 1) {
-    grown = undefined;
-    for (const edge of edges) {
-      const surplus = (largest.get(edge.from) ?? 0) + edge.surplus;
-      if (surplus <= (largest.get(edge.to) ?? 0)) continue;
-      largest.set(edge.to, surplus);
-      arrivals.set(edge.to, edge);
-      grown = edge;
-    }
-    if (grown === undefined) return undefined;
-  }
-
-  // The last edge may lie behind the cycle. Going back from it leads there.
-  const wayBack: Edge[] = [];
-  let edge = grown as Edge;
-  while (!wayBack.includes(edge)) {
-    wayBack.push(edge);
-    edge = arrivals.get(edge.from) as Edge;
-  }
-  return wayBack.slice(wayBack.indexOf(edge)).find(({ surplus }) => surplus > 0)?.from;
+/** A call stays open from its read to the write of its answer. */
+function fills({ isWrite }: Pick<Access, 'isWrite'>, kind: BufferKind): boolean {
+  return kind === 'Endpoint' ? !isWrite : isWrite;
 }

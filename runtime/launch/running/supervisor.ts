@@ -63,7 +63,7 @@ const graceMilliseconds = 10_000;
 const hintMilliseconds = 5000;
 const allFinished = 'All archetypes have finished.';
 const congestionRemedy =
-  '  Limit the messages that are under way, and check the spec with NewBoundedMailboxes. Or raise receiveChanSize and sendChanSize in the options of the mailboxes.';
+  '  Limit the messages that are under way, and check the spec with NewBoundedMailboxes. Or raise receiveChanSize and sendChanSize in the options of the mailboxes, and for large messages receiveChanBytes and sendChanBytes.';
 const backlogWarning =
   'warning: some TCP messages are still at their sender, so their mailbox may be full. If its reader waits for more of them at once, raise receiveChanSize or receiveChanBytes.';
 

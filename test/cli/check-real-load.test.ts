@@ -1,4 +1,4 @@
-/** `check --settings` must doubt real constants that may need more room than the program's buffers have. */
+/** `check --settings` must doubt real constants and inputs that may need more room than the program's buffers have. */
 import { describe, expect, it } from 'vitest';
 import type { Note } from '../../checker/index.ts';
 import { start } from '../launch/run.ts';
@@ -19,7 +19,7 @@ async function doubtsOfKind(kind: Note['kind'], algorithm: string, yaml: string)
 }
 
 function doubtsOf(algorithm: string, yaml: string): Promise<readonly string[]> {
-  return doubtsOfKind('real-constants', algorithm, yaml);
+  return doubtsOfKind('real-load', algorithm, yaml);
 }
 
 function waitingFor(test: string): string {
@@ -72,6 +72,13 @@ const crowdAtChannel = tla`
   fair process (Worker \in Slots) == instance AWorker(ref queue, ref finished) mapping @1 via Channel;
   fair process (Store = 0) == instance AStore(ref queue, ref finished) mapping @1 via Channel;`;
 
+const crowdAtMailbox = tla`
+  archetype AWorker(ref net[_], ref done) { put: net[0] := self; done := done + 1 }
+  archetype AStore(ref net[_], ref done) variables m = 0; { join: await done = Batch; m := net[self] }
+  variables network = NewMailboxes({0}), finished = 0;
+  fair process (Worker \in Slots) == instance AWorker(ref network[_], ref finished) mapping @1[_] via TcpMailbox;
+  fair process (Store = 0) == instance AStore(ref network[_], ref finished) mapping @1[_] via TcpMailbox;`;
+
 function serverWith(step: string): string {
   return tla`
   archetype AStore(ref api) variables waiting = <<>>, room = Batch; {
@@ -84,17 +91,22 @@ const batchOfCalls = serverWith('waiting := Append(waiting, api.id)');
 
 describe('a constant that differs from that of the search', () => {
   it.each([
-    ['a batch of messages', batchOfMessages, 'AStore.count may wait for more messages than network holds'],
-    ['a window', window, /the loop at AStore\.go \(s\.tla:\d+:\d+\) may fill network \(room for 1,024\)/],
+    ['a batch of messages', batchOfMessages, 'the messages that AStore.count counts'],
+    [
+      'a window',
+      window,
+      /the loop at AStore\.go \(s\.tla:\d+:\d+\) may fill network \(1,024 messages or 16 MiB\)/,
+    ],
     ['a window in a variable', windowOf('sent - got < width'), 'may fill network'],
     ['a window that is a set', windowOf('sent - got < Cardinality(Slots)'), 'may fill network'],
     ['a window over channels', windowOverChannels, 'may fill the channel asked'],
-    ['writers of a channel', crowdAtChannel, 'more processes than in the model may fill the channel queue'],
-    ['a batch of calls', batchOfCalls, 'may keep many calls of AStore.api open (room for 4,096)'],
+    ['writers of a channel', crowdAtChannel, 'more senders than in the model may fill the channel queue'],
+    ['senders of one node', crowdAtMailbox, 'more senders than in the model may fill network'],
+    ['a batch of calls', batchOfCalls, 'may fill AStore.api (4,096 open calls)'],
     [
       'calls that are read within an expression',
       serverWith('waiting := Append(waiting, IF room > 0 THEN api.id ELSE 0)'),
-      'may keep many calls',
+      'may fill AStore.api',
     ],
   ])('is doubted with %s', async (_name, algorithm, cause) => {
     expect(await doubtsOf(algorithm, settingsWith(2))).toEqual([]);
@@ -115,12 +127,18 @@ describe('a constant that differs from that of the search', () => {
 
   it('is not doubted in a check of safety', async () => {
     const notes = await notesOf(specOf(window, units), settingsWith(2000), '--const', 'Batch=2');
-    expect(textsOf(notes, 'real-constants')).toEqual([]);
+    expect(textsOf(notes, 'real-load')).toEqual([]);
+  });
+
+  it('may come from the module of the settings', async () => {
+    expect(await doubtsOf(window, 'module: values.ts')).toEqual([
+      expect.stringContaining('any values that the module of s.yaml:1 gives'),
+    ]);
   });
 
   it('may be a value parameter', async () => {
     expect(await doubtsOf(waitingFor('count[self] >= size'), settingsWith(2, { size: 2000 }))).toEqual([
-      expect.stringContaining('a program with AStore.size = 2000.'),
+      expect.stringContaining('room for AStore.size = 2000.'),
     ]);
   });
 
@@ -138,7 +156,7 @@ describe('a constant that differs from that of the search', () => {
     });
     const { report } = await jsonOf(folder, 'check', 's.tla', '--settings', 's.yaml', ...finishes);
     expect(report['result']).toBe('ok');
-    expect(textsOf(report['noteDetails'] as Note[], 'real-constants')).toEqual(
+    expect(textsOf(report['noteDetails'] as Note[], 'real-load')).toEqual(
       doubt === undefined ? [] : [expect.stringContaining(doubt)],
     );
   });
@@ -147,13 +165,28 @@ describe('a constant that differs from that of the search', () => {
 describe('a search with a real constant that exceeds a capacity', () => {
   const doubtsAt = async (batch: number, algorithm: string): Promise<readonly string[]> => {
     const notes = await notesOf(specOf(algorithm, units), '{}', '--const', `Batch=${batch}`, ...finishes);
-    return textsOf(notes, 'real-constants');
+    return textsOf(notes, 'real-load');
   };
 
   it('is doubted if the model lacks that capacity', async () => {
     expect(await doubtsAt(1024, window)).toEqual([]);
-    expect(await doubtsAt(1025, window)).toEqual([
-      expect.stringMatching(/Batch = 1025\. .* give the model the real capacities/),
+    expect(await doubtsAt(1025, window)).toEqual([expect.stringMatching(/room for Batch = 1025\. /)]);
+  });
+
+  it('is doubted within a record that replaces a constant', async () => {
+    const spec = specOf(windowOf('sent - got < Batch.size'), 'CONSTANT Batch\nLarge == [size |-> 1025]');
+    const folder = folderWith({ 's.tla': spec, 's.cfg': 'CONSTANT Batch <- Large', 's.yaml': '{}' });
+    const { report } = await jsonOf(
+      folder,
+      'check',
+      's.tla',
+      '--settings',
+      's.yaml',
+      '--no-deadlock',
+      ...finishes,
+    );
+    expect(textsOf(report['noteDetails'] as Note[], 'real-load')).toEqual([
+      expect.stringContaining('room for Batch = [size |-> 1025].'),
     ]);
   });
 
@@ -164,12 +197,85 @@ describe('a search with a real constant that exceeds a capacity', () => {
   });
 });
 
+describe('a loop that sends for each input', () => {
+  const relay = 'work: while (TRUE) { net[2] := net[self] }';
+  const sink = 'take: while (TRUE) { out := net[self] }';
+
+  function pipelineOf(worker: string, store: string): string {
+    return tla`
+  \* @reads AFront.input: Nat
+  archetype AFront(ref input, ref net[_]) variables n = 0; { feed: while (n < 2) { net[1] := input; n := n + 1 } }
+  archetype AWorker(ref net[_], ref isOpen) { ${worker} }
+  archetype AStore(ref net[_], ref out, ref isOpen) variables n = 0; { ${store} }
+  variables network = NewMailboxes(0..2), open = TRUE;
+  fair process (Front = 0) == instance AFront(NewInputChannel({1}, 2), ref network[_])
+    mapping @1 via InputChannel mapping @2[_] via TcpMailbox;
+  fair process (Worker = 1) == instance AWorker(ref network[_], ref open) mapping @1[_] via TcpMailbox;
+  fair process (Store = 2) == instance AStore(ref network[_], <<>>, ref open)
+    mapping @1[_] via TcpMailbox mapping @2 via OutputChannel;`;
+  }
+
+  it('is not doubted if nothing can keep its readers from reading', async () => {
+    expect(await doubtsOf(pipelineOf(relay, sink), settingsWith(5000))).toEqual([]);
+  });
+
+  it.each([
+    ['awaits something else', relay, 'take: while (TRUE) { await isOpen; out := net[self] }'],
+    ['chooses from a set', relay, tla`take: while (TRUE) with (one \in 1..Batch) { out := net[self] }`],
+    ['can go round without reading', relay, 'take: while (TRUE) { if (isOpen) { out := net[self] } }'],
+    ['can finish', relay, 'take: while (n < 2) { out := net[self]; n := n + 1 }'],
+    ['reads in two places', relay, 'take: while (TRUE) { out := net[self]; again: out := net[self] }'],
+    ['sends in a circle', relay, 'take: while (TRUE) { n := net[self]; if (n = 7) { net[1] := n } }'],
+    ['sends back', 'work: while (TRUE) { net[0] := net[self] }', sink],
+  ])('is doubted if a reader %s', async (_name, worker, store) => {
+    expect(await doubtsOf(pipelineOf(worker, store), '{}')).toEqual([
+      expect.stringMatching(/room for any load on AFront\.input\. But the loop at AFront\.feed /),
+    ]);
+  });
+
+  const front = tla`
+  \* @reads AFront.input: Nat
+  archetype AFront(ref input, ref jobs, ref events) variables job = 0, got = 0; {
+    serve: while (got < 2) {
+      either { job := input } or { got := got + events; goto serve };
+      hand: jobs := job
+    }
+  }
+  archetype AWorker(ref jobs, ref events) { work: while (TRUE) { events := jobs } }
+  variables asked = NewChannel(2), told = NewChannel(2);
+  fair process (Front = 0) == instance AFront(NewInputChannel({1}, 2), ref asked, ref told)
+    mapping @1 via InputChannel mapping @2 via Channel mapping @3 via Channel;
+  fair process (Worker = 1) == instance AWorker(ref asked, ref told) mapping @1 via Channel mapping @2 via Channel;`;
+
+  it('is doubted if it blocks at a channel whose reader may block too', async () => {
+    expect(await doubtsOf(front, '{}')).toEqual([expect.stringContaining('may fill the channel asked')]);
+  });
+
+  it('gets a note on that channel without settings', async () => {
+    const folder = folderWith({ 's.tla': specOf(front) });
+    const { report } = await jsonOf(folder, 'check', 's.tla', '--no-deadlock', ...finishes);
+    expect(textsOf(report['noteDetails'] as Note[], 'scope')).toContainEqual(
+      expect.stringContaining('no sender waits for ever at a full channel'),
+    );
+  });
+});
+
+it('a window of the results of a task may be too many bytes', async () => {
+  const algorithm = window
+    .replace('AStore(ref net[_])', 'AStore(ref net[_], ref scan)')
+    .replace('net[1] := 1 }', 'scan := sent; pass: with (page = scan) { net[1] := 1 } }')
+    .replace('AStore(ref network[_])', 'AStore(ref network[_], NewTask({Ok(1)})) mapping @2 via Task');
+  expect(await doubtsOf(algorithm, '{}')).toEqual([
+    expect.stringContaining('data of any size from AStore.scan'),
+  ]);
+});
+
 it('the doubt names the capacity of the settings', async () => {
   expect(await doubtsOf(window, settingsWith(17, { net: { receiveChanSize: 16 } }))).toEqual([
-    expect.stringContaining('(room for 16)'),
+    expect.stringContaining('(16 messages'),
   ]);
   expect(await doubtsOf(batchOfCalls, settingsWith(101, { api: { capacity: 100 } }))).toEqual([
-    expect.stringContaining('(room for 100)'),
+    expect.stringContaining('(100 open calls)'),
   ]);
 });
 
@@ -188,19 +294,6 @@ it.each(['receiveChanBytes', 'sendChanBytes'])('%s is doubted below its default'
     doubtsOfKind('other-program', batchOfMessages, settingsWith(2, { net: { [option]: bytes } }));
   expect(await doubtsAt(2 ** 24)).toEqual([]);
   expect(await doubtsAt(100)).toEqual([expect.stringContaining(`s.yaml:1 lowers ${option} to 100`)]);
-});
-
-it('a mailbox must hold one message of each sender on its node', async () => {
-  const algorithm = tla`
-  archetype AWorker(ref net[_], ref done) { put: net[0] := self; done := done + 1 }
-  archetype AStore(ref net[_], ref done) variables m = 0; { join: await done = Batch; m := net[self] }
-  variables network = NewMailboxes({0}), finished = 0;
-  fair process (Worker \in 1..Batch) == instance AWorker(ref network[_], ref finished) mapping @1[_] via TcpMailbox;
-  fair process (Store = 0) == instance AStore(ref network[_], ref finished) mapping @1[_] via TcpMailbox;`;
-  expect(await doubtsOfKind('backlog', algorithm, settingsWith(3))).toEqual([]);
-  expect(await doubtsOfKind('backlog', algorithm, settingsWith(1025))).toEqual([
-    expect.stringContaining('1,025 processes of Worker run on one node'),
-  ]);
 });
 
 it('a run that ends with TCP messages behind a full mailbox names the limits', async () => {

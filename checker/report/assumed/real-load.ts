@@ -1,0 +1,178 @@
+/**
+ * A program has more to do than its model: the settings give it larger constants, and its host any number of inputs. With
+ * `Window = 2` all messages fit into a mailbox, and with `Window: 5000` two processes may block each other for ever.
+ *
+ * Such load can reach a buffer in too many ways to follow: through a message, a countdown, or five sends in each round. So
+ * this rule evaluates nothing. It doubts the verdict whenever the program may have more load than the search had, unless the
+ * text alone shows that the buffers stay short (surplus.ts) or keep being emptied (steady-readers.ts).
+ */
+import { grouped, isMailbox } from '../../../compiler/internals.ts';
+import {
+  defaultEndpointCapacity,
+  defaultMailboxBytes,
+  defaultMailboxCapacity,
+  mostPendingLines,
+} from '../../../runtime/load-limits.ts';
+import type { ProgramSettings } from '../../config/index.ts';
+import { smallestCapacityOf } from '../../model/plan/capacities.ts';
+import type { ProgramParameter } from '../../model/plan/program-plan.ts';
+import { safetyChecksOf } from '../../search/index.ts';
+import { note } from '../notes.ts';
+import type { Note } from '../notes.ts';
+import type { CheckedProgram } from './checked-program.ts';
+import { foreignData, hostInputs, uncheckedValues, valuesAbove } from './load-sources.ts';
+import { SteadyReaders } from './steady-readers.ts';
+import { bytesText, loopsWithSurplus } from './surplus.ts';
+
+/** A buffer of the program. */
+interface RealBuffer {
+  /** Its name and its limits, such as `net (1,024 messages or 16 MiB)`. */
+  readonly title: string;
+  /** The constants and value parameters for which the search has not tested those limits. */
+  readonly values: readonly string[];
+}
+
+/** A way in which a buffer may fill up. */
+interface Risk {
+  readonly buffer: RealBuffer;
+  /** Such as `the loop at ABoss.send (s.tla:7:5)`. */
+  readonly filler: string;
+  /** What may drive it beside the buffer's `values`, such as `any load on AFront.api`. */
+  readonly inputs?: readonly string[];
+}
+
+export function realLoadNotes(program: CheckedProgram): readonly Note[] {
+  const { lowered, parts } = program.model;
+  const { settings } = lowered;
+  if (settings === undefined || !parts.waiting.checksProgress) return [];
+  // The real values are unknown then, and the verdict has the doubt `no-start`.
+  if (settings.rehearsal?.refusal !== undefined) return [];
+
+  const risks = [
+    ...blockingRisks(program, settings),
+    ...countingRisks(program, settings),
+    ...losingRisks(program, settings),
+    ...callRisks(program, settings),
+  ].filter((risk) => loadOf(risk).length > 0);
+  if (risks.length === 0) return [];
+
+  const load = unique(risks.flatMap(loadOf)).join(', and for ');
+  const causes = unique(risks.map(({ buffer }) => buffer.title)).map((title) => {
+    const fillers = risks.filter(({ buffer }) => buffer.title === title).map(({ filler }) => filler);
+    return `${unique(fillers).join(' or ')} may fill ${title}`;
+  });
+  const text = `Assumed: the buffers have room for ${load}. But ${causes.join(', and ')}. Accept this if all that can be under way at once fits, or if a model with capacities of 1 passes too`;
+  return [note('real-load', text)];
+}
+
+/** If there is none, the search has had all the load of the program. */
+function loadOf({ buffer, inputs = [] }: Risk): readonly string[] {
+  return [...buffer.values, ...inputs];
+}
+
+function unique(texts: readonly string[]): readonly string[] {
+  return [...new Set(texts)];
+}
+
+/** A sender blocks at a full TCP mailbox or channel. */
+function blockingRisks(program: CheckedProgram, settings: ProgramSettings): readonly Risk[] {
+  const readers = new SteadyReaders(program);
+  const mayBlock = (sender: ProgramParameter): boolean => !readers.takeAllOf(sender.declaration);
+  return (['TcpMailbox', 'Channel'] as const).flatMap((kind) => {
+    const bufferOf = kind === 'Channel' ? channelOf : mailboxOf;
+    const inputs = [...hostInputs(program), ...(kind === 'Channel' ? [] : foreignData(program))];
+    const ofLoops = loopsWithSurplus(program, kind)
+      .filter(({ parameter }) => mayBlock(parameter))
+      .map(({ place, parameter }) => ({
+        buffer: bufferOf(program, settings, parameter),
+        filler: `the loop at ${place}`,
+        inputs,
+      }));
+    const ofCrowds = program
+      .parametersWith(kind)
+      .filter((sender) => isCrowded(program, sender) && mayBlock(sender))
+      .map((sender) => ({
+        buffer: bufferOf(program, settings, sender),
+        filler: 'more senders than in the model',
+      }));
+    return [...ofLoops, ...ofCrowds];
+  });
+}
+
+/** The senders of one node share their room, so they can fill it without a loop. */
+function isCrowded(program: CheckedProgram, sender: ProgramParameter): boolean {
+  const nodes = program.startedWritersOf(sender);
+  return (
+    sender.mapping.uses.includes('w') &&
+    nodes.some(({ length }) => length > 1) &&
+    nodes.flat().length > program.writersOf(sender).length
+  );
+}
+
+/** A step may wait for a length that a mailbox never has. */
+function countingRisks(program: CheckedProgram, settings: ProgramSettings): readonly Risk[] {
+  return program.parametersWith('MailboxLength').map((counter) => ({
+    buffer: mailboxOf(program, settings, counter),
+    filler: `the messages that ${counter.name} counts`,
+  }));
+}
+
+/** The model of a relaxed mailbox may lose any message too. So only a fair delivery, which a property may need, hides a loss. */
+function losingRisks(program: CheckedProgram, settings: ProgramSettings): readonly Risk[] {
+  if (safetyChecksOf(program.model).temporal.length === 0) return [];
+  return loopsWithSurplus(program, 'RelaxedMailbox').map(({ place, parameter }) => ({
+    buffer: mailboxOf(program, settings, parameter),
+    filler: `the loop at ${place}`,
+  }));
+}
+
+/** A step may wait for more calls than can be open. held-calls.ts has the note on many callers. */
+function callRisks(program: CheckedProgram, settings: ProgramSettings): readonly Risk[] {
+  return loopsWithSurplus(program, 'Endpoint').map(({ place, parameter }) => ({
+    buffer: endpointOf(program, settings, parameter),
+    filler: `the loop at ${place}`,
+  }));
+}
+
+function mailboxOf(
+  program: CheckedProgram,
+  settings: ProgramSettings,
+  { variable }: ProgramParameter,
+): RealBuffer {
+  const users = program.parameters.filter((one) => one.variable === variable && isMailbox(one.model));
+  const room = smallestCapacityOf(users, settings, 'receiveChanSize', defaultMailboxCapacity);
+  const bytes = smallestCapacityOf(users, settings, 'receiveChanBytes', defaultMailboxBytes);
+  const isInModel = (program.boundOfMailboxes({ variable }) ?? Infinity) <= room;
+  return {
+    title: `${variable.name} (${grouped(room)} messages or ${bytesText(bytes)})`,
+    values: isInModel ? uncheckedValues(program, settings) : valuesBeyond(room, program, settings),
+  };
+}
+
+/** A channel has its real capacity in the model. */
+function channelOf(
+  program: CheckedProgram,
+  settings: ProgramSettings,
+  { variable }: ProgramParameter,
+): RealBuffer {
+  return { title: `the channel ${variable.name}`, values: uncheckedValues(program, settings) };
+}
+
+function endpointOf(
+  program: CheckedProgram,
+  settings: ProgramSettings,
+  endpoint: ProgramParameter,
+): RealBuffer {
+  const capacity = smallestCapacityOf([endpoint], settings, 'capacity', defaultEndpointCapacity);
+  const room = Math.min(capacity, mostPendingLines);
+  return {
+    title: `${endpoint.name} (${grouped(room)} open calls)`,
+    values: valuesBeyond(room, program, settings),
+  };
+}
+
+/** For a capacity that the model lacks. Even a search with the real constants proves nothing about that. */
+function valuesBeyond(room: number, program: CheckedProgram, settings: ProgramSettings): readonly string[] {
+  const unchecked = uncheckedValues(program, settings);
+  return unchecked.length > 0 ? unchecked : valuesAbove(room, settings);
+}
