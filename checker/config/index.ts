@@ -7,7 +7,6 @@ export { parseAssumptions, suggestion } from './assumptions.ts';
 export type { Assumptions } from './assumptions.ts';
 export { emptyConfig } from './config.ts';
 export type { Config, ConfigName, ConfigValue } from './config.ts';
-export { largestNumberIn, outlineOf, outlineOfName } from './outline.ts';
 export { withConstants } from './override.ts';
 export type {
   Capacity,

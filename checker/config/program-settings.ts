@@ -37,11 +37,11 @@ export interface Capacity {
 export interface RealValue {
   /** Such as `Batch` or `ABatch.size`. */
   readonly name: string;
-  /** For messages. A long one is cut. */
+  /** In TLA+, as `abbreviate` writes it. */
   readonly text: string;
-  /** The result of `outlineOf`. */
-  readonly outline: string;
-  /** The result of `largestNumberIn`. */
+  /** The size of a set that has only strings and model values. Undefined for any other value. */
+  readonly nameCount: number | undefined;
+  /** The largest integer within the value, or the largest size of a set or function there that can be listed. */
   readonly largest: number;
   /** The first string within the value that looks like a duration, such as `2s`. */
   readonly duration: string | undefined;

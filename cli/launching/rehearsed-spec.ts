@@ -1,25 +1,21 @@
 /** The trial start of `check --settings`. runtime/launch/running/rehearsal.ts opens the nodes. */
-import { largestNumberIn, outlineOf } from '../../checker/config/index.ts';
-import type { RealValue, Rehearsal } from '../../checker/config/index.ts';
-import { valuesAmong } from '../../runtime/launch/planning/constants.ts';
+import type { Rehearsal } from '../../checker/config/index.ts';
 import { noStoredData } from '../../runtime/launch/planning/data-folder.ts';
 import type { Deployment } from '../../runtime/launch/planning/deployment.ts';
 import { leftOutIn } from '../../runtime/launch/planning/description.ts';
 import { parameterWarnings } from '../../runtime/launch/planning/notes.ts';
-import { isDurationText } from '../../runtime/launch/planning/resource-options.ts';
 import { Settings } from '../../runtime/launch/planning/settings.ts';
 import type { Layer } from '../../runtime/launch/planning/settings.ts';
 import { yamlLayer } from '../../runtime/launch/planning/sources.ts';
 import { unseenModuleOf } from '../../runtime/launch/planning/unseen-module.ts';
 import { Refusal } from '../../runtime/launch/refusal.ts';
 import { rehearse } from '../../runtime/launch/running/rehearsal.ts';
-import { abbreviate } from '../../runtime/tla/errors.ts';
-import { stringsIn } from '../../runtime/tla/leaves.ts';
 import { setStandIns } from '../../runtime/tla/stand-ins.ts';
 import type { TimeLimit } from '../checking/time-limit.ts';
 import { deploymentOf } from './compiled-module.ts';
 import { compiledFor, inputsOf, keptBoundWarnings } from './compiled-spec.ts';
 import type { Configure } from './compiled-spec.ts';
+import { realValuesOf } from './real-values.ts';
 import { runConstants } from './run-constants.ts';
 
 /**
@@ -56,7 +52,7 @@ export async function rehearseSpec(
     const nodes = deployment.nodes.map(({ processes }) =>
       processes.map(({ declaration }) => declaration.name),
     );
-    const values = limit.enforce(() => valuesOf(deployment));
+    const values = limit.enforce(() => realValuesOf(deployment));
     return { refusal: undefined, departures, warnings, nodes, values };
   } catch (error) {
     if (error instanceof Refusal) return { refusal: error.message, departures: [], warnings: [] };
@@ -65,21 +61,4 @@ export async function rehearseSpec(
     // The check that follows has model values, and may share this copy of the runtime.
     setStandIns(undefined);
   }
-}
-
-/** The constants and the value parameters. It leaves out a value that tells a check no more than another of its name. */
-function valuesOf({ constants, nodes }: Deployment): readonly RealValue[] {
-  const parameters = nodes
-    .flatMap(({ processes }) => processes)
-    .flatMap(({ archetype, values }) =>
-      Object.entries(values).map(([name, value]) => [`${archetype.name}.${name}`, value] as const),
-    );
-  const values = [...Object.entries(valuesAmong(constants)), ...parameters].map(([name, value]) => ({
-    name,
-    text: abbreviate(value),
-    outline: outlineOf(value),
-    largest: largestNumberIn(value),
-    duration: stringsIn(value).find(isDurationText),
-  }));
-  return [...new Map(values.map((one) => [[one.name, one.outline, one.duration].join(), one])).values()];
 }

@@ -145,9 +145,11 @@ describe('a constant that differs from that of the search', () => {
   it.each([
     ['other names', 'Batch = {a, b}', ['ann', 'bob'], undefined],
     ['more names', 'Batch = {a, b}', ['ann', 'bob', 'cy'], '({a, b} in the model)'],
+    ['the same string', 'Batch = "test"', 'test', undefined],
+    ['another string', 'Batch = "test"', 'live', 'Batch = "live" ("test" in the model)'],
     ['another Boolean', 'Batch = FALSE', true, 'Batch = TRUE (FALSE in the model)'],
     ['a value in place of a definition', 'Batch <- Small', { size: 2000 }, 'Batch = [size |-> 2000].'],
-  ])('is compared by its numbers and sizes: %s', async (_name, constant, real, doubt) => {
+  ])("is compared with the model's: %s", async (_name, constant, real, doubt) => {
     const algorithm = windowOf('sent - got < 2');
     const folder = folderWith({
       's.tla': specOf(algorithm, 'CONSTANT Batch\nSmall == [size |-> 2]'),
@@ -226,10 +228,11 @@ describe('a loop that sends for each input', () => {
     ['can finish', relay, 'take: while (n < 2) { out := net[self]; n := n + 1 }'],
     ['reads in two places', relay, 'take: while (TRUE) { out := net[self]; again: out := net[self] }'],
     ['sends in a circle', relay, 'take: while (TRUE) { n := net[self]; if (n = 7) { net[1] := n } }'],
+    ['has a computed id', 'work: while (TRUE) { net[Batch] := net[self] }', sink],
     ['sends back', 'work: while (TRUE) { net[0] := net[self] }', sink],
   ])('is doubted if a reader %s', async (_name, worker, store) => {
     expect(await doubtsOf(pipelineOf(worker, store), '{}')).toEqual([
-      expect.stringMatching(/room for any load on AFront\.input\. But the loop at AFront\.feed /),
+      expect.stringMatching(/room for any load from AFront\.input\. But the loop at AFront\.feed /),
     ]);
   });
 
@@ -265,9 +268,18 @@ it('a window of the results of a task may be too many bytes', async () => {
     .replace('AStore(ref net[_])', 'AStore(ref net[_], ref scan)')
     .replace('net[1] := 1 }', 'scan := sent; pass: with (page = scan) { net[1] := 1 } }')
     .replace('AStore(ref network[_])', 'AStore(ref network[_], NewTask({Ok(1)})) mapping @2 via Task');
-  expect(await doubtsOf(algorithm, '{}')).toEqual([
-    expect.stringContaining('data of any size from AStore.scan'),
-  ]);
+  expect(await doubtsOf(algorithm, '{}')).toEqual([expect.stringContaining('any load from AStore.scan')]);
+});
+
+it.each([
+  ['count[self] >= 2', []],
+  ['count[self] >= input', [expect.stringContaining('any load from AStore.input')]],
+])('inputs count for the length of a mailbox unless that meets a literal: %s', async (test, doubts) => {
+  const algorithm = waitingFor(test)
+    .replace('ref out, size)', 'ref out, ref input)')
+    .replace('wait: await', 'wait: with (first = input) { skip }; again: await')
+    .replace('<<>>, 2)', '<<>>, NewInputChannel({2}, 2)) mapping @4 via InputChannel');
+  expect(await doubtsOf(algorithm, '{}')).toEqual(doubts);
 });
 
 it('the doubt names the capacity of the settings', async () => {

@@ -1,8 +1,9 @@
 /** Describes, for the note of real-load.ts, the ways in which a program may have more to do than its model. */
 import { abbreviate } from '../../../runtime/tla/errors.ts';
-import { outlineOf, outlineOfName } from '../../config/index.ts';
-import type { ProgramSettings } from '../../config/index.ts';
-import type { ProgramParameter } from '../../model/plan/program-plan.ts';
+import { isModelValue, isSet } from '../../../runtime/tla/index.ts';
+import type { Value } from '../../../runtime/tla/index.ts';
+import { isListable } from '../../../runtime/tla/value.ts';
+import type { ProgramSettings, RealValue } from '../../config/index.ts';
 import { replacedValues } from '../program-report.ts';
 import type { CheckedProgram } from './checked-program.ts';
 
@@ -14,10 +15,18 @@ export function uncheckedValues(program: CheckedProgram, settings: ProgramSettin
 function valuesOfFile(program: CheckedProgram, settings: ProgramSettings): readonly string[] {
   if (settings.rehearsal === undefined)
     return replacedValues(program.model, settings).map((name) => `the ${name} of ${settings.file}`);
-  return program.givenValues.flatMap(({ name, text, outline, checked }) => {
-    if (checked === undefined) return outline === outlineOfName ? [] : `${name} = ${text}`;
-    return outline === outlineOf(checked) ? [] : `${name} = ${text} (${abbreviate(checked)} in the model)`;
-  });
+  return program.givenValues
+    .filter((given) => given.checked === undefined || !isAsChecked(given, given.checked))
+    .map(
+      ({ name, text, checked }) =>
+        `${name} = ${text}${checked === undefined ? '' : ` (${abbreviate(checked)} in the model)`}`,
+    );
+}
+
+/** A set of model values stands for any set of as many names. */
+function isAsChecked({ text, nameCount }: RealValue, checked: Value): boolean {
+  const isOfModelValues = isSet(checked) && isListable(checked) && checked.toArray().every(isModelValue);
+  return text === abbreviate(checked) || (isOfModelValues && checked.size === nameCount);
 }
 
 /** A check does not load the user's module, which can give any constant or value parameter. */
@@ -32,21 +41,10 @@ export function valuesAbove(room: number, { rehearsal }: ProgramSettings): reado
     .map(({ name, text }) => `${name} = ${text}`);
 }
 
-/** A model lists a few small inputs and calls. */
-export function hostInputs(program: CheckedProgram): readonly string[] {
-  return namesOfRead(program, ['InputChannel', 'Endpoint']).map((name) => `any load on ${name}`);
-}
-
-/** A few real results or files can be too many bytes for a mailbox. */
-export function foreignData(program: CheckedProgram): readonly string[] {
-  return namesOfRead(program, ['Task', 'FileSystem']).map((name) => `data of any size from ${name}`);
-}
-
-function namesOfRead(
-  program: CheckedProgram,
-  models: readonly ProgramParameter['model'][],
-): readonly string[] {
-  return program.parameters
-    .filter(({ model, mapping }) => models.includes(model) && mapping.uses.includes('r'))
-    .map(({ name }) => name);
+/** A model lists a few small inputs, calls, results and files. The real ones can be many or large, or name a large count. */
+export function foreignLoad({ parameters }: CheckedProgram): readonly string[] {
+  const sources: readonly unknown[] = ['InputChannel', 'Endpoint', 'Task', 'FileSystem'];
+  return parameters
+    .filter(({ model, mapping }) => sources.includes(model) && mapping.uses.includes('r'))
+    .map(({ name }) => `any load from ${name}`);
 }

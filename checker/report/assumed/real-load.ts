@@ -3,10 +3,11 @@
  * `Window = 2` all messages fit into a mailbox, and with `Window: 5000` two processes may block each other for ever.
  *
  * Such load can reach a buffer in too many ways to follow: through a message, a countdown, or five sends in each round. So
- * this rule evaluates nothing. It doubts the verdict whenever the program may have more load than the search had, unless the
+ * this rule evaluates nothing. It doubts a buffer that may get more load than in the search, unless the
  * text alone shows that the buffers stay short (surplus.ts) or keep being emptied (steady-readers.ts).
  */
 import { grouped, isMailbox } from '../../../compiler/internals.ts';
+import type { CoreArgument } from '../../../compiler/internals.ts';
 import {
   defaultEndpointCapacity,
   defaultMailboxBytes,
@@ -20,7 +21,8 @@ import { safetyChecksOf } from '../../search/index.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { foreignData, hostInputs, uncheckedValues, valuesAbove } from './load-sources.ts';
+import { isComparison, operandsOf } from './data-flow.ts';
+import { foreignLoad, uncheckedValues, valuesAbove } from './load-sources.ts';
 import { SteadyReaders } from './steady-readers.ts';
 import { bytesText, loopsWithSurplus } from './surplus.ts';
 
@@ -37,8 +39,8 @@ interface Risk {
   readonly buffer: RealBuffer;
   /** Such as `the loop at ABoss.send (s.tla:7:5)`. */
   readonly filler: string;
-  /** What may drive it beside the buffer's `values`, such as `any load on AFront.api`. */
-  readonly inputs?: readonly string[];
+  /** What may drive it beside the buffer's `values`, such as `any load from AFront.api`. */
+  readonly inputs: readonly string[];
 }
 
 export function realLoadNotes(program: CheckedProgram): readonly Note[] {
@@ -66,7 +68,7 @@ export function realLoadNotes(program: CheckedProgram): readonly Note[] {
 }
 
 /** If there is none, the search has had all the load of the program. */
-function loadOf({ buffer, inputs = [] }: Risk): readonly string[] {
+function loadOf({ buffer, inputs }: Risk): readonly string[] {
   return [...buffer.values, ...inputs];
 }
 
@@ -80,13 +82,12 @@ function blockingRisks(program: CheckedProgram, settings: ProgramSettings): read
   const mayBlock = (sender: ProgramParameter): boolean => !readers.takeAllOf(sender.declaration);
   return (['TcpMailbox', 'Channel'] as const).flatMap((kind) => {
     const bufferOf = kind === 'Channel' ? channelOf : mailboxOf;
-    const inputs = [...hostInputs(program), ...(kind === 'Channel' ? [] : foreignData(program))];
     const ofLoops = loopsWithSurplus(program, kind)
       .filter(({ parameter }) => mayBlock(parameter))
       .map(({ place, parameter }) => ({
         buffer: bufferOf(program, settings, parameter),
         filler: `the loop at ${place}`,
-        inputs,
+        inputs: foreignLoad(program),
       }));
     const ofCrowds = program
       .parametersWith(kind)
@@ -94,6 +95,7 @@ function blockingRisks(program: CheckedProgram, settings: ProgramSettings): read
       .map((sender) => ({
         buffer: bufferOf(program, settings, sender),
         filler: 'more senders than in the model',
+        inputs: [],
       }));
     return [...ofLoops, ...ofCrowds];
   });
@@ -114,23 +116,44 @@ function countingRisks(program: CheckedProgram, settings: ProgramSettings): read
   return program.parametersWith('MailboxLength').map((counter) => ({
     buffer: mailboxOf(program, settings, counter),
     filler: `the messages that ${counter.name} counts`,
+    inputs: meetsOnlyLiterals(program, counter) ? [] : foreignLoad(program),
   }));
 }
 
-/** The model of a relaxed mailbox may lose any message too. So only a fair delivery, which a property may need, hides a loss. */
+/** True if each use of the length is a test such as `count[self] = 0`, which no input can change. */
+function meetsOnlyLiterals(program: CheckedProgram, counter: ProgramParameter): boolean {
+  const symbols = program.symbolsOf(counter);
+  const temporaries = program.steps.flatMap((step) =>
+    step.kind === 'read' && symbols.has(step.parameter) ? step.temporary : [],
+  );
+  const isLength = (node: CoreArgument): boolean =>
+    (node.kind === 'temporary' && temporaries.includes(node.temporary)) ||
+    (node.kind === 'nestedRead' && symbols.has(node.parameter));
+  const tested: readonly CoreArgument[] = program.expressions
+    .filter((node) => isComparison(node) && operandsOf(node).some(({ kind }) => kind === 'integer'))
+    .flatMap(operandsOf);
+  return program.expressions.filter(isLength).every((length) => tested.includes(length));
+}
+
+/**
+ * The model of a relaxed mailbox may lose any message too. So only a fair delivery, which a property may need, hides a loss.
+ * Inputs do not count, because such a mailbox sheds their load without blocking.
+ */
 function losingRisks(program: CheckedProgram, settings: ProgramSettings): readonly Risk[] {
   if (safetyChecksOf(program.model).temporal.length === 0) return [];
   return loopsWithSurplus(program, 'RelaxedMailbox').map(({ place, parameter }) => ({
     buffer: mailboxOf(program, settings, parameter),
     filler: `the loop at ${place}`,
+    inputs: [],
   }));
 }
 
-/** A step may wait for more calls than can be open. held-calls.ts has the note on many callers. */
+/** A step may wait for more calls than can be open. The number of callers does not count, since held-calls.ts notes that. */
 function callRisks(program: CheckedProgram, settings: ProgramSettings): readonly Risk[] {
   return loopsWithSurplus(program, 'Endpoint').map(({ place, parameter }) => ({
     buffer: endpointOf(program, settings, parameter),
     filler: `the loop at ${place}`,
+    inputs: [],
   }));
 }
 

@@ -8,7 +8,7 @@
  * of a pipeline does, then their readers must be steady too. No circle of processes is.
  */
 import { hasBehaviour } from '../../../compiler/internals.ts';
-import type { ReadStep, Step } from '../../../compiler/internals.ts';
+import type { ReadStep, Step, WriteStep } from '../../../compiler/internals.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { accessesOf, allStepsOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
@@ -29,16 +29,23 @@ export class SteadyReaders {
 
   /** True if they read all that a declaration sends to TCP mailboxes and channels. */
   takeAllOf(declaration: number): boolean {
-    const { program, routes } = this;
     return this.stepsOf(declaration)
       .filter((step) => step.kind === 'write')
       .every((send) =>
-        program
+        this.program
           .targetsOf({ symbol: send.parameter }, declaration)
-          .filter((sender) => routes.queues.includes(sender))
-          .map((sender) => routes.readersOf({ sender, send }))
-          .every((readers) => readers.length > 0 && readers.every((one) => this.isSteady(one.declaration))),
+          .filter((sender) => this.routes.queues.includes(sender))
+          .every((sender) => this.take(sender, send)),
       );
+  }
+
+  /** With other constants, a computed index may name a buffer that no process reads. */
+  private take(sender: ProgramParameter, send: WriteStep): boolean {
+    const isAddressFixed = send.indices.every(({ kind }) => kind === 'integer' || kind === 'string');
+    const readers = this.routes.readersOf({ sender, send });
+    return (
+      isAddressFixed && readers.length > 0 && readers.every(({ declaration }) => this.isSteady(declaration))
+    );
   }
 
   private isSteady(declaration: number): boolean {

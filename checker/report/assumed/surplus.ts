@@ -21,7 +21,7 @@ import type { Note } from '../notes.ts';
 import { accessesOf, placeTextOf } from './checked-program.ts';
 import type { Access, CheckedProgram } from './checked-program.ts';
 import { sectionInGrowingLoop } from './growing-loops.ts';
-import { hostInputs } from './load-sources.ts';
+import { foreignLoad } from './load-sources.ts';
 import { SteadyReaders } from './steady-readers.ts';
 
 /** The resources that hold messages or calls until a step takes or answers them. */
@@ -48,8 +48,8 @@ export function channelSurplusNotes(program: CheckedProgram): readonly Note[] {
   const loops = loopsWithSurplus(program, 'Channel').filter(
     ({ parameter }) => !readers.takeAllOf(parameter.declaration),
   );
-  if (loops.length === 0 || hostInputs(program).length === 0) return [];
-  const text = `Assumed: no sender waits for ever at a full channel. A run may get more inputs than the model has, and a loop may send more than it reads at ${placesOf(loops)}`;
+  if (loops.length === 0 || foreignLoad(program).length === 0) return [];
+  const text = `Assumed: no sender waits for ever at a full channel. A run may get more load than the model has, and a loop may send more than it reads at ${placesOf(loops)}`;
   return [note('scope', text)];
 }
 

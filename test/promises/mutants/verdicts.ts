@@ -421,7 +421,7 @@ export const verdictMutants: readonly CodeMutant[] = [
   {
     name: 'surplus-of-best-branch',
     promise: 'An ok names the loops that may send more than they read.',
-    file: 'checker/report/assumed/surplus.ts',
+    file: 'checker/report/assumed/growing-loops.ts',
     edit: ['Math.max(...afterBlocks)', 'Math.min(...afterBlocks)'],
     caughtBy: [['checker/report/assumed/capacities.test.ts', 'is named in the verdict: %s']],
   },

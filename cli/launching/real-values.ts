@@ -1,0 +1,46 @@
+/** Describes the values of a program for a check, which compares them with those of its model. */
+import type { RealValue } from '../../checker/config/index.ts';
+import { valuesAmong } from '../../runtime/launch/planning/constants.ts';
+import type { Deployment } from '../../runtime/launch/planning/deployment.ts';
+import { isDurationText } from '../../runtime/launch/planning/resource-options.ts';
+import { abbreviate } from '../../runtime/tla/errors.ts';
+import { isModelValue, isSet } from '../../runtime/tla/index.ts';
+import type { Value } from '../../runtime/tla/index.ts';
+import { entriesOf, stringsIn } from '../../runtime/tla/leaves.ts';
+import { isListable } from '../../runtime/tla/value.ts';
+
+/** The constants and the value parameters. Processes that share a value list it once. */
+export function realValuesOf({ constants, nodes }: Deployment): readonly RealValue[] {
+  const parameters = nodes
+    .flatMap(({ processes }) => processes)
+    .flatMap(({ archetype, values }) =>
+      Object.entries(values).map(([name, value]) => [`${archetype.name}.${name}`, value] as const),
+    );
+  const values = [...Object.entries(valuesAmong(constants)), ...parameters].map(([name, value]) => ({
+    name,
+    text: abbreviate(value),
+    nameCount: nameCountOf(value),
+    largest: largestNumberIn(value),
+    duration: stringsIn(value).find(isDurationText),
+  }));
+  return [...new Map(values.map((one) => [`${one.name} ${one.text}`, one])).values()];
+}
+
+function nameCountOf(value: Value): number | undefined {
+  if (!isSet(value) || !isListable(value)) return undefined;
+  return value.toArray().every((one) => typeof one === 'string' || isModelValue(one))
+    ? value.size
+    : undefined;
+}
+
+function largestNumberIn(value: Value): number {
+  if (typeof value === 'number' || typeof value === 'bigint') return Number(value);
+  const parts = partsOf(value);
+  return parts.reduce<number>((largest, part) => Math.max(largest, largestNumberIn(part)), parts.length);
+}
+
+/** The elements of a set, or the results of a function. */
+function partsOf(value: Value): readonly Value[] {
+  if (isSet(value)) return isListable(value) ? value.toArray() : [];
+  return entriesOf(value).map(([, result]) => result);
+}
