@@ -41,7 +41,7 @@ export interface RealValue {
   readonly text: string;
   /** The size of a set that has only strings and model values. Undefined for any other value. */
   readonly nameCount: number | undefined;
-  /** The largest integer within the value, or the largest size of a set or function there that can be listed. */
+  /** The largest integer within the value, or the largest size of a set or function there. Huge for one that cannot be listed. */
   readonly largest: number;
   /** The first string within the value that looks like a duration, such as `2s`. */
   readonly duration: string | undefined;

@@ -4,7 +4,7 @@ import { valuesAmong } from '../../runtime/launch/planning/constants.ts';
 import type { Deployment } from '../../runtime/launch/planning/deployment.ts';
 import { isDurationText } from '../../runtime/launch/planning/resource-options.ts';
 import { abbreviate } from '../../runtime/tla/errors.ts';
-import { isModelValue, isSet } from '../../runtime/tla/index.ts';
+import { isFunctionLike, isModelValue, isSet } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { entriesOf, stringsIn } from '../../runtime/tla/leaves.ts';
 import { isListable } from '../../runtime/tla/value.ts';
@@ -35,12 +35,7 @@ function nameCountOf(value: Value): number | undefined {
 
 function largestNumberIn(value: Value): number {
   if (typeof value === 'number' || typeof value === 'bigint') return Number(value);
-  const parts = partsOf(value);
+  if ((isSet(value) || isFunctionLike(value)) && !isListable(value)) return Number.MAX_SAFE_INTEGER;
+  const parts = isSet(value) ? value.toArray() : entriesOf(value).map(([, result]) => result);
   return parts.reduce<number>((largest, part) => Math.max(largest, largestNumberIn(part)), parts.length);
-}
-
-/** The elements of a set, or the results of a function. */
-function partsOf(value: Value): readonly Value[] {
-  if (isSet(value)) return isListable(value) ? value.toArray() : [];
-  return entriesOf(value).map(([, result]) => result);
 }

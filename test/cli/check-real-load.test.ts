@@ -72,6 +72,11 @@ const crowdAtChannel = tla`
   fair process (Worker \in Slots) == instance AWorker(ref queue, ref finished) mapping @1 via Channel;
   fair process (Store = 0) == instance AStore(ref queue, ref finished) mapping @1 via Channel;`;
 
+const twoWrites = tla`
+  archetype AStore(ref jobs) variables m = 0; { one: jobs := 1; two: jobs := 2; take: m := jobs }
+  variables queue = NewChannel(Batch);
+  fair process (Store = 0) == instance AStore(ref queue) mapping @1 via Channel;`;
+
 const crowdAtMailbox = tla`
   archetype AWorker(ref net[_], ref done) { put: net[0] := self; done := done + 1 }
   archetype AStore(ref net[_], ref done) variables m = 0; { join: await done = Batch; m := net[self] }
@@ -100,8 +105,9 @@ describe('a constant that differs from that of the search', () => {
     ['a window in a variable', windowOf('sent - got < width'), 'may fill network'],
     ['a window that is a set', windowOf('sent - got < Cardinality(Slots)'), 'may fill network'],
     ['a window over channels', windowOverChannels, 'may fill the channel asked'],
-    ['writers of a channel', crowdAtChannel, 'more senders than in the model may fill the channel queue'],
+    ['writers of a channel', crowdAtChannel, 'the writes to AWorker.results may fill the channel queue'],
     ['senders of one node', crowdAtMailbox, 'more senders than in the model may fill network'],
+    ['the capacity of a channel', twoWrites, 'the writes to AStore.jobs may fill the channel queue'],
     ['a batch of calls', batchOfCalls, 'may fill AStore.api (4,096 open calls)'],
     [
       'calls that are read within an expression',
@@ -175,8 +181,14 @@ describe('a search with a real constant that exceeds a capacity', () => {
     expect(await doubtsAt(1025, window)).toEqual([expect.stringMatching(/room for Batch = 1025\. /)]);
   });
 
-  it('is doubted within a record that replaces a constant', async () => {
-    const spec = specOf(windowOf('sent - got < Batch.size'), 'CONSTANT Batch\nLarge == [size |-> 1025]');
+  it.each([
+    ['Batch.size', '[size |-> 1025]'],
+    ['Cardinality(Batch)', '1..100000'],
+  ])('is doubted if a definition gives it: %s', async (width, large) => {
+    const spec = specOf(
+      windowOf(`sent - got < ${width}`),
+      `INSTANCE FiniteSets\nCONSTANT Batch\nLarge == ${large}`,
+    );
     const folder = folderWith({ 's.tla': spec, 's.cfg': 'CONSTANT Batch <- Large', 's.yaml': '{}' });
     const { report } = await jsonOf(
       folder,
@@ -188,7 +200,7 @@ describe('a search with a real constant that exceeds a capacity', () => {
       ...finishes,
     );
     expect(textsOf(report['noteDetails'] as Note[], 'real-load')).toEqual([
-      expect.stringContaining('room for Batch = [size |-> 1025].'),
+      expect.stringContaining('room for Batch = '),
     ]);
   });
 
@@ -234,6 +246,11 @@ describe('a loop that sends for each input', () => {
     expect(await doubtsOf(pipelineOf(worker, store), '{}')).toEqual([
       expect.stringMatching(/room for any load from AFront\.input\. But the loop at AFront\.feed /),
     ]);
+  });
+
+  it('is doubted if the constants give the id of a reader', async () => {
+    const algorithm = pipelineOf(relay, sink).replace('(Store = 2)', '(Store = Batch)');
+    expect(await doubtsOf(algorithm, settingsWith(3))).toEqual([expect.stringContaining('Batch = 3')]);
   });
 
   const front = tla`

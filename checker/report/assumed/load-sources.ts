@@ -4,6 +4,7 @@ import { isModelValue, isSet } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { isListable } from '../../../runtime/tla/value.ts';
 import type { ProgramSettings, RealValue } from '../../config/index.ts';
+import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { replacedValues } from '../program-report.ts';
 import type { CheckedProgram } from './checked-program.ts';
 
@@ -41,9 +42,15 @@ export function valuesAbove(room: number, { rehearsal }: ProgramSettings): reado
     .map(({ name, text }) => `${name} = ${text}`);
 }
 
-/** A model lists a few small inputs, calls, results and files. The real ones can be many or large, or name a large count. */
+/** A model lists a few small inputs, calls, results, files and ticks. The real ones can be many or large, or name a large count. */
 export function foreignLoad({ parameters }: CheckedProgram): readonly string[] {
-  const sources: readonly unknown[] = ['InputChannel', 'Endpoint', 'Task', 'FileSystem'];
+  const sources: readonly ProgramParameter['model'][] = [
+    'InputChannel',
+    'Endpoint',
+    'Task',
+    'FileSystem',
+    'Clock',
+  ];
   return parameters
     .filter(({ model, mapping }) => sources.includes(model) && mapping.uses.includes('r'))
     .map(({ name }) => `any load from ${name}`);

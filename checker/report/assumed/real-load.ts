@@ -79,36 +79,29 @@ function unique(texts: readonly string[]): readonly string[] {
 /** A sender blocks at a full TCP mailbox or channel. */
 function blockingRisks(program: CheckedProgram, settings: ProgramSettings): readonly Risk[] {
   const readers = new SteadyReaders(program);
-  const mayBlock = (sender: ProgramParameter): boolean => !readers.takeAllOf(sender.declaration);
   return (['TcpMailbox', 'Channel'] as const).flatMap((kind) => {
-    const bufferOf = kind === 'Channel' ? channelOf : mailboxOf;
-    const ofLoops = loopsWithSurplus(program, kind)
-      .filter(({ parameter }) => mayBlock(parameter))
-      .map(({ place, parameter }) => ({
-        buffer: bufferOf(program, settings, parameter),
-        filler: `the loop at ${place}`,
-        inputs: foreignLoad(program),
-      }));
-    const ofCrowds = program
+    const loops = loopsWithSurplus(program, kind);
+    return program
       .parametersWith(kind)
-      .filter((sender) => isCrowded(program, sender) && mayBlock(sender))
-      .map((sender) => ({
-        buffer: bufferOf(program, settings, sender),
-        filler: 'more senders than in the model',
-        inputs: [],
-      }));
-    return [...ofLoops, ...ofCrowds];
+      .filter(({ mapping, declaration }) => mapping.uses.includes('w') && !readers.takeAllOf(declaration))
+      .flatMap((sender) => {
+        const buffer = (kind === 'Channel' ? channelOf : mailboxOf)(program, settings, sender);
+        const loop = loops.find(({ parameter }) => parameter === sender);
+        if (loop !== undefined)
+          return { buffer, filler: `the loop at ${loop.place}`, inputs: foreignLoad(program) };
+        // Other values may also make a channel smaller, so that two writes fill it.
+        if (kind === 'Channel') return { buffer, filler: `the writes to ${sender.name}`, inputs: [] };
+        return isCrowded(program, sender)
+          ? { buffer, filler: 'more senders than in the model', inputs: [] }
+          : [];
+      });
   });
 }
 
 /** The senders of one node share their room, so they can fill it without a loop. */
 function isCrowded(program: CheckedProgram, sender: ProgramParameter): boolean {
   const nodes = program.startedWritersOf(sender);
-  return (
-    sender.mapping.uses.includes('w') &&
-    nodes.some(({ length }) => length > 1) &&
-    nodes.flat().length > program.writersOf(sender).length
-  );
+  return nodes.some(({ length }) => length > 1) && nodes.flat().length > program.writersOf(sender).length;
 }
 
 /** A step may wait for a length that a mailbox never has. */
@@ -172,7 +165,7 @@ function mailboxOf(
   };
 }
 
-/** A channel has its real capacity in the model. */
+/** With the same constants, a channel has its real capacity in the model. */
 function channelOf(
   program: CheckedProgram,
   settings: ProgramSettings,

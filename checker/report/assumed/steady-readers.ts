@@ -14,7 +14,7 @@ import { accessesOf, allStepsOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { endsSection } from './control-flow.ts';
 import { sectionInGrowingLoop } from './growing-loops.ts';
-import { MessageRoutes } from './message-routes.ts';
+import { MessageRoutes, constantIndexOf, hasId } from './message-routes.ts';
 
 export class SteadyReaders {
   private readonly program: CheckedProgram;
@@ -39,13 +39,24 @@ export class SteadyReaders {
       );
   }
 
-  /** With other constants, a computed index may name a buffer that no process reads. */
   private take(sender: ProgramParameter, send: WriteStep): boolean {
-    const isAddressFixed = send.indices.every(({ kind }) => kind === 'integer' || kind === 'string');
     const readers = this.routes.readersOf({ sender, send });
     return (
-      isAddressFixed && readers.length > 0 && readers.every(({ declaration }) => this.isSteady(declaration))
+      readers.length > 0 &&
+      readers.every(({ declaration }) => this.reaches(send, declaration) && this.isSteady(declaration))
     );
+  }
+
+  /** With other constants, a computed index or id may leave a buffer without a reader. So both must be literals. */
+  private reaches(send: WriteStep, reader: number): boolean {
+    const [index, ...further] = send.indices;
+    if (index === undefined) return true;
+    const { program } = this;
+    const id = constantIndexOf(program, send);
+    const areLiterals = [index, program.model.spec.layout.declarations[reader]?.id].every(
+      (one) => one?.kind === 'integer' || one?.kind === 'string',
+    );
+    return areLiterals && further.length === 0 && id !== undefined && hasId(program, reader, id);
   }
 
   private isSteady(declaration: number): boolean {
