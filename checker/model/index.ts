@@ -60,6 +60,7 @@ export type { Activity, ProfileMemory, SlowCause, SlowReason } from './profiler.
 export type { Placement } from './machine/placement.ts';
 export { capacitiesOf, isInBytes } from './plan/capacities.ts';
 export { changesMemory } from './plan/program-plan.ts';
+export { replacedValues } from './plan/replaced-values.ts';
 export { settingsError } from './plan/settings-names.ts';
 export { partsOf } from './plan/names.ts';
 export { durableNames, optionSpan } from './plan/restart-plan.ts';

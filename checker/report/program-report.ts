@@ -1,5 +1,5 @@
 /** A verdict is about a model. These caveats say where the user's program may differ from it, and what to do then. */
-import { capacitiesOf, changesMemory, isInBytes } from '../model/index.ts';
+import { capacitiesOf, changesMemory, isInBytes, replacedValues } from '../model/index.ts';
 import type { BuiltModel, Placement } from '../model/index.ts';
 import type { ProgramSettings } from '../config/index.ts';
 import { claimedCrashCaveats } from './claimed-crashes.ts';
@@ -142,7 +142,7 @@ function ofSettings(model: BuiltModel, settings: ProgramSettings, placement: Pla
         'Correct the names, list declarations instead of ids, or check with the constants of the program.',
     ),
     ...sentence(
-      replacedValues(model, settings),
+      replacedValues(model.spec.layout, settings),
       (names) => `The check took ${names} from the model, not from ${file}.`,
     ),
     ...(rehearsal === undefined
@@ -177,21 +177,4 @@ function ofSettings(model: BuiltModel, settings: ProgramSettings, placement: Pla
 
 function withCause(name: string, cause: string | undefined): string {
   return cause === undefined ? name : `${name} (${cause})`;
-}
-
-/** The constants and value parameters that the settings give. */
-export function replacedValues(
-  { spec }: BuiltModel,
-  { constants, parameters }: ProgramSettings,
-): readonly string[] {
-  const values = spec.layout.declarations.flatMap(({ body }) =>
-    body.params
-      .filter(({ name, ref }) => !ref && parameters.some((one) => one.name === name && isFor(one, body.name)))
-      .map(({ name }) => `${body.name}.${name}`),
-  );
-  return [...constants.map(({ name }) => name), ...values];
-}
-
-function isFor({ section, owner }: ProgramSettings['parameters'][number], archetype: string): boolean {
-  return section === 'nodes' || owner === archetype;
 }

@@ -7,7 +7,7 @@ import { abbreviate } from '../../runtime/tla/errors.ts';
 import { isFunctionLike, isModelValue, isSet } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { entriesOf, stringsIn } from '../../runtime/tla/leaves.ts';
-import { isListable } from '../../runtime/tla/value.ts';
+import { isListable, textOf } from '../../runtime/tla/value.ts';
 
 /** The constants and the value parameters. Processes that share a value list it once. */
 export function realValuesOf({ constants, nodes }: Deployment): readonly RealValue[] {
@@ -19,11 +19,12 @@ export function realValuesOf({ constants, nodes }: Deployment): readonly RealVal
   const values = [...Object.entries(valuesAmong(constants)), ...parameters].map(([name, value]) => ({
     name,
     text: abbreviate(value),
+    wholeText: textOf(value),
     nameCount: nameCountOf(value),
     largest: largestNumberIn(value),
     duration: stringsIn(value).find(isDurationText),
   }));
-  return [...new Map(values.map((one) => [`${one.name} ${one.text}`, one])).values()];
+  return [...new Map(values.map((one) => [`${one.name} ${one.wholeText}`, one])).values()];
 }
 
 function nameCountOf(value: Value): number | undefined {

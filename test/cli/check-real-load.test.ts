@@ -108,12 +108,6 @@ describe('a constant that differs from that of the search', () => {
     ['writers of a channel', crowdAtChannel, 'the writes to AWorker.results may fill the channel queue'],
     ['senders of one node', crowdAtMailbox, 'more senders than in the model may fill network'],
     ['the capacity of a channel', twoWrites, 'the writes to AStore.jobs may fill the channel queue'],
-    ['a batch of calls', batchOfCalls, 'may fill AStore.api (4,096 open calls)'],
-    [
-      'calls that are read within an expression',
-      serverWith('waiting := Append(waiting, IF room > 0 THEN api.id ELSE 0)'),
-      'may fill AStore.api',
-    ],
   ])('is doubted with %s', async (_name, algorithm, cause) => {
     expect(await doubtsOf(algorithm, settingsWith(2))).toEqual([]);
     const doubts = await doubtsOf(algorithm, settingsWith(100));
@@ -154,6 +148,13 @@ describe('a constant that differs from that of the search', () => {
     ['the same string', 'Batch = "test"', 'test', undefined],
     ['another string', 'Batch = "test"', 'live', 'Batch = "live" ("test" in the model)'],
     ['another Boolean', 'Batch = FALSE', true, 'Batch = TRUE (FALSE in the model)'],
+    [
+      'a long string with another end',
+      `Batch = "${'x'.repeat(500)}a"`,
+      `${'x'.repeat(500)}b`,
+      '(503 characters) in the model',
+    ],
+    ['the same long string', `Batch = "${'x'.repeat(500)}"`, 'x'.repeat(500), undefined],
     ['a value in place of a definition', 'Batch <- Small', { size: 2000 }, 'Batch = [size |-> 2000].'],
   ])("is compared with the model's: %s", async (_name, constant, real, doubt) => {
     const algorithm = windowOf('sent - got < 2');
@@ -211,6 +212,71 @@ describe('a search with a real constant that exceeds a capacity', () => {
   });
 });
 
+describe('a number in the code that exceeds a capacity', () => {
+  it.each([
+    ['2000', /room for 2,000 at s\.tla:\d+:\d+\. /],
+    ['2 * 1024', /room for 2,048 at /],
+    ['600 * Batch', /room for 1,200 at /],
+    ['2^11', /room for the power at /],
+  ])('is doubted if the model lacks that capacity: %s', async (width, doubt) => {
+    const test = `sent - got < ${width}`;
+    expect(await doubtsOf(windowOf(test), '{}')).toEqual([expect.stringMatching(doubt)]);
+    expect(await doubtsOf(windowOf(test, 'NewBoundedMailboxes({0, 1}, 1024)'), '{}')).toEqual([]);
+  });
+
+  it('is compared with the capacity of the settings', async () => {
+    const roomy = { params: { net: { receiveChanSize: 2000 } } };
+    const settings = JSON.stringify({ archetypes: { AStore: roomy, AWorker: roomy } });
+    expect(await doubtsOf(windowOf('sent - got < 2000'), settings)).toEqual([]);
+  });
+
+  it('is doubted if a step waits for so many messages', async () => {
+    const algorithm = tla`
+  archetype ASensor(ref net[_]) variables sent = 0; { send: while (sent < 40) { sent := sent + 1; net[0] := 1 } }
+  archetype AStore(ref count[_]) { wait: await count[self] >= 40 }
+  variables network = NewBoundedMailboxes({0}, 40);
+  fair process (Sensor = 1) == instance ASensor(ref network[_]) mapping @1[_] via TcpMailbox;
+  fair process (Store = 0) == instance AStore(ref network[_]) mapping @1[_] via MailboxLength;`;
+    const large = algorithm
+      .replace('NewBoundedMailboxes({0}, 40)', 'NewMailboxes({0})')
+      .replaceAll('40', '1100');
+    expect(await doubtsOf(algorithm, '{}')).toEqual([]);
+    expect(await doubtsOf(large, '{}')).toEqual([
+      expect.stringMatching(/room for 1,100 at .* AStore\.count counts/),
+    ]);
+  });
+});
+
+describe('a loop that may leave calls open', () => {
+  it.each([
+    ['in a statement', batchOfCalls],
+    ['within an expression', serverWith('waiting := Append(waiting, IF room > 0 THEN api.id ELSE 0)')],
+  ])('is doubted with the constants of the model, if it reads them %s', async (_name, algorithm) => {
+    expect(await doubtsOf(algorithm, settingsWith(2))).toEqual([
+      expect.stringMatching(
+        /room for any load from AStore\.api\. .* may fill AStore\.api \(4,096 open calls\)/,
+      ),
+    ]);
+  });
+});
+
+it('an input may give the size of a burst of relaxed messages', async () => {
+  const algorithm = tla`
+  \* @reads AStore.input: Nat
+  archetype AStore(ref input, ref net[_]) variables left = 0; {
+    ask: left := input;
+    send: while (left > 0) { left := left - 1; net[1] := left }
+  }
+  archetype AWorker(ref net[_]) variables m = 0; { work: while (TRUE) { m := net[self] } }
+  variables network = NewBoundedMailboxes({1}, 2);
+  fair process (Store = 0) == instance AStore(NewInputChannel({2}, 1), ref network[_])
+    mapping @1 via InputChannel mapping @2[_] via RelaxedMailbox;
+  fair process (Worker = 1) == instance AWorker(ref network[_]) mapping @1[_] via RelaxedMailbox;`;
+  expect(await doubtsOf(algorithm, '{}')).toEqual([
+    expect.stringMatching(/room for any load from AStore\.input\. But the loop at AStore\.send /),
+  ]);
+});
+
 describe('a loop that sends for each input', () => {
   const relay = 'work: while (TRUE) { net[2] := net[self] }';
   const sink = 'take: while (TRUE) { out := net[self] }';
@@ -240,7 +306,7 @@ describe('a loop that sends for each input', () => {
     ['can finish', relay, 'take: while (n < 2) { out := net[self]; n := n + 1 }'],
     ['reads in two places', relay, 'take: while (TRUE) { out := net[self]; again: out := net[self] }'],
     ['sends in a circle', relay, 'take: while (TRUE) { n := net[self]; if (n = 7) { net[1] := n } }'],
-    ['has a computed id', 'work: while (TRUE) { net[Batch] := net[self] }', sink],
+    ['is reached through a computed index', 'work: while (TRUE) { net[Batch] := net[self] }', sink],
     ['sends back', 'work: while (TRUE) { net[0] := net[self] }', sink],
   ])('is doubted if a reader %s', async (_name, worker, store) => {
     expect(await doubtsOf(pipelineOf(worker, store), '{}')).toEqual([
@@ -289,14 +355,17 @@ it('a window of the results of a task may be too many bytes', async () => {
 });
 
 it.each([
-  ['count[self] >= 2', []],
-  ['count[self] >= input', [expect.stringContaining('any load from AStore.input')]],
-])('inputs count for the length of a mailbox unless that meets a literal: %s', async (test, doubts) => {
+  ['count[self] >= 2', false],
+  ['count[self] >= input', true],
+])('inputs count for the length of a mailbox unless that meets a literal: %s', async (test, isNamed) => {
   const algorithm = waitingFor(test)
     .replace('ref out, size)', 'ref out, ref input)')
     .replace('wait: await', 'wait: with (first = input) { skip }; again: await')
     .replace('<<>>, 2)', '<<>>, NewInputChannel({2}, 2)) mapping @4 via InputChannel');
-  expect(await doubtsOf(algorithm, '{}')).toEqual(doubts);
+  // The sensor's endless loop is doubted in either case.
+  const doubts = await doubtsOf(algorithm, '{}');
+  expect(doubts).toEqual([expect.stringContaining('any load from AStore.input')]);
+  expect(doubts[0]?.includes('the messages that AStore.count counts')).toBe(isNamed);
 });
 
 it('the doubt names the capacity of the settings', async () => {

@@ -28,10 +28,10 @@ import { partsOfPlan } from '../../model/plan/formula-plan.ts';
 import { bodyOf } from '../../model/plan/plan.ts';
 import { isLeftOut, programParameters, withAnyResource } from '../../model/plan/program-plan.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
+import { replacedValues } from '../../model/plan/replaced-values.ts';
 import { nodesBehind } from '../../model/plan/time-uses.ts';
 import { placeOf, placeText, stepName } from '../../trace/index.ts';
 import { inSilence } from '../outside-search.ts';
-import { replacedValues } from '../program-report.ts';
 import { firstStates } from './first-states.ts';
 import type { Vertex } from './first-states.ts';
 import { queuesOf } from './stranded-messages.ts';
@@ -214,7 +214,7 @@ export class CheckedProgram {
    */
   get givenValues(): readonly (RealValue & { readonly checked: Value | undefined })[] {
     const { lowered, spec } = this.model;
-    const names = lowered.settings === undefined ? [] : replacedValues(this.model, lowered.settings);
+    const names = lowered.settings === undefined ? [] : replacedValues(spec.layout, lowered.settings);
     const ofModel = new Map([...spec.bound.values].map(([{ name }, value]) => [name, value]));
     return (lowered.settings?.rehearsal?.values ?? [])
       .filter(({ name }) => names.includes(name))

@@ -22,7 +22,7 @@ import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { isComparison, operandsOf } from './data-flow.ts';
-import { foreignLoad, uncheckedValues, valuesAbove } from './load-sources.ts';
+import { foreignLoad, numbersAbove, uncheckedValues, valuesAbove } from './load-sources.ts';
 import { SteadyReaders } from './steady-readers.ts';
 import { bytesText, loopsWithSurplus } from './surplus.ts';
 
@@ -30,7 +30,7 @@ import { bytesText, loopsWithSurplus } from './surplus.ts';
 interface RealBuffer {
   /** Its name and its limits, such as `net (1,024 messages or 16 MiB)`. */
   readonly title: string;
-  /** The constants and value parameters for which the search has not tested those limits. */
+  /** The constants, value parameters and numbers for which the search has not tested those limits. */
   readonly values: readonly string[];
 }
 
@@ -128,25 +128,22 @@ function meetsOnlyLiterals(program: CheckedProgram, counter: ProgramParameter): 
   return program.expressions.filter(isLength).every((length) => tested.includes(length));
 }
 
-/**
- * The model of a relaxed mailbox may lose any message too. So only a fair delivery, which a property may need, hides a loss.
- * Inputs do not count, because such a mailbox sheds their load without blocking.
- */
+/** The model of a relaxed mailbox may lose any message too. So only a fair delivery, which a property may need, hides a loss. */
 function losingRisks(program: CheckedProgram, settings: ProgramSettings): readonly Risk[] {
   if (safetyChecksOf(program.model).temporal.length === 0) return [];
   return loopsWithSurplus(program, 'RelaxedMailbox').map(({ place, parameter }) => ({
     buffer: mailboxOf(program, settings, parameter),
     filler: `the loop at ${place}`,
-    inputs: [],
+    inputs: foreignLoad(program),
   }));
 }
 
-/** A step may wait for more calls than can be open. The number of callers does not count, since held-calls.ts notes that. */
+/** A step may wait for more calls than can be open, or for a call that no longer gets in. */
 function callRisks(program: CheckedProgram, settings: ProgramSettings): readonly Risk[] {
   return loopsWithSurplus(program, 'Endpoint').map(({ place, parameter }) => ({
     buffer: endpointOf(program, settings, parameter),
     filler: `the loop at ${place}`,
-    inputs: [],
+    inputs: foreignLoad(program),
   }));
 }
 
@@ -190,5 +187,7 @@ function endpointOf(
 /** For a capacity that the model lacks. Even a search with the real constants proves nothing about that. */
 function valuesBeyond(room: number, program: CheckedProgram, settings: ProgramSettings): readonly string[] {
   const unchecked = uncheckedValues(program, settings);
-  return unchecked.length > 0 ? unchecked : valuesAbove(room, settings);
+  if (unchecked.length > 0) return unchecked;
+  const large = valuesAbove(room, settings);
+  return large.length > 0 ? large : numbersAbove(room, program);
 }

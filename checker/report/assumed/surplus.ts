@@ -8,6 +8,8 @@
  *     while (TRUE) { net[server] := request; reply := net[self] }      none
  *     while (todo # <<>>) { net[Head(todo)] := job; todo := Tail(todo) }      one message in each round
  *
+ * The same count holds for relaxed mailboxes and channels, and for the calls that an endpoint has open.
+ *
  * Many right programs have a surplus, such as each broadcast and each pipeline. So the note names the assumption, but does
  * not doubt the verdict. A check with settings is about one program, and there real-load.ts doubts a surplus that this
  * program may use.

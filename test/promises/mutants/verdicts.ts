@@ -543,6 +543,13 @@ export const verdictMutants: readonly CodeMutant[] = [
     caughtBy: [['cli/check-real-load.test.ts', 'is doubted if the model lacks that capacity']],
   },
   {
+    name: 'large-number-undoubted',
+    promise: 'An ok says if a number in the code exceeds a capacity that the model lacks.',
+    file: 'checker/report/assumed/load-sources.ts',
+    edit: ['value > room', 'false'],
+    caughtBy: [['cli/check-real-load.test.ts', 'is doubted if a step waits for so many messages']],
+  },
+  {
     name: 'spinning-reader-steady',
     promise: 'An ok says if inputs may fill a mailbox whose reader can stop reading.',
     file: 'checker/report/assumed/steady-readers.ts',
