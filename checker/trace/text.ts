@@ -111,7 +111,10 @@ export function stepName(step: Pick<TraceStep, 'process' | 'self'>): string {
 }
 
 /** The source line of a step, and its choices. */
-function aboutStep({ source, choices, fault, unsent }: TraceStep, painter: Painter): readonly string[] {
+function aboutStep(
+  { source, place, choices, fault, unsent }: TraceStep,
+  painter: Painter,
+): readonly string[] {
   if (fault !== undefined)
     return faultDetails(fault).flatMap(([name, text]) =>
       wrapped(name === 'lost' ? '  lost: ' : `  ${name} `, text),
@@ -120,17 +123,20 @@ function aboutStep({ source, choices, fault, unsent }: TraceStep, painter: Paint
   const line = source === undefined || source.length <= room ? source : `${source.slice(0, room - 1)}…`;
   return [
     ...(line === undefined ? [] : [`  ${painter.faint(`| ${line}`)}`]),
-    ...choiceLines(choices, painter),
+    ...choiceLines(choices, place.file, painter),
     ...unsentDetails(unsent).flatMap(([name, text]) => wrapped(`  ${name}: `, text)),
   ];
 }
 
-function choiceLines(choices: readonly TraceChoice[], painter: Painter): readonly string[] {
+/** @param stepFile The file of the step's label. A mapping macro makes its choices elsewhere, such as in Resources.tla. */
+function choiceLines(choices: readonly TraceChoice[], stepFile: string, painter: Painter): readonly string[] {
   if (choices.length === 0) return [];
+  const lineOf = ({ place }: TraceChoice): string =>
+    place.file === stepFile ? `line ${place.line}` : `line ${place.line} of ${place.file}`;
   const shown = choices.map((choice) =>
     choice.kind === 'with'
       ? `${choice.name ?? 'with'} = ${folded(toTlaString(choice.value), (choice.name ?? 'with').length + 14)}`
-      : (choice.name ?? `branch ${Number(choice.value) + 1} of the either on line ${choice.place.line}`),
+      : (choice.name ?? `branch ${Number(choice.value) + 1} of the either on ${lineOf(choice)}`),
   );
   const lines = shown.join(', ').length + 11 <= columns ? [shown.join(', ')] : shown;
   return lines.map((line) => `  ${painter.faint('choosing')} ${line}`);

@@ -41,6 +41,20 @@ const lasso = traceOf(
 );
 
 describe('a trace as text', () => {
+  it.each([
+    ['Toy.tla', 'on line 510\n'],
+    ['Resources.tla', 'on line 510 of Resources.tla\n'],
+  ])("names the file of an either unless it is the step's: %s", (file, ending) => {
+    const choices = [
+      { kind: 'either', name: undefined, value: 0, place: { file, line: 510, column: 7 } } as const,
+    ];
+    const states = trace.states.map((state) => ({
+      ...state,
+      step: state.step && { ...state.step, choices },
+    }));
+    expect(renderTrace({ ...trace, states })).toContain(`choosing branch 1 of the either ${ending}`);
+  });
+
   it("shows each step's process, position, choices and changes", () => {
     expect(renderTrace(trace)).toBe(
       [
