@@ -41,8 +41,8 @@ export interface RealValue {
   readonly text: string;
   /** The same without a cut, for comparing it with the model's value. */
   readonly wholeText: string;
-  /** The size of a set that has only strings, integers and model values. Undefined for any other value. */
-  readonly idCount: number | undefined;
+  /** The size of a set that has only strings and model values. Undefined for any other value. */
+  readonly nameCount: number | undefined;
   /** The largest integer within the value, or the largest size of a set or function there. Huge for one that cannot be listed. */
   readonly largest: number;
   /** The first string within the value that looks like a duration, such as `2s`. */

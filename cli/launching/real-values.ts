@@ -20,18 +20,18 @@ export function realValuesOf({ constants, nodes }: Deployment): readonly RealVal
     name,
     text: abbreviate(value),
     wholeText: textOf(value),
-    idCount: idCountOf(value),
+    nameCount: nameCountOf(value),
     largest: largestNumberIn(value),
     duration: stringsIn(value).find(isDurationText),
   }));
   return [...new Map(values.map((one) => [`${one.name} ${one.wholeText}`, one])).values()];
 }
 
-function idCountOf(value: Value): number | undefined {
+function nameCountOf(value: Value): number | undefined {
   if (!isSet(value) || !isListable(value)) return undefined;
-  const isId = (one: Value): boolean =>
-    typeof one === 'string' || typeof one === 'number' || isModelValue(one);
-  return value.toArray().every(isId) ? value.size : undefined;
+  return value.toArray().every((one) => typeof one === 'string' || isModelValue(one))
+    ? value.size
+    : undefined;
 }
 
 function largestNumberIn(value: Value): number {

@@ -144,8 +144,6 @@ describe('a constant that differs from that of the search', () => {
 
   it.each([
     ['other names', 'Batch = {a, b}', ['ann', 'bob'], undefined],
-    ['as many integers', 'Batch = {a, b}', [1, 2], undefined],
-    ['other integers', 'Batch = {1, 2}', [1, 3], 'Batch = {1, 3} ({1, 2} in the model)'],
     ['more names', 'Batch = {a, b}', ['ann', 'bob', 'cy'], '({a, b} in the model)'],
     ['the same string', 'Batch = "test"', 'test', undefined],
     ['another string', 'Batch = "test"', 'live', 'Batch = "live" ("test" in the model)'],

@@ -30,10 +30,10 @@ function valuesOfFile(program: CheckedProgram, settings: ProgramSettings): reado
     );
 }
 
-/** No step can compute with a model value. So a set of them stands for any set of as many names or integers. */
-function isAsChecked({ wholeText, idCount }: RealValue, checked: Value): boolean {
+/** A set of model values stands for any set of as many names. */
+function isAsChecked({ wholeText, nameCount }: RealValue, checked: Value): boolean {
   const isOfModelValues = isSet(checked) && isListable(checked) && checked.toArray().every(isModelValue);
-  return wholeText === textOf(checked) || (isOfModelValues && checked.size === idCount);
+  return wholeText === textOf(checked) || (isOfModelValues && checked.size === nameCount);
 }
 
 /** A check does not load the user's module, which can give any constant or value parameter. */
