@@ -46,6 +46,8 @@ async function follow(folder: string, transcript: string, shouldFail: boolean): 
       const part = text.replace(/\s/gu, '');
       expect(rest, command).toContain(part);
       rest = rest.slice(rest.indexOf(part) + part.length);
+      // A verdict that the page shows as a whole line must not go on with a doubt.
+      if (/\S\n+$/u.test(text)) expect(rest, command).not.toMatch(/^,but/u);
     }
   }
 }

@@ -99,5 +99,6 @@ export class Reader {
 
 function patternOf(output: string): RegExp {
   const literals = output.split('...').map((part) => part.trim().replace(/[\\^$.*+?()[\]{}|]/gu, '\\$&'));
-  return new RegExp(literals.join('[^]*'), 'u');
+  // A verdict that the page shows as a whole line must not go on with a doubt.
+  return new RegExp(`${literals.join('[^]*')}(?!, but)`, 'u');
 }
