@@ -177,7 +177,12 @@ async function notesOnProgram(
 ): Promise<readonly Note[]> {
   const { outcome, unreduced } = exploration;
   const notes = [
-    ...(await withoutNeedlessStrongFairness(assumedNotes(model), model, outcome, options)),
+    ...(await withoutNeedlessStrongFairness(
+      assumedNotes(model, outcome.statistics.depth),
+      model,
+      outcome,
+      options,
+    )),
     ...(await lateClockNotes(model, exploration, options)),
   ];
   if (outcome.verdict.kind !== 'ok') return notes;

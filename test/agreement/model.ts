@@ -87,7 +87,7 @@ export class SystemModel {
 
   /** The doubts that the text of the spec raises. They count for validation too, which needs no search. */
   get assumed(): Verdict {
-    return { result: 'ok', noteDetails: assumedNotes(this.own.model) };
+    return { result: 'ok', noteDetails: assumedNotes(this.own.model, 0) };
   }
 
   /** Gives undefined if the model is too large. */

@@ -212,39 +212,51 @@ describe('a search with a real constant that exceeds a capacity', () => {
   });
 });
 
-describe('a number in the code that exceeds a capacity', () => {
-  it.each([
-    ['2000', /room for 2,000 at s\.tla:\d+:\d+\. /],
-    ['2 * 1024', /room for 2,048 at /],
-    ['600 * Batch', /room for 1,200 at /],
-    ['2^11', /room for the power at /],
-  ])('is doubted if the model lacks that capacity: %s', async (width, doubt) => {
-    const test = `sent - got < ${width}`;
-    expect(await doubtsOf(windowOf(test), '{}')).toEqual([expect.stringMatching(doubt)]);
-    expect(await doubtsOf(windowOf(test, 'NewBoundedMailboxes({0, 1}, 1024)'), '{}')).toEqual([]);
-  });
-
-  it('is compared with the capacity of the settings', async () => {
-    const roomy = { params: { net: { receiveChanSize: 2000 } } };
-    const settings = JSON.stringify({ archetypes: { AStore: roomy, AWorker: roomy } });
-    expect(await doubtsOf(windowOf('sent - got < 2000'), settings)).toEqual([]);
-  });
-
-  it('is doubted if a step waits for so many messages', async () => {
-    const algorithm = tla`
-  archetype ASensor(ref net[_]) variables sent = 0; { send: while (sent < 40) { sent := sent + 1; net[0] := 1 } }
-  archetype AStore(ref count[_]) { wait: await count[self] >= 40 }
-  variables network = NewBoundedMailboxes({0}, 40);
+describe('a search that is long enough to overfill a mailbox', () => {
+  function batchOf(
+    size: string,
+    sends = 'net[0] := 1; sent := sent + 1',
+    mailboxes = 'NewMailboxes({0})',
+  ): string {
+    return tla`
+  archetype ASensor(ref net[_]) variables sent = 0; { send: while (sent < ${size}) { ${sends} } }
+  archetype AStore(ref count[_]) { wait: await count[self] >= ${size} }
+  variables network = ${mailboxes};
   fair process (Sensor = 1) == instance ASensor(ref network[_]) mapping @1[_] via TcpMailbox;
   fair process (Store = 0) == instance AStore(ref network[_]) mapping @1[_] via MailboxLength;`;
-    const large = algorithm
-      .replace('NewBoundedMailboxes({0}, 40)', 'NewMailboxes({0})')
-      .replaceAll('40', '1100');
-    expect(await doubtsOf(algorithm, '{}')).toEqual([]);
-    expect(await doubtsOf(large, '{}')).toEqual([
-      expect.stringMatching(/room for 1,100 at .* AStore\.count counts/),
+  }
+
+  it.each([
+    ['a literal', batchOf('1025')],
+    ['a computed number', batchOf(tla`Cardinality((1..21) \X (1..50))`)],
+    ['two sends in a step', batchOf('1026', 'net[0] := 1; net[0] := 2; sent := sent + 2')],
+  ])('is doubted if the model lacks that limit: %s', async (_name, algorithm) => {
+    expect(await doubtsOf(algorithm, '{}')).toEqual([
+      expect.stringMatching(
+        /room for all that the search's longest path may send in [\d,]+ steps\. .* may fill network/,
+      ),
     ]);
   });
+
+  it.each([
+    ['the search is shorter', batchOf('1000')],
+    ['the model has the limit', batchOf('1024', undefined, 'NewBoundedMailboxes({0}, 1024)')],
+    ['a large number gives no long path', windowOf('sent - got < 5000')],
+  ])('is not doubted if %s', async (_name, algorithm) => {
+    expect(await doubtsOf(algorithm, '{}')).toEqual([]);
+  });
+});
+
+it('a loop may go on beyond the constraint of the model', async () => {
+  const folder = folderWith({
+    's.tla': specOf(windowOf('sent - got < 5000'), units).replace('====', 'Few == sent < 9\n===='),
+    's.cfg': 'CONSTANT Batch = 2 CONSTRAINT Few CHECK_DEADLOCK FALSE',
+    's.yaml': '{}',
+  });
+  const { report } = await jsonOf(folder, 'check', 's.tla', '--settings', 's.yaml', ...finishes);
+  expect(textsOf(report['noteDetails'] as Note[], 'real-load')).toEqual([
+    expect.stringContaining("room for any load beyond the model's constraint"),
+  ]);
 });
 
 describe('a loop that may leave calls open', () => {
@@ -260,21 +272,31 @@ describe('a loop that may leave calls open', () => {
   });
 });
 
-it('an input may give the size of a burst of relaxed messages', async () => {
-  const algorithm = tla`
+describe('an input that gives the number of relaxed messages', () => {
+  function senderWith(pause: string): string {
+    return tla`
   \* @reads AStore.input: Nat
-  archetype AStore(ref input, ref net[_]) variables left = 0; {
+  archetype AStore(ref input, ref net[_], ref timeout) variables left = 0, m = 0; {
     ask: left := input;
-    send: while (left > 0) { left := left - 1; net[1] := left }
+    send: while (left > 0) { left := left - 1; net[1] := left; pause: ${pause} }
   }
   archetype AWorker(ref net[_]) variables m = 0; { work: while (TRUE) { m := net[self] } }
-  variables network = NewBoundedMailboxes({1}, 2);
-  fair process (Store = 0) == instance AStore(NewInputChannel({2}, 1), ref network[_])
-    mapping @1 via InputChannel mapping @2[_] via RelaxedMailbox;
+  variables network = NewBoundedMailboxes({0, 1}, 2);
+  fair process (Store = 0) == instance AStore(NewInputChannel({2}, 1), ref network[_], NewTimer)
+    mapping @1 via InputChannel mapping @2[_] via RelaxedMailbox mapping @3 via Timer;
   fair process (Worker = 1) == instance AWorker(ref network[_]) mapping @1[_] via RelaxedMailbox;`;
-  expect(await doubtsOf(algorithm, '{}')).toEqual([
-    expect.stringMatching(/room for any load from AStore\.input\. But the loop at AStore\.send /),
-  ]);
+  }
+
+  it('is doubted for a burst', async () => {
+    expect(await doubtsOf(senderWith('skip'), '{}')).toEqual([
+      expect.stringMatching(/room for any load from AStore\.input\. But the loop at AStore\.send /),
+    ]);
+  });
+
+  it('is not doubted if the sender waits for an answer or a timeout', async () => {
+    const pause = 'either { m := net[self] } or { await timeout }';
+    expect(await doubtsOf(senderWith(pause), '{}')).toEqual([]);
+  });
 });
 
 describe('a loop that sends for each input', () => {

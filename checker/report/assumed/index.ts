@@ -65,7 +65,7 @@ import { untypedInputNotes } from './untyped-inputs.ts';
 import { wideInputNotes } from './wide-inputs.ts';
 import { wrappingTimeNotes } from './wrapping-times.ts';
 
-type Rule = (program: CheckedProgram) => readonly Note[];
+type Rule = (program: CheckedProgram, depth: number) => readonly Note[];
 
 const rules: readonly Rule[] = [
   deciderNotes,
@@ -118,10 +118,13 @@ const rules: readonly Rule[] = [
   obstacleNotes,
 ];
 
-/** The notes for a check that has found no violation. */
-export function assumedNotes(model: BuiltModel): readonly Note[] {
+/**
+ * The notes for a check that has found no violation.
+ * @param depth The number of states on the search's longest path.
+ */
+export function assumedNotes(model: BuiltModel, depth: number): readonly Note[] {
   const program = programOf(model);
-  return program === undefined ? [] : rules.flatMap((rule) => rule(program));
+  return program === undefined ? [] : rules.flatMap((rule) => rule(program, depth));
 }
 
 /** A note for a test of the time that the model never sees change. It is the last resort, since it names no failure. */

@@ -7,10 +7,7 @@ import { isListable, textOf } from '../../../runtime/tla/value.ts';
 import type { ProgramSettings, RealValue } from '../../config/index.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { replacedValues } from '../../model/plan/replaced-values.ts';
-import { constantOf } from '../../model/plan/time-uses.ts';
-import { placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { operatorOf } from './data-flow.ts';
 
 /** The values that the search did not have, such as `Window = 5000 (2 in the model)`. */
 export function uncheckedValues(program: CheckedProgram, settings: ProgramSettings): readonly string[] {
@@ -49,16 +46,37 @@ export function valuesAbove(room: number, { rehearsal }: ProgramSettings): reado
 }
 
 /**
- * The first number in the code that is larger than `room`, such as `2,000 at s.tla:7:24`. The code may have no constant for its
- * window or batch. Any power counts, since this evaluates none.
+ * The code can name a large count without any constant, as in `count[self] >= 40 * 50`. Then the search has had that load, but in
+ * mailboxes without a limit. They have stayed within `room` if even its longest path has too few steps to send more.
  */
-export function numbersAbove(room: number, { expressions, model }: CheckedProgram): readonly string[] {
-  for (const node of expressions) {
-    const value = constantOf(model.spec, node);
-    if (typeof value === 'number' && value > room) return [`${grouped(value)} at ${placeTextOf(node.span)}`];
-    if (operatorOf(node) === '^') return [`the power at ${placeTextOf(node.span)}`];
-  }
-  return [];
+export function searchAbove(
+  room: number,
+  program: CheckedProgram,
+  { variable }: ProgramParameter,
+  depth: number,
+): readonly string[] {
+  const sendCounts = program.parameters
+    .filter((one) => one.variable === variable)
+    .flatMap(({ declaration }) =>
+      program
+        .bodiesOf(declaration)
+        .flatMap(({ sections }) => sections)
+        .map(
+          ({ body }) =>
+            program.writtenBy(body, declaration).filter((one) => one.variable === variable).length,
+        ),
+    );
+  const stepCount = depth - 1;
+  return stepCount * Math.max(0, ...sendCounts) > room
+    ? [`all that the search's longest path may send in ${grouped(stepCount)} steps`]
+    : [];
+}
+
+/** A loop of the program goes on where a constraint ends the search, and may get any input. */
+export function outsideLoad(program: CheckedProgram): readonly string[] {
+  const { constraints, actionConstraints } = program.model;
+  const isCut = constraints.length + actionConstraints.length > 0;
+  return [...foreignLoad(program), ...(isCut ? ["any load beyond the model's constraint"] : [])];
 }
 
 /** A model lists a few small inputs, calls, results, files and ticks. The real ones can be many or large, or name a large count. */

@@ -22,15 +22,24 @@ import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { isComparison, operandsOf } from './data-flow.ts';
-import { foreignLoad, numbersAbove, uncheckedValues, valuesAbove } from './load-sources.ts';
+import { outsideLoad, searchAbove, uncheckedValues, valuesAbove } from './load-sources.ts';
+import { burstsOf } from './sending-loops.ts';
 import { SteadyReaders } from './steady-readers.ts';
 import { bytesText, loopsWithSurplus } from './surplus.ts';
+
+/** A check with settings whose search has passed. */
+interface Check {
+  readonly program: CheckedProgram;
+  readonly settings: ProgramSettings;
+  /** The number of states on the search's longest path. */
+  readonly depth: number;
+}
 
 /** A buffer of the program. */
 interface RealBuffer {
   /** Its name and its limits, such as `net (1,024 messages or 16 MiB)`. */
   readonly title: string;
-  /** The constants, value parameters and numbers for which the search has not tested those limits. */
+  /** The values of the program for which the search has not tested those limits. */
   readonly values: readonly string[];
 }
 
@@ -43,19 +52,18 @@ interface Risk {
   readonly inputs: readonly string[];
 }
 
-export function realLoadNotes(program: CheckedProgram): readonly Note[] {
+export function realLoadNotes(program: CheckedProgram, depth: number): readonly Note[] {
   const { lowered, parts } = program.model;
   const { settings } = lowered;
   if (settings === undefined || !parts.waiting.checksProgress) return [];
   // The real values are unknown then, and the verdict has the doubt `no-start`.
   if (settings.rehearsal?.refusal !== undefined) return [];
 
-  const risks = [
-    ...blockingRisks(program, settings),
-    ...countingRisks(program, settings),
-    ...losingRisks(program, settings),
-    ...callRisks(program, settings),
-  ].filter((risk) => loadOf(risk).length > 0);
+  const check = { program, settings, depth };
+  const ofCalls = callRisks(check);
+  const risks = [...blockingRisks(check), ...countingRisks(check), ...losingRisks(check), ...ofCalls].filter(
+    (risk) => loadOf(risk).length > 0,
+  );
   if (risks.length === 0) return [];
 
   const load = unique(risks.flatMap(loadOf)).join(', and for ');
@@ -63,7 +71,9 @@ export function realLoadNotes(program: CheckedProgram): readonly Note[] {
     const fillers = risks.filter(({ buffer }) => buffer.title === title).map(({ filler }) => filler);
     return `${unique(fillers).join(' or ')} may fill ${title}`;
   });
-  const text = `Assumed: the buffers have room for ${load}. But ${causes.join(', and ')}. Accept this if all that can be under way at once fits, or if a model with capacities of 1 passes too`;
+  // The model of an endpoint has no capacity that a user could lower.
+  const trial = ofCalls.length > 0 ? '' : ', or if a model with capacities of 1 passes too';
+  const text = `Assumed: the buffers have room for ${load}. But ${causes.join(', and ')}. Accept this if all that can be under way at once fits${trial}`;
   return [note('real-load', text)];
 }
 
@@ -77,7 +87,8 @@ function unique(texts: readonly string[]): readonly string[] {
 }
 
 /** A sender blocks at a full TCP mailbox or channel. */
-function blockingRisks(program: CheckedProgram, settings: ProgramSettings): readonly Risk[] {
+function blockingRisks(check: Check): readonly Risk[] {
+  const { program } = check;
   const readers = new SteadyReaders(program);
   return (['TcpMailbox', 'Channel'] as const).flatMap((kind) => {
     const loops = loopsWithSurplus(program, kind);
@@ -85,10 +96,10 @@ function blockingRisks(program: CheckedProgram, settings: ProgramSettings): read
       .parametersWith(kind)
       .filter(({ mapping, declaration }) => mapping.uses.includes('w') && !readers.takeAllOf(declaration))
       .flatMap((sender) => {
-        const buffer = (kind === 'Channel' ? channelOf : mailboxOf)(program, settings, sender);
+        const buffer = (kind === 'Channel' ? channelOf : mailboxOf)(check, sender);
         const loop = loops.find(({ parameter }) => parameter === sender);
         if (loop !== undefined)
-          return { buffer, filler: `the loop at ${loop.place}`, inputs: foreignLoad(program) };
+          return { buffer, filler: `the loop at ${loop.place}`, inputs: outsideLoad(program) };
         // Other values may also make a channel smaller, so that two writes fill it.
         if (kind === 'Channel') return { buffer, filler: `the writes to ${sender.name}`, inputs: [] };
         return isCrowded(program, sender)
@@ -105,11 +116,12 @@ function isCrowded(program: CheckedProgram, sender: ProgramParameter): boolean {
 }
 
 /** A step may wait for a length that a mailbox never has. */
-function countingRisks(program: CheckedProgram, settings: ProgramSettings): readonly Risk[] {
+function countingRisks(check: Check): readonly Risk[] {
+  const { program } = check;
   return program.parametersWith('MailboxLength').map((counter) => ({
-    buffer: mailboxOf(program, settings, counter),
+    buffer: mailboxOf(check, counter),
     filler: `the messages that ${counter.name} counts`,
-    inputs: meetsOnlyLiterals(program, counter) ? [] : foreignLoad(program),
+    inputs: meetsOnlyLiterals(program, counter) ? [] : outsideLoad(program),
   }));
 }
 
@@ -128,66 +140,63 @@ function meetsOnlyLiterals(program: CheckedProgram, counter: ProgramParameter): 
   return program.expressions.filter(isLength).every((length) => tested.includes(length));
 }
 
-/** The model of a relaxed mailbox may lose any message too. So only a fair delivery, which a property may need, hides a loss. */
-function losingRisks(program: CheckedProgram, settings: ProgramSettings): readonly Risk[] {
+/**
+ * The model of a relaxed mailbox may lose any message too. So only a fair delivery, which a property may need, hides a loss.
+ * Outside load counts only for a burst. A sender that waits between its messages, such as a retry, cannot flood a mailbox.
+ */
+function losingRisks(check: Check): readonly Risk[] {
+  const { program } = check;
   if (safetyChecksOf(program.model).temporal.length === 0) return [];
   return loopsWithSurplus(program, 'RelaxedMailbox').map(({ place, parameter }) => ({
-    buffer: mailboxOf(program, settings, parameter),
+    buffer: mailboxOf(check, parameter),
     filler: `the loop at ${place}`,
-    inputs: foreignLoad(program),
+    inputs: burstsOf(program, parameter).length > 0 ? outsideLoad(program) : [],
   }));
 }
 
 /** A step may wait for more calls than can be open, or for a call that no longer gets in. */
-function callRisks(program: CheckedProgram, settings: ProgramSettings): readonly Risk[] {
+function callRisks(check: Check): readonly Risk[] {
+  const { program } = check;
   return loopsWithSurplus(program, 'Endpoint').map(({ place, parameter }) => ({
-    buffer: endpointOf(program, settings, parameter),
+    buffer: endpointOf(check, parameter),
     filler: `the loop at ${place}`,
-    inputs: foreignLoad(program),
+    inputs: outsideLoad(program),
   }));
 }
 
-function mailboxOf(
-  program: CheckedProgram,
-  settings: ProgramSettings,
-  { variable }: ProgramParameter,
-): RealBuffer {
+function mailboxOf(check: Check, argument: ProgramParameter): RealBuffer {
+  const { program, settings } = check;
+  const { variable } = argument;
   const users = program.parameters.filter((one) => one.variable === variable && isMailbox(one.model));
   const room = smallestCapacityOf(users, settings, 'receiveChanSize', defaultMailboxCapacity);
   const bytes = smallestCapacityOf(users, settings, 'receiveChanBytes', defaultMailboxBytes);
-  const isInModel = (program.boundOfMailboxes({ variable }) ?? Infinity) <= room;
+  const isInModel = (program.boundOfMailboxes(argument) ?? Infinity) <= room;
+  const unchecked = uncheckedValues(program, settings);
   return {
     title: `${variable.name} (${grouped(room)} messages or ${bytesText(bytes)})`,
-    values: isInModel ? uncheckedValues(program, settings) : valuesBeyond(room, program, settings),
+    values: isInModel || unchecked.length > 0 ? unchecked : checkedLoadAbove(room, check, argument),
   };
+}
+
+/** Even a search with the real constants proves nothing about a capacity that the model lacks. */
+function checkedLoadAbove(
+  room: number,
+  { program, settings, depth }: Check,
+  argument: ProgramParameter,
+): readonly string[] {
+  const large = valuesAbove(room, settings);
+  return large.length > 0 ? large : searchAbove(room, program, argument, depth);
 }
 
 /** With the same constants, a channel has its real capacity in the model. */
-function channelOf(
-  program: CheckedProgram,
-  settings: ProgramSettings,
-  { variable }: ProgramParameter,
-): RealBuffer {
+function channelOf({ program, settings }: Check, { variable }: ProgramParameter): RealBuffer {
   return { title: `the channel ${variable.name}`, values: uncheckedValues(program, settings) };
 }
 
-function endpointOf(
-  program: CheckedProgram,
-  settings: ProgramSettings,
-  endpoint: ProgramParameter,
-): RealBuffer {
+function endpointOf({ program, settings }: Check, endpoint: ProgramParameter): RealBuffer {
   const capacity = smallestCapacityOf([endpoint], settings, 'capacity', defaultEndpointCapacity);
-  const room = Math.min(capacity, mostPendingLines);
   return {
-    title: `${endpoint.name} (${grouped(room)} open calls)`,
-    values: valuesBeyond(room, program, settings),
+    title: `${endpoint.name} (${grouped(Math.min(capacity, mostPendingLines))} open calls)`,
+    values: uncheckedValues(program, settings),
   };
-}
-
-/** For a capacity that the model lacks. Even a search with the real constants proves nothing about that. */
-function valuesBeyond(room: number, program: CheckedProgram, settings: ProgramSettings): readonly string[] {
-  const unchecked = uncheckedValues(program, settings);
-  if (unchecked.length > 0) return unchecked;
-  const large = valuesAbove(room, settings);
-  return large.length > 0 ? large : numbersAbove(room, program);
 }

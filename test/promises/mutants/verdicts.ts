@@ -543,11 +543,11 @@ export const verdictMutants: readonly CodeMutant[] = [
     caughtBy: [['cli/check-real-load.test.ts', 'is doubted if the model lacks that capacity']],
   },
   {
-    name: 'large-number-undoubted',
-    promise: 'An ok says if a number in the code exceeds a capacity that the model lacks.',
+    name: 'long-search-undoubted',
+    promise: 'An ok says if the search may have exceeded a capacity that the model lacks.',
     file: 'checker/report/assumed/load-sources.ts',
-    edit: ['value > room', 'false'],
-    caughtBy: [['cli/check-real-load.test.ts', 'is doubted if a step waits for so many messages']],
+    edit: ['...sendCounts) > room', '...sendCounts) < 0'],
+    caughtBy: [['cli/check-real-load.test.ts', 'is doubted if the model lacks that limit: %s']],
   },
   {
     name: 'spinning-reader-steady',
