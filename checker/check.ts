@@ -175,14 +175,11 @@ async function notesOnProgram(
   exploration: Exploration,
   options: ExploreOptions,
 ): Promise<readonly Note[]> {
-  const { outcome, unreduced } = exploration;
+  const { outcome, unreduced, isReduced } = exploration;
+  // The depth of a reduced search counts merged steps as one.
+  const stepCount = isReduced === true ? outcome.statistics.generated : outcome.statistics.depth - 1;
   const notes = [
-    ...(await withoutNeedlessStrongFairness(
-      assumedNotes(model, outcome.statistics.depth),
-      model,
-      outcome,
-      options,
-    )),
+    ...(await withoutNeedlessStrongFairness(assumedNotes(model, stepCount), model, outcome, options)),
     ...(await lateClockNotes(model, exploration, options)),
   ];
   if (outcome.verdict.kind !== 'ok') return notes;

@@ -232,9 +232,7 @@ describe('a search that is long enough to overfill a mailbox', () => {
     ['two sends in a step', batchOf('1026', 'net[0] := 1; net[0] := 2; sent := sent + 2')],
   ])('is doubted if the model lacks that limit: %s', async (_name, algorithm) => {
     expect(await doubtsOf(algorithm, '{}')).toEqual([
-      expect.stringMatching(
-        /room for all that the search's longest path may send in [\d,]+ steps\. .* may fill network/,
-      ),
+      expect.stringMatching(/room for all that [\d,]+ steps of the search may send\. .* may fill network/),
     ]);
   });
 
@@ -244,6 +242,43 @@ describe('a search that is long enough to overfill a mailbox', () => {
     ['a large number gives no long path', windowOf('sent - got < 5000')],
   ])('is not doubted if %s', async (_name, algorithm) => {
     expect(await doubtsOf(algorithm, '{}')).toEqual([]);
+  });
+});
+
+describe('a deep search is doubted too', () => {
+  const deep = [expect.stringContaining('steps of the search may send')];
+
+  it('if --reduce merges its sends', async () => {
+    const algorithm = tla`
+  archetype ASensor(ref net[_], ref done) variables sent = 0; {
+    send: while (sent < 1100) { net[sent - sent] := sent; sent := sent + 1 };
+    tell: done := TRUE
+  }
+  archetype AStore(ref net[_], ref done) variables m = 0, go; {
+    wait: go := done;
+    take: m := net[self]
+  }
+  variables network = NewMailboxes({0}), signal = NewChannel(1);
+  process (Sensor = 1) == instance ASensor(ref network[_], ref signal) mapping @1[_] via TcpMailbox mapping @2 via Channel;
+  process (Store = 0) == instance AStore(ref network[_], ref signal) mapping @1[_] via TcpMailbox mapping @2 via Channel;`;
+    const folder = folderWith({ 's.tla': specOf(algorithm), 's.yaml': '{}' });
+    const { report } = await jsonOf(folder, 'check', 's.tla', '--settings', 's.yaml', '--reduce');
+    expect(report['depth']).toBeLessThan(1000);
+    expect(textsOf(report['noteDetails'] as Note[], 'real-load')).toEqual(deep);
+  });
+
+  it('if two senders of one node each have the whole room in the model', async () => {
+    const algorithm = tla`
+  archetype ASensor(ref net[_], ref turn) variables sent = 0; {
+    wait: await turn = self;
+    send: while (sent < 520) { net[0] := 1; sent := sent + 1 };
+    pass: turn := turn + 1
+  }
+  archetype AStore(ref count[_]) { wait: await count[self] >= 1040 }
+  variables network = NewBoundedMailboxes({0}, 1024), next = 1;
+  fair process (Sensor \in {1, 2}) == instance ASensor(ref network[_], ref next) mapping @1[_] via TcpMailbox;
+  fair process (Store = 0) == instance AStore(ref network[_]) mapping @1[_] via MailboxLength;`;
+    expect(await doubtsOf(algorithm, '{}')).toEqual(deep);
   });
 });
 
@@ -266,7 +301,7 @@ describe('a loop that may leave calls open', () => {
   ])('is doubted with the constants of the model, if it reads them %s', async (_name, algorithm) => {
     expect(await doubtsOf(algorithm, settingsWith(2))).toEqual([
       expect.stringMatching(
-        /room for any load from AStore\.api\. .* may fill AStore\.api \(4,096 open calls\)/,
+        /room for any load from AStore\.api\. .* may fill AStore\.api \(4,096 open calls\)\. .* at once fits$/,
       ),
     ]);
   });
@@ -291,6 +326,14 @@ describe('an input that gives the number of relaxed messages', () => {
     expect(await doubtsOf(senderWith('skip'), '{}')).toEqual([
       expect.stringMatching(/room for any load from AStore\.input\. But the loop at AStore\.send /),
     ]);
+  });
+
+  it.each([
+    ['an index that varies', senderWith('skip').replace('net[1] := left', 'net[left % 2] := left')],
+    ['a timer that it only tests', senderWith('if (timeout) { left := 0 }')],
+    ['a read that it may skip', senderWith('if (left = 7) { m := net[self] }')],
+  ])('is doubted for a burst with %s', async (_name, algorithm) => {
+    expect(await doubtsOf(algorithm, '{}')).toEqual([expect.stringContaining('any load from AStore.input')]);
   });
 
   it('is not doubted if the sender waits for an answer or a timeout', async () => {

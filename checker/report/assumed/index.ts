@@ -65,7 +65,7 @@ import { untypedInputNotes } from './untyped-inputs.ts';
 import { wideInputNotes } from './wide-inputs.ts';
 import { wrappingTimeNotes } from './wrapping-times.ts';
 
-type Rule = (program: CheckedProgram, depth: number) => readonly Note[];
+type Rule = (program: CheckedProgram, stepCount: number) => readonly Note[];
 
 const rules: readonly Rule[] = [
   deciderNotes,
@@ -120,11 +120,11 @@ const rules: readonly Rule[] = [
 
 /**
  * The notes for a check that has found no violation.
- * @param depth The number of states on the search's longest path.
+ * @param stepCount The search has reached each of its states within this many steps.
  */
-export function assumedNotes(model: BuiltModel, depth: number): readonly Note[] {
+export function assumedNotes(model: BuiltModel, stepCount: number): readonly Note[] {
   const program = programOf(model);
-  return program === undefined ? [] : rules.flatMap((rule) => rule(program, depth));
+  return program === undefined ? [] : rules.flatMap((rule) => rule(program, stepCount));
 }
 
 /** A note for a test of the time that the model never sees change. It is the last resort, since it names no failure. */

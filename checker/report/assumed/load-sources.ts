@@ -47,13 +47,14 @@ export function valuesAbove(room: number, { rehearsal }: ProgramSettings): reado
 
 /**
  * The code can name a large count without any constant, as in `count[self] >= 40 * 50`. Then the search has had that load, but in
- * mailboxes without a limit. They have stayed within `room` if even its longest path has too few steps to send more.
+ * mailboxes without a limit. They have stayed within `room` if it has taken too few steps to send more.
+ * @param stepCount The search has reached each of its states within this many steps.
  */
 export function searchAbove(
   room: number,
   program: CheckedProgram,
   { variable }: ProgramParameter,
-  depth: number,
+  stepCount: number,
 ): readonly string[] {
   const sendCounts = program.parameters
     .filter((one) => one.variable === variable)
@@ -66,9 +67,8 @@ export function searchAbove(
             program.writtenBy(body, declaration).filter((one) => one.variable === variable).length,
         ),
     );
-  const stepCount = depth - 1;
   return stepCount * Math.max(0, ...sendCounts) > room
-    ? [`all that the search's longest path may send in ${grouped(stepCount)} steps`]
+    ? [`all that ${grouped(stepCount)} steps of the search may send`]
     : [];
 }
 

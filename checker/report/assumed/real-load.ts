@@ -22,8 +22,8 @@ import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { isComparison, operandsOf } from './data-flow.ts';
+import { mayFlood } from './floods.ts';
 import { outsideLoad, searchAbove, uncheckedValues, valuesAbove } from './load-sources.ts';
-import { burstsOf } from './sending-loops.ts';
 import { SteadyReaders } from './steady-readers.ts';
 import { bytesText, loopsWithSurplus } from './surplus.ts';
 
@@ -31,8 +31,8 @@ import { bytesText, loopsWithSurplus } from './surplus.ts';
 interface Check {
   readonly program: CheckedProgram;
   readonly settings: ProgramSettings;
-  /** The number of states on the search's longest path. */
-  readonly depth: number;
+  /** The search has reached each of its states within this many steps. */
+  readonly stepCount: number;
 }
 
 /** A buffer of the program. */
@@ -52,14 +52,14 @@ interface Risk {
   readonly inputs: readonly string[];
 }
 
-export function realLoadNotes(program: CheckedProgram, depth: number): readonly Note[] {
+export function realLoadNotes(program: CheckedProgram, stepCount: number): readonly Note[] {
   const { lowered, parts } = program.model;
   const { settings } = lowered;
   if (settings === undefined || !parts.waiting.checksProgress) return [];
   // The real values are unknown then, and the verdict has the doubt `no-start`.
   if (settings.rehearsal?.refusal !== undefined) return [];
 
-  const check = { program, settings, depth };
+  const check = { program, settings, stepCount };
   const ofCalls = callRisks(check);
   const risks = [...blockingRisks(check), ...countingRisks(check), ...losingRisks(check), ...ofCalls].filter(
     (risk) => loadOf(risk).length > 0,
@@ -142,7 +142,7 @@ function meetsOnlyLiterals(program: CheckedProgram, counter: ProgramParameter): 
 
 /**
  * The model of a relaxed mailbox may lose any message too. So only a fair delivery, which a property may need, hides a loss.
- * Outside load counts only for a burst. A sender that waits between its messages, such as a retry, cannot flood a mailbox.
+ * Outside load counts only for a loop that may flood the mailbox.
  */
 function losingRisks(check: Check): readonly Risk[] {
   const { program } = check;
@@ -150,7 +150,7 @@ function losingRisks(check: Check): readonly Risk[] {
   return loopsWithSurplus(program, 'RelaxedMailbox').map(({ place, parameter }) => ({
     buffer: mailboxOf(check, parameter),
     filler: `the loop at ${place}`,
-    inputs: burstsOf(program, parameter).length > 0 ? outsideLoad(program) : [],
+    inputs: mayFlood(program, parameter) ? outsideLoad(program) : [],
   }));
 }
 
@@ -170,7 +170,9 @@ function mailboxOf(check: Check, argument: ProgramParameter): RealBuffer {
   const users = program.parameters.filter((one) => one.variable === variable && isMailbox(one.model));
   const room = smallestCapacityOf(users, settings, 'receiveChanSize', defaultMailboxCapacity);
   const bytes = smallestCapacityOf(users, settings, 'receiveChanBytes', defaultMailboxBytes);
-  const isInModel = (program.boundOfMailboxes(argument) ?? Infinity) <= room;
+  // The model gives its bound to each sender, but those of one node share the real room.
+  const senderCount = Math.max(1, ...program.startedWritersOf(argument).map(({ length }) => length));
+  const isInModel = (program.boundOfMailboxes(argument) ?? Infinity) * senderCount <= room;
   const unchecked = uncheckedValues(program, settings);
   return {
     title: `${variable.name} (${grouped(room)} messages or ${bytesText(bytes)})`,
@@ -181,11 +183,11 @@ function mailboxOf(check: Check, argument: ProgramParameter): RealBuffer {
 /** Even a search with the real constants proves nothing about a capacity that the model lacks. */
 function checkedLoadAbove(
   room: number,
-  { program, settings, depth }: Check,
+  { program, settings, stepCount }: Check,
   argument: ProgramParameter,
 ): readonly string[] {
   const large = valuesAbove(room, settings);
-  return large.length > 0 ? large : searchAbove(room, program, argument, depth);
+  return large.length > 0 ? large : searchAbove(room, program, argument, stepCount);
 }
 
 /** With the same constants, a channel has its real capacity in the model. */
