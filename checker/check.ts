@@ -175,11 +175,11 @@ async function notesOnProgram(
   exploration: Exploration,
   options: ExploreOptions,
 ): Promise<readonly Note[]> {
-  const { outcome, unreduced, isReduced } = exploration;
-  // The depth of a reduced search counts merged steps as one.
-  const stepCount = isReduced === true ? outcome.statistics.generated : outcome.statistics.depth - 1;
+  const { outcome, unreduced, isReduced = false } = exploration;
+  const { depth, generated } = outcome.statistics;
+  const assumed = assumedNotes(model, { depth, generated, isReduced });
   const notes = [
-    ...(await withoutNeedlessStrongFairness(assumedNotes(model, stepCount), model, outcome, options)),
+    ...(await withoutNeedlessStrongFairness(assumed, model, outcome, options)),
     ...(await lateClockNotes(model, exploration, options)),
   ];
   if (outcome.verdict.kind !== 'ok') return notes;

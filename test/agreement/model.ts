@@ -87,7 +87,8 @@ export class SystemModel {
 
   /** The doubts that the text of the spec raises. They count for validation too, which needs no search. */
   get assumed(): Verdict {
-    return { result: 'ok', noteDetails: assumedNotes(this.own.model, 0) };
+    const noSteps = { depth: 1, generated: 1, isReduced: false };
+    return { result: 'ok', noteDetails: assumedNotes(this.own.model, noSteps) };
   }
 
   /** Gives undefined if the model is too large. */

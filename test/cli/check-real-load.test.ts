@@ -246,8 +246,6 @@ describe('a search that is long enough to overfill a mailbox', () => {
 });
 
 describe('a deep search is doubted too', () => {
-  const deep = [expect.stringContaining('steps of the search may send')];
-
   it('if --reduce merges its sends', async () => {
     const algorithm = tla`
   archetype ASensor(ref net[_], ref done) variables sent = 0; {
@@ -264,7 +262,9 @@ describe('a deep search is doubted too', () => {
     const folder = folderWith({ 's.tla': specOf(algorithm), 's.yaml': '{}' });
     const { report } = await jsonOf(folder, 'check', 's.tla', '--settings', 's.yaml', '--reduce');
     expect(report['depth']).toBeLessThan(1000);
-    expect(textsOf(report['noteDetails'] as Note[], 'real-load')).toEqual(deep);
+    expect(textsOf(report['noteDetails'] as Note[], 'real-load')).toEqual([
+      expect.stringContaining('steps of the search may send (a check without --reduce counts fewer)'),
+    ]);
   });
 
   it('if two senders of one node each have the whole room in the model', async () => {
@@ -278,7 +278,9 @@ describe('a deep search is doubted too', () => {
   variables network = NewBoundedMailboxes({0}, 1024), next = 1;
   fair process (Sensor \in {1, 2}) == instance ASensor(ref network[_], ref next) mapping @1[_] via TcpMailbox;
   fair process (Store = 0) == instance AStore(ref network[_]) mapping @1[_] via MailboxLength;`;
-    expect(await doubtsOf(algorithm, '{}')).toEqual(deep);
+    expect(await doubtsOf(algorithm, '{}')).toEqual([
+      expect.stringContaining('steps of the search may send'),
+    ]);
   });
 });
 
@@ -331,13 +333,14 @@ describe('an input that gives the number of relaxed messages', () => {
   it.each([
     ['an index that varies', senderWith('skip').replace('net[1] := left', 'net[left % 2] := left')],
     ['a timer that it only tests', senderWith('if (timeout) { left := 0 }')],
+    ['a timeout that it never restarts', senderWith('either { m := net[self] } or { await timeout }')],
     ['a read that it may skip', senderWith('if (left = 7) { m := net[self] }')],
   ])('is doubted for a burst with %s', async (_name, algorithm) => {
     expect(await doubtsOf(algorithm, '{}')).toEqual([expect.stringContaining('any load from AStore.input')]);
   });
 
   it('is not doubted if the sender waits for an answer or a timeout', async () => {
-    const pause = 'either { m := net[self] } or { await timeout }';
+    const pause = 'timeout := FALSE; wait: either { m := net[self] } or { await timeout }';
     expect(await doubtsOf(senderWith(pause), '{}')).toEqual([]);
   });
 });

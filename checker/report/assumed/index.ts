@@ -32,6 +32,7 @@ import { infiniteSetNotes } from './infinite-sets.ts';
 import { initialClockReadsOf, lateStartNotes, sharedTaskNotes } from './late-starts.ts';
 import type { InitialClockRead } from './late-starts.ts';
 import { lastMessageNotes } from './last-messages.ts';
+import type { SearchExtent } from './load-sources.ts';
 import { lockedResourceNotes } from './locked-resources.ts';
 import { majorityNotes } from './majorities.ts';
 import { mixedIdNotes } from './mixed-ids.ts';
@@ -65,7 +66,7 @@ import { untypedInputNotes } from './untyped-inputs.ts';
 import { wideInputNotes } from './wide-inputs.ts';
 import { wrappingTimeNotes } from './wrapping-times.ts';
 
-type Rule = (program: CheckedProgram, stepCount: number) => readonly Note[];
+type Rule = (program: CheckedProgram, search: SearchExtent) => readonly Note[];
 
 const rules: readonly Rule[] = [
   deciderNotes,
@@ -118,13 +119,10 @@ const rules: readonly Rule[] = [
   obstacleNotes,
 ];
 
-/**
- * The notes for a check that has found no violation.
- * @param stepCount The search has reached each of its states within this many steps.
- */
-export function assumedNotes(model: BuiltModel, stepCount: number): readonly Note[] {
+/** The notes for a check that has found no violation. */
+export function assumedNotes(model: BuiltModel, search: SearchExtent): readonly Note[] {
   const program = programOf(model);
-  return program === undefined ? [] : rules.flatMap((rule) => rule(program, stepCount));
+  return program === undefined ? [] : rules.flatMap((rule) => rule(program, search));
 }
 
 /** A note for a test of the time that the model never sees change. It is the last resort, since it names no failure. */

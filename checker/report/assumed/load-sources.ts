@@ -9,6 +9,14 @@ import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { replacedValues } from '../../model/plan/replaced-values.ts';
 import type { CheckedProgram } from './checked-program.ts';
 
+/** How far the search has gone. */
+export interface SearchExtent {
+  /** The number of states on the longest of the paths by which it has reached them. */
+  readonly depth: number;
+  readonly generated: number;
+  readonly isReduced: boolean;
+}
+
 /** The values that the search did not have, such as `Window = 5000 (2 in the model)`. */
 export function uncheckedValues(program: CheckedProgram, settings: ProgramSettings): readonly string[] {
   return [...valuesOfFile(program, settings), ...valuesOfModule(settings)];
@@ -48,13 +56,12 @@ export function valuesAbove(room: number, { rehearsal }: ProgramSettings): reado
 /**
  * The code can name a large count without any constant, as in `count[self] >= 40 * 50`. Then the search has had that load, but in
  * mailboxes without a limit. They have stayed within `room` if it has taken too few steps to send more.
- * @param stepCount The search has reached each of its states within this many steps.
  */
 export function searchAbove(
   room: number,
   program: CheckedProgram,
   { variable }: ProgramParameter,
-  stepCount: number,
+  { depth, generated, isReduced }: SearchExtent,
 ): readonly string[] {
   const sendCounts = program.parameters
     .filter((one) => one.variable === variable)
@@ -67,9 +74,11 @@ export function searchAbove(
             program.writtenBy(body, declaration).filter((one) => one.variable === variable).length,
         ),
     );
-  return stepCount * Math.max(0, ...sendCounts) > room
-    ? [`all that ${grouped(stepCount)} steps of the search may send`]
-    : [];
+  // The depth of a reduced search counts merged steps as one, but each of them generates a state.
+  const stepCount = isReduced ? generated : depth - 1;
+  if (stepCount * Math.max(0, ...sendCounts) <= room) return [];
+  const remedy = isReduced ? ' (a check without --reduce counts fewer)' : '';
+  return [`all that ${grouped(stepCount)} steps of the search may send${remedy}`];
 }
 
 /** A loop of the program goes on where a constraint ends the search, and may get any input. */

@@ -24,6 +24,7 @@ import type { CheckedProgram } from './checked-program.ts';
 import { isComparison, operandsOf } from './data-flow.ts';
 import { mayFlood } from './floods.ts';
 import { outsideLoad, searchAbove, uncheckedValues, valuesAbove } from './load-sources.ts';
+import type { SearchExtent } from './load-sources.ts';
 import { SteadyReaders } from './steady-readers.ts';
 import { bytesText, loopsWithSurplus } from './surplus.ts';
 
@@ -31,8 +32,7 @@ import { bytesText, loopsWithSurplus } from './surplus.ts';
 interface Check {
   readonly program: CheckedProgram;
   readonly settings: ProgramSettings;
-  /** The search has reached each of its states within this many steps. */
-  readonly stepCount: number;
+  readonly search: SearchExtent;
 }
 
 /** A buffer of the program. */
@@ -52,14 +52,14 @@ interface Risk {
   readonly inputs: readonly string[];
 }
 
-export function realLoadNotes(program: CheckedProgram, stepCount: number): readonly Note[] {
+export function realLoadNotes(program: CheckedProgram, search: SearchExtent): readonly Note[] {
   const { lowered, parts } = program.model;
   const { settings } = lowered;
   if (settings === undefined || !parts.waiting.checksProgress) return [];
   // The real values are unknown then, and the verdict has the doubt `no-start`.
   if (settings.rehearsal?.refusal !== undefined) return [];
 
-  const check = { program, settings, stepCount };
+  const check = { program, settings, search };
   const ofCalls = callRisks(check);
   const risks = [...blockingRisks(check), ...countingRisks(check), ...losingRisks(check), ...ofCalls].filter(
     (risk) => loadOf(risk).length > 0,
@@ -170,8 +170,10 @@ function mailboxOf(check: Check, argument: ProgramParameter): RealBuffer {
   const users = program.parameters.filter((one) => one.variable === variable && isMailbox(one.model));
   const room = smallestCapacityOf(users, settings, 'receiveChanSize', defaultMailboxCapacity);
   const bytes = smallestCapacityOf(users, settings, 'receiveChanBytes', defaultMailboxBytes);
-  // The model gives its bound to each sender, but those of one node share the real room.
-  const senderCount = Math.max(1, ...program.startedWritersOf(argument).map(({ length }) => length));
+  // The model gives its bound to each sender. But the TCP senders of a node share the real room, and so do all relaxed ones.
+  const nodes = program.startedWritersOf(argument);
+  const sharers = users.some(({ model }) => model === 'RelaxedMailbox') ? [nodes.flat()] : nodes;
+  const senderCount = Math.max(1, ...sharers.map(({ length }) => length));
   const isInModel = (program.boundOfMailboxes(argument) ?? Infinity) * senderCount <= room;
   const unchecked = uncheckedValues(program, settings);
   return {
@@ -183,11 +185,11 @@ function mailboxOf(check: Check, argument: ProgramParameter): RealBuffer {
 /** Even a search with the real constants proves nothing about a capacity that the model lacks. */
 function checkedLoadAbove(
   room: number,
-  { program, settings, stepCount }: Check,
+  { program, settings, search }: Check,
   argument: ProgramParameter,
 ): readonly string[] {
   const large = valuesAbove(room, settings);
-  return large.length > 0 ? large : searchAbove(room, program, argument, stepCount);
+  return large.length > 0 ? large : searchAbove(room, program, argument, search);
 }
 
 /** With the same constants, a channel has its real capacity in the model. */

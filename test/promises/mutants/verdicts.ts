@@ -546,7 +546,7 @@ export const verdictMutants: readonly CodeMutant[] = [
     name: 'long-search-undoubted',
     promise: 'An ok says if the search may have exceeded a capacity that the model lacks.',
     file: 'checker/report/assumed/load-sources.ts',
-    edit: ['...sendCounts) > room', '...sendCounts) < 0'],
+    edit: ['...sendCounts) <= room', '...sendCounts) >= 0'],
     caughtBy: [['cli/check-real-load.test.ts', 'is doubted if the model lacks that limit: %s']],
   },
   {
