@@ -284,6 +284,28 @@ describe('a deep search is doubted too', () => {
   });
 });
 
+describe('relaxed senders share the room of a mailbox, also from two nodes', () => {
+  function twoSendersWith(bound: number): string {
+    return tla`
+  archetype ASensor(ref net[_], most) variables sent = 0; {
+    send: while (sent < 2 /\ sent < most) { net[0] := 1; sent := sent + 1 }
+  }
+  archetype AStore(ref net[_]) variables m = 0; { take: m := net[self] }
+  variables network = NewBoundedMailboxes({0}, ${bound});
+  fair process (Sensor \in {1, 2}) == instance ASensor(ref network[_], Batch) mapping @1[_] via RelaxedMailbox;
+  fair process (Store = 0) == instance AStore(ref network[_]) mapping @1[_] via RelaxedMailbox;`;
+  }
+
+  it.each([
+    [512, []],
+    [513, [expect.stringContaining('may fill network (1,024 messages')]],
+  ])('with a bound of %i for each', async (bound, doubts) => {
+    const flags = ['--const', 'Batch=2000', '--prop', '<>(pc[1] = "Done")'];
+    const notes = await notesOf(specOf(twoSendersWith(bound), units), '{}', ...flags);
+    expect(textsOf(notes, 'real-load')).toEqual(doubts);
+  });
+});
+
 it('a loop may go on beyond the constraint of the model', async () => {
   const folder = folderWith({
     's.tla': specOf(windowOf('sent - got < 5000'), units).replace('====', 'Few == sent < 9\n===='),
@@ -334,14 +356,24 @@ describe('an input that gives the number of relaxed messages', () => {
     ['an index that varies', senderWith('skip').replace('net[1] := left', 'net[left % 2] := left')],
     ['a timer that it only tests', senderWith('if (timeout) { left := 0 }')],
     ['a timeout that it never restarts', senderWith('either { m := net[self] } or { await timeout }')],
+    [
+      'a timeout that only an answer restarts',
+      senderWith('either { m := net[self]; timeout := FALSE } or { await timeout }'),
+    ],
+    [
+      'a timeout that it restarts in each round',
+      senderWith('timeout := FALSE; wait: either { m := net[self] } or { await timeout }'),
+    ],
     ['a read that it may skip', senderWith('if (left = 7) { m := net[self] }')],
   ])('is doubted for a burst with %s', async (_name, algorithm) => {
     expect(await doubtsOf(algorithm, '{}')).toEqual([expect.stringContaining('any load from AStore.input')]);
   });
 
-  it('is not doubted if the sender waits for an answer or a timeout', async () => {
-    const pause = 'timeout := FALSE; wait: either { m := net[self] } or { await timeout }';
-    expect(await doubtsOf(senderWith(pause), '{}')).toEqual([]);
+  it('is not doubted if the sender waits for an answer to each', async () => {
+    const algorithm = senderWith('m := net[self]').replace('(TRUE) { m :=', '(TRUE) { net[0] :=');
+    // A lost message ends the exchange, so this sender need not finish.
+    const flags = ['--const', 'Batch=2', '--prop', '<>(pc[0] = "pause")'];
+    expect(textsOf(await notesOf(specOf(algorithm, units), '{}', ...flags), 'real-load')).toEqual([]);
   });
 });
 

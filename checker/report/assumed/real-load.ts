@@ -22,7 +22,6 @@ import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { isComparison, operandsOf } from './data-flow.ts';
-import { mayFlood } from './floods.ts';
 import { outsideLoad, searchAbove, uncheckedValues, valuesAbove } from './load-sources.ts';
 import type { SearchExtent } from './load-sources.ts';
 import { SteadyReaders } from './steady-readers.ts';
@@ -72,7 +71,8 @@ export function realLoadNotes(program: CheckedProgram, search: SearchExtent): re
     return `${unique(fillers).join(' or ')} may fill ${title}`;
   });
   // The model of an endpoint has no capacity that a user could lower.
-  const trial = ofCalls.length > 0 ? '' : ', or if a model with capacities of 1 passes too';
+  const trial =
+    ofCalls.length > 0 ? '' : ', or if a model with capacities of 1 and more load than fits passes too';
   const text = `Assumed: the buffers have room for ${load}. But ${causes.join(', and ')}. Accept this if all that can be under way at once fits${trial}`;
   return [note('real-load', text)];
 }
@@ -142,7 +142,7 @@ function meetsOnlyLiterals(program: CheckedProgram, counter: ProgramParameter): 
 
 /**
  * The model of a relaxed mailbox may lose any message too. So only a fair delivery, which a property may need, hides a loss.
- * Outside load counts only for a loop that may flood the mailbox.
+ * A loop that pauses for a timeout is no exception, since the reader may pause for longer.
  */
 function losingRisks(check: Check): readonly Risk[] {
   const { program } = check;
@@ -150,7 +150,7 @@ function losingRisks(check: Check): readonly Risk[] {
   return loopsWithSurplus(program, 'RelaxedMailbox').map(({ place, parameter }) => ({
     buffer: mailboxOf(check, parameter),
     filler: `the loop at ${place}`,
-    inputs: mayFlood(program, parameter) ? outsideLoad(program) : [],
+    inputs: outsideLoad(program),
   }));
 }
 

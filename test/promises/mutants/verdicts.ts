@@ -550,6 +550,13 @@ export const verdictMutants: readonly CodeMutant[] = [
     caughtBy: [['cli/check-real-load.test.ts', 'is doubted if the model lacks that limit: %s']],
   },
   {
+    name: 'relaxed-senders-counted-apart',
+    promise: 'An ok says if relaxed senders of several nodes may fill one mailbox together.',
+    file: 'checker/report/assumed/real-load.ts',
+    edit: ['? [nodes.flat()] : nodes', '? nodes : nodes'],
+    caughtBy: [['cli/check-real-load.test.ts', 'with a bound of %i for each']],
+  },
+  {
     name: 'spinning-reader-steady',
     promise: 'An ok says if inputs may fill a mailbox whose reader can stop reading.',
     file: 'checker/report/assumed/steady-readers.ts',
