@@ -13,14 +13,14 @@ import {
   isMailbox,
   modelTraits,
 } from '../../../compiler/internals.ts';
-import type { Core, CoreDefinition, SpecType, WriteStep } from '../../../compiler/internals.ts';
+import type { Core, CoreArgument, CoreDefinition, SpecType, WriteStep } from '../../../compiler/internals.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { receiversOf, writesOf } from './addressees.ts';
 import { assignmentsOf } from './assignments.ts';
 import type { Holder } from './assignments.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { operandsOf, operatorOf, partsOfResult } from './data-flow.ts';
-import { landingsOf, partsIn, refusalOf } from './input-parts.ts';
+import { landingsOf, partsIn, refusalOf, toKey } from './input-parts.ts';
 import type { Tags } from './input-parts.ts';
 import { PassedSet, at, below, passedThrough, stepTo, updated } from './passed-inputs.ts';
 import type { Input, Passed } from './passed-inputs.ts';
@@ -106,8 +106,12 @@ export class InputFlow {
         );
       case 'set':
       case 'setMap':
-      case 'function':
         return below([{}], partsOfResult(core).flatMap(passedIn));
+      case 'function': {
+        const [domain, ...others] = core.bounds.flatMap(({ patterns, set }) => patterns.map(() => set));
+        const keys = domain === undefined || others.length > 0 ? [] : at({}, passedIn(domain));
+        return [...below([{}], passedIn(core.body)), ...below([toKey], keys)];
+      }
       case 'field':
         return at({ key: core.name }, passedIn(core.record));
       case 'functionApplication':
@@ -127,6 +131,7 @@ export class InputFlow {
         if (used !== undefined) return this.resultOf(core, used, scope);
         const operator = operatorOf(core);
         if (operator === undefined) return partsOfResult(core).flatMap(passedIn);
+        if (core.kind === 'apply' && isFold(operator)) return this.resultOfFold(core, scope);
         return passedThrough(operator, operandsOf(core), passedIn);
       }
     }
@@ -148,6 +153,28 @@ export class InputFlow {
         args.set(parameter, { passed: this.passedIn(argument, outer), text: textOf(argument, outer) });
     }
     return new PassedSet(this.passedIn(definition.body, { args, depth: outer.depth + 1 })).toArray();
+  }
+
+  /**
+   * The folds differ in the order of their arguments. So each parameter of the folded operator gets each operand and its
+   * elements. That is too much for a doubt, but a fold also counts as an examination of its operands.
+   */
+  private resultOfFold({ args: all }: Core & { kind: 'apply' }, outer: Scope): readonly Passed[] {
+    const operands = all.filter(isExpression).flatMap((operand) => this.passedIn(operand, outer));
+    const given = { passed: [...operands, ...at({}, operands)], text: undefined };
+    const results = all.flatMap((argument) => {
+      const folded = argument.kind === 'lambda' ? argument : this.definitionPassedAs(argument);
+      if (folded === undefined || outer.depth === deepestCall) return [];
+      const args = new Map([...outer.args, ...folded.params.map((one) => [one, given] as const)]);
+      return this.passedIn(folded.body, { args, depth: outer.depth + 1 });
+    });
+    return new PassedSet(results).toArray();
+  }
+
+  private definitionPassedAs(argument: CoreArgument): (CoreDefinition & { kind: 'operator' }) | undefined {
+    const symbol = argument.kind === 'operatorReference' ? definitionUsedBy(argument) : undefined;
+    const definition = symbol && this.definitions.get(symbol);
+    return definition?.kind === 'operator' ? definition : undefined;
   }
 
   private readFrom(parameter: object): readonly Passed[] {
@@ -174,6 +201,10 @@ export class InputFlow {
     this.held.set(holder, known);
     for (const one of passed) this.hasGrown = known.add(one) || this.hasGrown;
   }
+}
+
+function isFold(operator: string): boolean {
+  return operator.includes('Fold') || operator === 'ReduceSet';
 }
 
 function textOf(core: Core, { args }: Scope): string | undefined {

@@ -17,7 +17,11 @@ export interface PathStep {
   readonly key?: string | number;
   /** Those of the field's record. */
   readonly tags?: Tags;
+  /** True for the step from a table to any of its keys. */
+  readonly isToKey?: boolean;
 }
+
+export const toKey: PathStep = { isToKey: true };
 
 export type Path = readonly PathStep[];
 
@@ -56,7 +60,7 @@ export function partsIn(type: SpecType, path: Path = []): readonly Part[] {
       case 'subset':
         return partsIn(shape.element, [...path, {}]);
       case 'function':
-        return partsIn(shape.result, [...path, {}]);
+        return [...partsIn(shape.result, [...path, {}]), ...partsIn(shape.key, [...path, toKey])];
       default:
         return [];
     }
@@ -64,10 +68,11 @@ export function partsIn(type: SpecType, path: Path = []): readonly Part[] {
   return shapes.some((shape) => extremesOf(shape).length > 0) ? [{ path, type }, ...inner] : inner;
 }
 
-/** Such as `request.items[_].size`. */
+/** Such as `request.items[_].size`, or `request.prices[key]` for the keys of a table. */
 export function pathText(path: Path): string {
   return path
-    .map(({ key = '_' }, depth) => {
+    .map(({ key = '_', isToKey = false }, depth) => {
+      if (isToKey) return '[key]';
       if (typeof key === 'number' || key === '_') return `[${key}]`;
       return depth === 0 ? key : `.${key}`;
     })
@@ -109,7 +114,7 @@ function isTag({ path }: Part): boolean {
 }
 
 function mayBeSame(one: PathStep, other: PathStep | undefined): boolean {
-  if (other === undefined) return false;
+  if (other === undefined || one.isToKey !== other.isToKey) return false;
   if (one.key === undefined || other.key === undefined) return true;
   if (one.key !== other.key) return false;
   // The values of the field itself are what is being compared.

@@ -1,6 +1,7 @@
 /** The inputs inside a value, and where they are once an expression has taken that value apart or put it into another. */
 import type { Core } from '../../../compiler/internals.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
+import { toKey } from './input-parts.ts';
 import type { Part, Path, PathStep } from './input-parts.ts';
 
 /** A part of what a read of an endpoint, an input channel or a task gives. */
@@ -54,11 +55,12 @@ export function below(prefix: Path, passed: readonly Passed[]): readonly Passed[
   return passed.map(({ input, path }) => ({ input, path: [...prefix, ...path] }));
 }
 
-/** The inputs of the field or the element to which the step may lead. */
-export function at({ key }: PathStep, passed: readonly Passed[]): readonly Passed[] {
-  return passed.flatMap(({ input, path: [first, ...rest] }) =>
-    first !== undefined && (key === undefined || (first.key ?? key) === key) ? { input, path: rest } : [],
-  );
+/** The inputs of the field, the element or the key to which the step may lead. */
+export function at({ key, isToKey }: PathStep, passed: readonly Passed[]): readonly Passed[] {
+  return passed.flatMap(({ input, path: [first, ...rest] }) => {
+    if (first === undefined || first.isToKey !== isToKey) return [];
+    return key === undefined || (first.key ?? key) === key ? { input, path: rest } : [];
+  });
 }
 
 /** One update of an EXCEPT. It may change a tag, so the records lose theirs. */
@@ -82,19 +84,51 @@ export function passedThrough(
   switch (operator) {
     case 'Head':
       return at({ key: 1 }, passedIn(first));
-    case 'UNION':
+    case 'Last':
+    case 'Min':
+    case 'Max':
+    case 'ChooseUnique':
       return elementsOf(first);
+    case 'UNION':
+    case 'FlattenSet':
+    case 'FlattenSeq':
+      return below([{}], at({}, elementsOf(first)));
     case 'Append':
+    case 'Snoc':
       return [...passedIn(first), ...below([{}], passedIn(second))];
+    case 'Cons':
+      return below([{}], [...passedIn(first), ...elementsOf(second)]);
+    case 'InsertAt':
+    case 'ReplaceAt':
+      return below([{}], [...elementsOf(first), ...operands.slice(2).flatMap(passedIn)]);
     case ':>':
-      return below([stepTo([first])], passedIn(second));
+      return [...below([stepTo([first])], passedIn(second)), ...below([toKey], passedIn(first))];
+    case 'DOMAIN':
+      return below([{}], at(toKey, passedIn(first)));
+    case 'Restrict':
+    case 'RestrictDomain':
+    case 'RestrictValues':
+      return passedIn(first);
     case 'Tail':
+    case 'Front':
     case 'SubSeq':
     case 'SelectSeq':
+    case 'Remove':
+    case 'RemoveAt':
+    case 'RemoveFirst':
+    case 'RemoveFirstMatch':
+    case 'Reverse':
+    case 'SortSeq':
+    case 'SetToSeq':
+    case 'SetToSortSeq':
+    case 'ToSet':
+    case 'Range':
     case '\\':
       return below([{}], elementsOf(first));
     case '\\o':
     case '\\cup':
+    case 'Interleave':
+    case 'SymDiff':
       return below([{}], operands.flatMap(elementsOf));
     case '@@': {
       const overridden = first.kind === 'record' ? first.fields.map(({ name }) => [{ key: name }]) : [];

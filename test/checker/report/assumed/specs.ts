@@ -7,6 +7,8 @@ export interface Case {
   readonly algorithm: string;
   /** The names of the constants, with commas between them. */
   readonly constants?: string;
+  /** Further modules to extend, likewise. */
+  readonly modules?: string;
   /** Definitions after it. */
   readonly units?: string;
   readonly config?: string;
@@ -18,13 +20,15 @@ export interface Case {
 export function reportOf({
   algorithm,
   constants,
+  modules,
   units = '',
   config = '',
   checksDeadlock = false,
   options,
 }: Case): Promise<CheckReport> {
   const declaration = constants === undefined ? '' : ` CONSTANTS ${constants}`;
-  const spec = `---- MODULE Spec ----\nEXTENDS FiniteSets, TLC, Resources${declaration}\n(* --mpcal Spec {\n${algorithm}\n} *)\n${units}\n====`;
+  const further = modules === undefined ? '' : `, ${modules}`;
+  const spec = `---- MODULE Spec ----\nEXTENDS FiniteSets, TLC, Resources${further}${declaration}\n(* --mpcal Spec {\n${algorithm}\n} *)\n${units}\n====`;
   return checked(spec, `CHECK_DEADLOCK ${checksDeadlock ? 'TRUE' : 'FALSE'} ${config}`, options);
 }
 

@@ -27,8 +27,9 @@ async function notesOn(
     noteDetails,
   } = await reportOf({
     constants: 'Most',
+    modules: 'SequencesExt',
     config: 'CONSTANT Most = 5',
-    algorithm: `define { Boxed(v) == [n |-> v]  IsSmall(v) == v < 5 }
+    algorithm: `define { Boxed(v) == [n |-> v]  IsSmall(v) == v < 5  Second(a, b) == b }
       \\* @reads AFront.api: Calls(${request[0]})
       archetype AFront(ref api, ref net[_], ref files[_]) variables c, kept = <<>>; {
         take: c := api;
@@ -90,6 +91,18 @@ it.each<Relay & { refused: string }>([
     send: 'net[2] := [c.request EXCEPT !.n = Boxed(@)]',
     message: '[n: [n: 1..9], size: 1..3]',
   },
+  { refused: '0', request: number, send: 'net[2] := c.request :> "a"', message: '[Nat \\ {0} -> STRING]' },
+  {
+    refused: '0',
+    request: number,
+    send: 'net[2] := [n \\in {c.request} |-> 1]',
+    message: '[Nat \\ {0} -> Nat]',
+  },
+  { refused: '0', request: number, send: 'net[2] := DOMAIN (c.request :> "a")', message: 'SUBSET (1..9)' },
+  { refused: '0 in request[key]', request: ['[Nat -> 1..9]', '2 :> 1'], message: '[Nat \\ {0} -> 1..9]' },
+  { refused: '0', request: number, send: 'net[2] := Last(Cons(c.request, kept))', message: '1..9' },
+  { refused: '0', request: number, send: 'net[2] := SetToSeq(Range(<<c.request>>))', message: 'Seq(1..9)' },
+  { refused: '0', request: number, send: 'net[2] := FlattenSeq(<<<<c.request>>>>)', message: 'Seq(1..9)' },
   { refused: '-1', request: ['Int', '1'], message: 'Nat' },
   { refused: '9', request: ['1..9', '1'], message: '1..8' },
   { refused: 'any string', request: ['STRING', '"a"'], message: '{"a", "b"}' },
@@ -131,6 +144,10 @@ it.each<Relay & { refused: string }>([
 it.each<Relay>([
   { request: number, message: 'Int' },
   { request: number, message: 'Any' },
+  { request: number, send: 'net[2] := c.request :> 1', message: '[Nat -> 1..9]' },
+  { request: number, send: 'net[2] := 2 :> c.request', message: '[Nat \\ {0} -> Nat]' },
+  { request: number, send: 'kept := c.request :> 1; net[2] := kept[c.request]', message: '1..9' },
+  { request: number, send: 'net[2] := FoldSeq(LAMBDA one, all : 1, 1, <<c.request>>)', message: '1..9' },
   { request: number, send: 'kept := Append(kept, <<c.request, 1>>); net[2] := kept[1][2]', message: '1..9' },
   { request: order, send: 'net[2] := [n |-> 1] @@ c.request', message: '[n: 1..3, size: 1..3]' },
   { request: [operations, '[op |-> "add", n |-> 7]'], message: operations },
@@ -195,6 +212,9 @@ describe('the note is no doubt', () => {
     'if (c.request \\in 0..4) { net[2] := c.request }',
     'kept := SelectSeq(<<c.request>>, IsSmall); if (kept # <<>>) { net[2] := Head(kept) }',
     'if (IsSmall(c.request)) { net[2] := c.request }',
+    'net[2] := Max({c.request, 1})',
+    'net[2] := FoldSeq(LAMBDA one, all : one, 1, <<c.request>>)',
+    'net[2] := FoldLeft(Second, 1, <<c.request>>)',
     'kept := c.request; clamp: kept := kept % 5; net[2] := kept',
   ])('if the code examines the value: %s', async (send) => {
     expect(await notesOn({ request: number, send, message: '0..4' })).toEqual([
