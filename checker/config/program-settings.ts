@@ -45,8 +45,6 @@ export interface RealValue {
   readonly nameCount: number | undefined;
   /** The largest integer within the value, or the largest size of a set or function there. Huge for one that cannot be listed. */
   readonly largest: number;
-  /** The first string within the value that looks like a duration, such as `2s`. */
-  readonly duration: string | undefined;
 }
 
 /** The outcome of a trial start of `run`. */
@@ -57,6 +55,8 @@ export interface Rehearsal {
   readonly departures: readonly string[];
   /** The warnings of `run` about values that may not be those of the model. A right program can have them too. */
   readonly warnings: readonly string[];
+  /** A sentence for each value of the settings whose kind the model lacks there. Undefined after a refusal. */
+  readonly otherKinds?: readonly string[];
   /** The nodes that would start. Each lists its processes, by the names of their declarations. Undefined after a refusal. */
   readonly nodes?: readonly (readonly string[])[];
   /** The constants and the value parameters. The name of a parameter comes again if its processes differ. */

@@ -20,6 +20,7 @@ export function withProgramCaveats(model: BuiltModel, report: CheckReport): Chec
   const notes = [
     ...notesOfKind('no-start', settings === undefined ? [] : ofStart(settings, placement)),
     ...notesOfKind('other-program', settings?.rehearsal?.departures ?? []),
+    ...notesOfKind('other-kind', settings?.rehearsal?.otherKinds ?? []),
     ...notesOfKind(kindOfFlags, crashes === undefined ? [] : ofFlags(crashes, placement)),
     ...notesOfKind('host', settings === undefined ? [] : ofSettings(model, settings, placement)),
     ...notesOfKind('claim', crashes === undefined ? [] : claimedCrashCaveats(model, placement)),
@@ -172,6 +173,16 @@ function ofSettings(model: BuiltModel, settings: ProgramSettings, placement: Pla
       hasCrashes ? [] : [...durable, ...fileWriters],
       (names) => `No crash of ${names} was explored. Add --restarts 1.`,
     ),
+    ...(model.crashes === undefined ? [] : ofFullStop(model.crashes)),
+  ];
+}
+
+/** Each restart of the model is that of one node. */
+function ofFullStop({ nodes, plan }: Crashes): readonly string[] {
+  const { most } = plan.request;
+  if (most === 0 || most >= nodes.length) return [];
+  return [
+    `The check did not restart all ${nodes.length} nodes at once, as a stop of run does. That needs --restarts ${nodes.length}.`,
   ];
 }
 

@@ -2,8 +2,8 @@
 import type { SpecTexts } from '../../checker/index.ts';
 import type { Rehearsal } from '../../checker/config/index.ts';
 import { InputProblem } from '../failures.ts';
+import type { Configure } from '../launching/compiled-spec.ts';
 import { configureSpec } from '../launching/configured-spec.ts';
-import type { Compilation, ConfiguredSpec } from '../launching/configured-spec.ts';
 import { loadHost } from '../launching/load-host.ts';
 import type { Terminal } from '../terminal.ts';
 import type { SpecArguments } from './spec-files.ts';
@@ -31,11 +31,17 @@ export async function rehearsalOf(
   const constantsOfFlags = statements.map(nameIn);
   let diagnostics = '';
   const captured = { ...terminal, color: false, error: (part: string) => void (diagnostics += part) };
-  const configure = (compilation: Compilation): ConfiguredSpec =>
-    configureSpec({ ...args, const: statements, warnings: false }, compilation, captured, texts);
+  const configureWith =
+    (flags: readonly string[]): Configure =>
+    (compilation) =>
+      configureSpec({ ...args, const: flags, warnings: false }, compilation, captured, texts);
+  const configurations = {
+    program: configureWith(statements),
+    model: statements.length < args.const.length ? configureWith(args.const) : undefined,
+  };
   const { rehearseSpec } = await loadHost();
   try {
-    const outcome = await rehearseSpec(args.spec, file, configure, limit);
+    const outcome = await rehearseSpec(args.spec, file, configurations, limit);
     return { ...outcome, constantsOfFlags };
   } catch (error) {
     if (error instanceof Overtime)

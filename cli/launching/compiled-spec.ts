@@ -26,22 +26,26 @@ interface CompiledSpec {
 
 /** Throws a Refusal if the settings do not fit the spec or its configuration. */
 export function compiledFor(spec: string, settings: Settings, configure: Configure): CompiledSpec {
-  const claims = claimsIn(settings);
-  const configured = configure({
-    leaveOut: leftOutIn(settings),
-    claims,
-    operators: settings
-      .entries('constants')
-      .flatMap(([name, { value }]) => (typeof value === 'function' ? name : [])),
-  });
+  const compilation = compilationFor(settings);
+  const configured = configure(compilation);
   const { typescript, config, overridden, values } = configured;
-  requireClaimable(claims, configured.claimable);
+  requireClaimable(compilation.claims, configured.claimable);
   const commonJs = quickCommonJsOf(typescript);
   const [archetype] = archetypesIn(exportsOf(commonJs), spec);
   for (const [name, { place }] of settings.entries('constants'))
     if (overridden.includes(name) && !(name in values))
       throw new Refusal(`${place}: ${config ?? '--const'} replaces ${name} too. Remove one of the two.`);
   return { spec, configured, commonJs, archetype };
+}
+
+export function compilationFor(settings: Settings): Required<Compilation> {
+  return {
+    claims: claimsIn(settings),
+    leaveOut: leftOutIn(settings),
+    operators: settings
+      .entries('constants')
+      .flatMap(([name, { value }]) => (typeof value === 'function' ? name : [])),
+  };
 }
 
 export function inputsOf(

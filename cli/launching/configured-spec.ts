@@ -14,7 +14,7 @@ import { SearchBounds } from '../../compiler/launch/search-bounds.ts';
 import { Source } from '../../compiler/source/index.ts';
 import type { Span } from '../../compiler/source/index.ts';
 import { recordsWithStandIns } from '../../compiler/launch/stand-in-clashes.ts';
-import { decodeValue, defaultInitValue, encodeValue } from '../../runtime/tla/index.ts';
+import { decodeValue, defaultInitValue, encodeValue, toTlaString } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { readSpec } from '../checking/spec-files.ts';
 import type { SpecArguments } from '../checking/spec-files.ts';
@@ -50,6 +50,8 @@ export interface ConfiguredSpec {
   readonly bounds: readonly { readonly name: string; readonly span: Span }[];
   /** Those that it has nevertheless, because the archetypes depend on the set. */
   readonly keptBounds: readonly string[];
+  /** The names for which `--const` hides another value, of the configuration or of a finite definition. */
+  readonly hiddenByFlags: readonly string[];
   /** The subjects that a claim may have. */
   readonly claimable: readonly string[];
   /** The parameters with a claim, such as `AClient.requests`. The values of an input come from outside the spec's steps. */
@@ -85,21 +87,21 @@ export function configureSpec(
     if (value === undefined || hasErrors(diagnostics)) throw new InputProblem(`${source.name} cannot run.`);
     return value;
   };
-  let statements = [
-    ...(config ? [parseConfig(config)] : []),
-    ...args.const.map((text) => parseConstant(new Source(ofFlag, text))),
-  ]
-    .map((parsed) => accepted<GivenConstants<Value>>(parsed))
-    .reduce<readonly Statement[]>(
-      (earlier, { values, replacements }) => overlaid(earlier, [...values, ...replacements]),
-      [],
-    );
+  const statementsIn = (parsed: PhaseResult<GivenConstants<Value> | undefined>): readonly Statement[] => {
+    const { values, replacements } = accepted(parsed);
+    return [...values, ...replacements];
+  };
+  const ofConfig = config === undefined ? [] : statementsIn(parseConfig(config));
+  let statements = args.const
+    .map((text) => statementsIn(parseConstant(new Source(ofFlag, text))))
+    .reduce(overlaid, ofConfig);
   let derived: readonly Statement[] = [];
   let overridden: string[] = [];
   let ofModule: string[] = [];
   let removed: string[] = [];
   const values: Record<string, Uint8Array> = {};
-  let facts: Pick<ConfiguredSpec, 'bounds' | 'keptBounds' | 'claimable' | 'claimed'> | undefined;
+  let facts:
+    Pick<ConfiguredSpec, 'bounds' | 'keptBounds' | 'hiddenByFlags' | 'claimable' | 'claimed'> | undefined;
   let program: LoweredSpec | undefined;
   const configure = (written: LoweredSpec): LoweredSpec => {
     const spec = withClaims(written, claims);
@@ -112,6 +114,10 @@ export function configureSpec(
     facts = {
       bounds: bounds.map(({ name, span }) => ({ name: name.text, span })),
       keptBounds: infinite.flatMap((one) => (bounds.includes(one) ? [] : one.name.text)),
+      hiddenByFlags: statements
+        .filter((one) => one.span.source.name === ofFlag && !sets.isInfinite(one.name.text))
+        .filter((flag) => hidesValue(flag, ofConfig, spec))
+        .map(({ name }) => name.text),
       claimable: claimSubjects(spec),
       claimed: claimedIn(spec),
     };
@@ -215,6 +221,17 @@ function claimedIn({ algorithm }: LoweredSpec): ConfiguredSpec['claimed'] {
       return { name: `${instance.archetype}.${parameter.name}`, isInput };
     },
   );
+}
+
+/** True if the program would start without the flag too, but with another value. */
+function hidesValue(flag: Statement, ofConfig: readonly Statement[], { constants }: LoweredSpec): boolean {
+  const hidden = ofConfig.find(({ name }) => name.text === flag.name.text);
+  if (hidden === undefined) return !constants.some(({ name }) => name === flag.name.text);
+  return meaningOf(hidden) !== meaningOf(flag);
+}
+
+function meaningOf(statement: Statement): string {
+  return 'value' in statement ? `= ${toTlaString(statement.value)}` : `<- ${statement.by.text}`;
 }
 
 function overlaid(earlier: readonly Statement[], later: readonly Statement[]): readonly Statement[] {

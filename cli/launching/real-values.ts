@@ -2,11 +2,10 @@
 import type { RealValue } from '../../checker/config/index.ts';
 import { valuesAmong } from '../../runtime/launch/planning/constants.ts';
 import type { Deployment } from '../../runtime/launch/planning/deployment.ts';
-import { isDurationText } from '../../runtime/launch/planning/resource-options.ts';
 import { abbreviate } from '../../runtime/tla/errors.ts';
 import { isFunctionLike, isModelValue, isSet } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
-import { entriesOf, stringsIn } from '../../runtime/tla/leaves.ts';
+import { entriesOf } from '../../runtime/tla/leaves.ts';
 import { isListable, textOf } from '../../runtime/tla/value.ts';
 
 /** The constants and the value parameters. Processes that share a value list it once. */
@@ -22,7 +21,6 @@ export function realValuesOf({ constants, nodes }: Deployment): readonly RealVal
     wholeText: textOf(value),
     nameCount: nameCountOf(value),
     largest: largestNumberIn(value),
-    duration: stringsIn(value).find(isDurationText),
   }));
   return [...new Map(values.map((one) => [`${one.name} ${one.wholeText}`, one])).values()];
 }

@@ -3,7 +3,6 @@ import type { Rehearsal } from '../../checker/config/index.ts';
 import { noStoredData } from '../../runtime/launch/planning/data-folder.ts';
 import type { Deployment } from '../../runtime/launch/planning/deployment.ts';
 import { leftOutIn } from '../../runtime/launch/planning/description.ts';
-import { parameterWarnings } from '../../runtime/launch/planning/notes.ts';
 import { Settings } from '../../runtime/launch/planning/settings.ts';
 import type { Layer } from '../../runtime/launch/planning/settings.ts';
 import { yamlLayer } from '../../runtime/launch/planning/sources.ts';
@@ -12,11 +11,26 @@ import { Refusal } from '../../runtime/launch/refusal.ts';
 import { rehearse } from '../../runtime/launch/running/rehearsal.ts';
 import { setStandIns } from '../../runtime/tla/stand-ins.ts';
 import type { TimeLimit } from '../checking/time-limit.ts';
-import { deploymentOf } from './compiled-module.ts';
-import { compiledFor, inputsOf, keptBoundWarnings } from './compiled-spec.ts';
+import { decoded, deploymentOf } from './compiled-module.ts';
+import type { ConfiguredSpec } from './configured-spec.ts';
+import { compilationFor, compiledFor, inputsOf, keptBoundWarnings } from './compiled-spec.ts';
 import type { Configure } from './compiled-spec.ts';
+import { otherKindsIn } from './other-kinds.ts';
 import { realValuesOf } from './real-values.ts';
 import { runConstants } from './run-constants.ts';
+
+interface Configurations {
+  readonly program: Configure;
+  /** Undefined if the model has the same flags. */
+  readonly model: Configure | undefined;
+}
+
+interface Planned {
+  readonly deployment: Deployment;
+  readonly hiddenValues: readonly string[];
+  readonly warnings: readonly string[];
+  readonly otherKinds: readonly string[];
+}
 
 /**
  * Tells how `runSpec` would start with a file of settings. It loads no module, and neither reads nor creates stored data.
@@ -25,35 +39,33 @@ import { runConstants } from './run-constants.ts';
 export async function rehearseSpec(
   spec: string,
   { name, text }: { readonly name: string; readonly text: string },
-  configure: Configure,
+  configurations: Configurations,
   limit: Pick<TimeLimit, 'enforce' | 'requireTime'>,
 ): Promise<Omit<Rehearsal, 'constantsOfFlags'>> {
-  const plan = (layer: Layer): { readonly deployment: Deployment; readonly warnings: readonly string[] } => {
+  const plan = (layer: Layer): Planned => {
     const ofFile = new Settings([layer]);
-    const compiled = compiledFor(spec, ofFile, configure);
+    const compiled = compiledFor(spec, ofFile, configurations.program);
     const { configured, archetype } = compiled;
     const settings = new Settings([unseenModuleOf(archetype, leftOutIn(ofFile)), layer]);
     const folder = noStoredData(`${archetype.module.name}.data`);
     const constants = runConstants(configured, archetype, settings, folder, true);
     const sources = { flags: { settings: name }, yaml: text };
     const deployment = deploymentOf(inputsOf(compiled, sources, folder, constants), settings);
-    const processes = deployment.nodes.flatMap((node) => node.processes);
-    const warnings = [
-      ...keptBoundWarnings(configured),
-      ...constants.notesOnModel,
-      ...new Set(processes.flatMap((process) => parameterWarnings(process, settings))),
-    ];
-    return { deployment, warnings };
+    const warnings = [...keptBoundWarnings(configured), ...constants.notesForChecks];
+    const model = configurations.model?.(compilationFor(ofFile)) ?? configured;
+    const checked = decoded(model.constantsWith({}, { skipsFailures: true }));
+    const otherKinds = otherKindsIn(deployment, ofFile, checked);
+    return { deployment, hiddenValues: hiddenValuesIn(configured, name), warnings, otherKinds };
   };
   try {
     const layer = await yamlLayer(name, text);
-    const { deployment, warnings } = limit.enforce(() => plan(layer));
-    const departures = await rehearse(deployment, limit.requireTime);
+    const { deployment, hiddenValues, warnings, otherKinds } = limit.enforce(() => plan(layer));
+    const departures = [...hiddenValues, ...(await rehearse(deployment, limit.requireTime))];
     const nodes = deployment.nodes.map(({ processes }) =>
       processes.map(({ declaration }) => declaration.name),
     );
     const values = limit.enforce(() => realValuesOf(deployment));
-    return { refusal: undefined, departures, warnings, nodes, values };
+    return { refusal: undefined, departures, warnings, otherKinds, nodes, values };
   } catch (error) {
     if (error instanceof Refusal) return { refusal: error.message, departures: [], warnings: [] };
     throw error;
@@ -61,4 +73,12 @@ export async function rehearseSpec(
     // The check that follows has model values, and may share this copy of the runtime.
     setStandIns(undefined);
   }
+}
+
+/** A user who makes the model small with `--const` seldom gives that flag to `run`, which then starts all the same. */
+function hiddenValuesIn({ hiddenByFlags }: ConfiguredSpec, file: string): readonly string[] {
+  return hiddenByFlags.map(
+    (name) =>
+      `The check has ${name} from --const. Without that flag, run takes another value, which was not compared with the model's. Give the real value as a constant in ${file}, unless run gets the flag too.`,
+  );
 }

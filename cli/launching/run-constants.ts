@@ -34,8 +34,8 @@ export interface RunConstants {
   /** The model values of the configuration that have become strings. */
   readonly standIns: StandInNames;
   readonly notes: readonly string[];
-  /** Those notes that compare a value with the model's. */
-  readonly notesOnModel: readonly string[];
+  /** Those notes that `check --settings` repeats. */
+  readonly notesForChecks: readonly string[];
 }
 
 export function encoded(values: Values): Encoded {
@@ -103,15 +103,15 @@ export function constantsIn(
   };
   const computed = hasOwn ? allWith({}, true) : {};
   const notes: string[] = [];
-  const notesOnModel: string[] = [];
-  const warn = (text: string, isAboutModel: boolean): void => {
+  const notesForChecks: string[] = [];
+  const warn = (text: string, isForChecks: boolean): void => {
     notes.push(text);
-    if (isAboutModel) notesOnModel.push(text);
+    if (isForChecks) notesForChecks.push(text);
   };
   const reading = { keepsModelValues, computed, warn };
   const own = valuesAmong(constantsOf(archetype, settings, model, reading));
   const values = allWith(own, false);
-  return { values, ofSettings: Object.keys(own), keepsModelValues, standIns, notes, notesOnModel };
+  return { values, ofSettings: Object.keys(own), keepsModelValues, standIns, notes, notesForChecks };
 }
 
 /** The program computes the same with strings. But a peer that was made for release 0.3.0 may not. */

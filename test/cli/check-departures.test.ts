@@ -39,12 +39,6 @@ const ticking = specOf(`
   archetype A(ref wake, ref out) { a: out := wake }
   process (P = 1) == instance A(NewIntervalChannel(1, "tick"), <<>>) mapping @1 via IntervalChannel mapping @2 via OutputChannel;`);
 
-const adder = specOf(
-  `archetype A(ref out, step) { a: out := Base + step }
-  process (P = 1) == instance A(<<>>, 1) mapping @1 via OutputChannel;`,
-  'CONSTANT Base',
-);
-
 /** The settings that give the parameter these options, by archetype. */
 function optionsFor(parameter: string, options: Readonly<Record<string, unknown>>): string {
   const entries = Object.entries(options).map(([name, own]) => [name, { params: { [parameter]: own } }]);
@@ -208,63 +202,19 @@ it('each option of a resource is compared with the model, or is known to fit it'
   );
 });
 
-describe('the verdict repeats a warning of run, without a doubt', () => {
+it('the verdict repeats a warning of run, without a doubt', async () => {
   const seats = specOf(
     tla`
     archetype A(ref out) variables free = Nat; { a: out := 5 \in free }
     process (P = 1) == instance A(<<>>) mapping @1 via OutputChannel;`,
     'Small == 0..2',
   );
-  it.each([
-    [
-      'a constant of another kind',
-      adder,
-      'Base = 1',
-      'constants: { Base: ann }',
-      'Base has the string "ann"',
-    ],
-    [
-      'a value parameter of another kind',
-      adder,
-      'Base = 1',
-      optionsFor('step', { A: 'ann' }),
-      'A.step has the string "ann"',
-    ],
-    [
-      'a bound that the program keeps',
-      seats,
-      'Nat <- Small',
-      '{}',
-      'the archetypes depend on the elements of Nat',
-    ],
-  ])('%s', async (_name, spec, constant, yaml, warning) => {
-    const folder = folderWith({ 's.tla': spec, 's.cfg': `CONSTANT ${constant}`, 's.yaml': yaml });
-    const { code, out } = await runIn(folder, 'check', 's.tla', '--settings', 's.yaml', '--require-coverage');
-    expect(out.split('\n').filter((line) => line.includes('run will print'))).toEqual([
-      expect.stringContaining(warning),
-    ]);
-    expect(code).toBe(0);
-  });
-});
-
-it.each([
-  ['Base', 'constants: { Base: 30s }'],
-  ['A.step', optionsFor('step', { A: '30s' })],
-])('a duration is doubted where the model has an integer: %s', async (name, yaml) => {
-  expect(textsOf(await notesOf(adder, yaml, '--const', 'Base=1'), 'other-program')).toEqual([
-    expect.stringContaining(`computes with the "30s" that s.yaml gives for ${name}.`),
+  const folder = folderWith({ 's.tla': seats, 's.cfg': 'CONSTANT Nat <- Small', 's.yaml': '{}' });
+  const { code, out } = await runIn(folder, 'check', 's.tla', '--settings', 's.yaml', '--require-coverage');
+  expect(out.split('\n').filter((line) => line.includes('run will print'))).toEqual([
+    expect.stringContaining('the archetypes depend on the elements of Nat'),
   ]);
-});
-
-it('a duration gets no doubt where the model has a string', async () => {
-  const spec = specOf(
-    `
-    archetype A(ref out) { a: out := Base }
-    process (P = 1) == instance A(<<>>) mapping @1 via OutputChannel;`,
-    'CONSTANT Base',
-  );
-  const notes = await notesOf(spec, 'constants: { Base: 30s }', '--const', 'Base="soon"');
-  expect(textsOf(notes, 'other-program')).toEqual([]);
+  expect(code).toBe(0);
 });
 
 describe('the processes that the settings start', () => {

@@ -21,7 +21,7 @@ export function filePathNotes(program: CheckedProgram): readonly Note[] {
   return [...texts].map((text) => note('file-path', text));
 }
 
-/** A node creates no file from the initial state of the model. */
+/** A node creates no file from the initial state of the model. A host may, but `run` does not. */
 export function existingFileNotes(program: CheckedProgram): readonly Note[] {
   const texts = program.parametersWith('FileSystem').flatMap((files) => {
     // The variable behind a claim has a value for each path, which a step can read before any write.
@@ -37,7 +37,8 @@ export function existingFileNotes(program: CheckedProgram): readonly Note[] {
           `Assumed: ${files.variable.name} has ${paths.join(', ')} at the start. A node creates no such file, so put it into its directory`,
         ];
   });
-  return [...new Set(texts)].map((text) => note('host', text));
+  const kind = program.model.lowered.settings === undefined ? 'host' : 'initial-file';
+  return [...new Set(texts)].map((text) => note(kind, text));
 }
 
 function problemAmong(paths: readonly Value[]): string | undefined {

@@ -25,7 +25,6 @@ import { deciderNotes } from './deciders.ts';
 import { fileContentNotes } from './file-contents.ts';
 import { existingFileNotes, filePathNotes } from './file-paths.ts';
 import { forcedTimerNotes } from './forced-timers.ts';
-import { givenDurationNotes } from './given-durations.ts';
 import { givenPathNotes } from './given-paths.ts';
 import { heldCallNotes } from './held-calls.ts';
 import { infiniteSetNotes } from './infinite-sets.ts';
@@ -101,7 +100,6 @@ const rules: readonly Rule[] = [
   mixedIdNotes,
   filePathNotes,
   givenPathNotes,
-  givenDurationNotes,
   existingFileNotes,
   fileContentNotes,
   sharedDirectoryNotes,

@@ -40,8 +40,8 @@ interface ReadingOptions {
   readonly keepsModelValues?: boolean;
   /** The model's values of constants such as `Order <- MCOrder`. */
   readonly computed?: Constants;
-  /** `isAboutModel` is true if the warning compares a value with the model's. */
-  readonly warn?: (warning: string, isAboutModel: boolean) => void;
+  /** `isForChecks` is true if a check with these settings should repeat the warning. */
+  readonly warn?: (warning: string, isForChecks: boolean) => void;
 }
 
 /**
@@ -90,7 +90,7 @@ export function constantsOf(
         warn?.(`${place}: warning: ${doubt}`, true);
       }
       const ofOtherKind = kindWarning(name, setting, read, values[name]);
-      if (ofOtherKind !== undefined) warn?.(ofOtherKind, true);
+      if (ofOtherKind !== undefined) warn?.(ofOtherKind, false);
       // Release 0.3.0 knew only the given values, and made no set of an inner list.
       const earlier =
         Array.isArray(value) && !isTuple((given[name] ?? false) as Value) ? new Set(value) : value;

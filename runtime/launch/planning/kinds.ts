@@ -2,20 +2,24 @@
  * YAML guesses the kind of a value from its spelling. `Ttl: 30s` is a string, and so are the keys of `{1: 2}`. Without
  * a type annotation, nothing refuses such a setting, and a step fails on it much later, or takes another branch.
  *
- * So we compare each part of the setting with the model's value. A difference only gets a warning, because a model
- * often has integers where the program has names.
+ * So we compare each part of the setting with the model's value. `run` only warns of a likely slip, because a model often
+ * has integers where the program has names. `check --settings` doubts every difference, because its search cannot meet
+ * the step that fails on the real kind.
  */
 import { abbreviate } from '../../tla/errors.ts';
 import { isPlainObject } from '../../tla/host/plain.ts';
 import { isModelValue, isSet } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { entriesOf } from '../../tla/leaves.ts';
-import { asChecked } from '../../tla/stand-ins.ts';
+import { asChecked, comparesWithAll } from '../../tla/stand-ins.ts';
 import { isListable } from '../../tla/value.ts';
 import type { Setting } from './settings.ts';
 
 /** A part of a setting, and a part of the model's value in the same place. They are of different kinds. */
 type Mismatch = readonly [given: Value, example: Value];
+
+/** True if a part of a setting may take the place of that part of the model's value. */
+type Fit = (given: Value, example: Value) => boolean;
 
 /** A set may be as large as `1..100000`, and its first elements show its kinds well enough. */
 const mostParts = 100;
@@ -33,17 +37,42 @@ export function kindWarning(
   // Code and `!tla` state the kinds exactly.
   const isExact = folder === undefined || (isPlainObject(value) && '#tla' in value);
   if (isExact || model === undefined) return undefined;
-  const mismatch = mismatchIn(read, [asChecked(model)]);
+  const mismatch = mismatchIn(read, [asChecked(model)], mayBeMeant);
   if (mismatch === undefined) return undefined;
-  const [given, example] = mismatch.map((part) => `the ${kindOf(part)} ${abbreviate(part)}`);
-  return `${place}: warning: ${name} has ${given} where the model has ${example}. Correct the value, or write it with !tla to state its form, as in !tla '${abbreviate(model)}'.`;
+  return `${place}: warning: ${textOf(name, mismatch)}. Correct the value, or write it with !tla to state its form, as in !tla '${abbreviate(model)}'.`;
 }
 
-/** @param examples All that the model has in this place. A model value among them may stand for anything. */
-function mismatchIn(given: Value, examples: readonly Value[]): Mismatch | undefined {
+/**
+ * Such as `Ids has the string "ann" where the model has the integer 1`. Undefined if an operator that works on each part of
+ * the model's value also works on the parts of the real one. Call it while the stand-ins of the program are set.
+ */
+export function kindDifference(name: string, real: Value, model: Value): string | undefined {
+  const mismatch = mismatchIn(real, [model], actsAlike);
+  return mismatch && textOf(name, mismatch);
+}
+
+/** A user may mean anything by a model value. */
+function mayBeMeant(given: Value, example: Value): boolean {
+  return isModelValue(given) || isModelValue(example) || kindOf(given) === kindOf(example);
+}
+
+/** A model value may be compared with anything. An integer may not, and a string only in a program with stand-ins. */
+function actsAlike(given: Value, example: Value): boolean {
+  return isModelValue(example) ? comparesWithAll(given) : kindOf(given) === kindOf(example);
+}
+
+function textOf(name: string, mismatch: Mismatch): string {
+  const [given, example] = mismatch.map((part) => `the ${kindOf(part)} ${abbreviate(part)}`);
+  return `${name} has ${given} where the model has ${example}`;
+}
+
+/** @param examples All that the model has in this place. */
+function mismatchIn(given: Value, examples: readonly Value[], fits: Fit): Mismatch | undefined {
   const [first] = examples;
-  if (first === undefined || isModelValue(given) || examples.some(isModelValue)) return undefined;
-  if (!examples.some((example) => kindOf(example) === kindOf(given))) return [given, first];
+  if (first === undefined) return undefined;
+  if (!examples.some((example) => fits(given, example))) return [given, first];
+  // A model value has no parts to compare with.
+  if (examples.some((example) => isModelValue(example) && fits(given, example))) return undefined;
   const modelElements = examples.flatMap(firstElementsOf);
   const modelEntries = examples.flatMap(firstEntriesOf);
   const modelKeys = modelEntries.map(([key]) => key);
@@ -53,8 +82,10 @@ function mismatchIn(given: Value, examples: readonly Value[]): Mismatch | undefi
   const resultsAt = (wanted: Value): Value[] =>
     modelEntries.filter(([key]) => !isRecord || key === wanted).map(([, result]) => result);
   return [
-    ...firstElementsOf(given).map((element) => mismatchIn(element, modelElements)),
-    ...entries.map(([key, result]) => mismatchIn(key, modelKeys) ?? mismatchIn(result, resultsAt(key))),
+    ...firstElementsOf(given).map((element) => mismatchIn(element, modelElements, fits)),
+    ...entries.map(
+      ([key, result]) => mismatchIn(key, modelKeys, fits) ?? mismatchIn(result, resultsAt(key), fits),
+    ),
   ].find((mismatch) => mismatch !== undefined);
 }
 
@@ -62,6 +93,7 @@ function kindOf(value: Value): string {
   if (typeof value === 'number' || typeof value === 'bigint') return 'integer';
   if (typeof value === 'string') return 'string';
   if (typeof value === 'boolean') return 'Boolean';
+  if (isModelValue(value)) return 'model value';
   return isSet(value) ? 'set' : 'function';
 }
 

@@ -4,10 +4,10 @@
  * the run.
  */
 import { ValueMap } from '../../tla/index.ts';
-import type { Value } from '../../tla/index.ts';
 import { formatList } from '../refusal.ts';
 import { sharedDirectoryWarnings } from './file-systems.ts';
 import type { FileUse } from './file-systems.ts';
+import { givenParametersOf } from './given-parameters.ts';
 import { kindWarning } from './kinds.ts';
 import type { BoundProcess, PlanningContext } from './parameters.ts';
 import { defaultMilliseconds, hasDuration } from './resource-options.ts';
@@ -77,25 +77,11 @@ export function notesOn(
 }
 
 /** Compares each value parameter without a type that the settings give with the argument of the process declaration. */
-export function parameterWarnings(
-  { archetype, declaration, node, iface, values }: BoundProcess,
-  settings: Settings,
-): readonly string[] {
-  return Object.entries(values).flatMap(([name, value]) => {
-    const title = `${archetype.name}.${name}`;
-    const setting =
-      settings.get('nodes', node, 'params', name) ??
-      settings.get('archetypes', archetype.name, 'params', name);
-    if (setting === undefined || archetype.schemas?.(iface)[title] !== undefined) return [];
-    let argument: Value | undefined;
-    try {
-      argument = declaration.values[name]?.value?.(iface);
-    } catch {
-      // It depends on a constant that only the model has.
-      return [];
-    }
-    return kindWarning(title, setting, value, argument) ?? [];
-  });
+function parameterWarnings(process: BoundProcess, settings: Settings): readonly string[] {
+  const schemas = process.archetype.schemas?.(process.iface);
+  return givenParametersOf(process, settings).flatMap(({ title, setting, value, argument }) =>
+    schemas?.[title] === undefined ? (kindWarning(title, setting, value, argument) ?? []) : [],
+  );
 }
 
 function fileUsesOf(process: BoundProcess): readonly FileUse[] {

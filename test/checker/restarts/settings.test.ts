@@ -132,6 +132,12 @@ describe('the settings', () => {
     expect(report.message).toContain('leaves out Server. The model still has those processes');
   });
 
+  it('say how many restarts a stop of all nodes needs', async () => {
+    const caveat = 'did not restart all 3 nodes at once, as a stop of run does. That needs --restarts 3.';
+    expect((await checkedWith(workers, '', { restarts: 1 })).message).toContain(caveat);
+    expect((await checkedWith(workers, '', { restarts: 3 })).message).not.toContain('at once');
+  });
+
   it.each([
     [workers, 'nodes: { main: { processes: [1, 7] } }', {}, 'The model has no process 7 (app.yaml:1)'],
     [workers, 'module: absent.ts', {}, 'in the module of app.yaml:1 were not checked'],

@@ -62,7 +62,7 @@ it.each([
     variables disk = [path \in {"config"} |-> "default"];
     process (P = 1) == instance A(ref disk[_]);`;
     const options = await withSettings('macros: { disk: { via: FileSystem, directory: files } }');
-    const notes = await notesOf('host', { algorithm, options });
+    const notes = await notesOf('initial-file', { algorithm, options });
     expect(notes.filter((text) => text.includes('disk has "config" at the start'))).toHaveLength(count);
   },
 );

@@ -58,15 +58,24 @@ describe('the paths of files', () => {
   });
 });
 
-it('tells the host to create the files that the model starts with', async () => {
+describe('a file that the model starts with', () => {
   const starting = (files: string): Case => ({
     algorithm: `archetype A(ref files[_]) { a: files["f"] := "new" }
       process (P = 1) == instance A(${files}) mapping @1[_] via FileSystem;`,
   });
-  expect(await notesOf('host', starting('"f" :> [exists |-> TRUE, content |-> ""]'))).toEqual([
-    expect.stringContaining('has "f" at the start'),
-  ]);
-  expect(await notesOf('host', starting('NewFiles({"f"})'))).toEqual([]);
+  const withFile = starting('"f" :> [exists |-> TRUE, content |-> ""]');
+  const named = [expect.stringContaining('has "f" at the start')];
+
+  it('is left to the host', async () => {
+    expect(await notesOf('host', withFile)).toEqual(named);
+    expect(await notesOf('host', starting('NewFiles({"f"})'))).toEqual([]);
+  });
+
+  it('is doubted with settings, since run creates none', async () => {
+    const options = await withSettings('{}');
+    expect(await notesOf('initial-file', { ...withFile, options })).toEqual(named);
+    expect(await notesOf('initial-file', { ...starting('NewFiles({"f"})'), options })).toEqual([]);
+  });
 });
 
 describe('a path from the host', () => {

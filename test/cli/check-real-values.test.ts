@@ -1,0 +1,132 @@
+/** `check --settings` searches with the model's values. It must doubt its verdict if the program's may act differently. */
+import { describe, expect, it } from 'vitest';
+import type { Note } from '../../checker/index.ts';
+import { start } from '../launch/run.ts';
+import { folderWith, jsonOf } from './check-spec.ts';
+import { specOf, textsOf } from './start-notes.ts';
+
+const tla = String.raw;
+
+interface Setup {
+  readonly spec: string;
+  readonly config?: string;
+  readonly yaml: string;
+  readonly flags?: readonly string[];
+}
+
+function filesOf({ spec, config, yaml }: Setup): Record<string, string> {
+  return {
+    's.tla': spec,
+    's.yaml': yaml,
+    ...(config === undefined ? {} : { 's.cfg': `CONSTANT ${config}` }),
+  };
+}
+
+async function doubtsOf(kind: Note['kind'], setup: Setup): Promise<readonly string[]> {
+  const flags = (setup.flags ?? []).flatMap((flag) => ['--const', flag]);
+  const folder = folderWith(filesOf(setup));
+  const { report } = await jsonOf(folder, 'check', 's.tla', '--settings', 's.yaml', ...flags);
+  expect(report['result']).toBe('ok');
+  const notes = report['noteDetails'] as Note[];
+  expect(textsOf(notes, 'no-start')).toEqual([]);
+  return textsOf(notes, kind);
+}
+
+const printer = specOf(
+  `archetype A(ref out) { a: out := <<Given, Limit>> }
+  process (P = 1) == instance A(<<>>) mapping @1 via OutputChannel;`,
+  'CONSTANT Given  Limit == 5000  Two == 2  Table == [n \\in {1} |-> [size |-> 1]]',
+);
+
+/** Model values may be compared with 0. Strings may not, unless the configuration of the run has model values. */
+const lock = specOf(
+  tla`archetype A(ref out) variables holder = 0; { take: holder := self; tell: out := holder = 0 }
+  process (P \in Ids) == instance A(<<>>) mapping @1 via OutputChannel;`,
+  'CONSTANT Ids',
+);
+
+describe('a constant of another kind', () => {
+  it.each([
+    ['Given = 1', 'ann', 'the string "ann" where the model has the integer 1'],
+    ['Given = 1', `!tla '"ann"'`, 'the string "ann" where the model has the integer 1'],
+    ['Given = {1, 2}', '[ann, bob]', 'the string "ann" where the model has the integer 1'],
+    ['Given = {"a"}', '[7]', 'the integer 7 where the model has the string "a"'],
+    ['Given = {n1, n2}', '[7, 8]', 'the integer 7 where the model has the model value n1'],
+    ['Given <- Two', 'true', 'the Boolean TRUE where the model has the integer 2'],
+    ['Given <- Table', '{ 1: { size: 3 } }', 'the string "1" where the model has the integer 1'],
+    ['Given = 1', '30s', 'so write a number of milliseconds'],
+  ])('is doubted: %s against %s', async (model, real, text) => {
+    const given = { spec: printer, yaml: `constants: { Given: ${real} }` };
+    const named = [expect.stringContaining(text)];
+    expect(await doubtsOf('other-kind', { ...given, config: model })).toEqual(named);
+    // Without a configuration, `run` has no example from which to read the lists.
+    expect(await doubtsOf('other-kind', { ...given, flags: [model] })).toEqual(named);
+  });
+
+  it.each([
+    ['Given = 1', '5000'],
+    ['Given = {"a"}', '[ann, bob]'],
+    ['Given = {n1, n2}', '[ann, bob, cy]'],
+    ['Given = "soon"', '30s'],
+    ['Given <- Table', `!tla '(7 :> [size |-> 3])'`],
+  ])('is not found in %s against %s', async (config, real) => {
+    expect(
+      await doubtsOf('other-kind', { spec: printer, config, yaml: `constants: { Given: ${real} }` }),
+    ).toEqual([]);
+  });
+
+  it.each<[string, Partial<Setup>, boolean]>([
+    ['integers', { config: 'Ids = {1}' }, true],
+    ['model values of a flag', { flags: ['Ids = {n1}'] }, true],
+    ['model values of the configuration', { config: 'Ids = {n1}' }, false],
+  ])('is doubted exactly if the program fails: names for %s', async (_name, model, fails) => {
+    const setup = { spec: lock, yaml: 'constants: { Ids: [ann] }', ...model };
+    expect(await doubtsOf('other-kind', setup)).toHaveLength(fails ? 1 : 0);
+    await start(filesOf(setup), setup.yaml, 's.tla').ends(fails ? 75 : 0, '');
+  });
+});
+
+describe('a value parameter', () => {
+  const adding = (argument: string, real: string): Setup => ({
+    spec: specOf(`archetype A(ref out, step) { a: out := step + 1 }
+      variables first \\in {1, 2};
+      process (P = 1) == instance A(<<>>, ${argument}) mapping @1 via OutputChannel;`),
+    yaml: `archetypes: { A: { params: { step: ${real} } } }`,
+  });
+
+  it('is compared with its argument', async () => {
+    expect(await doubtsOf('other-kind', adding('1', '7'))).toEqual([]);
+    expect(await doubtsOf('other-kind', adding('1', 'ann'))).toEqual([
+      expect.stringContaining('A.step has the string "ann" where the model has the integer 1 (s.yaml:1)'),
+    ]);
+  });
+
+  it('is doubted if only the model can compute that', async () => {
+    expect(await doubtsOf('other-kind', adding('first', '30s'))).toEqual([
+      expect.stringContaining('A.step (s.yaml:1) has the kind that it has in the model'),
+    ]);
+  });
+});
+
+describe('a --const that run may not get', () => {
+  it.each<[string, Partial<Setup>]>([
+    ['Given', { config: 'Given = 5000', flags: ['Given = 2'] }],
+    ['Given', { config: 'Given <- Limit', flags: ['Given <- Two'] }],
+    ['Limit', { config: 'Given = 1', flags: ['Limit = 2'] }],
+  ])('is doubted if it hides another value of %s', async (name, model) => {
+    expect(await doubtsOf('other-program', { spec: printer, yaml: '{}', ...model })).toEqual([
+      expect.stringContaining(`The check has ${name} from --const`),
+    ]);
+  });
+
+  it.each<[string, Partial<Setup>]>([
+    ['run cannot start without it', { flags: ['Given = 2'] }],
+    ['it repeats the configuration', { config: 'Given = 2', flags: ['Given = 2'] }],
+    [
+      'the settings have the real value',
+      { config: 'Given = 9', flags: ['Given = 2'], yaml: 'constants: { Given: 9 }' },
+    ],
+  ])('is not doubted if %s', async (_name, model) => {
+    expect(await doubtsOf('other-program', { spec: printer, yaml: '{}', ...model })).toEqual([]);
+  });
+});
