@@ -1,4 +1,5 @@
 import yargs from 'yargs';
+import { isStackOverflow } from '../runtime/tla/value.ts';
 import { InputProblem, UsageError, withoutPasswords } from './failures.ts';
 import { jsonText } from './inputs.ts';
 import { packageManifest } from './own-package.ts';
@@ -89,7 +90,7 @@ export function reportFailure(error: unknown, terminal: Terminal, verb: string |
     terminal.error(`mpcal-ts: ${error.message}\n`);
     return exitCode.inputProblem;
   }
-  if (error instanceof RangeError && /call stack/.test(error.message)) {
+  if (isStackOverflow(error)) {
     terminal.error(
       'mpcal-ts: the spec has expressions that are nested too deeply. Split them up with operators or LET.\n',
     );

@@ -21,8 +21,7 @@
  */
 import { coreNodes, stepsWithin } from '../../../compiler/internals.ts';
 import type { Section, Step } from '../../../compiler/internals.ts';
-import { isFunctionLike, sameValue, toTlaString } from '../../../runtime/tla/index.ts';
-import { elementsOf } from '../../model/machine/callers.ts';
+import { sameValue, toTlaString } from '../../../runtime/tla/index.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { nodesBehind } from '../../model/plan/time-uses.ts';
 import { notesOfKind } from '../notes.ts';
@@ -263,8 +262,7 @@ function readerWithoutLoop(
 
 /** True if the model's mailboxes have a capacity, so that a sender blocks there too. */
 function isBounded(program: CheckedProgram, sender: ProgramParameter): boolean {
-  const initial = elementsOf(program.initialValueOf(sender) ?? false, 1);
-  return initial.every(([, mailbox]) => isFunctionLike(mailbox) && mailbox.get('capacity') !== undefined);
+  return program.boundOfMailboxes(sender) !== undefined;
 }
 
 /** True if the relay keeps the sender of the burst from reading on, and if its messages can come back to that sender. */
