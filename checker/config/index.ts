@@ -10,6 +10,7 @@ export type { Config, ConfigName, ConfigValue } from './config.ts';
 export { withConstants } from './override.ts';
 export type {
   Capacity,
+  KindComparison,
   ParameterSetting,
   ProgramSettings,
   RealValue,

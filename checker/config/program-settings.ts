@@ -47,6 +47,14 @@ export interface RealValue {
   readonly largest: number;
 }
 
+/** How the values of the settings differ in kind from the model's. */
+export interface KindComparison {
+  /** A sentence for each value with a part of another kind. */
+  readonly differences: readonly string[];
+  /** The string keys that a value has only in the model. A table may well lack them, but not a record. */
+  readonly absentFields: readonly (SettingsName & { readonly field: string })[];
+}
+
 /** The outcome of a trial start of `run`. */
 export interface Rehearsal {
   /** The message with which `run` would refuse the spec and the settings. Undefined if it would start. */
@@ -55,8 +63,8 @@ export interface Rehearsal {
   readonly departures: readonly string[];
   /** The warnings of `run` about values that may not be those of the model. A right program can have them too. */
   readonly warnings: readonly string[];
-  /** A sentence for each value of the settings whose kind the model lacks there. Undefined after a refusal. */
-  readonly otherKinds?: readonly string[];
+  /** Undefined after a refusal. */
+  readonly kinds?: KindComparison;
   /** The nodes that would start. Each lists its processes, by the names of their declarations. Undefined after a refusal. */
   readonly nodes?: readonly (readonly string[])[];
   /** The constants and the value parameters. The name of a parameter comes again if its processes differ. */

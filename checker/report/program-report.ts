@@ -20,7 +20,7 @@ export function withProgramCaveats(model: BuiltModel, report: CheckReport): Chec
   const notes = [
     ...notesOfKind('no-start', settings === undefined ? [] : ofStart(settings, placement)),
     ...notesOfKind('other-program', settings?.rehearsal?.departures ?? []),
-    ...notesOfKind('other-kind', settings?.rehearsal?.otherKinds ?? []),
+    ...notesOfKind('other-kind', settings?.rehearsal?.kinds?.differences ?? []),
     ...notesOfKind(kindOfFlags, crashes === undefined ? [] : ofFlags(crashes, placement)),
     ...notesOfKind('host', settings === undefined ? [] : ofSettings(model, settings, placement)),
     ...notesOfKind('claim', crashes === undefined ? [] : claimedCrashCaveats(model, placement)),

@@ -2,37 +2,64 @@
  * A search has the model's constants. If those are integers where the program has names, `ids[self] + 1` passes the check and
  * fails in the program. So a rehearsal lists the values of the settings whose kinds the search has not had.
  */
+import type { KindComparison } from '../../checker/config/index.ts';
 import { valuesAmong } from '../../runtime/launch/planning/constants.ts';
 import type { Deployment } from '../../runtime/launch/planning/deployment.ts';
 import { givenParametersOf } from '../../runtime/launch/planning/given-parameters.ts';
-import { kindDifference } from '../../runtime/launch/planning/kinds.ts';
+import { absentFieldsIn, kindDifference } from '../../runtime/launch/planning/kinds.ts';
 import { isDurationText } from '../../runtime/launch/planning/resource-options.ts';
-import type { Setting, Settings } from '../../runtime/launch/planning/settings.ts';
+import type { Settings } from '../../runtime/launch/planning/settings.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { stringsIn } from '../../runtime/tla/leaves.ts';
 import { asChecked } from '../../runtime/tla/stand-ins.ts';
 
+/** A constant or a value parameter that the settings give. */
+interface GivenValue {
+  readonly name: string;
+  readonly place: string;
+  readonly real: Value;
+  /** Undefined if only the search can compute it. */
+  readonly model: Value | undefined;
+}
+
 /** @param checked The constants of the model. */
-export function otherKindsIn(
+export function compareKinds(
+  deployment: Deployment,
+  settings: Settings,
+  checked: Readonly<Record<string, Value>>,
+): KindComparison {
+  const given = givenValuesOf(deployment, settings, checked);
+  return {
+    differences: [...new Set(given.flatMap(differencesIn))],
+    absentFields: given.flatMap(({ name, place, real, model }) => {
+      const fields = new Set(model === undefined ? [] : absentFieldsIn(real, [model]));
+      return [...fields].map((field) => ({ name, place, field }));
+    }),
+  };
+}
+
+function givenValuesOf(
   { constants, nodes }: Deployment,
   settings: Settings,
   checked: Readonly<Record<string, Value>>,
-): readonly string[] {
-  const real = valuesAmong(constants);
+): readonly GivenValue[] {
+  const values = valuesAmong(constants);
   const ofConstants = settings
     .entries('constants')
-    .flatMap(([name, setting]) => textsOn(name, setting, real[name] as Value, checked[name]));
+    .map(([name, { place }]) => ({ name, place, real: values[name] as Value, model: checked[name] }));
   const ofParameters = nodes
     .flatMap(({ processes }) => processes)
     .flatMap((process) => givenParametersOf(process, settings))
-    .flatMap(({ title, setting, value, argument }) =>
-      textsOn(title, setting, value, argument === undefined ? undefined : asChecked(argument)),
-    );
-  return [...new Set([...ofConstants, ...ofParameters])];
+    .map(({ title, setting: { place }, value, argument }) => ({
+      name: title,
+      place,
+      real: value,
+      model: argument === undefined ? undefined : asChecked(argument),
+    }));
+  return [...ofConstants, ...ofParameters];
 }
 
-/** @param model Undefined if only the search can compute it. */
-function textsOn(name: string, { place }: Setting, real: Value, model: Value | undefined): readonly string[] {
+function differencesIn({ name, place, real, model }: GivenValue): readonly string[] {
   if (model === undefined)
     return [
       `Assumed: ${name} (${place}) has the kind that it has in the model, which a program cannot compute. Use a constant there, or accept this if the kinds are the same`,

@@ -1,5 +1,5 @@
 /** The trial start of `check --settings`. runtime/launch/running/rehearsal.ts opens the nodes. */
-import type { Rehearsal } from '../../checker/config/index.ts';
+import type { KindComparison, Rehearsal } from '../../checker/config/index.ts';
 import { noStoredData } from '../../runtime/launch/planning/data-folder.ts';
 import type { Deployment } from '../../runtime/launch/planning/deployment.ts';
 import { leftOutIn } from '../../runtime/launch/planning/description.ts';
@@ -15,7 +15,7 @@ import { decoded, deploymentOf } from './compiled-module.ts';
 import type { ConfiguredSpec } from './configured-spec.ts';
 import { compilationFor, compiledFor, inputsOf, keptBoundWarnings } from './compiled-spec.ts';
 import type { Configure } from './compiled-spec.ts';
-import { otherKindsIn } from './other-kinds.ts';
+import { compareKinds } from './other-kinds.ts';
 import { realValuesOf } from './real-values.ts';
 import { runConstants } from './run-constants.ts';
 
@@ -29,7 +29,7 @@ interface Planned {
   readonly deployment: Deployment;
   readonly hiddenValues: readonly string[];
   readonly warnings: readonly string[];
-  readonly otherKinds: readonly string[];
+  readonly kinds: KindComparison;
 }
 
 /**
@@ -54,18 +54,18 @@ export async function rehearseSpec(
     const warnings = [...keptBoundWarnings(configured), ...constants.notesForChecks];
     const model = configurations.model?.(compilationFor(ofFile)) ?? configured;
     const checked = decoded(model.constantsWith({}, { skipsFailures: true }));
-    const otherKinds = otherKindsIn(deployment, ofFile, checked);
-    return { deployment, hiddenValues: hiddenValuesIn(configured, name), warnings, otherKinds };
+    const kinds = compareKinds(deployment, ofFile, checked);
+    return { deployment, hiddenValues: hiddenValuesIn(configured, name), warnings, kinds };
   };
   try {
     const layer = await yamlLayer(name, text);
-    const { deployment, hiddenValues, warnings, otherKinds } = limit.enforce(() => plan(layer));
+    const { deployment, hiddenValues, warnings, kinds } = limit.enforce(() => plan(layer));
     const departures = [...hiddenValues, ...(await rehearse(deployment, limit.requireTime))];
     const nodes = deployment.nodes.map(({ processes }) =>
       processes.map(({ declaration }) => declaration.name),
     );
     const values = limit.enforce(() => realValuesOf(deployment));
-    return { refusal: undefined, departures, warnings, otherKinds, nodes, values };
+    return { refusal: undefined, departures, warnings, kinds, nodes, values };
   } catch (error) {
     if (error instanceof Refusal) return { refusal: error.message, departures: [], warnings: [] };
     throw error;

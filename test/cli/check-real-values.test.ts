@@ -86,6 +86,34 @@ describe('a constant of another kind', () => {
   });
 });
 
+describe('a field that only the model has', () => {
+  const reading = (expression: string, real: string): Setup => ({
+    spec: specOf(
+      `archetype A(ref out) { a: out := ${expression} }
+      process (P = 1) == instance A(<<>>) mapping @1 via OutputChannel;`,
+      'CONSTANT Items  Small == [tea |-> [size |-> 1, price |-> 2]]',
+    ),
+    config: 'Items <- Small',
+    yaml: `constants: { Items: ${real} }`,
+  });
+  const sizes = tla`{Items[name].size : name \in DOMAIN Items}`;
+
+  it.each([
+    ['size', sizes, '{ jam: { size: 5, price: 1 }, oil: { weight: 5, price: 1 } }'],
+    ['tea', 'Items["tea"]', '{ jam: { size: 5, price: 1 } }'],
+  ])('is doubted if the code names it: %s', async (field, expression, real) => {
+    const setup = reading(expression, real);
+    expect(await doubtsOf('other-kind', setup)).toEqual([
+      expect.stringContaining(`the field ${field} of Items`),
+    ]);
+    await start(filesOf(setup), setup.yaml, 's.tla').ends(75, '');
+  });
+
+  it('is not doubted otherwise', async () => {
+    expect(await doubtsOf('other-kind', reading(sizes, '{ jam: { size: 5 } }'))).toEqual([]);
+  });
+});
+
 describe('a value parameter', () => {
   const adding = (argument: string, real: string): Setup => ({
     spec: specOf(`archetype A(ref out, step) { a: out := step + 1 }

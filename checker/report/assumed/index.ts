@@ -10,6 +10,7 @@ import { ExecutableModel } from '../../model/executable-model.ts';
 import type { BuiltModel } from '../../model/index.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import type { Note } from '../notes.ts';
+import { absentFieldNotes } from './absent-fields.ts';
 import { absentProcessNotes } from './absent-processes.ts';
 import { answerIdNotes } from './answer-ids.ts';
 import { backlogNotes } from './backlogs.ts';
@@ -100,6 +101,7 @@ const rules: readonly Rule[] = [
   mixedIdNotes,
   filePathNotes,
   givenPathNotes,
+  absentFieldNotes,
   existingFileNotes,
   fileContentNotes,
   sharedDirectoryNotes,

@@ -8,7 +8,7 @@
  */
 import { abbreviate } from '../../tla/errors.ts';
 import { isPlainObject } from '../../tla/host/plain.ts';
-import { isModelValue, isSet } from '../../tla/index.ts';
+import { isFunctionLike, isModelValue, isSet } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { entriesOf } from '../../tla/leaves.ts';
 import { asChecked, comparesWithAll } from '../../tla/stand-ins.ts';
@@ -73,6 +73,27 @@ function mismatchIn(given: Value, examples: readonly Value[], fits: Fit): Mismat
   if (!examples.some((example) => fits(given, example))) return [given, first];
   // A model value has no parts to compare with.
   if (examples.some((example) => isModelValue(example) && fits(given, example))) return undefined;
+  return partsOf(given, examples)
+    .map(([part, inner]) => mismatchIn(part, inner, fits))
+    .find((mismatch) => mismatch !== undefined);
+}
+
+/** The fields that a record of the real value lacks, although each of the model's records in that place has them. */
+export function absentFieldsIn(real: Value, examples: readonly Value[]): readonly string[] {
+  const [first = false] = examples;
+  const has = (value: Value, key: Value): boolean => entriesOf(value).some(([one]) => one === key);
+  const own = firstEntriesOf(first)
+    .map(([key]) => key)
+    .filter((key) => typeof key === 'string')
+    .filter((key) => isFunctionLike(real) && !has(real, key) && examples.every((one) => has(one, key)));
+  return [...own, ...partsOf(real, examples).flatMap(([part, inner]) => absentFieldsIn(part, inner))];
+}
+
+/** The elements, keys and results of a given value, each with all that the examples have in its place. */
+function partsOf(
+  given: Value,
+  examples: readonly Value[],
+): readonly (readonly [part: Value, examples: readonly Value[]])[] {
   const modelElements = examples.flatMap(firstElementsOf);
   const modelEntries = examples.flatMap(firstEntriesOf);
   const modelKeys = modelEntries.map(([key]) => key);
@@ -82,11 +103,9 @@ function mismatchIn(given: Value, examples: readonly Value[], fits: Fit): Mismat
   const resultsAt = (wanted: Value): Value[] =>
     modelEntries.filter(([key]) => !isRecord || key === wanted).map(([, result]) => result);
   return [
-    ...firstElementsOf(given).map((element) => mismatchIn(element, modelElements, fits)),
-    ...entries.map(
-      ([key, result]) => mismatchIn(key, modelKeys, fits) ?? mismatchIn(result, resultsAt(key), fits),
-    ),
-  ].find((mismatch) => mismatch !== undefined);
+    ...firstElementsOf(given).map((element) => [element, modelElements] as const),
+    ...entries.flatMap(([key, result]) => [[key, modelKeys] as const, [result, resultsAt(key)] as const]),
+  ];
 }
 
 function kindOf(value: Value): string {
