@@ -182,7 +182,7 @@ function ofFullStop({ nodes, plan }: Crashes): readonly string[] {
   const { most } = plan.request;
   if (most === 0 || most >= nodes.length) return [];
   return [
-    `The check did not restart all ${nodes.length} nodes at once, as a stop of run does. That needs --restarts ${nodes.length}.`,
+    `The check did not restart all nodes at once, as a stop of run does. In this model, that needs --restarts ${nodes.length}.`,
   ];
 }
 

@@ -5,7 +5,7 @@ import { claimSubjects, withClaims } from '../../compiler/launch/claims.ts';
 import type { Claim } from '../../compiler/launch/claims.ts';
 import { compileConfigured } from '../../compiler/compile.ts';
 import { bindConstants } from '../../compiler/configure/constants.ts';
-import type { GivenConstants, GivenReplacement, GivenValue } from '../../compiler/configure/constants.ts';
+import type { GivenConstants } from '../../compiler/configure/constants.ts';
 import { hasErrors } from '../../compiler/diagnostics/index.ts';
 import type { PhaseResult } from '../../compiler/diagnostics/index.ts';
 import { mappedParameters, modelLayout, variableUses } from '../../compiler/emit/index.ts';
@@ -14,8 +14,9 @@ import { SearchBounds } from '../../compiler/launch/search-bounds.ts';
 import { Source } from '../../compiler/source/index.ts';
 import type { Span } from '../../compiler/source/index.ts';
 import { recordsWithStandIns } from '../../compiler/launch/stand-in-clashes.ts';
-import { decodeValue, defaultInitValue, encodeValue, toTlaString } from '../../runtime/tla/index.ts';
+import { decodeValue, defaultInitValue, encodeValue } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
+import { withMixedKinds } from '../../runtime/tla/stand-ins.ts';
 import { readSpec } from '../checking/spec-files.ts';
 import type { SpecArguments } from '../checking/spec-files.ts';
 import { ExpressionSession } from '../evaluating/session.ts';
@@ -23,6 +24,8 @@ import { causeOf, InputProblem } from '../failures.ts';
 import { printDiagnostics, wantedOf } from '../inputs.ts';
 import type { Terminal } from '../terminal.ts';
 import type { Encoded } from './compiled-module.ts';
+import { hiddenByFlags } from './hidden-values.ts';
+import type { HiddenValue, Statement } from './hidden-values.ts';
 
 export interface ConfiguredArguments extends Pick<SpecArguments, 'spec' | 'config' | 'const' | 'modulePath'> {
   readonly warnings: boolean;
@@ -50,8 +53,8 @@ export interface ConfiguredSpec {
   readonly bounds: readonly { readonly name: string; readonly span: Span }[];
   /** Those that it has nevertheless, because the archetypes depend on the set. */
   readonly keptBounds: readonly string[];
-  /** The names for which `--const` hides another value, of the configuration or of a finite definition. */
-  readonly hiddenByFlags: readonly string[];
+  /** See hidden-values.ts. A flag that only bounds an infinite set is left out. */
+  readonly hiddenByFlags: readonly HiddenValue[];
   /** The subjects that a claim may have. */
   readonly claimable: readonly string[];
   /** The parameters with a claim, such as `AClient.requests`. The values of an input come from outside the spec's steps. */
@@ -65,8 +68,6 @@ export interface ConfiguredSpec {
   /** All constants, if `own` are set between the configuration and `--const`. It evaluates `N <- Definition`. `skipsFailures` leaves out, in silence, those that lack a constant or fail. */
   constantsWith(own: Encoded, options?: { readonly skipsFailures: boolean }): Encoded;
 }
-
-type Statement = GivenValue<Value> | GivenReplacement;
 
 const ofFlag = '--const';
 
@@ -92,9 +93,10 @@ export function configureSpec(
     return [...values, ...replacements];
   };
   const ofConfig = config === undefined ? [] : statementsIn(parseConfig(config));
-  let statements = args.const
+  const ofFlags = args.const
     .map((text) => statementsIn(parseConstant(new Source(ofFlag, text))))
-    .reduce(overlaid, ofConfig);
+    .reduce(overlaid, []);
+  let statements = overlaid(ofConfig, ofFlags);
   let derived: readonly Statement[] = [];
   let overridden: string[] = [];
   let ofModule: string[] = [];
@@ -114,10 +116,7 @@ export function configureSpec(
     facts = {
       bounds: bounds.map(({ name, span }) => ({ name: name.text, span })),
       keptBounds: infinite.flatMap((one) => (bounds.includes(one) ? [] : one.name.text)),
-      hiddenByFlags: statements
-        .filter((one) => one.span.source.name === ofFlag && !sets.isInfinite(one.name.text))
-        .filter((flag) => hidesValue(flag, ofConfig, spec))
-        .map(({ name }) => name.text),
+      hiddenByFlags: hiddenByFlags(spec, ofConfig, ofFlags).filter(({ name }) => !sets.isInfinite(name)),
       claimable: claimSubjects(spec),
       claimed: claimedIn(spec),
     };
@@ -175,7 +174,8 @@ export function configureSpec(
       statements,
       set.map(([text, bytes]) => ({
         name: { text, span },
-        value: decodeValue(bytes),
+        // The strings of a program with stand-ins may share a set with integers.
+        value: withMixedKinds(() => decodeValue(bytes)),
         module: undefined,
         span,
       })),
@@ -221,17 +221,6 @@ function claimedIn({ algorithm }: LoweredSpec): ConfiguredSpec['claimed'] {
       return { name: `${instance.archetype}.${parameter.name}`, isInput };
     },
   );
-}
-
-/** True if the program would start without the flag too, but with another value. */
-function hidesValue(flag: Statement, ofConfig: readonly Statement[], { constants }: LoweredSpec): boolean {
-  const hidden = ofConfig.find(({ name }) => name.text === flag.name.text);
-  if (hidden === undefined) return !constants.some(({ name }) => name === flag.name.text);
-  return meaningOf(hidden) !== meaningOf(flag);
-}
-
-function meaningOf(statement: Statement): string {
-  return 'value' in statement ? `= ${toTlaString(statement.value)}` : `<- ${statement.by.text}`;
 }
 
 function overlaid(earlier: readonly Statement[], later: readonly Statement[]): readonly Statement[] {

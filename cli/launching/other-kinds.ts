@@ -10,7 +10,7 @@ import { absentFieldsIn, kindDifference } from '../../runtime/launch/planning/ki
 import { isDurationText } from '../../runtime/launch/planning/resource-options.ts';
 import type { Settings } from '../../runtime/launch/planning/settings.ts';
 import type { Value } from '../../runtime/tla/index.ts';
-import { stringsIn } from '../../runtime/tla/leaves.ts';
+import { modelValueNamesIn, stringsIn } from '../../runtime/tla/leaves.ts';
 import { asChecked } from '../../runtime/tla/stand-ins.ts';
 
 /** A constant or a value parameter that the settings give. */
@@ -29,12 +29,12 @@ export function compareKinds(
   checked: Readonly<Record<string, Value>>,
 ): KindComparison {
   const given = givenValuesOf(deployment, settings, checked);
+  const markers = new Set(Object.values(valuesAmong(deployment.constants)).flatMap(modelValueNamesIn));
   return {
-    differences: [...new Set(given.flatMap(differencesIn))],
-    absentFields: given.flatMap(({ name, place, real, model }) => {
-      const fields = new Set(model === undefined ? [] : absentFieldsIn(real, [model]));
-      return [...fields].map((field) => ({ name, place, field }));
-    }),
+    differences: [...new Set(given.flatMap((value) => differencesIn(value, markers)))],
+    absentFields: given.flatMap(({ name, place, real, model }) =>
+      (model === undefined ? [] : absentFieldsIn(real, model)).map((field) => ({ name, place, field })),
+    ),
   };
 }
 
@@ -59,15 +59,18 @@ function givenValuesOf(
   return [...ofConstants, ...ofParameters];
 }
 
-function differencesIn({ name, place, real, model }: GivenValue): readonly string[] {
+function differencesIn(
+  { name, place, real, model }: GivenValue,
+  markers: ReadonlySet<string>,
+): readonly string[] {
   if (model === undefined)
     return [
-      `Assumed: ${name} (${place}) has the kind that it has in the model, which a program cannot compute. Use a constant there, or accept this if the kinds are the same`,
+      `Assumed: ${name} (${place}) has the kind that it has in the model. Its value there could not be computed outside the search, so accept this if the kinds are the same`,
     ];
-  const difference = kindDifference(name, real, model);
+  const difference = kindDifference(name, real, model, markers);
   if (difference === undefined) return [];
   const remedy = stringsIn(real).some(isDurationText)
     ? 'Only the options of resources take durations, so write a number of milliseconds'
-    : 'Check with a small value of the real kind, or correct the setting';
+    : 'Check with a small value of the real kind, or correct the setting, for example with !tla';
   return [`Assumed: no step fails on the kind of a value, but ${difference} (${place}). ${remedy}`];
 }

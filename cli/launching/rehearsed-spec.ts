@@ -75,10 +75,11 @@ export async function rehearseSpec(
   }
 }
 
-/** A user who makes the model small with `--const` seldom gives that flag to `run`, which then starts all the same. */
 function hiddenValuesIn({ hiddenByFlags }: ConfiguredSpec, file: string): readonly string[] {
-  return hiddenByFlags.map(
-    (name) =>
-      `The check has ${name} from --const. Without that flag, run takes another value, which was not compared with the model's. Give the real value as a constant in ${file}, unless run gets the flag too.`,
-  );
+  return hiddenByFlags.map(({ name, isConstant }) => {
+    const [source, remedy] = isConstant
+      ? ['configuration', 'Give']
+      : ['definition', `Make ${name} a constant, and give`];
+    return `The check has ${name} from --const. Without that flag, run takes it from the ${source}, which the check has not tried. ${remedy} its real value in ${file}, unless run gets the flag too.`;
+  });
 }

@@ -3,8 +3,8 @@
  * model, so the rules of this folder must not count them.
  */
 import { archetypeExpressions } from '../emit/index.ts';
-import { definitionUsedBy } from '../lower/index.ts';
-import type { Core, LoweredSpec } from '../lower/index.ts';
+import { definitionUsedBy, operatorUsedBy } from '../lower/index.ts';
+import type { Core, CoreArgument, LoweredSpec } from '../lower/index.ts';
 
 export interface ProgramExpressions {
   /** The expressions of the archetypes, the ids of the instances, and the initial values other than `ofModels`. */
@@ -34,4 +34,10 @@ export function programExpressions(spec: LoweredSpec): ProgramExpressions {
     ],
     ofModels: initialValues.filter(isOfModel),
   };
+}
+
+/** The name of the constant, variable, definition or built-in set that a node uses. */
+export function nameOf(node: CoreArgument): string | undefined {
+  if (node.kind === 'name') return node.symbol.name;
+  return node.kind === 'builtinSet' ? node.name : operatorUsedBy(node)?.name;
 }

@@ -14,7 +14,7 @@
 import { stepsWithin } from '../emit/index.ts';
 import { coreChildren, definitionChildren, definitionUsedBy, operatorUsedBy } from '../lower/index.ts';
 import type { Core, CoreArgument, LoweredSpec } from '../lower/index.ts';
-import { programExpressions } from './program-expressions.ts';
+import { nameOf, programExpressions } from './program-expressions.ts';
 
 const infiniteSets = ['Nat', 'Int', 'Real', 'STRING', 'Seq'];
 const memberships = ['\\in', '\\notin', '\\subseteq'];
@@ -85,11 +85,6 @@ function assertionsIn({ algorithm }: LoweredSpec): ReadonlySet<Core> {
   const bodies = [...(algorithm?.archetypes ?? []), ...(algorithm?.procedures ?? [])];
   const steps = bodies.flatMap(({ sections }) => sections.flatMap(({ body }) => stepsWithin(body)));
   return new Set(steps.flatMap((step) => (step.kind === 'assert' ? step.condition : [])));
-}
-
-function nameOf(node: CoreArgument): string | undefined {
-  if (node.kind === 'name') return node.symbol.name;
-  return node.kind === 'builtinSet' ? node.name : operatorUsedBy(node)?.name;
 }
 
 /** True if evaluating `parent` asks only whether values are members of `child`. */

@@ -35,7 +35,7 @@ async function doubtsOf(kind: Note['kind'], setup: Setup): Promise<readonly stri
 const printer = specOf(
   `archetype A(ref out) { a: out := <<Given, Limit>> }
   process (P = 1) == instance A(<<>>) mapping @1 via OutputChannel;`,
-  'CONSTANT Given  Limit == 5000  Two == 2  Table == [n \\in {1} |-> [size |-> 1]]',
+  'CONSTANT Given  Limit == 5000  Two == 2  Prices == [tea |-> 1]  Pair == <<"a", 1>>  Table == [n \\in {1} |-> [size |-> 1]]',
 );
 
 /** Model values may be compared with 0. Strings may not, unless the configuration of the run has model values. */
@@ -54,6 +54,10 @@ describe('a constant of another kind', () => {
     ['Given = {n1, n2}', '[7, 8]', 'the integer 7 where the model has the model value n1'],
     ['Given <- Two', 'true', 'the Boolean TRUE where the model has the integer 2'],
     ['Given <- Table', '{ 1: { size: 3 } }', 'the string "1" where the model has the integer 1'],
+    ['Given <- Prices', '{ tea: 3, water: free }', 'the string "free" where the model has the integer 1'],
+    ['Given <- Pair', `!tla '<<"ttl", "long">>'`, 'the string "long" where the model has the integer 1'],
+    ['Given = {}', '[ann]', 'the string "ann" where the model has nothing to compare it with'],
+    ['Given <- Nat', '[ann]', 'Given'],
     ['Given = 1', '30s', 'so write a number of milliseconds'],
   ])('is doubted: %s against %s', async (model, real, text) => {
     const given = { spec: printer, yaml: `constants: { Given: ${real} }` };
@@ -68,6 +72,8 @@ describe('a constant of another kind', () => {
     ['Given = {"a"}', '[ann, bob]'],
     ['Given = {n1, n2}', '[ann, bob, cy]'],
     ['Given = "soon"', '30s'],
+    ['Given = {1}', `!tla '1..1000000'`],
+    ['Given <- Prices', '{ tea: 3, water: 0 }'],
     ['Given <- Table', `!tla '(7 :> [size |-> 3])'`],
   ])('is not found in %s against %s', async (config, real) => {
     expect(
@@ -83,6 +89,32 @@ describe('a constant of another kind', () => {
     const setup = { spec: lock, yaml: 'constants: { Ids: [ann] }', ...model };
     expect(await doubtsOf('other-kind', setup)).toHaveLength(fails ? 1 : 0);
     await start(filesOf(setup), setup.yaml, 's.tla').ends(fails ? 75 : 0, '');
+  });
+});
+
+describe('beside model values for ids', () => {
+  const spec = specOf(
+    tla`archetype A(ref out) { a: out := <<Given, None>> }
+    process (P \in Ids) == instance A(<<>>) mapping @1 via OutputChannel;`,
+    'CONSTANTS Ids, None, Given',
+  );
+
+  it.each([
+    [
+      'a string does not stand for a marker',
+      'None',
+      'soon',
+      'the string "soon" where the model has the model value None',
+    ],
+    ['a list may mix kinds', '{1}', '[x, 3]', 'the string "x" where the model has the integer 1'],
+  ])('%s', async (_name, model, real, text) => {
+    const setup = {
+      spec,
+      config: `Ids = {n1} None = None Given = ${model}`,
+      yaml: `constants: { Given: ${real} }`,
+    };
+    expect(await doubtsOf('other-kind', setup)).toEqual([expect.stringContaining(text)]);
+    await start(filesOf(setup), setup.yaml, 's.tla').ends(0, '');
   });
 });
 
@@ -148,6 +180,7 @@ describe('a --const that run may not get', () => {
   });
 
   it.each<[string, Partial<Setup>]>([
+    ['only the model uses it', { config: 'Given = 1', flags: ['Two = 3'] }],
     ['run cannot start without it', { flags: ['Given = 2'] }],
     ['it repeats the configuration', { config: 'Given = 2', flags: ['Given = 2'] }],
     [
@@ -156,5 +189,19 @@ describe('a --const that run may not get', () => {
     ],
   ])('is not doubted if %s', async (_name, model) => {
     expect(await doubtsOf('other-program', { spec: printer, yaml: '{}', ...model })).toEqual([]);
+  });
+
+  it.each([
+    ['NewEndpoint({1}, Size)', 'Endpoint', 'with (c = port) { skip }', 0],
+    ['NewChannel(Size)', 'Channel', 'port := 1', 1],
+  ])('counts in %s only if the real resource takes it', async (model, macro, step, count) => {
+    const spec = specOf(
+      `archetype A(ref port) { a: ${step} }
+      process (P = 1) == instance A(${model}) mapping @1 via ${macro};`,
+      'CONSTANT Size',
+    );
+    expect(
+      await doubtsOf('other-program', { spec, yaml: '{}', config: 'Size = 1', flags: ['Size = 2'] }),
+    ).toHaveLength(count);
   });
 });

@@ -108,8 +108,11 @@ export class InputFlow {
       case 'setMap':
         return below([{}], partsOfResult(core).flatMap(passedIn));
       case 'function': {
-        const [domain, ...others] = core.bounds.flatMap(({ patterns, set }) => patterns.map(() => set));
-        const keys = domain === undefined || others.length > 0 ? [] : at({}, passedIn(domain));
+        const domains = core.bounds.flatMap(({ patterns, set }) => patterns.map(() => set));
+        // With several bound names, each key is a tuple.
+        const keys = domains.flatMap((domain, position) =>
+          below(domains.length > 1 ? [{ key: position + 1 }] : [], at({}, passedIn(domain))),
+        );
         return [...below([{}], passedIn(core.body)), ...below([toKey], keys)];
       }
       case 'field':

@@ -133,7 +133,8 @@ describe('the settings', () => {
   });
 
   it('say how many restarts a stop of all nodes needs', async () => {
-    const caveat = 'did not restart all 3 nodes at once, as a stop of run does. That needs --restarts 3.';
+    const caveat =
+      'did not restart all nodes at once, as a stop of run does. In this model, that needs --restarts 3.';
     expect((await checkedWith(workers, '', { restarts: 1 })).message).toContain(caveat);
     expect((await checkedWith(workers, '', { restarts: 3 })).message).not.toContain('at once');
   });

@@ -103,6 +103,12 @@ it.each<Relay & { refused: string }>([
   { refused: '0', request: number, send: 'net[2] := Last(Cons(c.request, kept))', message: '1..9' },
   { refused: '0', request: number, send: 'net[2] := SetToSeq(Range(<<c.request>>))', message: 'Seq(1..9)' },
   { refused: '0', request: number, send: 'net[2] := FlattenSeq(<<<<c.request>>>>)', message: 'Seq(1..9)' },
+  {
+    refused: '0',
+    request: number,
+    send: 'net[2] := [a \\in {c.request}, b \\in {1} |-> 1]',
+    message: '[(Nat \\ {0}) \\X Nat -> Nat]',
+  },
   { refused: '-1', request: ['Int', '1'], message: 'Nat' },
   { refused: '9', request: ['1..9', '1'], message: '1..8' },
   { refused: 'any string', request: ['STRING', '"a"'], message: '{"a", "b"}' },
