@@ -10,7 +10,7 @@ export type { Config, ConfigName, ConfigValue } from './config.ts';
 export { withConstants } from './override.ts';
 export type {
   Capacity,
-  KindComparison,
+  ComparedValue,
   ParameterSetting,
   ProgramSettings,
   RealValue,

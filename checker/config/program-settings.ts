@@ -47,12 +47,16 @@ export interface RealValue {
   readonly largest: number;
 }
 
-/** How the values of the settings differ in kind from the model's. */
-export interface KindComparison {
-  /** A sentence for each value with a part of another kind. */
-  readonly differences: readonly string[];
-  /** The string keys that a value has only in the model. A table may well lack them, but not a record. */
-  readonly absentFields: readonly (SettingsName & { readonly field: string })[];
+/** How a constant or a value parameter of the settings differs from the model's. */
+export interface ComparedValue extends SettingsName {
+  /** A sentence with a remedy, if a part has a kind that the model lacks there. */
+  readonly kindProblem: string | undefined;
+  /** The string keys that only the model has. A table may well lack them, but not a record. */
+  readonly absentFields: readonly string[];
+  /** The strings that only the settings have. */
+  readonly newStrings: readonly string[];
+  /** True if one of those takes the place of a model value with another name. */
+  readonly hasNewIds: boolean;
 }
 
 /** The outcome of a trial start of `run`. */
@@ -64,13 +68,15 @@ export interface Rehearsal {
   /** The warnings of `run` about values that may not be those of the model. A right program can have them too. */
   readonly warnings: readonly string[];
   /** Undefined after a refusal. */
-  readonly kinds?: KindComparison;
+  readonly comparedValues?: readonly ComparedValue[];
   /** The nodes that would start. Each lists its processes, by the names of their declarations. Undefined after a refusal. */
   readonly nodes?: readonly (readonly string[])[];
   /** The constants and the value parameters. The name of a parameter comes again if its processes differ. */
   readonly values?: readonly RealValue[];
   /** The names that the trial took from `--const`. */
   readonly constantsOfFlags: readonly string[];
+  /** The configuration of the trial, unless `run` finds the same without `--config`. */
+  readonly otherConfig?: string | undefined;
 }
 
 export interface ProgramSettings {

@@ -20,7 +20,6 @@ export function withProgramCaveats(model: BuiltModel, report: CheckReport): Chec
   const notes = [
     ...notesOfKind('no-start', settings === undefined ? [] : ofStart(settings, placement)),
     ...notesOfKind('other-program', settings?.rehearsal?.departures ?? []),
-    ...notesOfKind('other-kind', settings?.rehearsal?.kinds?.differences ?? []),
     ...notesOfKind(kindOfFlags, crashes === undefined ? [] : ofFlags(crashes, placement)),
     ...notesOfKind('host', settings === undefined ? [] : ofSettings(model, settings, placement)),
     ...notesOfKind('claim', crashes === undefined ? [] : claimedCrashCaveats(model, placement)),
@@ -154,6 +153,9 @@ function ofSettings(model: BuiltModel, settings: ProgramSettings, placement: Pla
       rehearsal?.constantsOfFlags ?? [],
       (names) => `The check assumed that run gets the same --const for ${names}.`,
     ),
+    ...(rehearsal?.otherConfig === undefined
+      ? []
+      : [`The check assumed that run gets --config ${rehearsal.otherConfig} too.`]),
     ...sentence(
       inputs.map(({ name }) => name),
       (names) => `The check gave ${names} only the inputs that the model lists. A run may get others.`,
@@ -161,6 +163,11 @@ function ofSettings(model: BuiltModel, settings: ProgramSettings, placement: Pla
     ...(modulePlace === undefined
       ? []
       : [`The resources, options and values in the module of ${modulePlace} were not checked.`]),
+    ...sentence(
+      modulePlace === undefined ? [] : sharedOwnResources(placement),
+      (names) =>
+        `Several processes share ${names}. The module must connect them all to the same state, and not give each its own.`,
+    ),
     ...sentence(
       modulePlace === undefined ? tasks.map(({ name }) => name) : [],
       (names) => `${file} names no module, so run needs --module with a function for ${names}.`,
@@ -175,6 +182,21 @@ function ofSettings(model: BuiltModel, settings: ProgramSettings, placement: Pla
     ),
     ...(model.crashes === undefined ? [] : ofFullStop(model.crashes)),
   ];
+}
+
+/** The variables that only the user's module can bind, and whose elements several processes may have in common. */
+function sharedOwnResources({ resources }: Placement): readonly string[] {
+  const own = resources.filter(
+    ({ parameter: { model, mapping } }) =>
+      model === undefined && mapping.variable !== undefined && mapping.isOwnElement !== true,
+  );
+  return own
+    .filter((one) =>
+      own.some(
+        ({ process, parameter }) => process !== one.process && parameter.variable === one.parameter.variable,
+      ),
+    )
+    .map(({ parameter }) => parameter.variable.name);
 }
 
 /** Each restart of the model is that of one node. */

@@ -92,7 +92,10 @@ function rollsBack({ request }: Crashes['plan']): boolean {
 
 function sharedVariables({ nodes, outputs }: Crashes): readonly string[] {
   const shared = nodes.flatMap((node) => node.shared);
-  const mapped = shared.filter(({ macro }) => macro !== undefined).map(({ variable }) => variable);
+  // A failure detector holds no messages.
+  const mapped = shared
+    .filter(({ macro }) => macro !== undefined && macro !== 'FailureDetector')
+    .map(({ variable }) => variable);
   return [
     ...sentence(
       nodes.flatMap(({ modelled }) => modelled.map(({ variable, macro }) => `${variable.name} (${macro})`)),

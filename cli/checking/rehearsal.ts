@@ -6,6 +6,7 @@ import type { Configure } from '../launching/compiled-spec.ts';
 import { configureSpec } from '../launching/configured-spec.ts';
 import { loadHost } from '../launching/load-host.ts';
 import type { Terminal } from '../terminal.ts';
+import { checkFlagsOf } from './check-flags.ts';
 import type { SpecArguments } from './spec-files.ts';
 import { Overtime } from './time-limit.ts';
 import type { TimeLimit } from './time-limit.ts';
@@ -38,11 +39,12 @@ export async function rehearsalOf(
   const configurations = {
     program: configureWith(statements),
     model: statements.length < args.const.length ? configureWith(args.const) : undefined,
+    flags: checkFlagsOf(args, texts, terminal),
   };
   const { rehearseSpec } = await loadHost();
   try {
     const outcome = await rehearseSpec(args.spec, file, configurations, limit);
-    return { ...outcome, constantsOfFlags };
+    return { ...outcome, constantsOfFlags, otherConfig: configurations.flags.otherConfig };
   } catch (error) {
     if (error instanceof Overtime)
       terminal.error(

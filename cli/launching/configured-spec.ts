@@ -5,11 +5,12 @@ import { claimSubjects, withClaims } from '../../compiler/launch/claims.ts';
 import type { Claim } from '../../compiler/launch/claims.ts';
 import { compileConfigured } from '../../compiler/compile.ts';
 import { bindConstants } from '../../compiler/configure/constants.ts';
-import type { GivenConstants } from '../../compiler/configure/constants.ts';
+import type { GivenConstants, GivenReplacement, GivenValue } from '../../compiler/configure/constants.ts';
 import { hasErrors } from '../../compiler/diagnostics/index.ts';
 import type { PhaseResult } from '../../compiler/diagnostics/index.ts';
 import { mappedParameters, modelLayout, variableUses } from '../../compiler/emit/index.ts';
 import type { LoweredSpec } from '../../compiler/lower/index.ts';
+import { programNamesOf } from '../../compiler/launch/program-names.ts';
 import { SearchBounds } from '../../compiler/launch/search-bounds.ts';
 import { Source } from '../../compiler/source/index.ts';
 import type { Span } from '../../compiler/source/index.ts';
@@ -24,8 +25,6 @@ import { causeOf, InputProblem } from '../failures.ts';
 import { printDiagnostics, wantedOf } from '../inputs.ts';
 import type { Terminal } from '../terminal.ts';
 import type { Encoded } from './compiled-module.ts';
-import { hiddenByFlags } from './hidden-values.ts';
-import type { HiddenValue, Statement } from './hidden-values.ts';
 
 export interface ConfiguredArguments extends Pick<SpecArguments, 'spec' | 'config' | 'const' | 'modulePath'> {
   readonly warnings: boolean;
@@ -41,6 +40,12 @@ export interface Compilation {
   readonly operators?: readonly string[];
 }
 
+export interface ProgramName {
+  readonly name: string;
+  /** False for a definition. */
+  readonly isConstant: boolean;
+}
+
 export interface ConfiguredSpec {
   readonly typescript: string;
   /** The name of the configuration. */
@@ -53,8 +58,8 @@ export interface ConfiguredSpec {
   readonly bounds: readonly { readonly name: string; readonly span: Span }[];
   /** Those that it has nevertheless, because the archetypes depend on the set. */
   readonly keptBounds: readonly string[];
-  /** See hidden-values.ts. A flag that only bounds an infinite set is left out. */
-  readonly hiddenByFlags: readonly HiddenValue[];
+  /** The constants and definitions that the program uses, apart from infinite sets. */
+  programNames(): readonly ProgramName[];
   /** The subjects that a claim may have. */
   readonly claimable: readonly string[];
   /** The parameters with a claim, such as `AClient.requests`. The values of an input come from outside the spec's steps. */
@@ -68,6 +73,8 @@ export interface ConfiguredSpec {
   /** All constants, if `own` are set between the configuration and `--const`. It evaluates `N <- Definition`. `skipsFailures` leaves out, in silence, those that lack a constant or fail. */
   constantsWith(own: Encoded, options?: { readonly skipsFailures: boolean }): Encoded;
 }
+
+type Statement = GivenValue<Value> | GivenReplacement;
 
 const ofFlag = '--const';
 
@@ -103,7 +110,7 @@ export function configureSpec(
   let removed: string[] = [];
   const values: Record<string, Uint8Array> = {};
   let facts:
-    Pick<ConfiguredSpec, 'bounds' | 'keptBounds' | 'hiddenByFlags' | 'claimable' | 'claimed'> | undefined;
+    Pick<ConfiguredSpec, 'bounds' | 'keptBounds' | 'programNames' | 'claimable' | 'claimed'> | undefined;
   let program: LoweredSpec | undefined;
   const configure = (written: LoweredSpec): LoweredSpec => {
     const spec = withClaims(written, claims);
@@ -116,7 +123,7 @@ export function configureSpec(
     facts = {
       bounds: bounds.map(({ name, span }) => ({ name: name.text, span })),
       keptBounds: infinite.flatMap((one) => (bounds.includes(one) ? [] : one.name.text)),
-      hiddenByFlags: hiddenByFlags(spec, ofConfig, ofFlags).filter(({ name }) => !sets.isInfinite(name)),
+      programNames: () => programNamesIn(spec, statements).filter(({ name }) => !sets.isInfinite(name)),
       claimable: claimSubjects(spec),
       claimed: claimedIn(spec),
     };
@@ -221,6 +228,15 @@ function claimedIn({ algorithm }: LoweredSpec): ConfiguredSpec['claimed'] {
       return { name: `${instance.archetype}.${parameter.name}`, isInput };
     },
   );
+}
+
+function programNamesIn(spec: LoweredSpec, statements: readonly Statement[]): readonly ProgramName[] {
+  const replacements = givenOf(statements).replacements.map(({ name, by }) => [name.text, by.text] as const);
+  const used = programNamesOf(spec, new Map(replacements));
+  return [
+    ...spec.constants.map(({ name }) => ({ name, isConstant: true })),
+    ...spec.operators.map(({ symbol: { name } }) => ({ name, isConstant: false })),
+  ].filter(({ name }) => used.has(name));
 }
 
 function overlaid(earlier: readonly Statement[], later: readonly Statement[]): readonly Statement[] {

@@ -1,5 +1,5 @@
 /** The trial start of `check --settings`. runtime/launch/running/rehearsal.ts opens the nodes. */
-import type { KindComparison, Rehearsal } from '../../checker/config/index.ts';
+import type { ComparedValue, Rehearsal } from '../../checker/config/index.ts';
 import { noStoredData } from '../../runtime/launch/planning/data-folder.ts';
 import type { Deployment } from '../../runtime/launch/planning/deployment.ts';
 import { leftOutIn } from '../../runtime/launch/planning/description.ts';
@@ -11,25 +11,27 @@ import { Refusal } from '../../runtime/launch/refusal.ts';
 import { rehearse } from '../../runtime/launch/running/rehearsal.ts';
 import { setStandIns } from '../../runtime/tla/stand-ins.ts';
 import type { TimeLimit } from '../checking/time-limit.ts';
+import { comparedValuesOf } from './compared-values.ts';
 import { decoded, deploymentOf } from './compiled-module.ts';
-import type { ConfiguredSpec } from './configured-spec.ts';
 import { compilationFor, compiledFor, inputsOf, keptBoundWarnings } from './compiled-spec.ts';
 import type { Configure } from './compiled-spec.ts';
-import { compareKinds } from './other-kinds.ts';
 import { realValuesOf } from './real-values.ts';
 import { runConstants } from './run-constants.ts';
+import { uncheckedConstants } from './unchecked-constants.ts';
+import type { CheckFlags } from './unchecked-constants.ts';
 
 interface Configurations {
   readonly program: Configure;
   /** Undefined if the model has the same flags. */
   readonly model: Configure | undefined;
+  readonly flags: CheckFlags;
 }
 
 interface Planned {
   readonly deployment: Deployment;
-  readonly hiddenValues: readonly string[];
+  readonly unchecked: readonly string[];
   readonly warnings: readonly string[];
-  readonly kinds: KindComparison;
+  readonly comparedValues: readonly ComparedValue[];
 }
 
 /**
@@ -52,20 +54,27 @@ export async function rehearseSpec(
     const sources = { flags: { settings: name }, yaml: text };
     const deployment = deploymentOf(inputsOf(compiled, sources, folder, constants), settings);
     const warnings = [...keptBoundWarnings(configured), ...constants.notesForChecks];
-    const model = configurations.model?.(compilationFor(ofFile)) ?? configured;
-    const checked = decoded(model.constantsWith({}, { skipsFailures: true }));
-    const kinds = compareKinds(deployment, ofFile, checked);
-    return { deployment, hiddenValues: hiddenValuesIn(configured, name), warnings, kinds };
+    const ofModel = configurations.model?.(compilationFor(ofFile)) ?? configured;
+    const model = decoded(ofModel.constantsWith({}, { skipsFailures: true }));
+    const { flags } = configurations;
+    const unchecked = uncheckedConstants({
+      file: name,
+      flags,
+      names: configured.programNames(),
+      program: constants,
+      model,
+    });
+    return { deployment, unchecked, warnings, comparedValues: comparedValuesOf(deployment, ofFile, model) };
   };
   try {
     const layer = await yamlLayer(name, text);
-    const { deployment, hiddenValues, warnings, kinds } = limit.enforce(() => plan(layer));
-    const departures = [...hiddenValues, ...(await rehearse(deployment, limit.requireTime))];
+    const { deployment, unchecked, warnings, comparedValues } = limit.enforce(() => plan(layer));
+    const departures = [...unchecked, ...(await rehearse(deployment, limit.requireTime))];
     const nodes = deployment.nodes.map(({ processes }) =>
       processes.map(({ declaration }) => declaration.name),
     );
     const values = limit.enforce(() => realValuesOf(deployment));
-    return { refusal: undefined, departures, warnings, kinds, nodes, values };
+    return { refusal: undefined, departures, warnings, comparedValues, nodes, values };
   } catch (error) {
     if (error instanceof Refusal) return { refusal: error.message, departures: [], warnings: [] };
     throw error;
@@ -73,13 +82,4 @@ export async function rehearseSpec(
     // The check that follows has model values, and may share this copy of the runtime.
     setStandIns(undefined);
   }
-}
-
-function hiddenValuesIn({ hiddenByFlags }: ConfiguredSpec, file: string): readonly string[] {
-  return hiddenByFlags.map(({ name, isConstant }) => {
-    const [source, remedy] = isConstant
-      ? ['configuration', 'Give']
-      : ['definition', `Make ${name} a constant, and give`];
-    return `The check has ${name} from --const. Without that flag, run takes it from the ${source}, which the check has not tried. ${remedy} its real value in ${file}, unless run gets the flag too.`;
-  });
 }

@@ -26,6 +26,8 @@ export interface Question {
   readonly definitions?: string;
   /** Values for the constants that widen the model, and for `Twins`. */
   readonly constants?: Readonly<Record<string, number | string>>;
+  /** Those of the program, which the check then finds in its settings. */
+  readonly realConstants?: Readonly<Record<string, number>>;
 }
 
 const ownClaims: Readonly<Record<Claim['kind'], string>> = {
@@ -165,13 +167,16 @@ export class SystemModel {
 
   private async answer(question: Question): Promise<CheckReport | undefined> {
     const isOwn = question === this.ownQuestion;
-    const model = isOwn ? this.own : this.prepare(question);
+    const { realConstants } = question;
+    const settings =
+      realConstants && (await parseSettings('settings.yaml', settingsText(this.system, realConstants)));
+    const model = isOwn ? this.own : this.prepare(question, settings);
     const { extent } = isOwn ? this : stateSpaceOf(model.model);
     return extent === 'too large' ? undefined : (await checkModel(model)).report;
   }
 
-  private prepare({ claims, definitions, constants }: Question): PreparedModel {
-    const { system, settings } = this;
+  private prepare({ claims, definitions, constants }: Question, settings = this.settings): PreparedModel {
+    const { system } = this;
     const { processes, restarts, rounds } = system;
     const defaults = {
       Twins: twinsText(system),

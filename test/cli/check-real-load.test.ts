@@ -414,6 +414,11 @@ describe('a loop that sends for each input', () => {
     ]);
   });
 
+  it('is doubted if a reader may die', async () => {
+    const algorithm = pipelineOf(relay, sink).replace('fair process (Store', 'process (Store');
+    expect(await doubtsOf(algorithm, settingsWith(5000))).toEqual([expect.stringContaining('Batch = 5000')]);
+  });
+
   it('is doubted if the constants give the id of a reader', async () => {
     const algorithm = pipelineOf(relay, sink).replace('(Store = 2)', '(Store = Batch)');
     expect(await doubtsOf(algorithm, settingsWith(3))).toEqual([expect.stringContaining('Batch = 3')]);

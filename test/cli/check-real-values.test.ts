@@ -11,7 +11,11 @@ interface Setup {
   readonly spec: string;
   readonly config?: string;
   readonly yaml: string;
+  /** Those of `--const`. */
   readonly flags?: readonly string[];
+  /** The constants of a configuration that only the check gets. */
+  readonly otherConfig?: string;
+  readonly property?: string;
 }
 
 function filesOf({ spec, config, yaml }: Setup): Record<string, string> {
@@ -24,7 +28,9 @@ function filesOf({ spec, config, yaml }: Setup): Record<string, string> {
 
 async function doubtsOf(kind: Note['kind'], setup: Setup): Promise<readonly string[]> {
   const flags = (setup.flags ?? []).flatMap((flag) => ['--const', flag]);
-  const folder = folderWith(filesOf(setup));
+  if (setup.otherConfig !== undefined) flags.push('--config', 'other.cfg');
+  if (setup.property !== undefined) flags.push('--prop', setup.property, '--no-deadlock');
+  const folder = folderWith({ ...filesOf(setup), 'other.cfg': `CONSTANT ${setup.otherConfig}` });
   const { report } = await jsonOf(folder, 'check', 's.tla', '--settings', 's.yaml', ...flags);
   expect(report['result']).toBe('ok');
   const notes = report['noteDetails'] as Note[];
@@ -204,4 +210,134 @@ describe('a --const that run may not get', () => {
       await doubtsOf('other-program', { spec, yaml: '{}', config: 'Size = 1', flags: ['Size = 2'] }),
     ).toHaveLength(count);
   });
+});
+
+describe('a --config that run may not get', () => {
+  it.each<[string, Partial<Setup>]>([
+    ['run takes Given = 5000', { config: 'Given = 5000', otherConfig: 'Given = 2' }],
+    ['run takes its definition', { config: 'Given = 2', otherConfig: 'Given = 2 Limit = 3' }],
+    ['run takes Limit = 3', { config: 'Given = 2 Limit = 3', otherConfig: 'Given = 2' }],
+  ])('is doubted if %s without it', async (text, model) => {
+    expect(await doubtsOf('other-program', { spec: printer, yaml: '{}', ...model })).toEqual([
+      expect.stringContaining(text),
+    ]);
+  });
+
+  it('is only named if run cannot start without it', async () => {
+    const setup = { spec: printer, yaml: '{}', otherConfig: 'Given = 2' };
+    expect(await doubtsOf('other-program', setup)).toEqual([]);
+    expect(await doubtsOf('host', setup)).toEqual([
+      'The check assumed that run gets --config other.cfg too.',
+    ]);
+  });
+
+  it('is doubted if only its model values let the strings be compared with anything', async () => {
+    const setup = { spec: lock, yaml: 'constants: { Ids: [ann] }', otherConfig: 'Ids = {n1}' };
+    expect(await doubtsOf('other-program', setup)).toEqual([
+      expect.stringContaining('act like the model values'),
+    ]);
+    await start(filesOf(setup), setup.yaml, 's.tla').ends(75, '');
+  });
+});
+
+describe('a constant that the settings leave to the model', () => {
+  const spec = specOf(
+    tla`archetype A(ref out) { a: out := Kept }
+    process (P \in Ids) == instance A(<<>>) mapping @1 via OutputChannel;`,
+    'CONSTANTS Ids, Kept  First == CHOOSE id \\in Ids : TRUE',
+  );
+  const doubtsOn = (kept: string, ids: string): Promise<readonly string[]> =>
+    doubtsOf('other-program', { spec, config: `Ids = {n1, n2} ${kept}`, yaml: `constants: { Ids: ${ids} }` });
+
+  it.each([
+    ['Kept = n1', '[ann, bob]'],
+    ['Kept = 2', '[n1, n2, n3]'],
+  ])('is doubted: %s beside %s', async (kept, ids) => {
+    expect(await doubtsOn(kept, ids)).toEqual([
+      expect.stringContaining('although s.yaml changes Ids. Give Kept'),
+    ]);
+  });
+
+  it.each([
+    ['Kept = n1', '[n1, n2, n3]'],
+    ['Kept = 2', '[ann, bob]'],
+    ['Kept = Kept', '[ann]'],
+    ['Kept = "get"', '[ann]'],
+    ['Kept <- First', '[ann]'],
+  ])('is not doubted: %s beside %s', async (kept, ids) => {
+    expect(await doubtsOn(kept, ids)).toEqual([]);
+  });
+});
+
+describe('the text of an id', () => {
+  const naming = (operand: string, ids: string): Setup => ({
+    spec: specOf(
+      tla`archetype A(ref out, city) variables n = 1, shop = [id |-> self]; { a: out := "report-" \o ToString(${operand}) }
+      process (P \in Ids) == instance A(<<>>, P) mapping @1 via OutputChannel;`,
+      'INSTANCE TLC  CONSTANT Ids',
+    ),
+    config: 'Ids = {s1}',
+    yaml: `constants: { Ids: ${ids} }`,
+  });
+
+  it.each(['self', 'shop.id', 'shop', 'city', 'Ids'])(
+    'is doubted if it gains quotes: %s',
+    async (operand) => {
+      const setup = naming(operand, '[oslo]');
+      expect(await doubtsOf('other-kind', setup)).toEqual([expect.stringContaining('may give quotes')]);
+    },
+  );
+
+  it('is not doubted for the names of the configuration, or for a counter', async () => {
+    expect(await doubtsOf('other-kind', naming('self', '[s1]'))).toEqual([]);
+    expect(await doubtsOf('other-kind', naming('n', '[oslo]'))).toEqual([]);
+  });
+});
+
+it.each([
+  ['/var/report.txt', 1],
+  ['../report.txt', 1],
+  ['daily/report..txt', 0],
+])('the path %s in a constant gets %i doubts', async (path, count) => {
+  const spec = specOf(
+    `archetype A(ref files[_]) { a: files[Report] := "text" }
+    process (P = 1) == instance A(NewFiles({Report})) mapping @1[_] via FileSystem;`,
+    'CONSTANT Report',
+  );
+  const setup = {
+    spec,
+    config: 'Report = "r"',
+    yaml: `constants: { Report: ${path} }\narchetypes: { A: { params: { files: reports } } }`,
+  };
+  expect(await doubtsOf('file-path', setup)).toHaveLength(count);
+});
+
+it.each([
+  ['[1, 2]', 1],
+  ['[1, 2, 3, 4, 5]', 0],
+])('the replicas %s get %i doubts about their majority', async (ids, count) => {
+  const spec = specOf(
+    tla`archetype A(ref leader, ref fd[_]) { a: if (fd[1]) { leader := 2 } }
+    variables chosen = 1, detector = NewFailureDetector({1});
+    fair process (P \in Ids) == instance A(ref chosen, ref detector[_])
+      mapping chosen via Replicated mapping detector[_] via FailureDetector;`,
+    'CONSTANT Ids',
+  );
+  const setup = {
+    spec,
+    config: 'Ids = {1, 2, 3}',
+    yaml: `constants: { Ids: ${ids} }`,
+    property: 'Termination',
+  };
+  expect(await doubtsOf('majority', setup)).toHaveLength(count);
+});
+
+it('a note says that a module must not give each process its own copy of a shared variable', async () => {
+  const spec = specOf(tla`mapping macro Shelf { read { yield $variable } write { yield $value } }
+    archetype A(ref stock) { a: stock := stock + 1 }
+    variables shelf = 0;
+    process (P \in 1..2) == instance A(ref shelf) mapping shelf via Shelf;`);
+  expect(await doubtsOf('host', { spec, yaml: 'module: own.ts' })).toContainEqual(
+    expect.stringContaining('Several processes share shelf. The module must connect them all'),
+  );
 });

@@ -51,6 +51,7 @@ export class CheckedProgram {
   private knownSteps: readonly Step[] | undefined;
   private knownExpressions: readonly CoreArgument[] | undefined;
   private knownFormulas: readonly CoreArgument[] | undefined;
+  private fairProcesses: ReadonlySet<number | undefined> | undefined;
   private readonly searches = new Map<string, readonly Vertex[]>();
   private readonly queues = new Map<ProgramParameter['variable'], readonly Queue[]>();
   private readonly symbols = new Map<ProgramParameter, ReadonlySet<object>>();
@@ -124,6 +125,15 @@ export class CheckedProgram {
     return isAssumed
       ? [...fairness, ...algorithmFairness(layout, sections, population.places, steps)]
       : fairness;
+  }
+
+  /** A process without fairness stands for one that may die. */
+  isFair(process: number): boolean {
+    const { steps } = this.model;
+    this.fairProcesses ??= new Set(
+      this.fairness.flatMap((one) => [...one.steps].map((step) => steps[step]?.process)),
+    );
+    return this.fairProcesses.has(process);
   }
 
   /** The definitions of the module, and those in a LET among `expressions`. */

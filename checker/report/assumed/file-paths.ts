@@ -41,6 +41,11 @@ export function existingFileNotes(program: CheckedProgram): readonly Note[] {
   return [...new Set(texts)].map((text) => note(kind, text));
 }
 
+/** True for a text such as `/etc/hosts` or `../a`. */
+export function isOutsideDirectory(path: string): boolean {
+  return (path.startsWith('/') || path.includes('..')) && namesIn(path) === undefined;
+}
+
 function problemAmong(paths: readonly Value[]): string | undefined {
   const files = new Map<string, string>();
   const folders = new Map<string, string>();

@@ -31,7 +31,7 @@ export function givenPathNotes(program: CheckedProgram): readonly Note[] {
     return doubted.includes(name)
       ? note(
           'file-path',
-          `${text}. List the possible texts in the spec, as their type under @reads. Or name the files yourself, for example by a persistent counter`,
+          `${text}. List the possible texts in the spec, as their type under @reads, without a constant that the settings give. Or name the files yourself, for example by a persistent counter`,
         )
       : note('host', `${text}. Make sure that the step gets no such path`);
   });

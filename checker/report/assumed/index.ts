@@ -10,7 +10,6 @@ import { ExecutableModel } from '../../model/executable-model.ts';
 import type { BuiltModel } from '../../model/index.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import type { Note } from '../notes.ts';
-import { absentFieldNotes } from './absent-fields.ts';
 import { absentProcessNotes } from './absent-processes.ts';
 import { answerIdNotes } from './answer-ids.ts';
 import { backlogNotes } from './backlogs.ts';
@@ -44,6 +43,7 @@ import { powerNotes } from './powers.ts';
 import { raceNotes } from './races.ts';
 import { readerNotes } from './readers.ts';
 import { realLoadNotes } from './real-load.ts';
+import { realValueNotes } from './real-values.ts';
 import { recursionNotes } from './recursions.ts';
 import { relaxedCapacityNotes } from './relaxed-capacities.ts';
 import { sharedBufferNotes } from './shared-buffers.ts';
@@ -101,7 +101,7 @@ const rules: readonly Rule[] = [
   mixedIdNotes,
   filePathNotes,
   givenPathNotes,
-  absentFieldNotes,
+  realValueNotes,
   existingFileNotes,
   fileContentNotes,
   sharedDirectoryNotes,

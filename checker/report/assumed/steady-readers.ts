@@ -4,7 +4,7 @@
  *
  *     while (TRUE) { job := net[self]; out := Result(job) }
  *
- * Such a process never finishes, has one read in every round, and waits nowhere else. If it passes messages on, as a stage
+ * Such a process never stops, has one read in every round, and waits nowhere else. If it passes messages on, as a stage
  * of a pipeline does, then their readers must be steady too. No circle of processes is.
  */
 import { hasBehaviour } from '../../../compiler/internals.ts';
@@ -72,12 +72,19 @@ export class SteadyReaders {
     const [read, ...otherWaits] = this.stepsOf(declaration).filter((step) => this.mayWait(step, declaration));
     if (read?.kind !== 'read' || otherWaits.length > 0 || !this.readsOneBuffer(read, declaration))
       return false;
-    if (program.processesOf(declaration).some((process) => program.mayFinish(process))) return false;
+    if (program.processesOf(declaration).some((process) => this.mayStop(process))) return false;
 
     // Each label counts for one, and the read outweighs them all. So only a loop that can avoid the read grows.
     const labelCount = program.bodiesOf(declaration).flatMap(({ sections }) => sections).length;
     const weightOf = (step: Step): number => (step === read ? -labelCount : Number(endsSection(step)));
     return sectionInGrowingLoop(program.bodiesOf(declaration), weightOf) === undefined;
+  }
+
+  /** A liveness property also claims to hold if a process without fairness dies. */
+  private mayStop(process: number): boolean {
+    const { program } = this;
+    const mayDie = program.model.parts.waiting.checksLiveness === true && !program.isFair(process);
+    return mayDie || program.mayFinish(process);
   }
 
   private readsOneBuffer({ parameter, indices }: ReadStep, declaration: number): boolean {

@@ -46,23 +46,22 @@ function isLikelySlip({ part, examples: { samples }, isInNewField }: ComparedPar
  */
 export function kindDifference(
   name: string,
-  real: Value,
-  model: Value,
+  parts: readonly ComparedPart[],
   markers: ReadonlySet<string>,
 ): string | undefined {
   // A model value may be compared with anything. An integer may not, and a string only in a program with stand-ins.
   const actsLike = (part: Value, sample: Value): boolean =>
     kindOf(part) === kindOf(sample) ||
     (isModelValue(sample) && !markers.has(sample.name) && comparesWithAll(part));
-  const untried = comparedPartsOf(real, model).find(
+  const untried = parts.find(
     ({ part, examples }) => !examples.samples.some((sample) => actsLike(part, sample)),
   );
   return untried && textOf(name, untried);
 }
 
 /** The fields that a record of the real value lacks, although each of the model's records in that place has them. */
-export function absentFieldsIn(real: Value, model: Value): readonly string[] {
-  const absent = comparedPartsOf(real, model).flatMap(({ part, examples }) =>
+export function absentFieldsIn(parts: readonly ComparedPart[]): readonly string[] {
+  const absent = parts.flatMap(({ part, examples }) =>
     isFunctionLike(part) ? examples.commonFields.filter((field) => part.get(field) === undefined) : [],
   );
   return [...new Set(absent)];

@@ -17,13 +17,14 @@ export function durationOf({ variant }: Variable): number {
 }
 
 /** JSON, which is YAML too. Everything that it leaves out has its default value. */
-export function settingsText(system: System): string {
+export function settingsText(system: System, constants?: Readonly<Record<string, number>>): string {
   const archetypes = system.processes.map((process) => [
     `A${process.id}`,
     { durable: process.life !== 'volatile', params: paramsOf(system, process) },
   ]);
   const neighbours = neighboursIn(system).map(({ id }) => `P${id}`);
   return JSON.stringify({
+    constants,
     archetypes: Object.fromEntries(archetypes) as object,
     ...(neighbours.length > 0 && { nodes: { home: { processes: neighbours } } }),
   });

@@ -466,7 +466,7 @@ export const verdictMutants: readonly CodeMutant[] = [
     name: 'half-is-a-majority',
     promise: 'An ok says if the fair replicas of a variable are no majority.',
     file: 'checker/report/assumed/majorities.ts',
-    edit: ['2 * mortal.length < replicas.length', '2 * mortal.length <= replicas.length'],
+    edit: ['2 * mortal.length >= all.length', '2 * mortal.length > all.length'],
     caughtBy: [['checker/report/assumed/rules.test.ts', 'is doubted with %i fair and %i unfair replicas']],
   },
   {
@@ -566,7 +566,7 @@ export const verdictMutants: readonly CodeMutant[] = [
   {
     name: 'other-kind-undoubted',
     promise: 'An ok says if the settings give a value of another kind than the model has.',
-    file: 'checker/report/program-report.ts',
+    file: 'checker/report/assumed/real-values.ts',
     edit: ["notesOfKind('other-kind',", "notesOfKind('host',"],
     caughtBy: [['cli/check-real-values.test.ts', 'is compared with its argument']],
   },
@@ -574,8 +574,22 @@ export const verdictMutants: readonly CodeMutant[] = [
     name: 'hidden-value-undoubted',
     promise: 'An ok says if run would start with another value than a --const of the check.',
     file: 'cli/launching/rehearsed-spec.ts',
-    edit: ['[...hiddenValues, ...(await', '[...(await'],
+    edit: ['[...unchecked, ...(await', '[...(await'],
     caughtBy: [['cli/check-real-values.test.ts', 'is doubted if it hides another value of %s']],
+  },
+  {
+    name: 'kept-constant-undoubted',
+    promise: 'An ok says if the program keeps a number or an id of the model beside other real constants.',
+    file: 'cli/launching/unchecked-constants.ts',
+    edit: ['    ...keptValues(omitted, constants),\n', ''],
+    caughtBy: [['cli/check-real-values.test.ts', 'is doubted: %s beside %s']],
+  },
+  {
+    name: 'dead-reader-counts-as-steady',
+    promise: 'An ok says if a sender may fill the mailbox of a reader that has died.',
+    file: 'checker/report/assumed/steady-readers.ts',
+    edit: ['return mayDie || program', 'return program'],
+    caughtBy: [['cli/check-real-load.test.ts', 'is doubted if a reader may die']],
   },
   {
     name: 'initial-file-undoubted',

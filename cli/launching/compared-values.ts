@@ -1,14 +1,17 @@
 /**
- * A search has the model's constants. If those are integers where the program has names, `ids[self] + 1` passes the check and
- * fails in the program. So a rehearsal lists the values of the settings whose kinds the search has not had.
+ * A search has the model's constants. If those are integers where the program has names, `self + 1` passes the check and
+ * fails in the program. So a rehearsal compares each value of the settings with the model's.
  */
-import type { KindComparison } from '../../checker/config/index.ts';
+import type { ComparedValue } from '../../checker/config/index.ts';
+import { comparedPartsOf } from '../../runtime/launch/planning/compared-parts.ts';
+import type { ComparedPart } from '../../runtime/launch/planning/compared-parts.ts';
 import { valuesAmong } from '../../runtime/launch/planning/constants.ts';
 import type { Deployment } from '../../runtime/launch/planning/deployment.ts';
 import { givenParametersOf } from '../../runtime/launch/planning/given-parameters.ts';
 import { absentFieldsIn, kindDifference } from '../../runtime/launch/planning/kinds.ts';
 import { isDurationText } from '../../runtime/launch/planning/resource-options.ts';
 import type { Settings } from '../../runtime/launch/planning/settings.ts';
+import { isModelValue } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { modelValueNamesIn, stringsIn } from '../../runtime/tla/leaves.ts';
 import { asChecked } from '../../runtime/tla/stand-ins.ts';
@@ -22,20 +25,29 @@ interface GivenValue {
   readonly model: Value | undefined;
 }
 
-/** @param checked The constants of the model. */
-export function compareKinds(
+/**
+ * Call it while the stand-ins of the program are set.
+ * @param checked The constants of the model.
+ */
+export function comparedValuesOf(
   deployment: Deployment,
   settings: Settings,
   checked: Readonly<Record<string, Value>>,
-): KindComparison {
-  const given = givenValuesOf(deployment, settings, checked);
+): readonly ComparedValue[] {
   const markers = new Set(Object.values(valuesAmong(deployment.constants)).flatMap(modelValueNamesIn));
-  return {
-    differences: [...new Set(given.flatMap((value) => differencesIn(value, markers)))],
-    absentFields: given.flatMap(({ name, place, real, model }) =>
-      (model === undefined ? [] : absentFieldsIn(real, model)).map((field) => ({ name, place, field })),
-    ),
-  };
+  return givenValuesOf(deployment, settings, checked).map((given) => {
+    const { name, place, real, model } = given;
+    const parts = model === undefined ? [] : comparedPartsOf(real, model);
+    const known = new Set(model === undefined ? [] : stringsIn(model));
+    return {
+      name,
+      place,
+      kindProblem: kindProblemOf(given, parts, markers),
+      absentFields: absentFieldsIn(parts),
+      newStrings: [...new Set(stringsIn(real))].filter((text) => !known.has(text)),
+      hasNewIds: parts.some(isNewId),
+    };
+  });
 }
 
 function givenValuesOf(
@@ -59,18 +71,22 @@ function givenValuesOf(
   return [...ofConstants, ...ofParameters];
 }
 
-function differencesIn(
+function kindProblemOf(
   { name, place, real, model }: GivenValue,
+  parts: readonly ComparedPart[],
   markers: ReadonlySet<string>,
-): readonly string[] {
+): string | undefined {
   if (model === undefined)
-    return [
-      `Assumed: ${name} (${place}) has the kind that it has in the model. Its value there could not be computed outside the search, so accept this if the kinds are the same`,
-    ];
-  const difference = kindDifference(name, real, model, markers);
-  if (difference === undefined) return [];
+    return `Assumed: ${name} (${place}) has the kind that it has in the model. Its value there could not be computed outside the search, so accept this if the kinds are the same`;
+  const difference = kindDifference(name, parts, markers);
+  if (difference === undefined) return undefined;
   const remedy = stringsIn(real).some(isDurationText)
     ? 'Only the options of resources take durations, so write a number of milliseconds'
     : 'Check with a small value of the real kind, or correct the setting, for example with !tla';
-  return [`Assumed: no step fails on the kind of a value, but ${difference} (${place}). ${remedy}`];
+  return `Assumed: no step fails on the kind of a value, but ${difference} (${place}). ${remedy}`;
+}
+
+/** A string that takes the place of a model value, and is no stand-in, since the configuration lacks its name. */
+function isNewId({ part, examples }: ComparedPart): boolean {
+  return typeof part === 'string' && !isModelValue(asChecked(part)) && examples.samples.some(isModelValue);
 }
