@@ -38,6 +38,7 @@ import { any } from '../types/value-types.ts';
 import { labelsThatAwait } from './awaited-tasks.ts';
 import { isSelf } from './computable.ts';
 import type { Computable } from './computable.ts';
+import { keepsKeys } from './kept-keys.ts';
 import { archetypeOf, mappedParameters } from './processes.ts';
 import type { MappedParameter } from './processes.ts';
 import { variableUses } from './variable-uses.ts';
@@ -210,7 +211,19 @@ export class Bindings {
     const needsInitial = hasState || (isClaimed && isMailbox(model));
     const whole = needsInitial ? this.computable.initially(one.argument) : undefined;
     const initial = whole && isOwnElement ? elementAtSelf(whole) : whole;
-    const facts = { ...mapping, ...(isOwnElement && { isOwnElement }), ...(isShared && { isShared }) };
+    const hasFixedKeys =
+      model === 'Persistent' &&
+      users.every(
+        (user) =>
+          user.parameter.arity === Number(isOwnElement) &&
+          keepsKeys(user, this.spec.algorithm as LoweredAlgorithm),
+      );
+    const facts = {
+      ...mapping,
+      ...(isOwnElement && { isOwnElement }),
+      ...(isShared && { isShared }),
+      ...(hasFixedKeys && { hasFixedKeys }),
+    };
     const obstacle =
       this.obstacleOf({ ...one, mapping: facts }, model, users) ??
       (hasState && initial === undefined

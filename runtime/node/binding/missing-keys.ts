@@ -10,8 +10,8 @@ import type { Plan, Start } from './plan.ts';
 const mostKeysShown = 5;
 
 /**
- * The warning for a parameter such as `ref counts[_]`, which can neither add nor remove a key. Through a parameter without
- * indices, a step may have removed one on purpose.
+ * The warning for a parameter such as `ref counts[_]`, which can neither add nor remove a key, or one that is only written
+ * with EXCEPT. Through any other parameter, a step may have removed a key on purpose.
  * @param initial That of the resource. For `x[self]`, it is the element.
  */
 export function missingKeysWarning(
@@ -22,10 +22,12 @@ export function missingKeysWarning(
 ): StoredStateError | undefined {
   if (!(resource instanceof PersistentVariable) || !resource.wasOnDisk) return undefined;
   const isOwnElement = mapping.isOwnElement === true;
-  const missing = missingPaths(initial, resource.value, (mapping.arity ?? 0) - Number(isOwnElement));
+  const hasFixedKeys = mapping.hasFixedKeys === true;
+  const depth = hasFixedKeys ? 1 : (mapping.arity ?? 0) - Number(isOwnElement);
+  const missing = missingPaths(initial, resource.value, depth);
   if (missing.length === 0) return undefined;
   // Other nodes may store the other elements.
-  const used = usedKeysOf(start, mapping);
+  const used = hasFixedKeys ? undefined : usedKeysOf(start, mapping);
   const name = (mapping.variable ?? parameter) + (isOwnElement ? `[${toTlaString(start.iface.self)}]` : '');
   const lacking = missing
     .filter(([key]) => used?.includes(key as string) ?? true)
@@ -35,7 +37,7 @@ export function missingKeysWarning(
   return new StoredStateError(
     `${mapping.place}: the stored value of ${name} lacks keys that its initial value has:`,
     [...lacking.slice(0, mostKeysShown), ...(more > 0 ? [`and ${more} more`] : [])],
-    'A read of such a key fails, and a write is lost. Pass the variable without [_], and add the keys in a first step, ' +
+    `A read of such a key fails, and a write is lost. ${hasFixedKeys ? 'Add' : 'Pass the variable without [_], and add'} the keys in a first step, ` +
       `as in ${parameter} := ${parameter} @@ INITIAL. See "New keys" in docs/hosting/changing.md.`,
   );
 }

@@ -117,32 +117,38 @@ describe('a variable that a durable archetype changes in memory', () => {
   });
 });
 
-it('a node warns once if a stored variable lacks a key of its initial value', async () => {
-  const { newAShop } = (await loadCompiled(
-    'shop',
-    String.raw`---- MODULE shop ----
+it.each([
+  ['[_]', 'sold["tea"] := sold["tea"] + 1'],
+  ['', 'sold := [sold EXCEPT !["tea"] = @ + 1]'],
+])(
+  'a node warns once if a stored variable lacks a key of its initial value: sold%s, %s',
+  async (index, sale) => {
+    const { newAShop } = (await loadCompiled(
+      'shop',
+      String.raw`---- MODULE shop ----
 EXTENDS Integers, Resources
 CONSTANT Items
 (* --mpcal shop {
-  archetype AShop(ref sold[_], ref due) { sell: sold["tea"] := sold["tea"] + 1; due := [cake |-> 1] }
+  archetype AShop(ref sold${index}, ref due) { sell: ${sale}; due := [cake |-> 1] }
   variables counts = [i \in Items |-> 0], orders = [tea |-> 1];
-  process (Shop = 1) == instance AShop(ref counts[_], ref orders)
-    mapping counts[_] via Persistent mapping orders via Persistent;
+  process (Shop = 1) == instance AShop(ref counts${index}, ref orders)
+    mapping counts${index} via Persistent mapping orders via Persistent;
 } *)
 ====`,
-  )) as Record<'newAShop', Factory>;
-  let storage = rt.newMemoryStorage();
-  const warningsWith = async (...items: string[]): Promise<string[]> => {
-    const node = await testNode({ storage: (storage = storage.crash()) });
-    for (let run = 0; run < 2; run += 1)
-      await node.run(newAShop, { constants: { Items: new Set(items) } } as never);
-    await node.close();
-    return messagesOf(node.warnings, 'STORED_STATE_DIFFERS');
-  };
-  expect(await warningsWith('tea', 'cake')).toEqual([]);
-  expect(await warningsWith('tea')).toEqual([]);
-  expect(await warningsWith('tea', 'milk')).toEqual([expect.stringContaining('counts["milk"] is missing')]);
-});
+    )) as Record<'newAShop', Factory>;
+    let storage = rt.newMemoryStorage();
+    const warningsWith = async (...items: string[]): Promise<string[]> => {
+      const node = await testNode({ storage: (storage = storage.crash()) });
+      for (let run = 0; run < 2; run += 1)
+        await node.run(newAShop, { constants: { Items: new Set(items) } } as never);
+      await node.close();
+      return messagesOf(node.warnings, 'STORED_STATE_DIFFERS');
+    };
+    expect(await warningsWith('tea', 'cake')).toEqual([]);
+    expect(await warningsWith('tea')).toEqual([]);
+    expect(await warningsWith('tea', 'milk')).toEqual([expect.stringContaining('counts["milk"] is missing')]);
+  },
+);
 
 it.each(['tcpMailboxes', 'relaxedMailboxes'] as const)(
   '%s takes options in the place of a schema, and says so',
