@@ -17,7 +17,7 @@ import { modelValueNamesIn, stringsIn } from '../../runtime/tla/leaves.ts';
 import { asChecked } from '../../runtime/tla/stand-ins.ts';
 
 /** A constant or a value parameter that the settings give. */
-interface GivenValue {
+export interface GivenValue {
   readonly name: string;
   readonly place: string;
   readonly real: Value;
@@ -25,17 +25,13 @@ interface GivenValue {
   readonly model: Value | undefined;
 }
 
-/**
- * Call it while the stand-ins of the program are set.
- * @param checked The constants of the model.
- */
+/** Call it while the stand-ins of the program are set. */
 export function comparedValuesOf(
-  deployment: Deployment,
-  settings: Settings,
-  checked: Readonly<Record<string, Value>>,
+  values: readonly GivenValue[],
+  { constants }: Deployment,
 ): readonly ComparedValue[] {
-  const markers = new Set(Object.values(valuesAmong(deployment.constants)).flatMap(modelValueNamesIn));
-  return givenValuesOf(deployment, settings, checked).map((given) => {
+  const markers = new Set(Object.values(valuesAmong(constants)).flatMap(modelValueNamesIn));
+  return values.map((given) => {
     const { name, place, real, model } = given;
     const parts = model === undefined ? [] : comparedPartsOf(real, model);
     const known = new Set(model === undefined ? [] : stringsIn(model));
@@ -50,7 +46,8 @@ export function comparedValuesOf(
   });
 }
 
-function givenValuesOf(
+/** @param checked The constants of the model. */
+export function givenValuesOf(
   { constants, nodes }: Deployment,
   settings: Settings,
   checked: Readonly<Record<string, Value>>,

@@ -58,8 +58,8 @@ export interface ConfiguredSpec {
   readonly bounds: readonly { readonly name: string; readonly span: Span }[];
   /** Those that it has nevertheless, because the archetypes depend on the set. */
   readonly keptBounds: readonly string[];
-  /** The constants and definitions that the program uses, apart from infinite sets. */
-  programNames(): readonly ProgramName[];
+  /** The other constants and definitions that the program uses if the settings give these. Infinite sets are left out. */
+  namesUsedBeside(given: readonly string[]): readonly ProgramName[];
   /** The subjects that a claim may have. */
   readonly claimable: readonly string[];
   /** The parameters with a claim, such as `AClient.requests`. The values of an input come from outside the spec's steps. */
@@ -110,7 +110,7 @@ export function configureSpec(
   let removed: string[] = [];
   const values: Record<string, Uint8Array> = {};
   let facts:
-    Pick<ConfiguredSpec, 'bounds' | 'keptBounds' | 'programNames' | 'claimable' | 'claimed'> | undefined;
+    Pick<ConfiguredSpec, 'bounds' | 'keptBounds' | 'namesUsedBeside' | 'claimable' | 'claimed'> | undefined;
   let program: LoweredSpec | undefined;
   const configure = (written: LoweredSpec): LoweredSpec => {
     const spec = withClaims(written, claims);
@@ -123,7 +123,8 @@ export function configureSpec(
     facts = {
       bounds: bounds.map(({ name, span }) => ({ name: name.text, span })),
       keptBounds: infinite.flatMap((one) => (bounds.includes(one) ? [] : one.name.text)),
-      programNames: () => programNamesIn(spec, statements).filter(({ name }) => !sets.isInfinite(name)),
+      namesUsedBeside: (given) =>
+        namesUsedBeside(given, spec, statements).filter(({ name }) => !sets.isInfinite(name)),
       claimable: claimSubjects(spec),
       claimed: claimedIn(spec),
     };
@@ -230,13 +231,19 @@ function claimedIn({ algorithm }: LoweredSpec): ConfiguredSpec['claimed'] {
   );
 }
 
-function programNamesIn(spec: LoweredSpec, statements: readonly Statement[]): readonly ProgramName[] {
-  const replacements = givenOf(statements).replacements.map(({ name, by }) => [name.text, by.text] as const);
+function namesUsedBeside(
+  given: readonly string[],
+  spec: LoweredSpec,
+  statements: readonly Statement[],
+): readonly ProgramName[] {
+  const replacements = givenOf(statements)
+    .replacements.filter(({ name }) => !given.includes(name.text))
+    .map(({ name, by }) => [name.text, by.text] as const);
   const used = programNamesOf(spec, new Map(replacements));
   return [
     ...spec.constants.map(({ name }) => ({ name, isConstant: true })),
     ...spec.operators.map(({ symbol: { name } }) => ({ name, isConstant: false })),
-  ].filter(({ name }) => used.has(name));
+  ].filter(({ name }) => used.has(name) && !given.includes(name));
 }
 
 function overlaid(earlier: readonly Statement[], later: readonly Statement[]): readonly Statement[] {

@@ -9,16 +9,17 @@ import { yamlLayer } from '../../runtime/launch/planning/sources.ts';
 import { unseenModuleOf } from '../../runtime/launch/planning/unseen-module.ts';
 import { Refusal } from '../../runtime/launch/refusal.ts';
 import { rehearse } from '../../runtime/launch/running/rehearsal.ts';
+import { TlaEvaluationError } from '../../runtime/tla/index.ts';
 import { setStandIns } from '../../runtime/tla/stand-ins.ts';
 import type { TimeLimit } from '../checking/time-limit.ts';
-import { comparedValuesOf } from './compared-values.ts';
+import { comparedValuesOf, givenValuesOf } from './compared-values.ts';
 import { decoded, deploymentOf } from './compiled-module.ts';
 import { compilationFor, compiledFor, inputsOf, keptBoundWarnings } from './compiled-spec.ts';
 import type { Configure } from './compiled-spec.ts';
 import { realValuesOf } from './real-values.ts';
 import { runConstants } from './run-constants.ts';
 import { uncheckedConstants } from './unchecked-constants.ts';
-import type { CheckFlags } from './unchecked-constants.ts';
+import type { CheckFlags, ConstantsOfBoth } from './unchecked-constants.ts';
 
 interface Configurations {
   readonly program: Configure;
@@ -27,11 +28,14 @@ interface Configurations {
   readonly flags: CheckFlags;
 }
 
-interface Planned {
-  readonly deployment: Deployment;
+interface Comparison {
   readonly unchecked: readonly string[];
-  readonly warnings: readonly string[];
   readonly comparedValues: readonly ComparedValue[];
+}
+
+interface Planned extends Comparison {
+  readonly deployment: Deployment;
+  readonly warnings: readonly string[];
 }
 
 /**
@@ -56,15 +60,10 @@ export async function rehearseSpec(
     const warnings = [...keptBoundWarnings(configured), ...constants.notesForChecks];
     const ofModel = configurations.model?.(compilationFor(ofFile)) ?? configured;
     const model = decoded(ofModel.constantsWith({}, { skipsFailures: true }));
-    const { flags } = configurations;
-    const unchecked = uncheckedConstants({
-      file: name,
-      flags,
-      names: configured.programNames(),
-      program: constants,
-      model,
-    });
-    return { deployment, unchecked, warnings, comparedValues: comparedValuesOf(deployment, ofFile, model) };
+    const given = givenValuesOf(deployment, ofFile, model);
+    const omitted = configured.namesUsedBeside(constants.ofSettings);
+    const both = { file: name, flags: configurations.flags, omitted, given, program: constants, model };
+    return { deployment, warnings, ...comparisonOf(both, deployment) };
   };
   try {
     const layer = await yamlLayer(name, text);
@@ -81,5 +80,17 @@ export async function rehearseSpec(
   } finally {
     // The check that follows has model values, and may share this copy of the runtime.
     setStandIns(undefined);
+  }
+}
+
+function comparisonOf(both: ConstantsOfBoth, deployment: Deployment): Comparison {
+  try {
+    return { unchecked: uncheckedConstants(both), comparedValues: comparedValuesOf(both.given, deployment) };
+  } catch (error) {
+    // A model may have a set that it never lists, such as `(1..100000000) \ {5}`.
+    if (!(error instanceof TlaEvaluationError)) throw error;
+    const [cause] = error.message.split('\n');
+    const text = `The values of ${both.file} could not be compared with the model's: ${cause}. Check with smaller values.`;
+    return { unchecked: [text], comparedValues: [] };
   }
 }

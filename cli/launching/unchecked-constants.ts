@@ -8,7 +8,9 @@ import { abbreviate } from '../../runtime/tla/errors.ts';
 import { isModelValue, isSet, sameValue } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { entriesOf, modelValueNamesIn, stringsIn } from '../../runtime/tla/leaves.ts';
+import { asChecked } from '../../runtime/tla/stand-ins.ts';
 import { isListable } from '../../runtime/tla/value.ts';
+import type { GivenValue } from './compared-values.ts';
 import type { ProgramName } from './configured-spec.ts';
 import type { RunConstants } from './run-constants.ts';
 
@@ -29,18 +31,19 @@ export interface ConstantsOfBoth {
   /** The name of the settings. */
   readonly file: string;
   readonly flags: CheckFlags;
-  readonly names: readonly ProgramName[];
+  /** The names that the program uses, and that the settings omit. */
+  readonly omitted: readonly ProgramName[];
+  readonly given: readonly GivenValue[];
   readonly program: RunConstants;
   readonly model: Readonly<Record<string, Value>>;
 }
 
 /** A sentence for each such departure, with its remedy. */
 export function uncheckedConstants(constants: ConstantsOfBoth): readonly string[] {
-  const omitted = constants.names.filter(({ name }) => !constants.program.ofSettings.includes(name));
   return [
-    ...omitted.flatMap((one) => hiddenValue(one, constants) ?? []),
-    ...lostStandIns(omitted, constants),
-    ...keptValues(omitted, constants),
+    ...constants.omitted.flatMap((one) => hiddenValue(one, constants) ?? []),
+    ...lostStandIns(constants),
+    ...keptValues(constants),
   ];
 }
 
@@ -59,10 +62,7 @@ function hiddenValue(
 }
 
 /** Strings may be compared with anything only if the configuration has model values for ids. */
-function lostStandIns(
-  omitted: readonly ProgramName[],
-  { flags, program }: ConstantsOfBoth,
-): readonly string[] {
+function lostStandIns({ omitted, flags, program }: ConstantsOfBoth): readonly string[] {
   const { otherConfig, withoutFlags, ofConstFlags, modelValuesWithoutFlags } = flags;
   const { names } = program.standIns;
   const needsConfig = omitted.some(
@@ -76,25 +76,23 @@ function lostStandIns(
 }
 
 /** A marker or a tag means the same beside any other constants. A number or an id may not. */
-function keptValues(omitted: readonly ProgramName[], constants: ConstantsOfBoth): readonly string[] {
-  const { file, flags, program, model } = constants;
-  const replaced = program.ofSettings.flatMap((name) => {
-    const real = program.values[name];
-    const checked = model[name];
-    return real === undefined || checked === undefined ? [] : { name, real, checked };
-  });
+function keptValues({ file, omitted, given, program, model }: ConstantsOfBoth): readonly string[] {
+  const replaced = given.flatMap(({ name, real, model: checked }) =>
+    checked === undefined ? [] : { name, real: asChecked(real), checked },
+  );
   const resized = replaced.find(({ real, checked }) => !isRenaming(real, checked));
+  const idsIn = program.keepsModelValues ? namesIn : stringsIn;
   return omitted.flatMap(({ name }) => {
-    const value = model[name];
-    const statement = flags.ofConstFlags.get(name) ?? flags.ofConfig.get(name);
-    // A replacement is computed anew from the real constants.
-    if (value === undefined || statement?.startsWith('=') !== true) return [];
+    const value = program.values[name];
+    const ofModel = model[name];
+    // A replacement such as `Quorum <- Majority` may follow the real constants.
+    if (value === undefined || ofModel === undefined || !sameValue(asChecked(value), ofModel)) return [];
     const renamed = replaced.find(({ real, checked }) =>
-      namesIn(value).some((id) => namesIn(checked).includes(id) && !namesIn(real).includes(id)),
+      idsIn(value).some((id) => namesIn(checked).includes(id) && !namesIn(real).includes(id)),
     );
     const cause = renamed ?? (hasNumber(value) ? resized : undefined);
     if (cause === undefined) return [];
-    return `The program keeps ${name} = ${abbreviate(value)} from the model, although ${file} changes ${cause.name}. Give ${name} there too, even if it stays the same.`;
+    return `The program keeps ${name} = ${abbreviate(ofModel)} from the model, although ${file} changes ${cause.name}. Give ${name} there too, even if it stays the same.`;
   });
 }
 

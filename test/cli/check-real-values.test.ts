@@ -64,6 +64,7 @@ describe('a constant of another kind', () => {
     ['Given <- Pair', `!tla '<<"ttl", "long">>'`, 'the string "long" where the model has the integer 1'],
     ['Given = {}', '[ann]', 'the string "ann" where the model has nothing to compare it with'],
     ['Given <- Nat', '[ann]', 'Given'],
+    ['Given = {1}', '!tla STRING', 'the set STRING where the model has the set {1}'],
     ['Given = 1', '30s', 'so write a number of milliseconds'],
   ])('is doubted: %s against %s', async (model, real, text) => {
     const given = { spec: printer, yaml: `constants: { Given: ${real} }` };
@@ -167,6 +168,18 @@ describe('a value parameter', () => {
     ]);
   });
 
+  it('breaks neither the check nor the run if its argument is too large to list', async () => {
+    const spec = specOf(tla`archetype A(ref out, known) { a: out := 1 \in known }
+      process (P = 1) == instance A(<<>>, (1..100000000) \ {5}) mapping @1 via OutputChannel;`);
+    const setup = { spec, yaml: 'archetypes: { A: { params: { known: [1] } } }' };
+    const { report } = await jsonOf(folderWith(filesOf(setup)), 'check', 's.tla', '--settings', 's.yaml');
+    expect(report['result']).toBe('error');
+    expect(textsOf(report['noteDetails'] as Note[], 'other-program')).toEqual([
+      expect.stringContaining('could not be compared'),
+    ]);
+    await start(filesOf(setup), setup.yaml, 's.tla').ends(0, '');
+  });
+
   it('is doubted if only the model can compute that', async () => {
     expect(await doubtsOf('other-kind', adding('first', '30s'))).toEqual([
       expect.stringContaining('A.step (s.yaml:1) has the kind that it has in the model'),
@@ -244,7 +257,7 @@ describe('a constant that the settings leave to the model', () => {
   const spec = specOf(
     tla`archetype A(ref out) { a: out := Kept }
     process (P \in Ids) == instance A(<<>>) mapping @1 via OutputChannel;`,
-    'CONSTANTS Ids, Kept  First == CHOOSE id \\in Ids : TRUE',
+    'CONSTANTS Ids, Kept  First == CHOOSE id \\in Ids : TRUE  Two == 2',
   );
   const doubtsOn = (kept: string, ids: string): Promise<readonly string[]> =>
     doubtsOf('other-program', { spec, config: `Ids = {n1, n2} ${kept}`, yaml: `constants: { Ids: ${ids} }` });
@@ -252,6 +265,7 @@ describe('a constant that the settings leave to the model', () => {
   it.each([
     ['Kept = n1', '[ann, bob]'],
     ['Kept = 2', '[n1, n2, n3]'],
+    ['Kept <- Two', '[n1, n2, n3]'],
   ])('is doubted: %s beside %s', async (kept, ids) => {
     expect(await doubtsOn(kept, ids)).toEqual([
       expect.stringContaining('although s.yaml changes Ids. Give Kept'),
@@ -266,6 +280,31 @@ describe('a constant that the settings leave to the model', () => {
     ['Kept <- First', '[ann]'],
   ])('is not doubted: %s beside %s', async (kept, ids) => {
     expect(await doubtsOn(kept, ids)).toEqual([]);
+  });
+});
+
+describe('a kept constant', () => {
+  const voting = (config: string, yaml: string): Promise<readonly string[]> => {
+    const spec = specOf(
+      `archetype A(ref out, voters) { a: out := <<Ids, Quorum, Nil, voters>> }
+      process (P = 1) == instance A(<<>>, {1, 2, 3}) mapping @1 via OutputChannel;`,
+      'CONSTANTS Ids, N, Quorum, Nil  Small == 1..N',
+    );
+    return doubtsOf('other-program', { spec, config: `N = 2 Quorum = 2 Nil = Nil ${config}`, yaml });
+  };
+
+  it('is doubted beside a larger value parameter', async () => {
+    expect(await voting('Ids = {}', 'archetypes: { A: { params: { voters: [1, 2, 3, 4, 5] } } }')).toEqual([
+      expect.stringContaining('keeps Quorum = 2 from the model, although s.yaml changes A.voters'),
+    ]);
+  });
+
+  it.each([
+    ['only a replaced definition uses it', 'Ids <- Small', 'Ids: [1, 2, 3], Quorum: 2'],
+    ['it is a marker', 'Ids = {v1, Nil}', 'Ids: [p, q]'],
+    ['the settings repeat the model', 'Ids = {n1, 0}', 'Ids: [n1, 0]'],
+  ])('is not doubted if %s', async (_name, config, constants) => {
+    expect(await voting(config, `constants: { ${constants} }`)).toEqual([]);
   });
 });
 

@@ -21,7 +21,8 @@
  */
 import { coreNodes, stepsWithin } from '../../../compiler/internals.ts';
 import type { Section, Step } from '../../../compiler/internals.ts';
-import { sameValue, toTlaString } from '../../../runtime/tla/index.ts';
+import { isFunctionLike, sameValue, toTlaString } from '../../../runtime/tla/index.ts';
+import { elementsOf } from '../../model/machine/callers.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { nodesBehind } from '../../model/plan/time-uses.ts';
 import { notesOfKind } from '../notes.ts';
@@ -260,9 +261,10 @@ function readerWithoutLoop(
   return `the reader of ${sender.variable.name}[${toTlaString(target)}] has no loop`;
 }
 
-/** True if the model's mailboxes have a capacity, so that a sender blocks there too. */
+/** True if the model's mailboxes, or its array of channels, have a capacity, so that a sender blocks there too. */
 function isBounded(program: CheckedProgram, sender: ProgramParameter): boolean {
-  return program.boundOfMailboxes(sender) !== undefined;
+  const initial = elementsOf(program.initialValueOf(sender) ?? false, 1);
+  return initial.every(([, mailbox]) => isFunctionLike(mailbox) && mailbox.get('capacity') !== undefined);
 }
 
 /** True if the relay keeps the sender of the burst from reading on, and if its messages can come back to that sender. */

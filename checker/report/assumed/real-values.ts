@@ -39,9 +39,7 @@ function absentFields(program: CheckedProgram, value: ComparedValue): readonly s
   if (value.absentFields.length === 0) return [];
   const named = program.expressions.flatMap((node) => {
     if (node.kind === 'field') return node.name;
-    return node.kind === 'functionApplication'
-      ? node.args.flatMap((index) => (index.kind === 'string' ? index.value : []))
-      : [];
+    return node.kind === 'string' ? node.value : [];
   });
   return value.absentFields
     .filter((field) => named.includes(field))

@@ -6,7 +6,7 @@
  *     [tea |-> 1, oil |-> 2] [tea |-> 3, jam |-> 4]       3            1
  *                                                         4            1 and 2, since the model has no "jam"
  */
-import { ValueMap, isFunctionLike, isModelValue, isSet } from '../../tla/index.ts';
+import { TlaEvaluationError, ValueMap, isFunctionLike, isModelValue, isSet } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { entriesOf } from '../../tla/leaves.ts';
 import { isListable } from '../../tla/value.ts';
@@ -18,12 +18,16 @@ export interface ComparedPart {
   readonly isInNewField: boolean;
 }
 
+/** The model may have thousands of sets such as `1..60000`, and their first elements show their kinds well enough. */
+const mostElements = 100;
+
 /** The value itself, and then its elements, keys and results at any depth. */
 export function comparedPartsOf(real: Value, model: Value): readonly ComparedPart[] {
   const parts: ComparedPart[] = [];
   const visit = (part: Value, examples: Examples, isInNewField: boolean): void => {
     parts.push({ part, examples, isInNewField });
-    for (const element of elementsOf(part)) visit(element, examples.elements, isInNewField);
+    for (const element of firstElementsOf(part, Infinity) ?? [])
+      visit(element, examples.elements, isInNewField);
     const entries = entriesOf(part);
     const isRecord = entries.some(
       ([key]) => typeof key === 'string' && examples.resultsAt(key) !== undefined,
@@ -57,7 +61,9 @@ export class Examples {
   }
 
   get elements(): Examples {
-    return (this.knownElements ??= new Examples(this.values.flatMap(elementsOf)));
+    return (this.knownElements ??= new Examples(
+      this.values.flatMap((set) => firstElementsOf(set, mostElements) ?? []),
+    ));
   }
 
   get keys(): Examples {
@@ -121,9 +127,22 @@ export function kindOf(value: Value): string {
   return isSet(value) ? 'set' : 'function';
 }
 
-/** A set such as `1..1000000` cannot be listed, and its first element shows its kind. An infinite set gives none. */
-function elementsOf(value: Value): readonly Value[] {
+/** True for a set that shows none of its elements. */
+export function isOpaque(value: Value): boolean {
+  return isSet(value) && firstElementsOf(value, 1) === undefined;
+}
+
+/**
+ * A set such as `1..1000000` cannot be listed, and its first element shows its kind. Undefined if the set is infinite, or
+ * too large to give even that.
+ */
+function firstElementsOf(value: Value, most: number): readonly Value[] | undefined {
   if (!isSet(value)) return [];
-  if (isListable(value)) return value.toArray();
-  return Number.isFinite(value.size) ? [value.elementAt(0)] : [];
+  try {
+    const length = Math.min(value.size, isListable(value) ? most : 1);
+    return Array.from({ length }, (_, position) => value.elementAt(position));
+  } catch (error) {
+    if (error instanceof TlaEvaluationError) return undefined;
+    throw error;
+  }
 }

@@ -11,7 +11,7 @@ import { isPlainObject } from '../../tla/host/plain.ts';
 import { isFunctionLike, isModelValue } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { asChecked, comparesWithAll } from '../../tla/stand-ins.ts';
-import { comparedPartsOf, kindOf } from './compared-parts.ts';
+import { comparedPartsOf, isOpaque, kindOf } from './compared-parts.ts';
 import type { ComparedPart } from './compared-parts.ts';
 import type { Setting } from './settings.ts';
 
@@ -54,7 +54,7 @@ export function kindDifference(
     kindOf(part) === kindOf(sample) ||
     (isModelValue(sample) && !markers.has(sample.name) && comparesWithAll(part));
   const untried = parts.find(
-    ({ part, examples }) => !examples.samples.some((sample) => actsLike(part, sample)),
+    ({ part, examples }) => isOpaque(part) || !examples.samples.some((sample) => actsLike(part, sample)),
   );
   return untried && textOf(name, untried);
 }

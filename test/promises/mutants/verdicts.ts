@@ -581,7 +581,7 @@ export const verdictMutants: readonly CodeMutant[] = [
     name: 'kept-constant-undoubted',
     promise: 'An ok says if the program keeps a number or an id of the model beside other real constants.',
     file: 'cli/launching/unchecked-constants.ts',
-    edit: ['    ...keptValues(omitted, constants),\n', ''],
+    edit: ['    ...keptValues(constants),\n', ''],
     caughtBy: [['cli/check-real-values.test.ts', 'is doubted: %s beside %s']],
   },
   {
