@@ -11,6 +11,7 @@ export * from './emit/index.ts';
 export { formatAlgorithm, formatSpec, treeToJson } from './print/index.ts';
 export * from './pluscal/index.ts';
 
+export { programExpressions } from './launch/program-expressions.ts';
 export * from './launch/claims.ts';
 export * from './compile.ts';
 export * from './configure/constants.ts';

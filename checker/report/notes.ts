@@ -21,7 +21,7 @@ const doubts = {
   merging: 'the verdict on liveness trusts a VIEW or a SYMMETRY',
   'search-order': 'steps depend on the order of the search',
   'other-program': 'the settings start another program than was checked',
-  'other-kind': 'the settings give a value of another kind than was checked',
+  'other-kind': 'the program may have a value of another kind than was checked',
   claim: 'a macro promises more than the resource that the settings claim for it',
   'shared-endpoint': 'a process answers the call of another',
   'distant-mailbox': 'a process may count a mailbox that its node lacks',

@@ -10,7 +10,7 @@ import { hasErrors } from '../../compiler/diagnostics/index.ts';
 import type { PhaseResult } from '../../compiler/diagnostics/index.ts';
 import { mappedParameters, modelLayout, variableUses } from '../../compiler/emit/index.ts';
 import type { LoweredSpec } from '../../compiler/lower/index.ts';
-import { programNamesOf } from '../../compiler/launch/program-names.ts';
+import { boundNamesOf, programNamesOf } from '../../compiler/launch/program-names.ts';
 import { SearchBounds } from '../../compiler/launch/search-bounds.ts';
 import { Source } from '../../compiler/source/index.ts';
 import type { Span } from '../../compiler/source/index.ts';
@@ -44,6 +44,8 @@ export interface ProgramName {
   readonly name: string;
   /** False for a definition. */
   readonly isConstant: boolean;
+  /** True if it also bounds the model of a resource. */
+  readonly isBound: boolean;
 }
 
 export interface ConfiguredSpec {
@@ -240,10 +242,13 @@ function namesUsedBeside(
     .replacements.filter(({ name }) => !given.includes(name.text))
     .map(({ name, by }) => [name.text, by.text] as const);
   const used = programNamesOf(spec, new Map(replacements));
+  const bounds = boundNamesOf(spec);
   return [
     ...spec.constants.map(({ name }) => ({ name, isConstant: true })),
     ...spec.operators.map(({ symbol: { name } }) => ({ name, isConstant: false })),
-  ].filter(({ name }) => used.has(name) && !given.includes(name));
+  ]
+    .filter(({ name }) => used.has(name) && !given.includes(name))
+    .map((one) => ({ ...one, isBound: bounds.has(one.name) }));
 }
 
 function overlaid(earlier: readonly Statement[], later: readonly Statement[]): readonly Statement[] {

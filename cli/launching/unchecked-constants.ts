@@ -2,6 +2,7 @@
  * A program takes what the settings omit from a configuration. That can give it values which no check has had together:
  *
  * - The check has `--const` or `--config`. `run` starts without that flag too, with other values.
+ * - The configuration makes a value small for the search, and the program keeps that.
  * - The settings give five voters for the model's three, and the program keeps the model's `Quorum = 2`.
  */
 import { abbreviate } from '../../runtime/tla/errors.ts';
@@ -41,9 +42,10 @@ export interface ConstantsOfBoth {
 /** A sentence for each such departure, with its remedy. */
 export function uncheckedConstants(constants: ConstantsOfBoth): readonly string[] {
   return [
-    ...constants.omitted.flatMap((one) => hiddenValue(one, constants) ?? []),
+    ...constants.omitted.flatMap(
+      (one) => hiddenValue(one, constants) ?? shrunkValue(one, constants) ?? keptValue(one, constants) ?? [],
+    ),
     ...lostStandIns(constants),
-    ...keptValues(constants),
   ];
 }
 
@@ -61,6 +63,26 @@ function hiddenValue(
   return `The check has ${name} from ${flag}. Without that flag, run takes ${source}, which the check has not tried. ${remedy} its real value in ${file}, unless run gets the flag too.`;
 }
 
+/** A program that keeps the `Ttl = 1` for `Ttl == 30000`, or a type `1..MaxCalls`, does what was checked, but not what was meant. */
+function shrunkValue(
+  { name, isConstant, isBound }: ProgramName,
+  { file, flags, model }: ConstantsOfBoth,
+): string | undefined {
+  const statement = flags.ofConstFlags.get(name) ?? flags.ofConfig.get(name);
+  const value = model[name];
+  // `Nil = Nil` is the usual way to give a value to `Nil == CHOOSE v : v \notin Values`.
+  if (statement === undefined || (value !== undefined && isModelValue(value))) return undefined;
+  const remedy =
+    statement.startsWith('=') || isConstant
+      ? `Give its real value in ${file}`
+      : `Make it a constant, and give its real value in ${file}`;
+  if (!isConstant)
+    return `The program keeps ${name} ${statement} from the model, in place of its definition. ${remedy}.`;
+  return isBound
+    ? `The program keeps ${name} ${statement} from the model, where it bounds the search. ${remedy}.`
+    : undefined;
+}
+
 /** Strings may be compared with anything only if the configuration has model values for ids. */
 function lostStandIns({ omitted, flags, program }: ConstantsOfBoth): readonly string[] {
   const { otherConfig, withoutFlags, ofConstFlags, modelValuesWithoutFlags } = flags;
@@ -76,34 +98,43 @@ function lostStandIns({ omitted, flags, program }: ConstantsOfBoth): readonly st
 }
 
 /** A marker or a tag means the same beside any other constants. A number or an id may not. */
-function keptValues({ file, omitted, given, program, model }: ConstantsOfBoth): readonly string[] {
-  const replaced = given.flatMap(({ name, real, model: checked }) =>
-    checked === undefined ? [] : { name, real: asChecked(real), checked },
-  );
-  const resized = replaced.find(({ real, checked }) => !isRenaming(real, checked));
-  const idsIn = program.keepsModelValues ? namesIn : stringsIn;
-  return omitted.flatMap(({ name }) => {
-    const value = program.values[name];
-    const ofModel = model[name];
-    // A replacement such as `Quorum <- Majority` may follow the real constants.
-    if (value === undefined || ofModel === undefined || !sameValue(asChecked(value), ofModel)) return [];
-    const renamed = replaced.find(({ real, checked }) =>
-      idsIn(value).some((id) => namesIn(checked).includes(id) && !namesIn(real).includes(id)),
-    );
-    const cause = renamed ?? (hasNumber(value) ? resized : undefined);
-    if (cause === undefined) return [];
-    return `The program keeps ${name} = ${abbreviate(ofModel)} from the model, although ${file} changes ${cause.name}. Give ${name} there too, even if it stays the same.`;
+function keptValue(
+  { name }: ProgramName,
+  { file, given, program, model }: ConstantsOfBoth,
+): string | undefined {
+  const value = program.values[name];
+  const ofModel = model[name];
+  // A replacement such as `Quorum <- Majority` may follow the real constants.
+  if (value === undefined || ofModel === undefined || !sameValue(asChecked(value), ofModel)) return undefined;
+  const ids = program.keepsModelValues ? namesIn(value) : stringsIn(value);
+  const cause = given.find(({ real, model: checked }) => {
+    if (checked === undefined) return false;
+    const now = namesIn(real);
+    const before = namesIn(checked);
+    const kept = ids.filter((id) => before.includes(id));
+    const hasLostId = kept.some((id) => !now.includes(id));
+    // One id, such as the leader's, is still right beside further ones. A table or a set of them may not be.
+    const lacksNewId = !isName(value) && kept.length > 0 && now.some((id) => !before.includes(id));
+    return hasLostId || lacksNewId || (hasNumber(value) && !hasSameSize(asChecked(real), checked));
   });
+  return (
+    cause &&
+    `The program keeps ${name} = ${abbreviate(ofModel)} from the model, although ${file} changes ${cause.name}. Give ${name} there too, even if it stays the same.`
+  );
 }
 
-/** True if the two differ at most in a name, or in the names of a set. */
-function isRenaming(real: Value, checked: Value): boolean {
-  const isName = (value: Value): boolean => typeof value === 'string' || isModelValue(value);
+/** True if the two differ at most in a Boolean, a name, or the names of a set. */
+function hasSameSize(real: Value, checked: Value): boolean {
+  if (typeof real === 'boolean') return true;
   const nameCountOf = (value: Value): number | undefined =>
     isSet(value) && isListable(value) && value.toArray().every(isName) ? value.size : undefined;
   const count = nameCountOf(real);
   if (count !== undefined) return count === nameCountOf(checked);
   return isName(real) ? isName(checked) : sameValue(real, checked);
+}
+
+function isName(value: Value): boolean {
+  return typeof value === 'string' || isModelValue(value);
 }
 
 function namesIn(value: Value): readonly string[] {

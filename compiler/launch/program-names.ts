@@ -13,6 +13,22 @@ const realArgumentCounts: Readonly<Record<string, number>> = {
   NewTaskWithEffects: 0,
 };
 
+/** The last argument of these models only keeps the search finite. */
+const boundedModels: readonly unknown[] = [
+  'NewBoundedMailboxes',
+  'NewClock',
+  'NewEndpoint',
+  'NewInputChannel',
+];
+
+/** The names in such arguments, such as the `MaxCalls` of `NewEndpoint(Requests, MaxCalls)`. */
+export function boundNamesOf(spec: LoweredSpec): ReadonlySet<string> {
+  const models = programExpressions(spec).ofModels.filter((core) =>
+    boundedModels.includes(definitionUsedBy(core)?.name),
+  );
+  return new Set(namesIn(models.flatMap((core) => coreChildren(core).slice(-1))));
+}
+
 /**
  * The names that the program's code, types and resources use, directly or through definitions.
  * @param replacements For each name that a configuration replaces, the name of the definition in its place.

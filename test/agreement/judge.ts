@@ -153,7 +153,7 @@ export class Judge implements RunJudge {
   /**
    * Under load, a process may wait for ever at a buffer that the few rounds of the model never fill. An unbounded mailbox
    * promises room for any number of rounds. A limit in the spec or the settings must be checked with the program's number.
-   * Any loop fills the mailbox of a dead reader, so after a death the check also learns that number from its settings.
+   * Any loop fills the unbounded mailbox of a dead reader, so after a death the check also learns that number from its settings.
    */
   private congestionIn({ ending, options, hasDeath }: Trial): readonly Suspicion[] {
     const { variables, hasTinyBuffers } = this.system;
@@ -165,7 +165,7 @@ export class Judge implements RunJudge {
       const question = {
         ...neverStays(`pc[${self}] = "${label}"`),
         constants: hasLimit ? { Rounds: options.rounds } : {},
-        ...(hasDeath && { realConstants: { Rounds: options.rounds } }),
+        ...(hasDeath && !hasLimit && { realConstants: { Rounds: options.rounds } }),
       };
       return { kind: 'full', text: `Process ${self} waits for ever for room in ${mailbox.name}.`, question };
     });

@@ -416,7 +416,9 @@ describe('a loop that sends for each input', () => {
 
   it('is doubted if a reader may die', async () => {
     const algorithm = pipelineOf(relay, sink).replace('fair process (Store', 'process (Store');
-    expect(await doubtsOf(algorithm, settingsWith(5000))).toEqual([expect.stringContaining('Batch = 5000')]);
+    expect(await doubtsOf(algorithm, settingsWith(5000))).toEqual([
+      expect.stringContaining('Declare Store fair'),
+    ]);
   });
 
   it('is doubted if the constants give the id of a reader', async () => {

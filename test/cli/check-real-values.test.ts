@@ -266,6 +266,7 @@ describe('a constant that the settings leave to the model', () => {
     ['Kept = n1', '[ann, bob]'],
     ['Kept = 2', '[n1, n2, n3]'],
     ['Kept <- Two', '[n1, n2, n3]'],
+    ['Kept = {{n1, n2}}', '[n1, n2, n3]'],
   ])('is doubted: %s beside %s', async (kept, ids) => {
     expect(await doubtsOn(kept, ids)).toEqual([
       expect.stringContaining('although s.yaml changes Ids. Give Kept'),
@@ -301,11 +302,56 @@ describe('a kept constant', () => {
 
   it.each([
     ['only a replaced definition uses it', 'Ids <- Small', 'Ids: [1, 2, 3], Quorum: 2'],
+    ['only a Boolean changes', 'Ids = FALSE', 'Ids: true'],
     ['it is a marker', 'Ids = {v1, Nil}', 'Ids: [p, q]'],
     ['the settings repeat the model', 'Ids = {n1, 0}', 'Ids: [n1, 0]'],
   ])('is not doubted if %s', async (_name, config, constants) => {
     expect(await voting(config, `constants: { ${constants} }`)).toEqual([]);
   });
+});
+
+describe('a value that the configuration makes small for the search', () => {
+  const spec = specOf(
+    tla`\* @reads A.in: 1..Most
+    archetype A(ref in, ref out) { a: out := <<in, Ttl, Nil>> }
+    process (P = 1) == instance A(NewInputChannel({1}, BOUND), <<>>) mapping @1 via InputChannel mapping @2 via OutputChannel;`,
+    tla`CONSTANT Most  Ttl == 30000  One == 1  Nil == CHOOSE v : v \notin Nat`,
+  );
+  const doubtsOn = (bound: string, config: string, yaml = '{}'): Promise<readonly string[]> =>
+    doubtsOf('other-program', {
+      spec: spec.replace('BOUND', bound),
+      config: `Most = 3 Nil = Nil ${config}`,
+      yaml,
+    });
+
+  it.each([
+    ['1', 'Ttl = 1', 'keeps Ttl = 1 from the model, in place of its definition. Give'],
+    ['1', 'Ttl <- One', 'keeps Ttl <- One from the model, in place of its definition. Make it a constant'],
+    ['Most', '', 'keeps Most = 3 from the model, where it bounds the search'],
+  ])('is doubted: %s inputs, %s', async (bound, config, text) => {
+    expect(await doubtsOn(bound, config)).toEqual([expect.stringContaining(text)]);
+  });
+
+  it('is not doubted once the settings give it', async () => {
+    expect(await doubtsOn('Most', 'Ttl = 1', 'constants: { Most: 1000, Ttl: 30000 }')).toEqual([]);
+  });
+});
+
+it.each([
+  ['model values', '', '{d1}', 1],
+  ['a marker', '', '{Nil}', 0],
+  ['numbers', '', '{1}', 0],
+  ['model values with a type', tla`\* @reads A.load: Results(STRING)`, '{d1}', 0],
+])('a task whose results are %s', async (_name, annotation, docs, count) => {
+  const spec = specOf(
+    tla`${annotation}
+    archetype A(ref load) variables doc; { start: load := 1; finish: doc := load }
+    process (P = 1) == instance A(NewTask({Ok(one) : one \in Docs})) mapping @1 via Task;`,
+    'CONSTANTS Docs, Nil',
+  );
+  expect(await doubtsOf('other-kind', { spec, config: `Docs = ${docs} Nil = Nil`, yaml: '{}' })).toHaveLength(
+    count,
+  );
 });
 
 describe('the text of an id', () => {
@@ -323,13 +369,19 @@ describe('the text of an id', () => {
     'is doubted if it gains quotes: %s',
     async (operand) => {
       const setup = naming(operand, '[oslo]');
-      expect(await doubtsOf('other-kind', setup)).toEqual([expect.stringContaining('may give quotes')]);
+      expect(await doubtsOf('other-kind', setup)).toEqual([expect.stringContaining('gets no id from Ids')]);
     },
   );
 
-  it('is not doubted for the names of the configuration, or for a counter', async () => {
+  it('is doubted in the argument of a process', async () => {
+    const setup = naming('1', '[oslo]');
+    const spec = setup.spec.replace('A(<<>>, P)', 'A(<<>>, ToString(P))');
+    expect(await doubtsOf('other-kind', { ...setup, spec })).toHaveLength(1);
+  });
+
+  it('is not doubted for the names of the configuration, or for a sum', async () => {
     expect(await doubtsOf('other-kind', naming('self', '[s1]'))).toEqual([]);
-    expect(await doubtsOf('other-kind', naming('n', '[oslo]'))).toEqual([]);
+    expect(await doubtsOf('other-kind', naming('n + 1', '[oslo]'))).toEqual([]);
   });
 });
 
@@ -352,6 +404,7 @@ it.each([
 });
 
 it.each([
+  ['[1]', 0],
   ['[1, 2]', 1],
   ['[1, 2, 3, 4, 5]', 0],
 ])('the replicas %s get %i doubts about their majority', async (ids, count) => {

@@ -127,7 +127,11 @@ export class CheckedProgram {
       : fairness;
   }
 
-  /** A process without fairness stands for one that may die. */
+  /** A liveness property also claims to hold if a process without fairness dies. */
+  mayDie(process: number): boolean {
+    return this.model.parts.waiting.checksLiveness === true && !this.isFair(process);
+  }
+
   isFair(process: number): boolean {
     const { steps } = this.model;
     this.fairProcesses ??= new Set(

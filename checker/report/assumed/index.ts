@@ -36,6 +36,7 @@ import { lockedResourceNotes } from './locked-resources.ts';
 import { majorityNotes } from './majorities.ts';
 import { mixedIdNotes } from './mixed-ids.ts';
 import { obstacleNotes } from './obstacles.ts';
+import { opaqueResultNotes } from './opaque-results.ts';
 import { openRequestNotes } from './open-requests.ts';
 import { openTransactionNotes } from './open-transactions.ts';
 import { doubledOutputNotes, outputOrderNotes } from './output-order.ts';
@@ -102,6 +103,7 @@ const rules: readonly Rule[] = [
   filePathNotes,
   givenPathNotes,
   realValueNotes,
+  opaqueResultNotes,
   existingFileNotes,
   fileContentNotes,
   sharedDirectoryNotes,

@@ -29,7 +29,8 @@ export function majorityNotes(program: CheckedProgram): readonly Note[] {
     if (!users.some((process) => program.isFair(process))) return [];
     const ofModel = replicasAmong(program, nodes, users);
     const ofProgram = replicasAmong(program, startedNodesOf(program), users);
-    const lacking = [ofModel, ofProgram].find(
+    // If a lone replica dies, no process is left to wait for it.
+    const lacking = [ofModel, ...(ofProgram.all.length > 1 ? [ofProgram] : [])].find(
       ({ all, mortal }) => mortal.length > 0 && 2 * mortal.length >= all.length,
     );
     if (lacking === undefined) return closingNotes(program, variable.name, ofModel);

@@ -73,8 +73,21 @@ export function realLoadNotes(program: CheckedProgram, search: SearchExtent): re
   // The model of an endpoint has no capacity that a user could lower.
   const trial =
     ofCalls.length > 0 ? '' : ', or if a model with capacities of 1 and more load than fits passes too';
-  const text = `Assumed: the buffers have room for ${load}. But ${causes.join(', and ')}. Accept this if all that can be under way at once fits${trial}`;
+  const text = `Assumed: the buffers have room for ${load}. But ${causes.join(', and ')}. ${mortalReadersText(program)}Accept this if all that can be under way at once fits${trial}`;
   return [note('real-load', text)];
+}
+
+function mortalReadersText(program: CheckedProgram): string {
+  const readers = (['TcpMailbox', 'Channel'] as const)
+    .flatMap((kind) => program.parametersWith(kind))
+    .filter(
+      ({ mapping, declaration }) =>
+        mapping.uses.includes('r') && program.processesOf(declaration).some((one) => program.mayDie(one)),
+    );
+  const names = unique(readers.map(({ instance }) => instance.name));
+  return names.length === 0
+    ? ''
+    : `Declare ${names.join(' and ')} fair, because a reader without fairness may stop reading. `;
 }
 
 /** If there is none, the search has had all the load of the program. */

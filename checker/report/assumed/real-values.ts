@@ -2,6 +2,7 @@
  * The search has the model's constants, and the program those of the settings. The rehearsal has compared the two
  * (cli/launching/compared-values.ts). These rules doubt the differences on which a step may depend.
  */
+import { programExpressions } from '../../../compiler/internals.ts';
 import type { Core } from '../../../compiler/internals.ts';
 import type { ComparedValue } from '../../config/index.ts';
 import { nodesBehind } from '../../model/plan/time-uses.ts';
@@ -9,7 +10,7 @@ import { notesOfKind } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { DataFlow, operandsOf, operatorOf } from './data-flow.ts';
+import { operandsOf, operatorOf } from './data-flow.ts';
 import { isOutsideDirectory } from './file-paths.ts';
 
 export function realValueNotes(program: CheckedProgram): readonly Note[] {
@@ -49,46 +50,29 @@ function absentFields(program: CheckedProgram, value: ComparedValue): readonly s
     );
 }
 
-/** `ToString(s1)` is `s1` in the model. For a string that takes its place, the result has quotes. */
-function quotedIds(program: CheckedProgram, { name, place, hasNewIds }: ComparedValue): readonly string[] {
-  const texts = hasNewIds ? program.expressions.filter((node) => operatorOf(node) === 'ToString') : [];
-  if (texts.length === 0) return [];
-  const ids = flowOf(program, name);
-  const text = texts.find((node) =>
-    operandsOf(node).some((one) => ids.carries(one) || ids.carriesInField(one)),
+/**
+ * `ToString(s1)` is `s1` in the model. For a string that takes its place, the result has quotes. An id can get there through
+ * any variable, message or key, so each operand counts unless it is plainly a number.
+ */
+function quotedIds(
+  { model: { spec } }: CheckedProgram,
+  { name, place, hasNewIds }: ComparedValue,
+): readonly string[] {
+  if (!hasNewIds) return [];
+  const text = nodesBehind(spec, programExpressions(spec.bound.spec).evaluated).find(
+    (node) => operatorOf(node) === 'ToString' && !operandsOf(node).every(isNumber),
   );
   if (text === undefined) return [];
   return [
-    `Assumed: the ToString at ${placeTextOf(text.span)} may give quotes. It gives none for the model values of ${name}, but does for the strings of ${place}. Check with strings, which need no ToString`,
+    `Assumed: the ToString at ${placeTextOf(text.span)} gets no id from ${name}. It writes a model value without quotes, but a string of ${place} with them. Check with strings, which need no ToString`,
   ];
 }
 
-/** Follows a constant, or a value parameter such as `AShop.city`. The ids of processes may come from it too. */
-function flowOf(program: CheckedProgram, title: string): DataFlow {
-  const { spec } = program.model;
-  const name = title.split('.').at(-1);
-  const isUse = (node: { readonly kind: string } | Core): boolean =>
-    'symbol' in node && node.symbol.name === name;
-  const ids = spec.layout.declarations.flatMap(({ id }) => id ?? []);
-  const args = spec.layout.declarations.flatMap(({ instance }) => instance?.args ?? []);
-  const givesIds = nodesBehind(spec, ids).some(isUse);
-  // An argument may pass it on, to a value parameter or as the inputs of a resource.
-  const isPassed = nodesBehind(
-    spec,
-    args.flatMap((one) => (one.kind === 'value' ? one.value : [])),
-  ).some(isUse);
-  const valueParameters: readonly object[] = spec.layout.declarations.flatMap(({ body }) =>
-    body.params.filter(({ ref }) => !ref),
+function isNumber(core: Core): boolean {
+  return (
+    core.kind === 'integer' ||
+    ['+', '-', '*', '%', '\\div', 'Len', 'Cardinality'].includes(operatorOf(core) ?? '')
   );
-  return new DataFlow(program, {
-    decide: (core) => {
-      if (core.kind !== 'name') return undefined;
-      const isId = core.symbol.kind === 'self' && givesIds;
-      return (
-        isUse(core) || isId || ((isPassed || givesIds) && valueParameters.includes(core.symbol)) || undefined
-      );
-    },
-  });
 }
 
 /** It does not follow the text, so any use of files counts. */

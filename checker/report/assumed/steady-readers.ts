@@ -72,19 +72,13 @@ export class SteadyReaders {
     const [read, ...otherWaits] = this.stepsOf(declaration).filter((step) => this.mayWait(step, declaration));
     if (read?.kind !== 'read' || otherWaits.length > 0 || !this.readsOneBuffer(read, declaration))
       return false;
-    if (program.processesOf(declaration).some((process) => this.mayStop(process))) return false;
+    const mayStop = (process: number): boolean => program.mayDie(process) || program.mayFinish(process);
+    if (program.processesOf(declaration).some(mayStop)) return false;
 
     // Each label counts for one, and the read outweighs them all. So only a loop that can avoid the read grows.
     const labelCount = program.bodiesOf(declaration).flatMap(({ sections }) => sections).length;
     const weightOf = (step: Step): number => (step === read ? -labelCount : Number(endsSection(step)));
     return sectionInGrowingLoop(program.bodiesOf(declaration), weightOf) === undefined;
-  }
-
-  /** A liveness property also claims to hold if a process without fairness dies. */
-  private mayStop(process: number): boolean {
-    const { program } = this;
-    const mayDie = program.model.parts.waiting.checksLiveness === true && !program.isFair(process);
-    return mayDie || program.mayFinish(process);
   }
 
   private readsOneBuffer({ parameter, indices }: ReadStep, declaration: number): boolean {

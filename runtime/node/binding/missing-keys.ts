@@ -2,7 +2,7 @@
 import { StoredStateError } from '../../kernel/index.ts';
 import type { Resource } from '../../kernel/index.ts';
 import { PersistentVariable } from '../../resources/durable/persistent-variable.ts';
-import { domain, elements, isFunctionLike, toTlaString } from '../../tla/index.ts';
+import { TlaEvaluationError, domain, elements, isFunctionLike, toTlaString } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { elementsOf } from './plan.ts';
 import type { Plan, Start } from './plan.ts';
@@ -24,7 +24,7 @@ export function missingKeysWarning(
   const isOwnElement = mapping.isOwnElement === true;
   const hasFixedKeys = mapping.hasFixedKeys === true;
   const depth = hasFixedKeys ? 1 : (mapping.arity ?? 0) - Number(isOwnElement);
-  const missing = missingPaths(initial, resource.value, depth);
+  const missing = listableMissingPaths(initial, resource.value, depth);
   if (missing.length === 0) return undefined;
   // Other nodes may store the other elements.
   const used = hasFixedKeys ? undefined : usedKeysOf(start, mapping);
@@ -34,11 +34,12 @@ export function missingKeysWarning(
     .map((path) => `${name}[${path.join('][')}] is missing`);
   if (lacking.length === 0) return undefined;
   const more = lacking.length - mostKeysShown;
+  const whole = hasFixedKeys && isOwnElement ? `${parameter}[self]` : parameter;
   return new StoredStateError(
     `${mapping.place}: the stored value of ${name} lacks keys that its initial value has:`,
     [...lacking.slice(0, mostKeysShown), ...(more > 0 ? [`and ${more} more`] : [])],
     `A read of such a key fails, and a write is lost. ${hasFixedKeys ? 'Add' : 'Pass the variable without [_], and add'} the keys in a first step, ` +
-      `as in ${parameter} := ${parameter} @@ INITIAL. See "New keys" in docs/hosting/changing.md.`,
+      `as in ${whole} := ${whole} @@ INITIAL. See "New keys" in docs/hosting/changing.md.`,
   );
 }
 
@@ -49,6 +50,16 @@ function usedKeysOf(start: Start, mapping: Plan['mapping']): readonly string[] |
   } catch {
     // The process may never reach that access, so the failure must not prevent its start.
     return undefined;
+  }
+}
+
+/** An initial value such as `[n \in Nat |-> 0]` cannot be listed, and that must not prevent the start. */
+function listableMissingPaths(initial: Value, stored: Value, depth: number): ReturnType<typeof missingPaths> {
+  try {
+    return missingPaths(initial, stored, depth);
+  } catch (error) {
+    if (error instanceof TlaEvaluationError) return [];
+    throw error;
   }
 }
 

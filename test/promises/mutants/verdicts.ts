@@ -581,14 +581,14 @@ export const verdictMutants: readonly CodeMutant[] = [
     name: 'kept-constant-undoubted',
     promise: 'An ok says if the program keeps a number or an id of the model beside other real constants.',
     file: 'cli/launching/unchecked-constants.ts',
-    edit: ['    ...keptValues(constants),\n', ''],
+    edit: [' ?? keptValue(one, constants)', ''],
     caughtBy: [['cli/check-real-values.test.ts', 'is doubted: %s beside %s']],
   },
   {
     name: 'dead-reader-counts-as-steady',
     promise: 'An ok says if a sender may fill the mailbox of a reader that has died.',
     file: 'checker/report/assumed/steady-readers.ts',
-    edit: ['return mayDie || program', 'return program'],
+    edit: ['program.mayDie(process) || program', 'program'],
     caughtBy: [['cli/check-real-load.test.ts', 'is doubted if a reader may die']],
   },
   {

@@ -150,6 +150,28 @@ CONSTANT Items
   },
 );
 
+it('a stored table resumes although its initial value can no longer be listed', async () => {
+  const { newACount } = (await loadCompiled(
+    'count',
+    String.raw`---- MODULE count ----
+EXTENDS Integers, Resources
+CONSTANT IsOpen
+(* --mpcal count {
+  archetype ACount(ref seen) { add: seen := [seen EXCEPT ![1] = @ + 1] }
+  variables counts = [i \in IF IsOpen THEN Nat ELSE {1, 5} |-> 0];
+  process (Count = 1) == instance ACount(ref counts) mapping counts via Persistent;
+} *)
+====`,
+  )) as Record<'newACount', Factory>;
+  let storage = rt.newMemoryStorage();
+  for (const IsOpen of [false, true]) {
+    const node = await testNode({ storage: (storage = storage.crash()) });
+    await node.run(newACount, { constants: { IsOpen } } as never);
+    await node.close();
+    expect(node.warnings).toEqual([]);
+  }
+});
+
 it.each(['tcpMailboxes', 'relaxedMailboxes'] as const)(
   '%s takes options in the place of a schema, and says so',
   async (method) => {
