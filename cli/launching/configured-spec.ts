@@ -10,7 +10,7 @@ import { hasErrors } from '../../compiler/diagnostics/index.ts';
 import type { PhaseResult } from '../../compiler/diagnostics/index.ts';
 import { mappedParameters, modelLayout, variableUses } from '../../compiler/emit/index.ts';
 import type { LoweredSpec } from '../../compiler/lower/index.ts';
-import { boundNamesOf, programNamesOf } from '../../compiler/launch/program-names.ts';
+import { programNamesOf } from '../../compiler/launch/program-names.ts';
 import { SearchBounds } from '../../compiler/launch/search-bounds.ts';
 import { Source } from '../../compiler/source/index.ts';
 import type { Span } from '../../compiler/source/index.ts';
@@ -241,8 +241,7 @@ function namesUsedBeside(
   const replacements = givenOf(statements)
     .replacements.filter(({ name }) => !given.includes(name.text))
     .map(({ name, by }) => [name.text, by.text] as const);
-  const used = programNamesOf(spec, new Map(replacements));
-  const bounds = boundNamesOf(spec);
+  const { used, bounds } = programNamesOf(spec, new Map(replacements));
   return [
     ...spec.constants.map(({ name }) => ({ name, isConstant: true })),
     ...spec.operators.map(({ symbol: { name } }) => ({ name, isConstant: false })),

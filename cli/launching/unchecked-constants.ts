@@ -75,7 +75,7 @@ function shrunkValue(
   const remedy =
     statement.startsWith('=') || isConstant
       ? `Give its real value in ${file}`
-      : `Make it a constant, and give its real value in ${file}`;
+      : `Make it a constant, and give its real value in ${file}, or in the module if it has parameters`;
   if (!isConstant)
     return `The program keeps ${name} ${statement} from the model, in place of its definition. ${remedy}.`;
   return isBound

@@ -1,58 +1,55 @@
 /** Tells the constants and definitions that a program needs from those that only shape its model, such as `MaxCalls`. */
-import { coreChildren, coreNodes, definitionChildren, definitionUsedBy } from '../lower/index.ts';
+import { coreChildren, definitionChildren, definitionUsedBy } from '../lower/index.ts';
 import type { CoreArgument, LoweredSpec } from '../lower/index.ts';
 import { nameOf, programExpressions } from './program-expressions.ts';
 
-/** The real resources of these models take none of their arguments, or only the first. */
-const realArgumentCounts: Readonly<Record<string, number>> = {
-  NewBoundedMailboxes: 1,
-  NewClock: 0,
-  NewEndpoint: 0,
-  NewInputChannel: 0,
-  NewTask: 0,
-  NewTaskWithEffects: 0,
+/** An argument of a built-in model is passed to the real resource, or lists examples, or keeps the search finite. */
+type Role = 'real' | 'examples' | 'bound';
+
+/** The models that have an argument which is not real. */
+const rolesOfArguments: Readonly<Record<string, readonly Role[]>> = {
+  NewBoundedMailboxes: ['real', 'bound'],
+  NewClock: ['bound'],
+  NewEndpoint: ['examples', 'bound'],
+  NewInputChannel: ['examples', 'bound'],
+  NewTask: ['examples'],
+  NewTaskWithEffects: ['examples'],
 };
 
-/** The last argument of these models only keeps the search finite. */
-const boundedModels: readonly unknown[] = [
-  'NewBoundedMailboxes',
-  'NewClock',
-  'NewEndpoint',
-  'NewInputChannel',
-];
-
-/** The names in such arguments, such as the `MaxCalls` of `NewEndpoint(Requests, MaxCalls)`. */
-export function boundNamesOf(spec: LoweredSpec): ReadonlySet<string> {
-  const models = programExpressions(spec).ofModels.filter((core) =>
-    boundedModels.includes(definitionUsedBy(core)?.name),
-  );
-  return new Set(namesIn(models.flatMap((core) => coreChildren(core).slice(-1))));
+/** Both follow definitions, and a name may be in both. */
+export interface ProgramNames {
+  /** The names that the program's code, types and resources use. */
+  readonly used: ReadonlySet<string>;
+  /** The names that bound the model of a resource, such as the `MaxCalls` of `NewEndpoint(Requests, MaxCalls)`. */
+  readonly bounds: ReadonlySet<string>;
 }
 
-/**
- * The names that the program's code, types and resources use, directly or through definitions.
- * @param replacements For each name that a configuration replaces, the name of the definition in its place.
- */
-export function programNamesOf(
-  spec: LoweredSpec,
-  replacements: ReadonlyMap<string, string>,
-): ReadonlySet<string> {
+/** @param replacements For each name that a configuration replaces, the name of the definition in its place. */
+export function programNamesOf(spec: LoweredSpec, replacements: ReadonlyMap<string, string>): ProgramNames {
   const { evaluated, ofModels } = programExpressions(spec);
   const definitions = new Map(spec.operators.map(({ symbol, definition }) => [symbol.name, definition]));
-  const ofResources = ofModels.flatMap((core) =>
-    coreChildren(core).slice(0, realArgumentCounts[definitionUsedBy(core)?.name ?? '']),
-  );
-  const names = new Set(namesIn([...evaluated, ...ofResources, ...spec.annotations.map(({ set }) => set)]));
-  // The loop also visits the names that it adds.
-  for (const name of names) {
-    const replacement = replacements.get(name);
-    if (replacement !== undefined) names.add(replacement);
+  const names = { real: new Set<string>(), examples: new Set<string>(), bound: new Set<string>() };
+  const roots = [...evaluated, ...ofModels, ...spec.annotations.map(({ set }) => set)];
+  const pending = roots.map((node): { node: CoreArgument; role: Role } => ({ node, role: 'real' }));
+
+  const use = (name: string | undefined, role: Role): void => {
+    if (name === undefined || names[role].has(name)) return;
+    names[role].add(name);
+    use(replacements.get(name), role);
     const definition = definitions.get(name);
-    for (const used of namesIn(definition ? definitionChildren(definition) : [])) names.add(used);
+    for (const node of definition ? definitionChildren(definition) : []) pending.push({ node, role });
+  };
+  for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
+    const { node, role } = next;
+    use(nameOf(node), role);
+    const roles = role === 'real' ? rolesOf(node, spec) : [];
+    for (const [position, child] of coreChildren(node).entries())
+      pending.push({ node: child, role: roles[position] ?? role });
   }
-  return names;
+  return { used: names.real, bounds: names.bound };
 }
 
-function namesIn(roots: readonly CoreArgument[]): readonly string[] {
-  return coreNodes(roots).flatMap((node) => nameOf(node) ?? []);
+function rolesOf(node: CoreArgument, { outline }: LoweredSpec): readonly Role[] {
+  const model = definitionUsedBy(node);
+  return model !== undefined && outline.libraries.has(model) ? (rolesOfArguments[model.name] ?? []) : [];
 }

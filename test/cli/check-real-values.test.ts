@@ -315,7 +315,7 @@ describe('a value that the configuration makes small for the search', () => {
     tla`\* @reads A.in: 1..Most
     archetype A(ref in, ref out) { a: out := <<in, Ttl, Nil>> }
     process (P = 1) == instance A(NewInputChannel({1}, BOUND), <<>>) mapping @1 via InputChannel mapping @2 via OutputChannel;`,
-    tla`CONSTANT Most  Ttl == 30000  One == 1  Nil == CHOOSE v : v \notin Nat`,
+    tla`CONSTANT Most  Ttl == 30000  One == 1  Twice == 2 * Most  Nil == CHOOSE v : v \notin Nat`,
   );
   const doubtsOn = (bound: string, config: string, yaml = '{}'): Promise<readonly string[]> =>
     doubtsOf('other-program', {
@@ -327,6 +327,7 @@ describe('a value that the configuration makes small for the search', () => {
   it.each([
     ['1', 'Ttl = 1', 'keeps Ttl = 1 from the model, in place of its definition. Give'],
     ['1', 'Ttl <- One', 'keeps Ttl <- One from the model, in place of its definition. Make it a constant'],
+    ['Twice', '', 'keeps Most = 3 from the model, where it bounds the search'],
     ['Most', '', 'keeps Most = 3 from the model, where it bounds the search'],
   ])('is doubted: %s inputs, %s', async (bound, config, text) => {
     expect(await doubtsOn(bound, config)).toEqual([expect.stringContaining(text)]);
@@ -339,19 +340,20 @@ describe('a value that the configuration makes small for the search', () => {
 
 it.each([
   ['model values', '', '{d1}', 1],
-  ['a marker', '', '{Nil}', 0],
+  ['a model value that only the model names', '', '{Doc}', 1],
+  ['a marker of the code', '', '{Nil}', 0],
   ['numbers', '', '{1}', 0],
   ['model values with a type', tla`\* @reads A.load: Results(STRING)`, '{d1}', 0],
 ])('a task whose results are %s', async (_name, annotation, docs, count) => {
   const spec = specOf(
     tla`${annotation}
-    archetype A(ref load) variables doc; { start: load := 1; finish: doc := load }
-    process (P = 1) == instance A(NewTask({Ok(one) : one \in Docs})) mapping @1 via Task;`,
-    'CONSTANTS Docs, Nil',
+    archetype A(ref load[_]) variables doc = Nil; { start: load[self] := 1; finish: doc := load[self] }
+    variables tasks = [id \in Ids |-> NewTask({Ok(one) : one \in Docs})];
+    process (P \in Ids) == instance A(ref tasks[_]) mapping tasks[_] via Task;`,
+    'CONSTANTS Ids, Docs, Doc, Nil',
   );
-  expect(await doubtsOf('other-kind', { spec, config: `Docs = ${docs} Nil = Nil`, yaml: '{}' })).toHaveLength(
-    count,
-  );
+  const config = `Ids = {n1} Docs = ${docs} Doc = Doc Nil = Nil`;
+  expect(await doubtsOf('other-kind', { spec, config, yaml: '{}' })).toHaveLength(count);
 });
 
 describe('the text of an id', () => {

@@ -2,7 +2,7 @@
  * The search has the model's constants, and the program those of the settings. The rehearsal has compared the two
  * (cli/launching/compared-values.ts). These rules doubt the differences on which a step may depend.
  */
-import { programExpressions } from '../../../compiler/internals.ts';
+import { operatorUsedBy, programExpressions } from '../../../compiler/internals.ts';
 import type { Core } from '../../../compiler/internals.ts';
 import type { ComparedValue } from '../../config/index.ts';
 import { nodesBehind } from '../../model/plan/time-uses.ts';
@@ -60,7 +60,7 @@ function quotedIds(
 ): readonly string[] {
   if (!hasNewIds) return [];
   const text = nodesBehind(spec, programExpressions(spec.bound.spec).evaluated).find(
-    (node) => operatorOf(node) === 'ToString' && !operandsOf(node).every(isNumber),
+    (node) => operatorUsedBy(node)?.name === 'ToString' && !operandsOf(node).some(isNumber),
   );
   if (text === undefined) return [];
   return [
