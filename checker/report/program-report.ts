@@ -1,4 +1,5 @@
 /** A verdict is about a model. These caveats say where the user's program may differ from it, and what to do then. */
+import { hasBehaviour } from '../../compiler/internals.ts';
 import { capacitiesOf, changesMemory, isInBytes, replacedValues } from '../model/index.ts';
 import type { BuiltModel, Placement } from '../model/index.ts';
 import type { ProgramSettings } from '../config/index.ts';
@@ -124,6 +125,8 @@ function ofSettings(model: BuiltModel, settings: ProgramSettings, placement: Pla
   );
   const tasks = parameters.filter((one) => one.model === 'Task');
   const hasCrashes = model.crashes !== undefined;
+  const isDeployment = model.crashes?.plan.request.deployment !== undefined;
+  const storesData = durable.length > 0 || parameters.some((one) => hasBehaviour(one.model, 'storesValues'));
   return [
     ...sentence(
       claims.map((claim) => `${claim.subject} (${claim.model})`),
@@ -179,6 +182,11 @@ function ofSettings(model: BuiltModel, settings: ProgramSettings, placement: Pla
     ...sentence(
       hasCrashes ? [] : [...durable, ...fileWriters],
       (names) => `No crash of ${names} was explored. Add --restarts 1.`,
+    ),
+    ...sentence(
+      storesData && !isDeployment ? settings.constants.map(({ name }) => name) : [],
+      (names) =>
+        `The check started without stored data. If some were stored with another ${names}, check that change with --from, on a copy of the spec and its earlier configuration.`,
     ),
     ...(model.crashes === undefined ? [] : ofFullStop(model.crashes)),
   ];

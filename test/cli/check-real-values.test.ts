@@ -426,6 +426,14 @@ it.each([
   expect(await doubtsOf('majority', setup)).toHaveLength(count);
 });
 
+it.each([
+  ['constants: { Given: 7 }\narchetypes: { A: { durable: true } }', 1],
+  ['constants: { Given: 7 }', 0],
+])('a note says that stored data may have other constants: %j', async (yaml, count) => {
+  const notes = await doubtsOf('host', { spec: printer, config: 'Given = 1', yaml });
+  expect(notes.filter((text) => text.includes('stored with another Given'))).toHaveLength(count);
+});
+
 it('a note says that a module must not give each process its own copy of a shared variable', async () => {
   const spec = specOf(tla`mapping macro Shelf { read { yield $variable } write { yield $value } }
     archetype A(ref stock) { a: stock := stock + 1 }
