@@ -22,7 +22,8 @@ it('the newest of three versions runs all instances, and refuses the input of th
   for (const old of [first, second])
     expect([await forAll(old.start, 'late'), await forAll(old.add)]).toEqual([refused, refused]);
   expect([await forAll(third.add), await forAll(third.add, 'new')]).toEqual([[7], [6]]);
-  expect(await first.bills.counts()).toMatchObject({ waiting: 40, failed: 0 });
+  // An instance answers before it is stored as waiting again.
+  await eventually(() => first.bills.counts()).toMatchObject({ waiting: 40, failed: 0 });
 });
 
 it('after a rollback, the old version serves its own instances, and the newer ones wait', async () => {
