@@ -67,6 +67,7 @@ interface SortedAccesses {
  * commits. A read that the log marks as overtaken is taken as given, like an input.
  */
 const neverLocked = new Set<string | undefined>(['Clock', 'Timer', 'ElectionTimer', 'FailureDetector']);
+const mailboxMacros = new Set<string | undefined>(['TcpMailbox', 'RelaxedMailbox']);
 
 const otherSpecHint = 'Check that the program was built from this version of the spec.';
 
@@ -297,6 +298,7 @@ class Binder {
           facts: this.isSetBack && macro?.name === 'Clock' ? { isSetBack: true } : replica,
           isModelled,
           isOutput: isOutput && kind === 'write',
+          isSend: kind === 'write' && mailboxMacros.has(macro?.name),
           isUnsent: kind === 'write' && macro?.unsent !== undefined && this.unsent.has(access),
         };
       },

@@ -19,6 +19,8 @@ export interface SharedAccess {
   readonly isModelled?: boolean;
   /** A write that the world outside the spec sees. */
   readonly isOutput: boolean;
+  /** A write to a built-in mailbox. It adds a message, and learns nothing of the others. */
+  readonly isSend?: boolean;
   /** A write through a macro with the operator `M_Unsent`, which never left its node. */
   readonly isUnsent?: boolean;
   /** See `LoggedAccess.isMessage`. */

@@ -10,7 +10,8 @@
  * - Its context has since ended normally.
  *
  * An event depends on the earlier events of its process, and on those that wrote what it uses. It does not depend on an
- * earlier reader of its variable, although its clock names that reader.
+ * earlier reader of its variable, although its clock names that reader. Nor does a send depend on another process's
+ * earlier message to that mailbox, which may still wait for the disk.
  *
  * The disk takes writes in order, so a stored step that was seen also protects all earlier ones.
  */
@@ -96,7 +97,7 @@ function seeDependencies(
     // Without a common variable, the logs do not show what has passed between the two.
     for (const cause of causes) if (!shareVariable(event, cause)) see(cause);
     if (logged.isAborted) continue;
-    for (const { part } of shared) {
+    for (const { part } of shared.filter(({ isSend }) => isSend !== true)) {
       const known = beforeUse.get(part);
       beforeUse.set(
         part,

@@ -207,6 +207,50 @@ EXTENDS Naturals, Resources
   });
 });
 
+describe('a durable sender beside another on its node', () => {
+  const senders = specOf(
+    'senders',
+    `---- MODULE senders ----
+EXTENDS Naturals, Resources
+(* --mpcal senders {
+  archetype ACounter(ref net[_]) variables n = 0; { send: while (TRUE) { n := n + 1; net[0] := n; } }
+  archetype APinger(ref net[_]) { ping: while (TRUE) { net[0] := 0; } }
+  archetype AReceiver(ref net[_]) variables m; { take: while (TRUE) { m := net[self]; } }
+  variables network = NewMailboxes({0});
+  process (C = 1) == instance ACounter(ref network[_]) mapping network[_] via TcpMailbox;
+  process (P = 2) == instance APinger(ref network[_]) mapping network[_] via TcpMailbox;
+  process (R = 0) == instance AReceiver(ref network[_]) mapping network[_] via TcpMailbox;
+} *)
+====`,
+  );
+  const counter = (life: string): Recorded => ({
+    of: `ACounter(1)@${life}`,
+    header: { node: 'n', durable: true },
+    lines: [{ locals: { 'ACounter.n': '0' } }, 'send -> send: write net[0] = 1 | held'],
+  });
+
+  it.each([
+    [
+      'may lose its step if only the later message of the other has arrived',
+      '0 | APinger(2)@a:1',
+      'conforms',
+    ],
+    ['must keep it if its own message has', '1 | ACounter(1)@a:1', 'differs'],
+  ])('%s', (_name, arrival, result) => {
+    const logs = recordings([
+      counter('a'),
+      {
+        of: 'APinger(2)@a',
+        header: { node: 'n' },
+        lines: ['ping -> ping: write net[0] = 0 | ACounter(1)@a:1'],
+      },
+      { of: 'AReceiver(0)@r', lines: [`take -> take: receive net[0] = ${arrival}`] },
+      counter('b'),
+    ]);
+    expect(validateRun(senders, logs).result).toBe(result);
+  });
+});
+
 it('a step that a life without steps has found on the disk cannot be lost later', () => {
   const ticks = specOf(
     'ticks',
