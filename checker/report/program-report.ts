@@ -183,11 +183,11 @@ function ofSettings(model: BuiltModel, settings: ProgramSettings, placement: Pla
       hasCrashes ? [] : [...durable, ...fileWriters],
       (names) => `No crash of ${names} was explored. Add --restarts 1.`,
     ),
-    ...sentence(
-      storesData && !isDeployment ? settings.constants.map(({ name }) => name) : [],
-      (names) =>
-        `The check started without stored data. If some were stored with another ${names}, check that change with --from, on a copy of the spec and its earlier configuration.`,
-    ),
+    ...(storesData && !isDeployment && settings.constants.length > 0
+      ? [
+          'The check started without stored data. If some were stored with other constants, check that change with --from, on a copy of the spec and its earlier configuration.',
+        ]
+      : []),
     ...(model.crashes === undefined ? [] : ofFullStop(model.crashes)),
   ];
 }

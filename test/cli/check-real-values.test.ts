@@ -431,7 +431,7 @@ it.each([
   ['constants: { Given: 7 }', 0],
 ])('a note says that stored data may have other constants: %j', async (yaml, count) => {
   const notes = await doubtsOf('host', { spec: printer, config: 'Given = 1', yaml });
-  expect(notes.filter((text) => text.includes('stored with another Given'))).toHaveLength(count);
+  expect(notes.filter((text) => text.includes('stored with other constants'))).toHaveLength(count);
 });
 
 it('a note says that a module must not give each process its own copy of a shared variable', async () => {
