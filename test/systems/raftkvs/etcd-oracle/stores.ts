@@ -43,7 +43,8 @@ export async function startOurProcesses(size: number): Promise<Store & { readonl
     await cluster.waitFor(
       `the start of server ${id}`,
       60_000,
-      async () => (await cluster.isReady(id)) || undefined,
+      // A follower of a new cluster may be ready before it knows the name, from which the cluster's id comes.
+      async () => ((await cluster.isReady(id)) && (await cluster.status(id))?.cluster) || undefined,
     );
   return {
     cluster,
