@@ -15,11 +15,12 @@ import type { SpecArguments } from './spec-files.ts';
 export function checkFlagsOf(args: SpecArguments, { config }: SpecTexts, terminal: Terminal): CheckFlags {
   const usual =
     args.config === undefined ? config : readSpec({ ...args, config: undefined }, terminal).config;
-  const ofUsual = usual && parseConfig(usual).value;
+  const ofConfig = config && parseConfig(config).value;
+  const ofUsual = usual === config ? ofConfig : usual && parseConfig(usual).value;
   const ofFlags = args.const.map((text) => parseConstant(new Source('--const', text)).value);
   return {
     otherConfig: config?.name === usual?.name ? undefined : config?.name,
-    ofConfig: statementsOf([config && parseConfig(config).value]),
+    ofConfig: statementsOf([ofConfig]),
     ofConstFlags: statementsOf(ofFlags),
     withoutFlags: statementsOf([ofUsual]),
     modelValuesWithoutFlags: ofUsual?.values.flatMap(({ value }) => modelValueNamesIn(value)) ?? [],

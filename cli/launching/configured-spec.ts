@@ -97,15 +97,15 @@ export function configureSpec(
     if (value === undefined || hasErrors(diagnostics)) throw new InputProblem(`${source.name} cannot run.`);
     return value;
   };
-  const statementsIn = (parsed: PhaseResult<GivenConstants<Value> | undefined>): readonly Statement[] => {
-    const { values, replacements } = accepted(parsed);
-    return [...values, ...replacements];
-  };
-  const ofConfig = config === undefined ? [] : statementsIn(parseConfig(config));
-  const ofFlags = args.const
-    .map((text) => statementsIn(parseConstant(new Source(ofFlag, text))))
-    .reduce(overlaid, []);
-  let statements = overlaid(ofConfig, ofFlags);
+  let statements = [
+    ...(config ? [parseConfig(config)] : []),
+    ...args.const.map((text) => parseConstant(new Source(ofFlag, text))),
+  ]
+    .map((parsed) => accepted<GivenConstants<Value>>(parsed))
+    .reduce<readonly Statement[]>(
+      (earlier, { values, replacements }) => overlaid(earlier, [...values, ...replacements]),
+      [],
+    );
   let derived: readonly Statement[] = [];
   let overridden: string[] = [];
   let ofModule: string[] = [];

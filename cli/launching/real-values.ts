@@ -25,7 +25,8 @@ export function realValuesOf({ constants, nodes }: Deployment): readonly RealVal
   return [...new Map(values.map((one) => [`${one.name} ${one.wholeText}`, one])).values()];
 }
 
-function nameCountOf(value: Value): number | undefined {
+/** The size of a set that has only strings and model values. Undefined for any other value. */
+export function nameCountOf(value: Value): number | undefined {
   if (!isSet(value) || !isListable(value)) return undefined;
   return value.toArray().every((one) => typeof one === 'string' || isModelValue(one))
     ? value.size

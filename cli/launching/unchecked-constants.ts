@@ -13,6 +13,7 @@ import { asChecked } from '../../runtime/tla/stand-ins.ts';
 import { isListable } from '../../runtime/tla/value.ts';
 import type { GivenValue } from './compared-values.ts';
 import type { ProgramName } from './configured-spec.ts';
+import { nameCountOf } from './real-values.ts';
 import type { RunConstants } from './run-constants.ts';
 
 /** By name, the rest of each statement, such as `= 3` or `<- Three`. */
@@ -126,8 +127,6 @@ function keptValue(
 /** True if the two differ at most in a Boolean, a name, or the names of a set. */
 function hasSameSize(real: Value, checked: Value): boolean {
   if (typeof real === 'boolean') return true;
-  const nameCountOf = (value: Value): number | undefined =>
-    isSet(value) && isListable(value) && value.toArray().every(isName) ? value.size : undefined;
   const count = nameCountOf(real);
   if (count !== undefined) return count === nameCountOf(checked);
   return isName(real) ? isName(checked) : sameValue(real, checked);

@@ -12,7 +12,7 @@
  * A process or a variable that the spec lacks is an error in the input, and throws LogProblem. An unknown label is left
  * to the replay, which rejects the event.
  */
-import { modelLabel } from '../../../compiler/internals.ts';
+import { isMailbox, modelLabel } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { toTlaString } from '../../../runtime/tla/index.ts';
 import { digestOf } from '../../../runtime/tracing/index.ts';
@@ -67,7 +67,6 @@ interface SortedAccesses {
  * commits. A read that the log marks as overtaken is taken as given, like an input.
  */
 const neverLocked = new Set<string | undefined>(['Clock', 'Timer', 'ElectionTimer', 'FailureDetector']);
-const mailboxMacros = new Set<string | undefined>(['TcpMailbox', 'RelaxedMailbox']);
 
 const otherSpecHint = 'Check that the program was built from this version of the spec.';
 
@@ -298,7 +297,7 @@ class Binder {
           facts: this.isSetBack && macro?.name === 'Clock' ? { isSetBack: true } : replica,
           isModelled,
           isOutput: isOutput && kind === 'write',
-          isSend: kind === 'write' && mailboxMacros.has(macro?.name),
+          isSend: kind === 'write' && isMailbox(macro?.name),
           isUnsent: kind === 'write' && macro?.unsent !== undefined && this.unsent.has(access),
         };
       },

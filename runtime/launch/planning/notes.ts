@@ -78,9 +78,11 @@ export function notesOn(
 
 /** Compares each value parameter without a type that the settings give with the argument of the process declaration. */
 function parameterWarnings(process: BoundProcess, settings: Settings): readonly string[] {
-  const schemas = process.archetype.schemas?.(process.iface);
+  const { archetype, iface } = process;
   return givenParametersOf(process, settings).flatMap(({ title, setting, value, argument }) =>
-    schemas?.[title] === undefined ? (kindWarning(title, setting, value, argument) ?? []) : [],
+    archetype.schemas?.(iface)[title] === undefined
+      ? (kindWarning(title, setting, value, argument) ?? [])
+      : [],
   );
 }
 
