@@ -336,6 +336,28 @@ describe('a value that the configuration makes small for the search', () => {
   it('is not doubted once the settings give it', async () => {
     expect(await doubtsOn('Most', 'Ttl = 1', 'constants: { Most: 1000, Ttl: 30000 }')).toEqual([]);
   });
+
+  it.each([
+    [
+      'the type has the bound too',
+      'Most',
+      [expect.stringContaining('keeps Most = 3 from the model, where it bounds')],
+    ],
+    ['only the model has the bound', 'Count', []],
+  ])('is followed through the parameters of operators: %s', async (_name, bound, expected) => {
+    const indirect = specOf(
+      tla`\* @reads A.in: 1..Same(Most)
+      archetype A(ref in, ref out) { a: out := in }
+      process (P = 1) == instance A(Input(${bound}), <<>>) mapping @1 via InputChannel mapping @2 via OutputChannel;`,
+      tla`CONSTANTS Most, Count  Same(n) == n  Inputs(S, n) == NewInputChannel(S, Same(n))  Input(n) == Inputs({1}, n)`,
+    );
+    const doubts = await doubtsOf('other-program', {
+      spec: indirect,
+      config: 'Most = 3 Count = 2',
+      yaml: '{}',
+    });
+    expect(doubts).toEqual(expected);
+  });
 });
 
 it.each([
