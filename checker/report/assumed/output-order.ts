@@ -58,6 +58,17 @@ export function outputOrderNotes(program: CheckedProgram): readonly Note[] {
         `Assumed: the hosts get the outputs in the order of their steps, or else ${broken} fails. ${remedy}${remedyForAnswers}`,
       ),
     ];
+  const assumptions = ordersReadByFormulas(program, !isComplete);
+  if (assumptions.length > 0) return assumptions.map((text) => note('output-order', `${text}. ${remedy}`));
+  return [
+    ...(isComplete ? lateOrderNotes(program) : []),
+    ...slowConsumerNotes(program),
+    ...unsearchedNotes(program, !isComplete),
+  ];
+}
+
+/** One sentence, without its full stop, for each output that has several writers and whose order a formula can see. */
+function ordersReadByFormulas(program: CheckedProgram, withInvariants: boolean): readonly string[] {
   const { bound } = program.model.spec;
   const definitions = [...bound.spec.operators, ...bound.added].map(({ definition }) => definition);
   const texts = new Set<string>();
@@ -65,18 +76,25 @@ export function outputOrderNotes(program: CheckedProgram): readonly Note[] {
     const { argument, parameter, variable } = output;
     if (argument.kind !== 'name' || program.writersOf(output).length < 2) continue;
     const use = firstUseOfOrder(
-      observersOf(program, !isComplete),
+      observersOf(program, withInvariants),
       definitions,
       argument.symbol,
       parameter.arity,
     );
     if (use === undefined) continue;
     texts.add(
-      `Assumed: the hosts get the outputs in ${variable.name} in the order of their steps, which a formula reads (${placeTextOf(use)}). ${remedy}`,
+      `Assumed: the hosts get the outputs in ${variable.name} in the order of their steps, which a formula reads (${placeTextOf(use)})`,
     );
   }
-  if (texts.size > 0) return [...texts].map((text) => note('output-order', text));
-  return [...slowConsumerNotes(program), ...unsearchedNotes(program, !isComplete)];
+  return [...texts];
+}
+
+/** The views end with the model's clock. An invariant that has held in all of them is probably right, so this is no doubt. */
+function lateOrderNotes(program: CheckedProgram): readonly Note[] {
+  if (program.parametersWith('Clock').length === 0) return [];
+  return ordersReadByFormulas(program, true).map((text) =>
+    note('scope', `${text}. Other orders were tried only up to the end of the clock. ${remedy}`),
+  );
 }
 
 /**
