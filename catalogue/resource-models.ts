@@ -74,7 +74,7 @@ export interface Mapping {
   readonly isOwnElement?: boolean;
   /** A process may notice what another does to a resource that `isLocal`. */
   readonly isShared?: boolean;
-  /** For a `Persistent` value without indices: no step adds or removes a key. Older modules lack it. */
+  /** For a `Persistent` or `Replicated` value without indices: no step adds or removes a key. Older modules lack it. */
   readonly hasFixedKeys?: boolean;
   /** For a `Task`, the archetype's labels from which it may read a task that it has yet to start. Older modules lack it. */
   readonly awaitedAt?: readonly string[];

@@ -236,7 +236,7 @@ const spec$system: MPCalSystem = {
       values: {},
       mappings: {
         counter: {
-          place: `counter.tla:${line$.Node + 1}`, macro: 'Replicated', variable: 'shared', uses: 'rw', constants: ['Nodes'],
+          place: `counter.tla:${line$.Node + 1}`, macro: 'Replicated', variable: 'shared', uses: 'rw', hasFixedKeys: true, constants: ['Nodes'],
           initial: (iface) => zero(iface),
           reads: (iface) => set$schemas(iface)['Counter']
         },

@@ -238,6 +238,13 @@ export interface ProcessDeclaration {
   readonly values: Readonly<Record<string, { readonly constant?: string; readonly value?: Computed }>>;
   /** By `ref` parameter. */
   readonly mappings: Readonly<Record<string, CompiledMapping>>;
+  /**
+   * For each local variable whose steps neither add nor remove a key, a function with the keys of its initial value. Older
+   * modules lack it.
+   */
+  readonly tables?: Readonly<
+    Record<string, (iface: ArchetypeInterface, argument: (name: string) => Value) => Value>
+  >;
 }
 
 /** One conjunct of an ASSUME. */

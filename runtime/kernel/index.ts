@@ -36,6 +36,7 @@ export { newMPCalContext } from './setup/new-context.ts';
 export { newMPCalContextWithoutArchetype } from './setup/without-archetype.ts';
 export type { MPCalContext } from './context.ts';
 export type { DurableStateOptions } from './durable-state/migration.ts';
+export { lackingTableWarning, missingPaths } from './durable-state/missing-keys.ts';
 export { storedStateOf } from './durable-state/stored-state.ts';
 export type { StoredCall, StoredState } from './durable-state/stored-state.ts';
 export type { InspectedFrame, Inspection } from './dry-runs/inspection.ts';

@@ -212,7 +212,7 @@ export class Bindings {
     const whole = needsInitial ? this.computable.initially(one.argument) : undefined;
     const initial = whole && isOwnElement ? elementAtSelf(whole) : whole;
     const hasFixedKeys =
-      model === 'Persistent' &&
+      (model === 'Persistent' || model === 'Replicated') &&
       users.every(
         (user) =>
           user.parameter.arity === Number(isOwnElement) &&

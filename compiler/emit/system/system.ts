@@ -29,6 +29,8 @@ import { Bindings, keyOf } from './bindings.ts';
 import type { BoundParameter } from './bindings.ts';
 import type { Computable } from './computable.ts';
 import { waitsFirst } from './first-wait.ts';
+import { localTablesOf } from './kept-keys.ts';
+import type { LocalTable } from './kept-keys.ts';
 import { archetypeOf } from './processes.ts';
 
 /** TLA+ names contain no `$`, so these names are always free. */
@@ -44,6 +46,7 @@ interface Process {
   /** The arguments of its value parameters. */
   readonly values: readonly (readonly [name: string, value: Core | undefined])[];
   readonly parameters: readonly BoundParameter[];
+  readonly tables: readonly LocalTable[];
 }
 
 export class SystemEmitter {
@@ -79,6 +82,7 @@ export class SystemEmitter {
         ids,
         values,
         parameters: parameters.filter((one) => one.instance === instance),
+        tables: localTablesOf(body, spec, computable),
       };
     });
   }
@@ -91,9 +95,9 @@ export class SystemEmitter {
       ...this.assumptions.map(({ assumption, core }) =>
         assumption.obstacle === undefined ? core : undefined,
       ),
-      ...this.processes.flatMap(({ ids, values, parameters }) => [
+      ...this.processes.flatMap(({ ids, values, parameters, tables }) => [
         ids,
-        ...values.map(([, value]) => value),
+        ...[...values, ...tables].map(([, value]) => value),
         ...parameters.flatMap(({ initial, examples, elements = [] }) => [
           initial,
           examples,
@@ -174,7 +178,14 @@ export class SystemEmitter {
     const assumptions = this.assumptions.map(({ assumption, core }) =>
       record(assumption, { value: assumption.obstacle === undefined ? computed(core) : undefined }),
     );
-    const processes = this.processes.map(({ instance, body, ids, values, parameters }) =>
+    const tablesOf = (tables: readonly LocalTable[], body: LoweredArchetype): Doc =>
+      objectOf(
+        tables.map(([name, keys]) => [
+          propertyText(name),
+          closure((block) => emitter.value(keys, block), body),
+        ]),
+      );
+    const processes = this.processes.map(({ instance, body, ids, values, parameters, tables }) =>
       objectOf([
         ['name', quote(instance.name)],
         ['archetype', quote(body.name)],
@@ -194,6 +205,7 @@ export class SystemEmitter {
           'mappings',
           objectOf(parameters.map((one) => [propertyText(one.parameter.name), mappingOf(one, body)])),
         ],
+        ...(tables.length > 0 ? [['tables', tablesOf(tables, body)] as const] : []),
       ]),
     );
     const environment = (this.bindings?.environment ?? []).map(({ declaration: { name, span }, changes }) =>

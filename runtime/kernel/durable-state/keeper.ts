@@ -33,6 +33,8 @@ import type { Scheduler } from '../scheduling/scheduler.ts';
 import { FrameVariable } from '../contract/variable-resource.ts';
 import { adoptedMark, digestOfTypes, fittingState } from './migration.ts';
 import type { DurableStateOptions, Resumer } from './migration.ts';
+import { lackingLocalsOf, lackingTableWarning } from './missing-keys.ts';
+import type { LackingTable } from './missing-keys.ts';
 import { isOfOtherSpec, otherSpecWarning } from './other-spec.ts';
 import { ownerOf, ReturnPoints } from './return-points.ts';
 import { requireEncoding } from './storable.ts';
@@ -141,6 +143,8 @@ export class StateKeeper {
   /** See `FittingState`. */
   readonly doubts: readonly string[];
   readonly downgrade: string | undefined;
+  /** The stored variables that lack keys of their initial values. */
+  private readonly lackingTables: readonly LackingTable[] = [];
   private readonly returnPoints: ReturnPoints;
   /** Set by a context that records an instance. See `stampOf`. */
   stamp: string | undefined = undefined;
@@ -196,6 +200,13 @@ export class StateKeeper {
     );
     for (const name of Object.keys(this.stored?.variables ?? {})) this.unchanged.delete(name);
     if (isInstance && this.stored !== undefined) this.restored(routines.main, bindings.frame, this.stored);
+    const variables = this.stored?.variables;
+    if (variables !== undefined)
+      this.lackingTables = lackingLocalsOf(
+        archetype,
+        iface,
+        (name) => variables[name] ?? (this.unchanged.get(name) as Value),
+      );
     this.listVariables();
   }
 
@@ -251,7 +262,7 @@ export class StateKeeper {
     return top;
   }
 
-  /** Warns if the state may not mean what it did: another spec or a newer program stored it, or a call has changed. */
+  /** Warns if the state may not mean what it did: another spec or a newer program stored it, a table lacks keys, or a call has changed. */
   warnOfDoubts(scheduler: Scheduler): void {
     if (this.isOfOtherSpec) {
       const subject = this.instance ? `instances of ${this.instance.name}` : this.routines.main.name;
@@ -265,6 +276,11 @@ export class StateKeeper {
       scheduler.environment.warn?.(
         new StoredStateError(heading, [this.downgrade], remedy, { asksForMigrate: true }),
       );
+    }
+    for (const table of this.lackingTables) {
+      if (unreported(scheduler, [`${table.place} ${table.name}`]).length === 0) continue;
+      const remedy = `Raise the version of ${this.routines.main.name}, and add the keys in migrate`;
+      scheduler.environment.warn?.(lackingTableWarning(table, remedy, { asksForMigrate: true }));
     }
     const fresh = unreported(scheduler, this.doubts);
     if (fresh.length === 0) return;

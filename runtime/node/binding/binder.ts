@@ -122,7 +122,7 @@ export class Binder {
     const isLength = ({ model }: Plan): number => Number(model === 'MailboxLength');
     for (const plan of plans.sort((a, b) => isLength(a) - isLength(b))) {
       const finish = (resource: Resource): void => {
-        if (plan.model === 'Persistent')
+        if (plan.model === 'Persistent' || plan.model === 'Replicated')
           this.warnOnce(plan, () => missingKeysWarning(start, plan, initialAt(plan, []), resource));
         if (plan.model === 'Immutable') this.warnOnce(plan, () => immutableWarning(start, plan));
         binding.resources[plan.parameter] = resource;

@@ -326,6 +326,18 @@ export const instancesMutants: readonly CodeMutant[] = [
     caughtBy: [['runtime/node/instances/moving.test.ts', 'no input or result passes unconverted']],
   },
   {
+    name: 'missing-key-in-silence',
+    promise: 'A node warns if a table of a durable archetype lacks a key of its initial value.',
+    file: 'runtime/kernel/durable-state/keeper.ts',
+    edit: ['of this.lackingTables)', 'of this.lackingTables.slice(0, 0))'],
+    caughtBy: [
+      [
+        'runtime/node/warnings.test.ts',
+        'gets a warning if it is a variable of a durable archetype that begins as %s',
+      ],
+    ],
+  },
+  {
     name: 'other-spec-in-silence',
     promise: "A node warns if it resumes another spec's state under the same version.",
     file: 'runtime/kernel/durable-state/keeper.ts',

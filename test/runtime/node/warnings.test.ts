@@ -150,6 +150,89 @@ CONSTANT Items
   },
 );
 
+describe('a stored table that lacks a key of its initial value', () => {
+  /** Runs the shop once for each list of items, on one storage. Returns the warnings of the last run. */
+  async function warningsOf(
+    algorithm: string,
+    lives: readonly (readonly string[])[],
+    start: (node: rt.SystemNode, newAShop: Factory, items: ReadonlySet<string>) => Promise<unknown>,
+  ): Promise<string[]> {
+    const { newAShop } = (await loadCompiled(
+      'shop',
+      String.raw`---- MODULE shop ----
+EXTENDS Integers, TLC, Resources
+CONSTANTS Items, Stocked(_)
+Nothing == [i \in Items |-> 0]
+(* --mpcal shop {
+  ${algorithm}
+} *)
+====`,
+    )) as Record<'newAShop', Factory>;
+    let storage = rt.newMemoryStorage();
+    let warnings: string[] = [];
+    for (const items of lives) {
+      const node = await testNode({ self: 1, listen: '127.0.0.1:0', storage: (storage = storage.crash()) });
+      await start(node, newAShop, new Set(items));
+      await node.close();
+      warnings = messagesOf(node.warnings, 'STORED_STATE_DIFFERS');
+    }
+    return warnings;
+  }
+  const gainingMilk = [['tea'], ['tea', 'milk']];
+  const ofMilk = [expect.stringContaining('counts["milk"] is missing')];
+
+  const localShop = (initial: string, step = 'skip'): string =>
+    `archetype AShop(items) variables counts = ${initial}; { sell: counts["tea"] := 1; other: ${step} }
+     process (Shop = 1) == instance AShop(Items);`;
+  const runDurably: Parameters<typeof warningsOf>[2] = (node, newAShop, Items) =>
+    node.run(newAShop, { durable: true, constants: { Items }, params: { items: Items } } as never);
+
+  it.each([String.raw`[i \in Items |-> 0]`, 'Nothing', String.raw`[i \in items |-> RandomElement({0})]`])(
+    'gets a warning if it is a variable of a durable archetype that begins as %s',
+    async (initial) => {
+      expect(await warningsOf(localShop(initial), gainingMilk, runDurably)).toEqual(ofMilk);
+      expect(await warningsOf(localShop(initial), gainingMilk.toReversed(), runDurably)).toEqual([]);
+    },
+  );
+
+  it.each([
+    ['a step has removed the key', 'Nothing', String.raw`counts := [i \in {"tea"} |-> 0]`],
+    ['a step has changed the parameter', String.raw`[i \in items |-> 0]`, 'items := {"cake"}'],
+  ])('gets no warning if %s', async (_name, initial, step) => {
+    const unchanged = [
+      ['tea', 'milk'],
+      ['tea', 'milk'],
+    ];
+    expect(await warningsOf(localShop(initial, step), unchanged, runDurably)).toEqual([]);
+  });
+
+  it("does not call the host's operator for the keys when it resumes", async () => {
+    let calls = 0;
+    const Stocked = (): readonly string[] => {
+      calls += 1;
+      return ['tea'];
+    };
+    const shop = localShop(String.raw`[i \in {Stocked(1)[1]} |-> 0]`);
+    await warningsOf(shop, gainingMilk, (node, newAShop, items) =>
+      node.run(newAShop, { durable: true, constants: { Stocked }, params: { items } } as never),
+    );
+    expect(calls).toBe(1);
+  });
+
+  it.each([
+    ['[_]', 'sold["tea"] := 1'],
+    ['', 'sold := [sold EXCEPT !["tea"] = 1]'],
+  ])('gets a warning if it is a replica: sold%s', async (index, sale) => {
+    const shop = `archetype AShop(ref sold${index}) { sell: ${sale} }
+      variables counts = Nothing;
+      process (Shop = 1) == instance AShop(ref counts${index}) mapping counts${index} via Replicated;`;
+    const run: Parameters<typeof warningsOf>[2] = (node, newAShop, Items) =>
+      node.run(newAShop, { constants: { Items } } as never);
+    expect(await warningsOf(shop, gainingMilk, run)).toEqual(ofMilk);
+    expect(await warningsOf(shop, gainingMilk.toReversed(), run)).toEqual([]);
+  });
+});
+
 it('a stored table resumes although its initial value can no longer be listed', async () => {
   const { newACount } = (await loadCompiled(
     'count',
