@@ -55,7 +55,7 @@ export function programNamesOf(spec: LoweredSpec, replacements: ReadonlyMap<stri
 /** Follows the roles through the user's operators: with `Input(n) == NewInputChannel(S, n)`, the `n` is a bound. */
 class ArgumentRoles {
   private readonly spec: LoweredSpec;
-  /** For each operator, the roles of each of its parameters. The list is empty during a recursion. */
+  /** For each operator, the roles of each of its parameters. An argument without an entry stays real, as during a recursion. */
   private readonly known = new Map<DefinitionSymbol, readonly (readonly Role[])[]>();
 
   constructor(spec: LoweredSpec) {
@@ -90,7 +90,7 @@ class ArgumentRoles {
       if (next.node.kind === 'name') found.get(next.node.symbol)?.add(next.role);
       for (const part of this.partsOf(next)) pending.push(part);
     }
-    // A parameter that is an operator is applied, and not named.
+    // No name refers to an unused parameter, or to one that is an operator. Their arguments stay real.
     return [...found.values()].map((roles) => (roles.size === 0 ? ['real'] : [...roles]));
   }
 }

@@ -226,6 +226,16 @@ export interface CompiledMapping extends Mapping {
 /** The part that several mappings of one variable have in common. */
 export type MPCalVariable = Omit<CompiledMapping, 'place' | 'uses'>;
 
+/** A local variable that holds a function, and whose steps neither add nor remove a key. */
+interface CompiledTable {
+  readonly name: string;
+  readonly place: string;
+  /** The value parameters that `outline` reads. */
+  readonly parameters: readonly string[];
+  /** A function with the keys of its initial value. */
+  readonly outline: (iface: ArchetypeInterface, argument: (name: string) => Value) => Value;
+}
+
 /** `process (Name \in ids) == instance Archetype(...)` */
 export interface ProcessDeclaration {
   readonly name: string;
@@ -238,13 +248,8 @@ export interface ProcessDeclaration {
   readonly values: Readonly<Record<string, { readonly constant?: string; readonly value?: Computed }>>;
   /** By `ref` parameter. */
   readonly mappings: Readonly<Record<string, CompiledMapping>>;
-  /**
-   * For each local variable whose steps neither add nor remove a key, a function with the keys of its initial value. Older
-   * modules lack it.
-   */
-  readonly tables?: Readonly<
-    Record<string, (iface: ArchetypeInterface, argument: (name: string) => Value) => Value>
-  >;
+  /** Older modules lack it. */
+  readonly tables?: readonly CompiledTable[];
 }
 
 /** One conjunct of an ASSUME. */

@@ -58,7 +58,7 @@ export function outputOrderNotes(program: CheckedProgram): readonly Note[] {
         `Assumed: the hosts get the outputs in the order of their steps, or else ${broken} fails. ${remedy}${remedyForAnswers}`,
       ),
     ];
-  const assumptions = ordersReadByFormulas(program, !isComplete);
+  const assumptions = ordersReadBy(program, observersOf(program, !isComplete));
   if (assumptions.length > 0) return assumptions.map((text) => note('output-order', `${text}. ${remedy}`));
   return [
     ...(isComplete ? lateOrderNotes(program) : []),
@@ -68,19 +68,14 @@ export function outputOrderNotes(program: CheckedProgram): readonly Note[] {
 }
 
 /** One sentence, without its full stop, for each output that has several writers and whose order a formula can see. */
-function ordersReadByFormulas(program: CheckedProgram, withInvariants: boolean): readonly string[] {
+function ordersReadBy(program: CheckedProgram, formulas: readonly Core[]): readonly string[] {
   const { bound } = program.model.spec;
   const definitions = [...bound.spec.operators, ...bound.added].map(({ definition }) => definition);
   const texts = new Set<string>();
   for (const output of program.parametersWith('OutputChannel')) {
     const { argument, parameter, variable } = output;
     if (argument.kind !== 'name' || program.writersOf(output).length < 2) continue;
-    const use = firstUseOfOrder(
-      observersOf(program, withInvariants),
-      definitions,
-      argument.symbol,
-      parameter.arity,
-    );
+    const use = firstUseOfOrder(formulas, definitions, argument.symbol, parameter.arity);
     if (use === undefined) continue;
     texts.add(
       `Assumed: the hosts get the outputs in ${variable.name} in the order of their steps, which a formula reads (${placeTextOf(use)})`,
@@ -92,8 +87,11 @@ function ordersReadByFormulas(program: CheckedProgram, withInvariants: boolean):
 /** The views end with the model's clock. An invariant that has held in all of them is probably right, so this is no doubt. */
 function lateOrderNotes(program: CheckedProgram): readonly Note[] {
   if (program.parametersWith('Clock').length === 0) return [];
-  return ordersReadByFormulas(program, true).map((text) =>
-    note('scope', `${text}. Other orders were tried only up to the end of the clock. ${remedy}`),
+  return ordersReadBy(program, observersOf(program, true)).map((text) =>
+    note(
+      'scope',
+      `${text}. It holds in all other orders too, but only up to the end of the clock. Raise that end to try more`,
+    ),
   );
 }
 

@@ -3,8 +3,16 @@
  * such a key, but only if no step can have removed it on purpose. This file finds the parameters and the local variables of
  * which that is certain.
  */
-import { definitionUsedBy, mapCore } from '../../lower/index.ts';
-import type { Core, LoweredAlgorithm, LoweredArchetype, LoweredSpec, Step } from '../../lower/index.ts';
+import { anyCore, definitionUsedBy, mapCore } from '../../lower/index.ts';
+import type {
+  Core,
+  CoreArgument,
+  LoweredAlgorithm,
+  LoweredArchetype,
+  LoweredSpec,
+  Step,
+} from '../../lower/index.ts';
+import type { VariableSymbol } from '../../resolve/index.ts';
 import { stepsWithin } from '../definitions.ts';
 import { constantNamesIn } from '../program/needed-constants.ts';
 import type { Computable } from './computable.ts';
@@ -29,38 +37,45 @@ export function keepsKeys({ instance, parameter }: MappedParameter, algorithm: L
   });
 }
 
-/** A local variable, and a function that has the keys of its initial value. That may read the value parameters. */
-export type LocalTable = readonly [name: string, keys: Core];
+/** A local variable that begins as `[key \in S |-> ...]`, and of which the steps assign only elements. */
+export interface LocalTable {
+  readonly variable: VariableSymbol;
+  /** The initial value without its elements, which may be costly or have effects. */
+  readonly outline: Core;
+  /** The names of the value parameters that `outline` reads. */
+  readonly parameters: readonly string[];
+}
 
-/** The local variables that begin as `[key \in S |-> ...]`, and whose steps assign only their elements. */
 export function localTablesOf(
   archetype: LoweredArchetype,
   spec: LoweredSpec,
   computable: Computable,
 ): readonly LocalTable[] {
   const steps = stepsOf(archetype);
-  const constantParameters: readonly object[] = archetype.params.filter(
-    (parameter) => !parameter.ref && !steps.some((step) => mayChange(step, parameter)),
-  );
-  return archetype.variables.flatMap(({ symbol, initial }) => {
-    const changes = steps.filter((step) => mayChange(step, symbol));
-    if (initial?.relation !== '=' || changes.length === 0) return [];
-    if (!changes.every((step) => assignsElement(step, symbol))) return [];
-    const keys = keysOf(initial.value, spec);
-    if (keys === undefined || callsHost(keys, spec)) return [];
-    const withoutParameters = mapCore(keys, (node) =>
-      node.kind === 'name' && constantParameters.includes(node.symbol) ? placeholderFor(node) : undefined,
+  const { procedures } = spec.algorithm as LoweredAlgorithm;
+  return archetype.variables.flatMap(({ symbol: variable, initial }) => {
+    const outline = initial?.relation === '=' ? outlineOf(initial.value, spec) : undefined;
+    if (outline === undefined || callsHost(outline, spec)) return [];
+    if (steps.some((step) => mayChangeKeys(step, variable, procedures))) return [];
+    const parameters = archetype.params.filter(
+      (one) => !one.ref && anyCore(outline, (node) => isUseOf(node, one)),
     );
-    return computable.obstacleIn(withoutParameters) === undefined ? [[symbol.name, keys] as const] : [];
+    const withoutParameters = mapCore(outline, (node) =>
+      parameters.some((one) => isUseOf(node, one)) ? placeholderFor(node) : undefined,
+    );
+    if (computable.obstacleIn(withoutParameters) !== undefined) return [];
+    return { variable, outline, parameters: parameters.map(({ name }) => name) };
   });
 }
 
-/** The same function without its elements, which may be costly or have effects. Undefined for any other expression. */
-function keysOf(initial: Core, { operators }: LoweredSpec): Core | undefined {
+/** Undefined unless the expression constructs a function, or is the name of one that does. */
+function outlineOf(initial: Core, spec: LoweredSpec): Core | undefined {
   const used = definitionUsedBy(initial);
-  const definition = operators.find(({ symbol }) => symbol === used)?.definition;
-  const table = definition?.kind === 'operator' && definition.params.length === 0 ? definition.body : initial;
-  return table.kind === 'function' ? { ...table, body: placeholderFor(table.body) } : undefined;
+  const table = spec.operators.find(({ symbol }) => symbol === used)?.definition ?? initial;
+  if (table.kind === 'function')
+    return { kind: 'function', bounds: table.bounds, body: placeholderFor(table.body), span: table.span };
+  const isAlias = table.kind === 'operator' && table.params.length === 0 && !table.symbol.recursive;
+  return isAlias ? outlineOf(table.body, spec) : undefined;
 }
 
 /** A process that resumes has no other reason to call the host's operator, which may fail or count its calls. */
@@ -69,19 +84,27 @@ function callsHost(core: Core, spec: LoweredSpec): boolean {
   return spec.constants.some(({ name, arity }) => arity > 0 && names.includes(name));
 }
 
-function placeholderFor({ span }: Core): Core {
+function placeholderFor({ span }: CoreArgument): Core {
   return { kind: 'boolean', value: true, span };
 }
 
-function mayChange(step: Step, variable: object): boolean {
-  if (step.kind === 'call')
-    return step.args.some((one) => one.kind === 'variable' && one.variable === variable);
-  return step.kind === 'set' && step.target === variable;
+/** Through a parameter such as `ref t[_]`, a procedure can assign only elements. */
+function mayChangeKeys(
+  step: Step,
+  variable: VariableSymbol,
+  procedures: readonly LoweredArchetype[],
+): boolean {
+  if (step.kind === 'set') return step.target === variable && !isUseOf(tableUpdatedBy(step.value), variable);
+  if (step.kind !== 'call') return false;
+  const params = procedures.find(({ name }) => name === step.procedure)?.params;
+  return step.args.some(
+    (one, position) =>
+      one.kind === 'variable' && one.variable === variable && (params?.[position]?.arity ?? 0) === 0,
+  );
 }
 
-function assignsElement(step: Step, variable: object): boolean {
-  const table = step.kind === 'set' ? tableUpdatedBy(step.value) : undefined;
-  return table?.kind === 'name' && table.symbol === variable;
+function isUseOf(node: CoreArgument, symbol: object): boolean {
+  return node.kind === 'name' && node.symbol === symbol;
 }
 
 /** The `f` of `[f EXCEPT ...]`. Any other expression stands for itself. */

@@ -97,7 +97,8 @@ export class SystemEmitter {
       ),
       ...this.processes.flatMap(({ ids, values, parameters, tables }) => [
         ids,
-        ...[...values, ...tables].map(([, value]) => value),
+        ...values.map(([, value]) => value),
+        ...tables.map(({ outline }) => outline),
         ...parameters.flatMap(({ initial, examples, elements = [] }) => [
           initial,
           examples,
@@ -178,12 +179,10 @@ export class SystemEmitter {
     const assumptions = this.assumptions.map(({ assumption, core }) =>
       record(assumption, { value: assumption.obstacle === undefined ? computed(core) : undefined }),
     );
-    const tablesOf = (tables: readonly LocalTable[], body: LoweredArchetype): Doc =>
-      objectOf(
-        tables.map(([name, keys]) => [
-          propertyText(name),
-          closure((block) => emitter.value(keys, block), body),
-        ]),
+    const tableOf = ({ variable, outline, parameters }: LocalTable, body: LoweredArchetype): Doc =>
+      record(
+        { name: variable.name, place: placeOf(variable.span ?? body.span), parameters },
+        { outline: closure((block) => emitter.value(outline, block), body) },
       );
     const processes = this.processes.map(({ instance, body, ids, values, parameters, tables }) =>
       objectOf([
@@ -205,7 +204,18 @@ export class SystemEmitter {
           'mappings',
           objectOf(parameters.map((one) => [propertyText(one.parameter.name), mappingOf(one, body)])),
         ],
-        ...(tables.length > 0 ? [['tables', tablesOf(tables, body)] as const] : []),
+        ...(tables.length > 0
+          ? [
+              [
+                'tables',
+                lines(
+                  '[',
+                  tables.map((one) => tableOf(one, body)),
+                  ']',
+                ),
+              ] as const,
+            ]
+          : []),
       ]),
     );
     const environment = (this.bindings?.environment ?? []).map(({ declaration: { name, span }, changes }) =>

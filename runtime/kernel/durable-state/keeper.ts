@@ -144,7 +144,7 @@ export class StateKeeper {
   readonly doubts: readonly string[];
   readonly downgrade: string | undefined;
   /** The stored variables that lack keys of their initial values. */
-  private readonly lackingTables: readonly LackingTable[] = [];
+  private readonly lackingTables: readonly LackingTable[];
   private readonly returnPoints: ReturnPoints;
   /** Set by a context that records an instance. See `stampOf`. */
   stamp: string | undefined = undefined;
@@ -200,13 +200,10 @@ export class StateKeeper {
     );
     for (const name of Object.keys(this.stored?.variables ?? {})) this.unchanged.delete(name);
     if (isInstance && this.stored !== undefined) this.restored(routines.main, bindings.frame, this.stored);
-    const variables = this.stored?.variables;
-    if (variables !== undefined)
-      this.lackingTables = lackingLocalsOf(
-        archetype,
-        iface,
-        (name) => variables[name] ?? (this.unchanged.get(name) as Value),
-      );
+    this.lackingTables =
+      this.stored === undefined
+        ? []
+        : lackingLocalsOf(archetype, iface, this.stored.variables, this.unchanged);
     this.listVariables();
   }
 

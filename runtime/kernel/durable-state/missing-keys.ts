@@ -60,17 +60,19 @@ export function lackingTableWarning(
 
 /**
  * The local variables of a durable archetype that lack keys.
- * @param variableOf The restored value of a local variable or a value parameter.
+ * @param given The value parameters that come from the host. Any other is stored, and a step may have changed it.
  */
 export function lackingLocalsOf(
   { name: archetype, module }: MPCalArchetype,
   iface: ArchetypeInterface,
-  variableOf: (name: string) => Value,
+  stored: Readonly<Record<string, Value>>,
+  given: ReadonlyMap<string, Value>,
 ): readonly LackingTable[] {
-  const process = module.system?.().processes.find((one) => one.archetype === archetype);
-  if (process?.tables === undefined) return [];
-  return Object.entries(process.tables).flatMap(([name, initial]) => {
-    const missing = missingPaths(() => initial(iface, variableOf), variableOf(name), 1);
-    return missing.length === 0 ? [] : { place: process.place, name, missing };
+  const tables = module.system?.().processes.find((one) => one.archetype === archetype)?.tables ?? [];
+  const argument = (name: string): Value => given.get(name) as Value;
+  return tables.flatMap(({ name, place, parameters, outline }) => {
+    if (!parameters.every((parameter) => given.has(parameter))) return [];
+    const missing = missingPaths(() => outline(iface, argument), stored[name] as Value, 1);
+    return missing.length === 0 ? [] : { place, name, missing };
   });
 }

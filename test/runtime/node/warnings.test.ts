@@ -163,6 +163,8 @@ describe('a stored table that lacks a key of its initial value', () => {
 EXTENDS Integers, TLC, Resources
 CONSTANTS Items, Stocked(_)
 Nothing == [i \in Items |-> 0]
+Alias == Nothing
+Zero[i \in Items] == 0
 (* --mpcal shop {
   ${algorithm}
 } *)
@@ -187,13 +189,25 @@ Nothing == [i \in Items |-> 0]
   const runDurably: Parameters<typeof warningsOf>[2] = (node, newAShop, Items) =>
     node.run(newAShop, { durable: true, constants: { Items }, params: { items: Items } } as never);
 
-  it.each([String.raw`[i \in Items |-> 0]`, 'Nothing', String.raw`[i \in items |-> RandomElement({0})]`])(
-    'gets a warning if it is a variable of a durable archetype that begins as %s',
-    async (initial) => {
-      expect(await warningsOf(localShop(initial), gainingMilk, runDurably)).toEqual(ofMilk);
-      expect(await warningsOf(localShop(initial), gainingMilk.toReversed(), runDurably)).toEqual([]);
-    },
-  );
+  it.each([
+    String.raw`[i \in Items |-> 0]`,
+    'Alias',
+    'Zero',
+    String.raw`[i \in items |-> RandomElement({0})]`,
+  ])('gets a warning if it is a variable of a durable archetype that begins as %s', async (initial) => {
+    expect(await warningsOf(localShop(initial), gainingMilk, runDurably)).toEqual(ofMilk);
+    expect(await warningsOf(localShop(initial), gainingMilk.toReversed(), runDurably)).toEqual([]);
+  });
+
+  it.each([
+    ['only read', 'assert counts["tea"] = 0'],
+    ['passed to a procedure with [_]', 'call Sell(ref counts[_])'],
+  ])('gets a warning if it is %s', async (_name, step) => {
+    const shop = `procedure Sell(ref sold[_]) { sell: sold["tea"] := 1; return }
+      archetype AShop(items) variables counts = Nothing; { open: ${step} }
+      process (Shop = 1) == instance AShop(Items);`;
+    expect(await warningsOf(shop, gainingMilk, runDurably)).toEqual(ofMilk);
+  });
 
   it.each([
     ['a step has removed the key', 'Nothing', String.raw`counts := [i \in {"tea"} |-> 0]`],
