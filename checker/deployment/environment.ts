@@ -13,6 +13,7 @@ import {
 import type { Value } from '../../runtime/tla/index.ts';
 import { partIn, setPart } from '../model/internals.ts';
 import type { SlotValues } from '../model/internals.ts';
+import { elementsOf } from '../model/machine/callers.ts';
 import { isOfResources } from '../model/plan/built-in.ts';
 import { DeploymentProblem, fieldsOf } from './processes.ts';
 import type { Binding, Process } from './processes.ts';
@@ -163,6 +164,18 @@ export class Environment {
     };
   }
 
+  /** The endpoints and inputs to which the new model adds nothing, once the earlier one has used them up. */
+  get exhaustibleNames(): readonly string[] {
+    const leftIn = ({ initial }: Release, { slot, arity }: Binding): number => {
+      const [[, model] = []] = elementsOf(initial[0]?.[slot] as Value, arity);
+      return model instanceof TlaRecord ? Number(model.get('left')) : NaN;
+    };
+    return this.links
+      .filter(([, to]) => this.settingsOf(to, this.later) !== undefined)
+      .filter(([from, to]) => leftIn(this.later, to) <= leftIn(this.earlier, from))
+      .map(([, to]) => to.variable.name);
+  }
+
   /** The stored variables that keep their data only if both programs give them one name, which the specs do not show. */
   get assumedNames(): readonly string[] {
     return this.links.flatMap(([from, to]) =>
@@ -222,13 +235,13 @@ export class Environment {
     for (const [from, to] of this.links.filter((link) => this.isLoaded(...link))) {
       const copies = copiesOf(later, to);
       const whole = (copies.some(isFound) ? values[from.slot] : fresh[to.slot]) as Value;
-      const elementsOf = (copy: StoredCopy): readonly (readonly [Value, Value | undefined])[] => {
+      const elementsIn = (copy: StoredCopy): readonly (readonly [Value, Value | undefined])[] => {
         const [state, slot] = isFound(copy) ? [values, from.slot] : [fresh, to.slot];
         return (copy.keys ?? []).map((index) => [index, partIn(state, { slot, index })]);
       };
       // The domain of a variable that is used as `x[self]` is on no disk.
       const rest = copies.some(({ isOwnElement }) => isOwnElement) ? (next[to.slot] as Value) : whole;
-      const changes = copies.flatMap(elementsOf);
+      const changes = copies.flatMap(elementsIn);
       next[to.slot] = changes.length === 0 ? rest : withElements(rest, changes);
     }
     return later.copies.map(isFound);

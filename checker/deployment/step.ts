@@ -19,6 +19,7 @@ import { launchedIn } from './release.ts';
 import type { Release, StoredSites } from './release.ts';
 import { writtenIn } from './stored-copies.ts';
 import type { Written } from './stored-copies.ts';
+import { misfitOf } from './stored-types.ts';
 import { TaskInputs } from './task-inputs.ts';
 
 /** A state of a model, with the parts of its past that decide what is stored. */
@@ -51,6 +52,8 @@ export class DeploymentStep {
   readonly inputs: TaskInputs;
   /** By the text of each stored state so far, the state from which its process resumes. */
   readonly fitted = new Map<string, FittingState>();
+  /** By the name of a variable, the first stored value that its new type does not allow. */
+  readonly misfits = new Map<string, string>();
   private readonly resumers = new Map<Process, Resumer>();
   /** The digest of the earlier release's types. */
   private readonly storedTypes: string | undefined;
@@ -82,7 +85,7 @@ export class DeploymentStep {
 
   /** Throws DeploymentProblem unless something is stored, and `single` names durable archetypes. */
   requireStorage(single: readonly string[] = []): void {
-    const { processes } = this.earlier;
+    const { processes, copies } = this.earlier;
     const durable = this.pairs.flat().flatMap((each) => (each.isDurable ? each.declaration.body.name : []));
     const stray = single.find((name) => !durable.includes(name));
     if (stray !== undefined)
@@ -91,7 +94,9 @@ export class DeploymentStep {
         `${stray} is not a durable archetype.`,
         suggestion(stray, new Set(durable)),
       );
-    const hasDisk = processes.some(({ node }) => node && node.stored.length + node.partlyDurable.length > 0);
+    const hasDisk =
+      copies.some(({ model }) => model === 'Replicated') ||
+      processes.some(({ node }) => node && node.stored.length + node.partlyDurable.length > 0);
     if (durable.length > 0 || (hasDisk && this.later.migrate === undefined)) return;
     const { span, body } = (processes.find(({ node }) => node) as Process).declaration;
     throw new DeploymentProblem(
@@ -127,6 +132,7 @@ export class DeploymentStep {
         const next = this.converted(crashed, resumed, first);
         const found = environment.load(next, crashed, first);
         environment.forget(next, first);
+        this.noteMisfits(found, next, first);
         const started = (later.model.crashes as CrashSteps).deployed(next, left, resuming);
         return started.map((values) => ({
           values,
@@ -161,6 +167,15 @@ export class DeploymentStep {
     }
     this.inputs.convert(next);
     return next;
+  }
+
+  private noteMisfits(found: Written, values: SlotValues, first: SlotValues): void {
+    for (const [number, copy] of this.later.copies.entries()) {
+      const { name } = copy.binding.variable;
+      if (found[number] !== true || this.misfits.has(name)) continue;
+      const misfit = misfitOf(copy, this.later, values, first);
+      if (misfit !== undefined) this.misfits.set(name, misfit);
+    }
   }
 
   private storedBy(process: Process, { values, first, sites }: Departure): StoredState<Value> {

@@ -62,6 +62,11 @@ export function deploymentReport(
     ),
     ...sentence(kept, (names) => `Carried over, except what a crash loses: ${names}.`),
     ...sentence(
+      step.environment.exhaustibleNames,
+      (names) =>
+        `The earlier spec may use up the calls or inputs of ${names}. To follow each stored state with one, allow more in the new spec.`,
+    ),
+    ...sentence(
       redefined,
       (names) => `The new initial value has no effect on the existing parts of ${names}.`,
     ),
@@ -113,6 +118,11 @@ export function caveatsOf(chain: Chain, deployment: Deployment, arrivals: Arriva
     ...(isVersioned ? [...otherSpecCaveats(chain), ...versionCaveats(chain)] : []),
     ...idCaveats(chain),
     ...new Set(chain.earlier.flatMap((earlier) => openingCaveats(earlier, chain.later))),
+    ...Array.from(
+      new Map([...arrivals.steps.values()].flatMap(({ misfits }) => [...misfits])),
+      ([name, problem]) =>
+        `A stored value breaks its new type. ${problem} It assumes that a host converts ${name}. Otherwise, widen the type, and let a step convert it`,
+    ),
     ...sentence(
       [...arrivals.steps.values()].flatMap(({ environment }) => environment.names.redefinedInReplicas),
       (names) =>

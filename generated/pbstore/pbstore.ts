@@ -766,7 +766,8 @@ const spec$system: MPCalSystem = {
         },
         store: {
           place: `pbstore.tla:${line$.Server + 6}`, macro: 'Persistent', uses: 'rw',
-          initial: (iface) => empty(iface)
+          initial: (iface) => empty(iface),
+          stored: () => Store
         },
         beat: { place: `pbstore.tla:${line$.Server + 7}`, macro: 'Timer', uses: 'rw' },
         silence: { place: `pbstore.tla:${line$.Server + 8}`, macro: 'Timer', uses: 'rw' },

@@ -221,6 +221,8 @@ export interface CompiledMapping extends Mapping {
   /** The schemas of the data that the host gives and gets. */
   readonly reads?: Computed<Schema<unknown>>;
   readonly writes?: Computed<Schema<unknown>>;
+  /** For a `Persistent` variable, the schema of one read. Only a warning uses it, so it may need further constants. */
+  readonly stored?: Computed<Schema<unknown>>;
 }
 
 /** The part that several mappings of one variable have in common. */

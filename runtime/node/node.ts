@@ -334,6 +334,13 @@ export class SystemNode<Self = Plain> {
     options: resources.PersistentVariableOptions<T> = {},
   ): Promise<PersistentVariable<T>> {
     const store = this.storeFor(`the persistent variable ${name}`);
+    if (options.migrate !== undefined && options.schema === undefined)
+      this.environment.warn?.(
+        new resources.ResourceError(
+          'RESOURCE_BAD_OPTION',
+          `the migrate of the persistent variable ${name} never runs, because it converts only a value that breaks the option schema. Give it a schema that the old values break, or convert them in a step.`,
+        ),
+      );
     return this.own(await this.trackOpening(PersistentVariable.open(name, store, initial, options)));
   }
 

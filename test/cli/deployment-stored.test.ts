@@ -81,6 +81,38 @@ it('the verdict assumes that replicas have stored a variable whose initial value
   expect(JSON.stringify(report)).toContain('assumes that the replicas have stored v');
 });
 
+it('a replicated variable is enough to check a deployment', async () => {
+  const spec = map('m[1] := 1', '{7}').replace('Persistent', 'Replicated');
+  expect((await checked(spec, [grown], '2 \\in DOMAIN v')).result).toBe('invariant');
+});
+
+/** The one call of the model fills the room, so no step reads that value after the deployment. */
+const room = (macro: string): string => String.raw`\* @values A.used: 0..1
+  archetype A(ref api, ref used) { a: either skip or with (c = api) { used := used + 1; api := [id |-> c.id, reply |-> 0] } }
+  variables v = 0;
+  process (P = 1) == instance A(NewEndpoint({0}, 1), ref v) mapping @1 via Endpoint mapping v via ${macro};`;
+
+it.each(['Persistent', 'Replicated'])(
+  'the verdict names a %s value that breaks its new type',
+  async (macro) => {
+    const narrowed: readonly Edit[] = [
+      ['0..1', '{0, 2}'],
+      ['used + 1', 'used + 2'],
+    ];
+    expect((await checked(room(macro), narrowed, 'TRUE')).message).toMatch(
+      /the value is 1, but must be 0 or 2/u,
+    );
+    expect((await checked(room(macro), [['0..1', '0..2']], 'TRUE')).message).not.toContain('breaks');
+  },
+);
+
+it('the report says if a stored state may get no further call', async () => {
+  const assumptionsAfter = async (...edits: readonly Edit[]): Promise<string | undefined> =>
+    (await checked(room('Persistent'), [['0..1', 'Nat'], ...edits], 'TRUE')).deployment?.assumptions.join();
+  expect(await assumptionsAfter()).toContain('may use up the calls or inputs of api');
+  expect(await assumptionsAfter(['{0}, 1', '{0}, 2'])).not.toContain('use up');
+});
+
 it('a failure names the way to check a host whose migrate adds the keys', async () => {
   const { deployment } = await checked(map('m[1] := 1', '{7}'), [grown], '2 \\in DOMAIN v');
   expect(deployment?.assumptions.join()).toContain('add them to your copy of the earlier spec');

@@ -131,6 +131,12 @@ export class TypeChecks {
     return wrong === undefined ? undefined : schema.problemWith(wrong, name)?.message;
   }
 
+  /** Describes a value that a read of the ref parameter `name` must not give. `place` names that value. */
+  problemOfRead(name: string, value: Value, place: string): string | undefined {
+    const broken = this.ofReferences.get(name)?.find(({ reads }) => reads?.schema.accepts(value) === false);
+    return broken?.reads?.schema.problemWith(value, place)?.message;
+  }
+
   /** The types that apply to an access. Tests its indices. */
   private setsOf(
     name: string,

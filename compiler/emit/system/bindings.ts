@@ -58,6 +58,8 @@ export interface BoundParameter extends MappedParameter {
   readonly reads?: SpecType | undefined;
   /** The same for the data that the resource accepts. */
   readonly writes?: SpecType | undefined;
+  /** For a `Persistent` variable, the type of a read, if an annotation gives it. */
+  readonly stored?: SpecType | undefined;
   /** The further data that one schema must accept, since an annotation describes only its own archetype's accesses. */
   readonly widening?: { readonly reads?: SpecType; readonly writes?: SpecType } | undefined;
 }
@@ -261,6 +263,10 @@ export class Bindings {
       examples: needsExamples ? this.examplesOf(one, isOwnElement, isReader ? keys : []) : undefined,
       reads,
       writes,
+      stored:
+        model === 'Persistent'
+          ? this.types.of(`${instance.archetype}.${parameter.name}`, 'reads')
+          : undefined,
       widening: this.wideningOf({ ...one, mapping: facts }, model, users, constants),
     };
   }

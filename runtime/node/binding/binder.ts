@@ -32,6 +32,7 @@ import { copiedMailboxWarning } from './copied-mailboxes.ts';
 import { makers } from './makers.ts';
 import type { Maker, ResourceRequest, NodeServices } from './makers.ts';
 import { missingKeysWarning } from './missing-keys.ts';
+import { storedTypeWarning } from './stored-types.ts';
 import { isResource, mapDepthOf, planOf, refusalText } from './plan.ts';
 import type { Plan, Start } from './plan.ts';
 import { Pool } from './pool.ts';
@@ -123,7 +124,13 @@ export class Binder {
     for (const plan of plans.sort((a, b) => isLength(a) - isLength(b))) {
       const finish = (resource: Resource): void => {
         if (plan.model === 'Persistent' || plan.model === 'Replicated')
-          this.warnOnce(plan, () => missingKeysWarning(start, plan, initialAt(plan, []), resource));
+          this.warnOnce(plan, () => {
+            const initial = initialAt(plan, []);
+            return (
+              missingKeysWarning(start, plan, initial, resource) ??
+              storedTypeWarning(start, plan, initial, resource)
+            );
+          });
         if (plan.model === 'Immutable') this.warnOnce(plan, () => immutableWarning(start, plan));
         binding.resources[plan.parameter] = resource;
         binding.params[plan.parameter] =

@@ -32,9 +32,11 @@ export function missingKeysWarning(
   if (missing.length === 0) return undefined;
   const name = (mapping.variable ?? parameter) + (isOwnElement ? `[${toTlaString(start.iface.self)}]` : '');
   const whole = hasFixedKeys && isOwnElement ? `${parameter}[self]` : parameter;
+  const remedy = `${hasFixedKeys ? 'Add' : 'Pass the variable without [_], and add'} the keys in a first step, as in ${whole} := ${whole} @@ INITIAL`;
+  const lacksInnerKey = missing.some((path) => path.length > 1);
   return lackingTableWarning(
     { place: mapping.place, name, missing },
-    `${hasFixedKeys ? 'Add' : 'Pass the variable without [_], and add'} the keys in a first step, as in ${whole} := ${whole} @@ INITIAL`,
+    lacksInnerKey ? `${remedy}. That adds only outer keys, so apply @@ to each inner table too` : remedy,
   );
 }
 

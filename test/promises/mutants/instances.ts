@@ -338,6 +338,20 @@ export const instancesMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'stored-type-in-silence',
+    promise: 'A node warns if the stored value of a persistent variable breaks its annotation.',
+    file: 'runtime/node/binding/stored-types.ts',
+    edit: ['type.accepts(value) ||', 'true ||'],
+    caughtBy: [['runtime/node/warnings.test.ts', 'a node warns if a stored value breaks the type of used%s']],
+  },
+  {
+    name: 'stored-type-unchecked',
+    promise: 'The verdict of a deployment names a stored value that breaks its new type.',
+    file: 'checker/deployment/step.ts',
+    edit: ['this.noteMisfits(found, next, first);', ''],
+    caughtBy: [['cli/deployment-stored.test.ts', 'the verdict names a %s value that breaks its new type']],
+  },
+  {
     name: 'other-spec-in-silence',
     promise: "A node warns if it resumes another spec's state under the same version.",
     file: 'runtime/kernel/durable-state/keeper.ts',

@@ -1,6 +1,7 @@
 /** A program warns of the losses that would otherwise be silent. */
 import { describe, expect, it, onTestFinished } from 'vitest';
 import * as rt from '../../../runtime/index.ts';
+import { integer } from '../../../runtime/schema/builders.ts';
 import { loadCompiled } from '../../specs/compiled-spec.ts';
 import { eventually } from '../../waiting.ts';
 import { Shared } from '../kernel/archetypes.ts';
@@ -245,6 +246,46 @@ Zero[i \in Items] == 0
     expect(await warningsOf(shop, gainingMilk, run)).toEqual(ofMilk);
     expect(await warningsOf(shop, gainingMilk.toReversed(), run)).toEqual([]);
   });
+});
+
+it.each([
+  ['', '0', 'used := 3', 'used'],
+  ['[_]', String.raw`[k \in {"a", "b"} |-> -1]`, 'used["a"] := 3', 'used["a"]'],
+])('a node warns if a stored value breaks the type of used%s', async (index, initial, step, place) => {
+  const { newARoom } = (await loadCompiled(
+    'room',
+    String.raw`---- MODULE room ----
+EXTENDS Integers, Resources
+CONSTANT Most
+(* --mpcal room {
+  \* @values ARoom.used: 0..Most
+  archetype ARoom(ref used${index}) { enter: ${step} }
+  variables used = ${initial};
+  process (Room = 1) == instance ARoom(ref used${index}) mapping used${index} via Persistent;
+} *)
+====`,
+  )) as Record<'newARoom', Factory>;
+  let storage = rt.newMemoryStorage();
+  const warningsWith = async (constants: object): Promise<string[]> => {
+    const node = await testNode({ storage: (storage = storage.crash()) });
+    await node.run(newARoom, { constants } as never);
+    await node.close();
+    return messagesOf(node.warnings, 'STORED_STATE_DIFFERS');
+  };
+  expect(await warningsWith({ Most: 3 })).toEqual([]);
+  expect(await warningsWith({ Most: 3 })).toEqual([]);
+  expect(await warningsWith({ Most: 2 })).toEqual([expect.stringContaining(`  - ${place}: `)]);
+  // Released hosts need not give a constant that only this type has.
+  expect(await warningsWith({})).toEqual([]);
+});
+
+it("a node warns that a variable's migrate needs a schema", async () => {
+  const node = await testNode({ storage: rt.newMemoryStorage() });
+  await node.persistent('typed', 0, { migrate: Number, schema: integer });
+  await node.persistent('untyped', 0, { migrate: Number });
+  expect(messagesOf(node.warnings, 'RESOURCE_BAD_OPTION')).toEqual([
+    expect.stringContaining('untyped never runs'),
+  ]);
 });
 
 it('a stored table resumes although its initial value can no longer be listed', async () => {
