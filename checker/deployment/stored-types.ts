@@ -6,42 +6,65 @@ import { sameValue, toTlaString } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import type { SlotValues } from '../model/internals.ts';
 import { elementsOf } from '../model/machine/callers.ts';
+import type { Process } from './processes.ts';
 import type { Release } from './release.ts';
 import type { StoredCopy } from './stored-copies.ts';
 
+/** A parameter through which an archetype uses a stored variable. */
+interface User {
+  /** Such as `AShop.sold`. */
+  readonly name: string;
+  readonly arity: number;
+  readonly isWriter: boolean;
+}
+
 /**
- * Describes the first part of a stored variable that its annotation does not allow. An initial value such as `Nil` may lie
- * outside the type on purpose, so a part that still has it is not tested.
+ * Describes the first part of a stored variable that a read must not give, and that the release cannot have stored itself.
+ * Its initial value, such as `Nil`, and its `@writes` may lie outside the type of a read on purpose.
  * @param first The initial state of the release.
  */
 export function misfitOf(
-  { binding, model, keys, users }: StoredCopy,
-  { model: { parts, engine }, processes }: Release,
+  copy: StoredCopy,
+  release: Release,
   values: SlotValues,
   first: SlotValues,
 ): string | undefined {
-  const { typeSets } = parts.program;
+  const { binding, model, keys } = copy;
+  const { typeSets } = release.model.parts.program;
   if (typeSets === undefined || (model !== 'Persistent' && model !== 'Replicated')) return undefined;
-  const { slot, variable } = binding;
+  const types = release.model.engine.machine.typeChecks(typeSets);
+  const users = usersOf(copy, release);
   const isInCopy = ([index]: readonly Value[]): boolean =>
     index === undefined || (keys?.some((key) => sameValue(key, index)) ?? true);
-  for (const { self, bindings, declaration } of processes) {
-    if (!users.some((user) => sameValue(user, self))) continue;
-    for (const { name, arity } of bindings.filter((one) => one.slot === slot)) {
-      const initial = new Map(
-        elementsOf(first[slot] as Value, arity).map(([indices, value]) => [textOf(indices), value]),
-      );
-      for (const [indices, value] of elementsOf(values[slot] as Value, arity)) {
-        const fresh = initial.get(textOf(indices));
-        if (!isInCopy(indices) || (fresh !== undefined && sameValue(fresh, value))) continue;
-        const problem = engine.machine
-          .typeChecks(typeSets)
-          .problemOfRead(`${declaration.body.name}.${name}`, value, variable.name + textOf(indices));
-        if (problem !== undefined) return problem;
-      }
+  for (const { name, arity } of users) {
+    const initial = new Map(
+      elementsOf(first[binding.slot] as Value, arity).map(([indices, value]) => [textOf(indices), value]),
+    );
+    for (const [indices, value] of elementsOf(values[binding.slot] as Value, arity)) {
+      const fresh = initial.get(textOf(indices));
+      if (!isInCopy(indices) || (fresh !== undefined && sameValue(fresh, value))) continue;
+      const problem = types.problemOfRead(name, value, binding.variable.name + textOf(indices));
+      const mayWrite = (user: User): boolean =>
+        user.isWriter && (user.arity !== arity || types.allowsWrite(user.name, value));
+      if (problem !== undefined && !users.some(mayWrite)) return problem;
     }
   }
   return undefined;
+}
+
+function usersOf({ binding, users }: StoredCopy, { model, processes }: Release): readonly User[] {
+  return (model.placement?.resources ?? []).flatMap(({ process, parameter: { parameter, mapping } }) => {
+    const { self, bindings, declaration } = processes[process] as Process;
+    const isOfCopy =
+      users.some((user) => sameValue(user, self)) &&
+      bindings.some(({ name, slot }) => name === parameter.name && slot === binding.slot);
+    if (!isOfCopy) return [];
+    return {
+      name: `${declaration.body.name}.${parameter.name}`,
+      arity: parameter.arity,
+      isWriter: mapping.uses.includes('w'),
+    };
+  });
 }
 
 function textOf(indices: readonly Value[]): string {

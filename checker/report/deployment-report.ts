@@ -121,7 +121,7 @@ export function caveatsOf(chain: Chain, deployment: Deployment, arrivals: Arriva
     ...Array.from(
       new Map([...arrivals.steps.values()].flatMap(({ misfits }) => [...misfits])),
       ([name, problem]) =>
-        `A stored value breaks its new type. ${problem} It assumes that a host converts ${name}. Otherwise, widen the type, and let a step convert it`,
+        `A stored value breaks its new type. ${problem} Unless the variable's own migrate converts ${name}, widen the type, and let a step convert it`,
     ),
     ...sentence(
       [...arrivals.steps.values()].flatMap(({ environment }) => environment.names.redefinedInReplicas),

@@ -221,7 +221,7 @@ export interface CompiledMapping extends Mapping {
   /** The schemas of the data that the host gives and gets. */
   readonly reads?: Computed<Schema<unknown>>;
   readonly writes?: Computed<Schema<unknown>>;
-  /** For a `Persistent` variable, the schema of one read. Only a warning uses it, so it may need further constants. */
+  /** The schema of a stored value or element, if its resource has none. Only a warning uses it, so it may need further constants. */
   readonly stored?: Computed<Schema<unknown>>;
 }
 

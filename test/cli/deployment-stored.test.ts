@@ -106,6 +106,18 @@ it.each(['Persistent', 'Replicated'])(
   },
 );
 
+it('a stored value that the new spec may write itself breaks no type', async () => {
+  const spec = String.raw`\* @reads A.m: Nat
+    \* @writes A.m: Nat \cup {"gone"}
+    ${map('m[1] := "gone"', '{7}')}`;
+  expect((await checked(spec, [], 'TRUE')).message).toMatch(/^Nothing wrong(?!.*breaks)/su);
+  const narrowed: readonly Edit[] = [
+    [String.raw` \cup {"gone"}`, ''],
+    ['"gone"', '1'],
+  ];
+  expect((await checked(spec, narrowed, 'TRUE')).message).toContain('breaks its new type. v[1]');
+});
+
 it('the report says if a stored state may get no further call', async () => {
   const assumptionsAfter = async (...edits: readonly Edit[]): Promise<string | undefined> =>
     (await checked(room('Persistent'), [['0..1', 'Nat'], ...edits], 'TRUE')).deployment?.assumptions.join();

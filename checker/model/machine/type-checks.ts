@@ -137,6 +137,13 @@ export class TypeChecks {
     return broken?.reads?.schema.problemWith(value, place)?.message;
   }
 
+  /** True unless an annotation of the ref parameter `name` forbids a write of the value. */
+  allowsWrite(name: string, value: Value): boolean {
+    return (
+      this.ofReferences.get(name)?.every(({ writes }) => writes?.schema.accepts(value) !== false) ?? true
+    );
+  }
+
   /** The types that apply to an access. Tests its indices. */
   private setsOf(
     name: string,

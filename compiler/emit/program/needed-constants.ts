@@ -47,3 +47,9 @@ export function constantNamesIn(cores: readonly CoreArgument[], spec: LoweredSpe
   const read = constantsIn(cores, spec);
   return spec.constants.filter((constant) => read.has(constant)).map(({ name }) => name);
 }
+
+/** True if the expressions use a constant operator. A mere warning must not call one, since it may fail or count its calls. */
+export function callsHost(expressions: readonly CoreArgument[], spec: LoweredSpec): boolean {
+  const names = constantNamesIn(expressions, spec);
+  return spec.constants.some(({ name, arity }) => arity > 0 && names.includes(name));
+}

@@ -30,7 +30,7 @@ import type { ConstantSymbol } from '../../resolve/index.ts';
 import { spanText } from '../../source/index.ts';
 import { modelLayout } from '../model/layout.ts';
 import type { ModelDeclaration, ModelLayout } from '../model/layout.ts';
-import { constantNamesIn } from '../program/needed-constants.ts';
+import { callsHost, constantNamesIn } from '../program/needed-constants.ts';
 import type { SpecTypes } from '../types/derive.ts';
 import { alternativesOf, expressionsOf, unionOf } from '../types/spec-type.ts';
 import type { SpecType } from '../types/spec-type.ts';
@@ -58,7 +58,7 @@ export interface BoundParameter extends MappedParameter {
   readonly reads?: SpecType | undefined;
   /** The same for the data that the resource accepts. */
   readonly writes?: SpecType | undefined;
-  /** For a `Persistent` variable, the type of a read, if an annotation gives it. */
+  /** The type of a stored value or element whose resource has no schema, if the annotations give it. */
   readonly stored?: SpecType | undefined;
   /** The further data that one schema must accept, since an annotation describes only its own archetype's accesses. */
   readonly widening?: { readonly reads?: SpecType; readonly writes?: SpecType } | undefined;
@@ -244,7 +244,7 @@ export class Bindings {
     const [reads, writes] = (['reads', 'writes'] as const).map((role) =>
       model === 'Replicated' && parameter.arity > 0
         ? undefined
-        : partOf(this.types.of(`${instance.archetype}.${parameter.name}`, role), traits[role]),
+        : partOf(this.annotationOf(one, role), traits[role]),
     );
     const needsExamples = isMailbox(model)
       ? elements === undefined
@@ -263,12 +263,37 @@ export class Bindings {
       examples: needsExamples ? this.examplesOf(one, isOwnElement, isReader ? keys : []) : undefined,
       reads,
       writes,
-      stored:
-        model === 'Persistent'
-          ? this.types.of(`${instance.archetype}.${parameter.name}`, 'reads')
-          : undefined,
+      stored: this.storedTypeOf(one, model, users),
       widening: this.wideningOf({ ...one, mapping: facts }, model, users, constants),
     };
+  }
+
+  /** The spec may store whatever fits a writer's `@writes`, even if no read may give it, such as a marker for a deleted key. */
+  private storedTypeOf(
+    one: MappedParameter,
+    model: BindableModel,
+    users: readonly MappedParameter[],
+  ): SpecType | undefined {
+    const { arity } = one.parameter;
+    if (model !== 'Persistent' && !(model === 'Replicated' && arity > 0)) return undefined;
+    const writers = users.filter(({ mapping }) => mapping.uses.includes('w'));
+    const types = [
+      this.annotationOf(one, 'reads'),
+      ...writers.map((user) => this.annotationOf(user, 'writes')),
+    ];
+    if (
+      !types.every((type) => type !== undefined) ||
+      writers.some(({ parameter }) => parameter.arity !== arity)
+    )
+      return undefined;
+    return callsHost(expressionsOf(types), this.spec) ? undefined : unionOf([...new Set(types)]);
+  }
+
+  private annotationOf(
+    { instance, parameter }: MappedParameter,
+    role: 'reads' | 'writes',
+  ): SpecType | undefined {
+    return this.types.of(`${instance.archetype}.${parameter.name}`, role);
   }
 
   /**
@@ -285,9 +310,7 @@ export class Bindings {
     const isSharedTask = model === 'Task' && one.mapping.isShared === true;
     if (!isReplica(model) && !isSharedTask) return undefined;
     const widened = model === 'Replicated' ? 'reads' : 'writes';
-    const annotationOf = ({ instance, parameter }: MappedParameter, role: 'reads' | 'writes') =>
-      this.types.of(`${instance.archetype}.${parameter.name}`, role);
-    const own = annotationOf(one, widened);
+    const own = this.annotationOf(one, widened);
     // If one archetype has the variable to itself, its annotation also stands for writes that have none.
     const isAlone = users.every(({ parameter }) => parameter === one.parameter);
     const written = users
@@ -296,7 +319,7 @@ export class Bindings {
         // The annotation of `ref r[_]` describes an element, not the variable.
         model === 'Replicated' && user.parameter.arity > 0
           ? undefined
-          : (annotationOf(user, 'writes') ?? (isAlone ? own : undefined)),
+          : (this.annotationOf(user, 'writes') ?? (isAlone ? own : undefined)),
       )
       .filter((type) => type !== own)
       .map((type) => partOf(type, modelTraits[model].writes ?? '') ?? any);

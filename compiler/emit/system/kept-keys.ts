@@ -14,7 +14,7 @@ import type {
 } from '../../lower/index.ts';
 import type { VariableSymbol } from '../../resolve/index.ts';
 import { stepsWithin } from '../definitions.ts';
-import { constantNamesIn } from '../program/needed-constants.ts';
+import { callsHost } from '../program/needed-constants.ts';
 import type { Computable } from './computable.ts';
 import { archetypeOf } from './processes.ts';
 import type { MappedParameter } from './processes.ts';
@@ -55,7 +55,7 @@ export function localTablesOf(
   const { procedures } = spec.algorithm as LoweredAlgorithm;
   return archetype.variables.flatMap(({ symbol: variable, initial }) => {
     const outline = initial?.relation === '=' ? outlineOf(initial.value, spec) : undefined;
-    if (outline === undefined || callsHost(outline, spec)) return [];
+    if (outline === undefined || callsHost([outline], spec)) return [];
     if (steps.some((step) => mayChangeKeys(step, variable, procedures))) return [];
     const parameters = archetype.params.filter(
       (one) => !one.ref && anyCore(outline, (node) => isUseOf(node, one)),
@@ -76,12 +76,6 @@ function outlineOf(initial: Core, spec: LoweredSpec): Core | undefined {
     return { kind: 'function', bounds: table.bounds, body: placeholderFor(table.body), span: table.span };
   const isAlias = table.kind === 'operator' && table.params.length === 0 && !table.symbol.recursive;
   return isAlias ? outlineOf(table.body, spec) : undefined;
-}
-
-/** A process that resumes has no other reason to call the host's operator, which may fail or count its calls. */
-function callsHost(core: Core, spec: LoweredSpec): boolean {
-  const names = constantNamesIn([core], spec);
-  return spec.constants.some(({ name, arity }) => arity > 0 && names.includes(name));
 }
 
 function placeholderFor({ span }: CoreArgument): Core {

@@ -1,10 +1,12 @@
 /**
- * A persistent variable has no schema unless the host gives it one, because testing each write would cost too much. But a
- * stored value may stem from a spec with a wider type, and no check of the present spec has seen that value.
+ * A persistent variable has no schema unless the host gives it one, because testing each write would cost too much. Nor has
+ * a replica that is passed with `[_]`. But a stored value may stem from a spec with a wider type, and no check of the
+ * present spec has seen that value.
  */
 import { StoredStateError } from '../../kernel/index.ts';
 import type { Resource } from '../../kernel/index.ts';
 import { PersistentVariable } from '../../resources/durable/persistent-variable.ts';
+import { ReplicatedVariable } from '../../resources/replicated/replicated-variable.ts';
 import type { Schema } from '../../schema/index.ts';
 import { domain, elements, isFunctionLike, sameValue, toTlaString } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
@@ -20,8 +22,9 @@ export function storedTypeWarning(
   initial: Value,
   resource: Resource,
 ): StoredStateError | undefined {
-  if (mapping.stored === undefined || !(resource instanceof PersistentVariable) || !resource.wasOnDisk)
-    return undefined;
+  const isPersistent = resource instanceof PersistentVariable;
+  if (!isPersistent && !(resource instanceof ReplicatedVariable)) return undefined;
+  if (mapping.stored === undefined || !resource.wasOnDisk) return undefined;
   const isOwnElement = mapping.isOwnElement === true;
   const name = (mapping.variable ?? parameter) + (isOwnElement ? `[${toTlaString(iface.self)}]` : '');
   const depth = (mapping.arity ?? 0) - Number(isOwnElement);
@@ -36,7 +39,7 @@ export function storedTypeWarning(
   return new StoredStateError(
     `${mapping.place}: the stored value of ${name} does not have the type of ${archetype.name}.${parameter}:`,
     [problem],
-    'The program runs with that value, which no check of this spec has tried. Convert it with the options schema and migrate of the variable, or widen the type.',
+    `The program runs with that value, which no check of this spec has tried. Widen the type, and let a step convert the value${isPersistent ? ', or give the variable the options schema and migrate' : ''}.`,
   );
 }
 

@@ -342,7 +342,9 @@ export const instancesMutants: readonly CodeMutant[] = [
     promise: 'A node warns if the stored value of a persistent variable breaks its annotation.',
     file: 'runtime/node/binding/stored-types.ts',
     edit: ['type.accepts(value) ||', 'true ||'],
-    caughtBy: [['runtime/node/warnings.test.ts', 'a node warns if a stored value breaks the type of used%s']],
+    caughtBy: [
+      ['runtime/node/warnings.test.ts', 'a node warns if a stored value breaks the type of used%s via %s'],
+    ],
   },
   {
     name: 'stored-type-unchecked',

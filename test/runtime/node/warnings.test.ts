@@ -248,36 +248,43 @@ Zero[i \in Items] == 0
   });
 });
 
+const table = String.raw`[k \in {"a", "b"} |-> -1]`;
+
 it.each([
-  ['', '0', 'used := 3', 'used'],
-  ['[_]', String.raw`[k \in {"a", "b"} |-> -1]`, 'used["a"] := 3', 'used["a"]'],
-])('a node warns if a stored value breaks the type of used%s', async (index, initial, step, place) => {
-  const { newARoom } = (await loadCompiled(
-    'room',
-    String.raw`---- MODULE room ----
+  ['', 'Persistent', '0', 'used := 3', 'used'],
+  ['[_]', 'Persistent', table, 'used["a"] := 3', 'used["a"]'],
+  ['[_]', 'Replicated', table, 'used["a"] := 3', 'used["a"]'],
+])(
+  'a node warns if a stored value breaks the type of used%s via %s',
+  async (index, macro, initial, step, place) => {
+    const { newARoom } = (await loadCompiled(
+      'room',
+      String.raw`---- MODULE room ----
 EXTENDS Integers, Resources
 CONSTANT Most
 (* --mpcal room {
-  \* @values ARoom.used: 0..Most
+  \* @reads ARoom.used: 0..1
+  \* @writes ARoom.used: 0..Most
   archetype ARoom(ref used${index}) { enter: ${step} }
   variables used = ${initial};
-  process (Room = 1) == instance ARoom(ref used${index}) mapping used${index} via Persistent;
+  process (Room = 1) == instance ARoom(ref used${index}) mapping used${index} via ${macro};
 } *)
 ====`,
-  )) as Record<'newARoom', Factory>;
-  let storage = rt.newMemoryStorage();
-  const warningsWith = async (constants: object): Promise<string[]> => {
-    const node = await testNode({ storage: (storage = storage.crash()) });
-    await node.run(newARoom, { constants } as never);
-    await node.close();
-    return messagesOf(node.warnings, 'STORED_STATE_DIFFERS');
-  };
-  expect(await warningsWith({ Most: 3 })).toEqual([]);
-  expect(await warningsWith({ Most: 3 })).toEqual([]);
-  expect(await warningsWith({ Most: 2 })).toEqual([expect.stringContaining(`  - ${place}: `)]);
-  // Released hosts need not give a constant that only this type has.
-  expect(await warningsWith({})).toEqual([]);
-});
+    )) as Record<'newARoom', Factory>;
+    let storage = rt.newMemoryStorage();
+    const warningsWith = async (constants: object): Promise<string[]> => {
+      const node = await testNode({ self: 1, listen: '127.0.0.1:0', storage: (storage = storage.crash()) });
+      await node.run(newARoom, { constants } as never);
+      await node.close();
+      return messagesOf(node.warnings, 'STORED_STATE_DIFFERS');
+    };
+    expect(await warningsWith({ Most: 3 })).toEqual([]);
+    expect(await warningsWith({ Most: 3 })).toEqual([]);
+    expect(await warningsWith({ Most: 2 })).toEqual([expect.stringContaining(`  - ${place}: `)]);
+    // Released hosts need not give a constant that only this type has.
+    expect(await warningsWith({})).toEqual([]);
+  },
+);
 
 it("a node warns that a variable's migrate needs a schema", async () => {
   const node = await testNode({ storage: rt.newMemoryStorage() });
