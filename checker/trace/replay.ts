@@ -247,8 +247,10 @@ function endOf(
     return haveSameView(model, state, target) ? [{ ...loop, reached: state }] : [];
   });
   // A trace does not record the state after its last step, so several may fit.
+  const violating = ends.filter((each) => isCounterexample(model, { ...path, end: each }, formula));
   return (
-    ends.find((each) => isCounterexample(model, { ...path, end: each }, formula)) ??
+    violating.find((each) => canRepeat(model, { ...path, end: each }, formula)) ??
+    violating[0] ??
     ends[0] ??
     `${end.step === undefined ? 'no step' : stepText(end.step)} ${end.step === undefined ? 'leads' : 'does not lead'} back to state ${end.backTo + 1}`
   );

@@ -384,6 +384,18 @@ View == <<pc, phase>>`);
   });
 });
 
+it('a replay keeps a loop whose last step may also choose a hidden value that ends it', async () => {
+  const spec = moduleOf(tla`VARIABLES lamp, fuse
+vars == <<lamp, fuse>>
+On == ~lamp /\ fuse = 1 /\ lamp' = TRUE /\ UNCHANGED fuse
+Off == lamp /\ lamp' = FALSE /\ fuse' \in {0, 1}
+Spec == lamp = FALSE /\ fuse = 1 /\ [][On \/ Off]_vars /\ WF_vars(Off)
+Claim == <>[]~lamp
+View == lamp`);
+  // It expects that the trace replays.
+  expect((await check(spec, view)).result).toBe('property');
+});
+
 it('a replay refutes a loop that a hidden counter now ends', async () => {
   const trace = readTrace(JSON.stringify(reportToJson(await check(retry('= tries + 1'), view))));
   const { model } = prepared({
