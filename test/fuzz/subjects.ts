@@ -22,7 +22,7 @@ import {
   treeToJson,
 } from '../../compiler/index.ts';
 import type { Diagnostic, PhaseResult } from '../../compiler/index.ts';
-import * as runtime from '../../runtime/index.ts';
+import * as runtime from '../../runtime/tla/index.ts';
 import { modelled, sourceOf } from './corpus.ts';
 
 /** Processes a text as the commands do. Throws unless the outcome is a result or diagnostics. */
