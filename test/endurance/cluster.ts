@@ -5,7 +5,7 @@ import type { ConnectOptions, RaftkvsStore } from '../../systems/raftkvs/index.t
 import { LocalCluster } from '../../systems/raftkvs/local-cluster.ts';
 import type { LocalClusterOptions } from '../../systems/raftkvs/local-cluster.ts';
 import { repeat, until } from './load.ts';
-import type { Site } from './subject.ts';
+import type { DesignedGrowth, Site } from './subject.ts';
 
 export interface Cluster {
   readonly servers: LocalCluster;
@@ -26,6 +26,22 @@ const fillerBytes = 1e6;
 const longKey = 'filler'.padEnd(fillerBytes, '.');
 const longKeysToForget = 9;
 const snapshotEntries = 16;
+
+const bytesPerGuest = 2_500;
+
+/**
+ * The heap that servers may gain if this many guests leave in each turnover. A connection uses a guest for each request
+ * that it has under way.
+ */
+export function growthByGuests(count: number): DesignedGrowth {
+  return {
+    measure: 'heap',
+    place: 'server.js',
+    perTurnover: count * bytesPerGuest,
+    cause:
+      'a server remembers clients that have left, up to a limit (docs/raftkvs/README.md#guests-and-configured-clients)',
+  };
+}
 
 /** The seed chooses the number of servers. Their logs are short, so that each turnover has snapshots. */
 export async function startCluster(site: Site, options: Partial<LocalClusterOptions> = {}): Promise<Cluster> {

@@ -22,7 +22,7 @@ export function report(subject: string, outcome: Outcome, command: string): stri
   const lines = [`${[subject, ...choices].join(', ')}. The second half of ${turnovers} turnovers had:`];
   lines.push(...series.map(rangeOf));
   for (const { measure, place, perTurnover, cause } of growsByDesign) {
-    const amount = show(measure, perTurnover) + unitOf(measure);
+    const amount = isSize(measure) ? `${perTurnover / 1e3} KB` : perTurnover;
     lines.push(`By design, each turnover may add ${amount} to the ${measure} of ${place}: ${cause}.`);
   }
   for (const { measure, place, readings } of growing) {

@@ -1,11 +1,8 @@
 /** Clients of raftkvs that connect, write, watch and leave. */
-import { startCluster } from '../cluster.ts';
+import { growthByGuests, startCluster } from '../cluster.ts';
 import { chooseSize, keyOf, repeat } from '../load.ts';
 import type { Subject } from '../subject.ts';
 
-const cause =
-  'a server remembers clients that have left, up to a limit (docs/raftkvs/README.md#guests-and-configured-clients)';
-const bytesPerClient = 2_500;
 /** V8 compiles the code that runs once for each client only after thousands of them, and that looks like a leak. */
 const warmingClients = 4_000;
 
@@ -25,6 +22,6 @@ export const start: Subject = async (site) => {
     turnOver: turnoverOf(async () => {
       await repeat(values, 16, (index) => visit(index));
     }),
-    growsByDesign: [{ measure: 'heap', place: 'server.js', perTurnover: values * bytesPerClient, cause }],
+    growsByDesign: [growthByGuests(values)],
   };
 };

@@ -1,6 +1,6 @@
 /** Leases of raftkvs that are revoked, leases that expire after their client has left, and contended locks. */
 import { RaftkvsError } from '../../../systems/raftkvs/index.ts';
-import { startCluster } from '../cluster.ts';
+import { growthByGuests, startCluster } from '../cluster.ts';
 import { chooseSize, keyOf, repeat, until } from '../load.ts';
 import type { Subject } from '../subject.ts';
 
@@ -30,12 +30,13 @@ export const start: Subject = async (site) => {
 
   return {
     turnOver: turnoverOf(async () => {
-      const leaving = await connect();
-      await repeat(values / 10, 32, () => leaving.lease(1).catch(allowExpiry));
+      const leaving = await connect({ concurrentRequests: 1 });
+      await repeat(values / 10, 1, () => leaving.lease(1).catch(allowExpiry));
       await leaving.close();
       await repeat(values, 32, replaceLease);
       await repeat(values / 10, 8, takeLock);
       await until(async () => (await store.leases()).length === values);
     }),
+    growsByDesign: [growthByGuests(1)],
   };
 };
