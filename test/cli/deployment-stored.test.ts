@@ -87,40 +87,40 @@ it('a replicated variable is enough to check a deployment', async () => {
 });
 
 /** The one call of the model fills the room, so no step reads that value after the deployment. */
-const room = (macro: string): string => String.raw`\* @values A.used: 0..1
+const room = String.raw`\* @values A.used: 0..1
   archetype A(ref api, ref used) { a: either skip or with (c = api) { used := used + 1; api := [id |-> c.id, reply |-> 0] } }
   variables v = 0;
-  process (P = 1) == instance A(NewEndpoint({0}, 1), ref v) mapping @1 via Endpoint mapping v via ${macro};`;
+  process (P = 1) == instance A(NewEndpoint({0}, 1), ref v) mapping @1 via Endpoint mapping v via Persistent;`;
+
+it('the verdict names a stored value that breaks its new type, although no step reads it', async () => {
+  const narrowed: readonly Edit[] = [
+    ['0..1', '{0, 2}'],
+    ['used + 1', 'used + 2'],
+  ];
+  expect((await checked(room, narrowed, 'TRUE')).message).toContain(
+    'A stored value breaks its new type. v: the value is 1, but must be 0 or 2',
+  );
+  expect((await checked(room, [['0..1', '0..2']], 'TRUE')).message).not.toContain('breaks');
+});
 
 it.each(['Persistent', 'Replicated'])(
-  'the verdict names a %s value that breaks its new type',
+  'a %s value breaks its type only if the new spec cannot write it',
   async (macro) => {
+    const spec = String.raw`\* @reads A.m: Nat
+      \* @writes A.m: Nat \cup {"gone"}
+      ${map('m[1] := "gone"', '{7}').replace('Persistent', macro)}`;
+    expect((await checked(spec, [], 'TRUE')).message).toMatch(/^Nothing wrong(?!.*breaks)/su);
     const narrowed: readonly Edit[] = [
-      ['0..1', '{0, 2}'],
-      ['used + 1', 'used + 2'],
+      [String.raw` \cup {"gone"}`, ''],
+      ['"gone"', '1'],
     ];
-    expect((await checked(room(macro), narrowed, 'TRUE')).message).toMatch(
-      /the value is 1, but must be 0 or 2/u,
-    );
-    expect((await checked(room(macro), [['0..1', '0..2']], 'TRUE')).message).not.toContain('breaks');
+    expect((await checked(spec, narrowed, 'TRUE')).message).toContain('breaks its new type. v[1]');
   },
 );
 
-it('a stored value that the new spec may write itself breaks no type', async () => {
-  const spec = String.raw`\* @reads A.m: Nat
-    \* @writes A.m: Nat \cup {"gone"}
-    ${map('m[1] := "gone"', '{7}')}`;
-  expect((await checked(spec, [], 'TRUE')).message).toMatch(/^Nothing wrong(?!.*breaks)/su);
-  const narrowed: readonly Edit[] = [
-    [String.raw` \cup {"gone"}`, ''],
-    ['"gone"', '1'],
-  ];
-  expect((await checked(spec, narrowed, 'TRUE')).message).toContain('breaks its new type. v[1]');
-});
-
 it('the report says if a stored state may get no further call', async () => {
   const assumptionsAfter = async (...edits: readonly Edit[]): Promise<string | undefined> =>
-    (await checked(room('Persistent'), [['0..1', 'Nat'], ...edits], 'TRUE')).deployment?.assumptions.join();
+    (await checked(room, [['0..1', 'Nat'], ...edits], 'TRUE')).deployment?.assumptions.join();
   expect(await assumptionsAfter()).toContain('may use up the calls or inputs of api');
   expect(await assumptionsAfter(['{0}, 1', '{0}, 2'])).not.toContain('use up');
 });

@@ -25,15 +25,16 @@ import { newHashMap, newIncrementalMap } from '../../resources/index.ts';
 import type { Mailboxes } from '../../resources/index.ts';
 import { anyValue } from '../../schema/index.ts';
 import type { Schema } from '../../schema/index.ts';
-import { applyFunction, sameValue, toTlaString, toValue } from '../../tla/index.ts';
+import { sameValue, toTlaString, toValue } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
 import { claimOptionsOf } from './claimed-state.ts';
 import { copiedMailboxWarning } from './copied-mailboxes.ts';
+import { foundOnDisk } from './found-variable.ts';
 import { makers } from './makers.ts';
 import type { Maker, ResourceRequest, NodeServices } from './makers.ts';
 import { missingKeysWarning } from './missing-keys.ts';
 import { storedTypeWarning } from './stored-types.ts';
-import { isResource, mapDepthOf, planOf, refusalText } from './plan.ts';
+import { initialAt, isResource, mapDepthOf, planOf, refusalText } from './plan.ts';
 import type { Plan, Start } from './plan.ts';
 import { Pool } from './pool.ts';
 import { registerName, defaultName, isNamedByProcess, otherModelWarning } from './stored-names.ts';
@@ -98,8 +99,10 @@ export class Binder {
   private readonly isBoundByNode = new Map<string, boolean>();
   /** By the default name of each set of mailboxes, the specs that have used it. */
   private readonly specsOfMailboxes = new Map<string | undefined, Set<string>>();
-  /** The mappings of which the node has warned. */
+  /** The mappings of which the node has warned, each with the topic. */
   private readonly warnedOf = new Set<string>();
+  /** For each stored variable, the mappings whose types it has been tested against. That test reads the whole value. */
+  private readonly testedTypes = new WeakMap<Resource, Set<string>>();
 
   /**
    * @param keep Leaves a resource for the node to close. The context closes all others.
@@ -123,15 +126,8 @@ export class Binder {
     const isLength = ({ model }: Plan): number => Number(model === 'MailboxLength');
     for (const plan of plans.sort((a, b) => isLength(a) - isLength(b))) {
       const finish = (resource: Resource): void => {
-        if (plan.model === 'Persistent' || plan.model === 'Replicated')
-          this.warnOnce(plan, () => {
-            const initial = initialAt(plan, []);
-            return (
-              missingKeysWarning(start, plan, initial, resource) ??
-              storedTypeWarning(start, plan, initial, resource)
-            );
-          });
-        if (plan.model === 'Immutable') this.warnOnce(plan, () => immutableWarning(start, plan));
+        this.warnOfStoredValue(start, plan, resource);
+        if (plan.model === 'Immutable') this.warnOnce(plan, 'writes', () => immutableWarning(start, plan));
         binding.resources[plan.parameter] = resource;
         binding.params[plan.parameter] =
           plan.index === undefined ? resource : newHashMap([[plan.index, resource]]);
@@ -241,17 +237,28 @@ export class Binder {
     );
   }
 
+  private warnOfStoredValue(start: Start, plan: Plan, resource: Resource): void {
+    const found = foundOnDisk(start, plan, resource);
+    if (found === undefined) return;
+    // Each process may use other keys.
+    this.warnOnce(plan, 'keys', () => missingKeysWarning(start, plan, found));
+    const tested = this.testedTypes.get(resource) ?? new Set<string>();
+    if (tested.has(placeOf(plan))) return;
+    this.testedTypes.set(resource, tested.add(placeOf(plan)));
+    this.warnOnce(plan, 'type', () => storedTypeWarning(start, plan, found));
+  }
+
   private async warnOfOtherModel(plan: Plan): Promise<void> {
     const { store } = this.node;
     const name = plan.options['name'];
     if (!plan.isStored || store === undefined || typeof name !== 'string') return;
     const warning = await otherModelWarning(store, plan, name);
-    this.warnOnce(plan, () => warning);
+    this.warnOnce(plan, 'other model', () => warning);
   }
 
-  /** Warns once for each mapping, since any number of processes may have it. */
-  private warnOnce(plan: Plan, find: () => Error | undefined): void {
-    const key = `${plan.mapping.place} ${plan.parameter}`;
+  /** Warns once for each mapping and topic, since any number of processes may have that mapping. */
+  private warnOnce(plan: Plan, topic: string, find: () => Error | undefined): void {
+    const key = `${placeOf(plan)} ${topic}`;
     if (this.warnedOf.has(key)) return;
     const warning = find();
     if (warning === undefined) return;
@@ -306,7 +313,7 @@ export class Binder {
   private warnIfCopied(start: Start, plan: Plan, set: Mailboxes): void {
     if (this.isAlone() || plan.options['local'] !== undefined) return;
     const opened = plan.ids.filter((id) => set.localMailbox(id) === undefined && !sameValue(id, this.id));
-    this.warnOnce(plan, () => copiedMailboxWarning(start, plan, opened));
+    this.warnOnce(plan, 'copies', () => copiedMailboxWarning(start, plan, opened));
   }
 
   /**
@@ -328,19 +335,17 @@ export class Binder {
   }
 }
 
+/** Names the mapping of one parameter, for all processes that have it. */
+function placeOf({ mapping, parameter }: Plan): string {
+  return `${mapping.place} ${parameter}`;
+}
+
 /** The node gives such a parameter an ordinary variable, and released programs may rely on that. */
 function immutableWarning({ archetype }: Start, { parameter, mapping }: Plan): Error | undefined {
   if (!mapping.uses.includes('w')) return undefined;
   return new ContextConfigError(
     `${mapping.place}: ${archetype.name} can write ${parameter}, which is mapped via Immutable. A write fails in a check, but takes effect here. Remove the write or the mapping.`,
   );
-}
-
-/** The initial state of the element at `indices`. With `isOwnElement`, the module has applied `self` already. */
-function initialAt({ initial, isUniform, index, mapping }: Plan, indices: readonly Value[]): Value {
-  if (isUniform) return initial;
-  const path = index === undefined || mapping.isOwnElement === true ? indices : [index, ...indices];
-  return path.reduce((whole, key) => applyFunction(whole, key), initial);
 }
 
 /**

@@ -1,37 +1,28 @@
 /** A stored variable comes back whole, so it lacks the keys that a later spec has added to its initial value. */
 import { lackingTableWarning, missingPaths } from '../../kernel/index.ts';
-import type { Resource, StoredStateError } from '../../kernel/index.ts';
-import { PersistentVariable } from '../../resources/durable/persistent-variable.ts';
-import { ReplicatedVariable } from '../../resources/replicated/replicated-variable.ts';
+import type { StoredStateError } from '../../kernel/index.ts';
 import { toTlaString } from '../../tla/index.ts';
-import type { Value } from '../../tla/index.ts';
+import type { FoundVariable } from './found-variable.ts';
 import { elementsOf } from './plan.ts';
 import type { Plan, Start } from './plan.ts';
 
 /**
  * The warning for a parameter such as `ref counts[_]`, which can neither add nor remove a key, or one that is only written
  * with EXCEPT. Through any other parameter, a step may have removed a key on purpose.
- * @param initial That of the resource. For `x[self]`, it is the element.
  */
 export function missingKeysWarning(
   start: Start,
   { parameter, mapping }: Plan,
-  initial: Value,
-  resource: Resource,
+  { name, value, initial, arity }: FoundVariable,
 ): StoredStateError | undefined {
-  const isStored = resource instanceof PersistentVariable || resource instanceof ReplicatedVariable;
-  if (!isStored || !resource.wasOnDisk) return undefined;
-  const isOwnElement = mapping.isOwnElement === true;
   const hasFixedKeys = mapping.hasFixedKeys === true;
-  const depth = hasFixedKeys ? 1 : (mapping.arity ?? 0) - Number(isOwnElement);
-  const paths = missingPaths(() => initial, resource.value, depth);
+  const paths = missingPaths(() => initial, value, hasFixedKeys ? 1 : arity);
   if (paths.length === 0) return undefined;
   // Other nodes may store the other elements.
   const used = hasFixedKeys ? undefined : usedKeysOf(start, mapping);
   const missing = paths.filter(([key]) => used?.includes(key as string) ?? true);
   if (missing.length === 0) return undefined;
-  const name = (mapping.variable ?? parameter) + (isOwnElement ? `[${toTlaString(start.iface.self)}]` : '');
-  const whole = hasFixedKeys && isOwnElement ? `${parameter}[self]` : parameter;
+  const whole = hasFixedKeys && mapping.isOwnElement === true ? `${parameter}[self]` : parameter;
   const remedy = `${hasFixedKeys ? 'Add' : 'Pass the variable without [_], and add'} the keys in a first step, as in ${whole} := ${whole} @@ INITIAL`;
   const lacksInnerKey = missing.some((path) => path.length > 1);
   return lackingTableWarning(

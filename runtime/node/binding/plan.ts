@@ -24,7 +24,15 @@ import { boundValue, shortName } from '../../kernel/setup/binding.ts';
 import { reasonOf } from '../../kernel/errors.ts';
 import type { Resource } from '../../kernel/index.ts';
 import { closedFault, rule } from '../../option-faults.ts';
-import { asSet, defaultInitValue, fieldOf, makeSet, toTlaString, toValue } from '../../tla/index.ts';
+import {
+  applyFunction,
+  asSet,
+  defaultInitValue,
+  fieldOf,
+  makeSet,
+  toTlaString,
+  toValue,
+} from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
 import { claimedState, claimOptionsOf, startsFilled } from './claimed-state.ts';
 import { makers } from './makers.ts';
@@ -367,6 +375,13 @@ export function elementsOf(
       archetype.schemas?.(iface)[`${archetype.name}.${name}`],
     );
   return elements && unionOf(elements(iface, argument));
+}
+
+/** The initial state of the element at `indices`. With `isOwnElement`, the module has applied `self` already. */
+export function initialAt({ initial, isUniform, index, mapping }: Plan, indices: readonly Value[]): Value {
+  if (isUniform) return initial;
+  const path = index === undefined || mapping.isOwnElement === true ? indices : [index, ...indices];
+  return path.reduce((whole, key) => applyFunction(whole, key), initial);
 }
 
 function unionOf(sets: readonly Value[]): readonly Value[] {

@@ -4,42 +4,31 @@
  * present spec has seen that value.
  */
 import { StoredStateError } from '../../kernel/index.ts';
-import type { Resource } from '../../kernel/index.ts';
-import { PersistentVariable } from '../../resources/durable/persistent-variable.ts';
-import { ReplicatedVariable } from '../../resources/replicated/replicated-variable.ts';
 import type { Schema } from '../../schema/index.ts';
 import { domain, elements, isFunctionLike, sameValue, toTlaString } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
+import type { FoundVariable } from './found-variable.ts';
 import type { Plan, Start } from './plan.ts';
 
-/**
- * The warning for a stored value that the parameter's annotation does not allow. Released programs run with such values.
- * @param initial That of the resource. For `x[self]`, it is the element.
- */
+/** The warning for a stored value that the parameter's annotation does not allow. Released programs run with such values. */
 export function storedTypeWarning(
   { iface, archetype }: Start,
   { parameter, mapping }: Plan,
-  initial: Value,
-  resource: Resource,
+  found: FoundVariable,
 ): StoredStateError | undefined {
-  const isPersistent = resource instanceof PersistentVariable;
-  if (!isPersistent && !(resource instanceof ReplicatedVariable)) return undefined;
-  if (mapping.stored === undefined || !resource.wasOnDisk) return undefined;
-  const isOwnElement = mapping.isOwnElement === true;
-  const name = (mapping.variable ?? parameter) + (isOwnElement ? `[${toTlaString(iface.self)}]` : '');
-  const depth = (mapping.arity ?? 0) - Number(isOwnElement);
+  if (mapping.stored === undefined) return undefined;
   let problem: string | undefined;
   try {
-    problem = firstProblem(mapping.stored(iface), { name, value: resource.value, initial }, depth);
+    problem = firstProblem(mapping.stored(iface), found, found.arity);
   } catch {
     // The type may need a constant that the program does not, so its failure must not prevent the start.
     return undefined;
   }
   if (problem === undefined) return undefined;
   return new StoredStateError(
-    `${mapping.place}: the stored value of ${name} does not have the type of ${archetype.name}.${parameter}:`,
+    `${mapping.place}: the stored value of ${found.name} does not have the type of ${archetype.name}.${parameter}:`,
     [problem],
-    `The program runs with that value, which no check of this spec has tried. Widen the type, and let a step convert the value${isPersistent ? ', or give the variable the options schema and migrate' : ''}.`,
+    `The program runs with that value, which no check of this spec has tried. Widen the type, and let a step convert the value${found.isReplica ? '' : ', or give the variable the options schema and migrate'}.`,
   );
 }
 

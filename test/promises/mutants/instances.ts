@@ -351,7 +351,12 @@ export const instancesMutants: readonly CodeMutant[] = [
     promise: 'The verdict of a deployment names a stored value that breaks its new type.',
     file: 'checker/deployment/step.ts',
     edit: ['this.noteMisfits(found, next, first);', ''],
-    caughtBy: [['cli/deployment-stored.test.ts', 'the verdict names a %s value that breaks its new type']],
+    caughtBy: [
+      [
+        'cli/deployment-stored.test.ts',
+        'the verdict names a stored value that breaks its new type, although no step reads it',
+      ],
+    ],
   },
   {
     name: 'other-spec-in-silence',

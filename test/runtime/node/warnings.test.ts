@@ -1,7 +1,8 @@
 /** A program warns of the losses that would otherwise be silent. */
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import * as rt from '../../../runtime/index.ts';
 import { integer } from '../../../runtime/schema/builders.ts';
+import { CheckedType } from '../../../runtime/schema/checked-type.ts';
 import { loadCompiled } from '../../specs/compiled-spec.ts';
 import { eventually } from '../../waiting.ts';
 import { Shared } from '../kernel/archetypes.ts';
@@ -285,6 +286,48 @@ CONSTANT Most
     expect(await warningsWith({})).toEqual([]);
   },
 );
+
+describe('a stored table that several processes share', () => {
+  const rooms = String.raw`---- MODULE rooms ----
+EXTENDS Integers, Resources
+CONSTANTS Rooms, Most
+(* --mpcal rooms {
+  \* @values AGuest.used: 0..Most
+  archetype AGuest(ref used[_]) { enter: with (room \in Rooms) used[room] := Most }
+  variables used = [room \in Rooms |-> 0];
+  process (Guest \in 1..9) == instance AGuest(ref used[_]) mapping used[_] via Persistent;
+} *)
+====`;
+
+  /** Stores 3 for the room "a". Then restarts the node, and runs each of the guests. */
+  async function warningsAfterRestart(constants: object, guests: readonly number[]): Promise<string[]> {
+    const { newAGuest } = (await loadCompiled('rooms', rooms)) as Record<'newAGuest', Factory>;
+    const params = { used: { onOneNode: true } };
+    const storage = rt.newMemoryStorage();
+    const earlier = await testNode({ storage });
+    await earlier.run(newAGuest, { self: 1, params, constants: { Rooms: new Set(['a']), Most: 3 } } as never);
+    await earlier.close();
+    const node = await testNode({ storage: storage.crash() });
+    for (const self of guests) await node.run(newAGuest, { self, params, constants } as never);
+    await node.close();
+    return messagesOf(node.warnings, 'STORED_STATE_DIFFERS');
+  }
+
+  it('gets both warnings if it lacks a key and breaks its type', async () => {
+    const warnings = await warningsAfterRestart({ Rooms: new Set(['a', 'b']), Most: 2 }, [1, 2]);
+    expect(warnings).toEqual([
+      expect.stringContaining('used["b"] is missing'),
+      expect.stringContaining('does not have the type of AGuest.used'),
+    ]);
+  });
+
+  it('is tested against its type only once, since that takes time for each element', async () => {
+    const accepts = vi.spyOn(CheckedType.prototype, 'accepts');
+    onTestFinished(() => accepts.mockRestore());
+    expect(await warningsAfterRestart({ Rooms: new Set(['a']), Most: 3 }, [1, 2, 3])).toEqual([]);
+    expect(accepts.mock.calls.filter(([value]) => value === 3)).toHaveLength(1);
+  });
+});
 
 it("a node warns that a variable's migrate needs a schema", async () => {
   const node = await testNode({ storage: rt.newMemoryStorage() });
