@@ -48,6 +48,31 @@ describe('mpcal-ts state --spec', () => {
     });
   });
 
+  it('names the stored resources, since it does not try them', async () => {
+    const { trial } = await site(async (directory) => {
+      const { node } = await shop({ directory, self: 1, listen: '127.0.0.1:0' });
+      const { newAFill } = await loadCompiled(
+        'fill',
+        `---- MODULE fill ----
+        (* --mpcal fill { archetype AFill(ref stock, ref price) { fill: stock := 1; price := 2; } } *)
+        ====`,
+      );
+      const params = {
+        stock: await node.persistent('stock', 0),
+        price: await node.replicated('price', 0, { replicas: [1] }),
+      };
+      await node.run(newAFill as Factory, { params });
+      return node;
+    });
+    const { code, error } = await trial(text);
+    expect([code, error]).toEqual([
+      0,
+      expect.stringMatching(/were not tried: stock, replica .+ of price\. /u),
+    ]);
+    expect(JSON.parse((await trial(text, '--json')).out).untried).toHaveLength(2);
+    expect((await trial(text, '--name', 'order')).error).toBe('');
+  });
+
   it('calls migrate, tests its result, and stores nothing', async () => {
     const { folder, trial } = await site();
     const before = await runIn(folder, 'state', 'data', '--json');

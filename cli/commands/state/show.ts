@@ -14,6 +14,7 @@ import type { Source } from './sources.ts';
 import { Tally } from './tally.ts';
 
 const pageSize = 1000;
+const mostUntriedShown = 5;
 
 /** Resolves with a problem, if there is one. This file's copy of InputProblem would not be the program's. */
 export async function show(
@@ -137,10 +138,26 @@ async function tryOut(
       throw new Error(`${nothing} at the label ${query.label}. Leave out --label to try them all.`);
     terminal.error(`${printable(nothing)}.\n`);
   }
-  terminal.out(tally.text(query.json));
+  const untried = await untriedIn(source, query);
+  terminal.out(tally.text(query.json, untried));
+  if (untried.length > 0)
+    terminal.error(
+      `${printable(`Note: these stored resources were not tried: ${untried.join(', ')}. Try a change of their variables with check --from`)}\n`,
+    );
   if (tally.isMigrateUnused)
     terminal.error(
       'Note: migrate never ran, because every stored state fits. Raise version to make it run\n',
     );
   return tally.hasFailures ? exitCode.safety : exitCode.ok;
+}
+
+/** The first names of the stored resources, and `...` if there are more. A user who has chosen a name or an id gets none. */
+async function untriedIn(source: Source, { name, id }: StateArguments): Promise<readonly string[]> {
+  if ((name ?? id) !== undefined) return [];
+  const names: string[] = [];
+  for await (const resource of source.resourceNames()) {
+    if (names.length === mostUntriedShown) return [...names, '...'];
+    names.push(resource);
+  }
+  return names;
 }

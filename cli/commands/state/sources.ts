@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { EntryReader, instanceNames } from '../../../runtime/node/instances/entry-table.ts';
 import { openPostgresReader } from '../../../runtime/postgres/tables/reader.ts';
 import { openLevelReader } from '../../../runtime/resources/durable/level-reader.ts';
-import { storedVariables } from '../../../runtime/resources/durable/stored-variables.ts';
+import { storedResourceNames, storedVariables } from '../../../runtime/resources/durable/stored-variables.ts';
 import type { StoredVariable } from '../../../runtime/resources/durable/stored-variables.ts';
 import { withoutPasswords } from '../../failures.ts';
 import { isDatabaseUrl, requireDataDirectory } from '../../storage/places.ts';
@@ -15,6 +15,8 @@ export interface Source {
   /** Instances by name, and then durable archetypes. */
   groups(): AsyncIterable<Group>;
   variables(): AsyncIterable<StoredVariable>;
+  /** Those of the variables, and of the replicas, CRDTs and logs. */
+  resourceNames(): AsyncIterable<string>;
   close(): Promise<void>;
 }
 
@@ -46,6 +48,10 @@ async function openDatabase(url: string, schema: string | undefined): Promise<So
       for (const [owner, storage] of reader.storages)
         for await (const { name, read } of storedVariables(storage)) yield { name: `${owner}/${name}`, read };
     },
+    async *resourceNames() {
+      for (const [owner, storage] of reader.storages)
+        for await (const name of storedResourceNames(storage)) yield `${owner}/${name}`;
+    },
     close: () => reader.close(),
   };
 }
@@ -60,6 +66,7 @@ async function openDirectory(path: string, shown: string): Promise<Source> {
       yield* archetypeGroups(storage);
     },
     variables: () => storedVariables(storage),
+    resourceNames: () => storedResourceNames(storage),
     close: () => storage.close(),
   };
 }

@@ -68,12 +68,16 @@ export class Tally {
     if (doubts.length > 0) this.note(item, 'warn', doubts);
   }
 
-  text(json: boolean): string {
+  /** @param untried The stored resources, which only the JSON lists. */
+  text(json: boolean, untried: readonly string[]): string {
     const counts = [...this.counts].map(([name, count]) => ({ name, ...count }));
     const reasons = [...this.reasons.values()]
       .flatMap((byPattern) => [...byPattern.values()])
       .sort((a, b) => order.indexOf(a.outcome) - order.indexOf(b.outcome) || b.count - a.count);
-    if (json) return `${printable(JSON.stringify({ schema: 1, ok: !this.hasFailures, counts, reasons }))}\n`;
+    if (json) {
+      const report = { schema: 1, ok: !this.hasFailures, counts, reasons };
+      return `${printable(JSON.stringify({ ...report, ...(untried.length > 0 && { untried }) }))}\n`;
+    }
     const table = new Columns().lines([
       ['NAME', ...columns.map((column) => column.toUpperCase())],
       ...counts.map((count) => [count.name, ...columns.map((column) => String(count[column]))]),

@@ -13,6 +13,7 @@ export interface StoredVariable {
 
 /** The names under which replicated variables keep their own records. */
 const ofReplica = /^(incarnation of )?replica .+ of /su;
+const ofIncarnation = /^incarnation of replica .+ of /su;
 
 /** The names below `common`, each with the prefix of its records. */
 async function* namesIn(
@@ -48,6 +49,13 @@ export async function* storedVariables(storage: StorageReader): AsyncGenerator<S
   for await (const [name, key] of namesIn(storage, keyPrefixes.value))
     if (!ofReplica.test(name))
       yield { name, read: async () => openRecord(key, (await storage.get(key)) ?? new Uint8Array()) };
+}
+
+/** Names all that is stored apart from archetypes and instances: variables, replicas, CRDTs and logs. */
+export async function* storedResourceNames(storage: StorageReader): AsyncGenerator<string> {
+  for (const common of [keyPrefixes.structure, keyPrefixes.value, keyPrefixes.log])
+    for await (const [name] of namesIn(storage, common))
+      if (!name.startsWith(archetypePrefix) && !ofIncarnation.test(name)) yield name;
 }
 
 /** The values of all variables, replicas and durable archetypes, and the entries of all logs, in their stored form. */
