@@ -18,6 +18,12 @@ export const amount: Rule = {
 
 export const migration: Rule = { ...callback, isVital: true, aliases: ['migration'] };
 
+/** The schemas of other libraries, such as zod, cannot convert values. */
+export const schema: Rule = {
+  expected: 'a schema that a compiled spec exports for one of its types',
+  accepts: (value) => isFields(value) && typeof value['toValue'] === 'function',
+};
+
 export const source: Rule = {
   expected: 'a Source, from new Source(name, text)',
   accepts: (value) => isFields(value) && typeof value['text'] === 'string',

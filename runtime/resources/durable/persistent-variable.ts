@@ -33,7 +33,10 @@ export class PersistentVariable<T = Plain> extends PersistentStructure {
     initial: T,
     options: PersistentVariableOptions<T>,
   ): Promise<PersistentVariable<T>> {
-    checkResourceOptions('a persistent variable', options, { schema: rule.vital, migrate: rule.migration });
+    checkResourceOptions('a persistent variable', options, {
+      schema: { ...rule.schema, isVital: true },
+      migrate: rule.migration,
+    });
     const { schema, migrate } = options;
     const first = (schema ?? (anyValue as Schema<T>)).toValue(initial, `the initial value of ${name}`);
     const variable = await openStructure(

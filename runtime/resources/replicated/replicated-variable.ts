@@ -21,7 +21,7 @@ import { Reruns } from './turns.ts';
 
 // prettier-ignore
 const optionRules: Rules<ReplicatedVariableOptions<unknown>> = {
-  self: true, addressOf: true, initial: true, name: rule.vital, scheduler: true, schema: true,
+  self: true, addressOf: true, initial: true, name: rule.vital, scheduler: true, schema: rule.schema,
   timeoutMilliseconds: true, lingerMilliseconds: true, trustCopy: rule.vital,
   replicas: rule.required('the ids of the replicas'),
   hub: rule.required('a hub, such as node.hub'),

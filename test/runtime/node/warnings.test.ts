@@ -329,6 +329,14 @@ CONSTANTS Rooms, Most
   });
 });
 
+it('a stored variable refuses the schema of another library', async () => {
+  const node = await testNode({ self: 1, listen: '127.0.0.1:0', storage: rt.newMemoryStorage() });
+  const schema = { parse: Number } as never;
+  const refusal = /schema: expected a schema that a compiled spec exports/u;
+  await expect(node.persistent('a', 0, { schema })).rejects.toThrow(refusal);
+  await expect(node.replicated('b', 0, { replicas: [1], schema })).rejects.toThrow(refusal);
+});
+
 it("a node warns that a variable's migrate needs a schema", async () => {
   const node = await testNode({ storage: rt.newMemoryStorage() });
   await node.persistent('typed', 0, { migrate: Number, schema: integer });
