@@ -6,6 +6,7 @@ import type { Config } from './config/index.ts';
 import { endlessTimeNotes } from './endless-time.ts';
 import { explore, statisticsAfter } from './explore.ts';
 import type { Exploration, ExploreOptions } from './explore.ts';
+import { fewerCallNotes } from './fewer-calls.ts';
 import { endsWithin, startSampler } from './host.ts';
 import { largerMailboxNotes } from './larger-mailboxes.ts';
 import { lateClockNotes } from './late-start-trial.ts';
@@ -189,6 +190,7 @@ async function notesOnProgram(
     ...notes,
     ...(hasRace ? [] : await endlessTimeNotes(judged.model, judged.outcome, options)),
     ...(await largerMailboxNotes(model, outcome, options)),
+    ...(await fewerCallNotes(model, outcome, options)),
     ...(await realStartNotes(model, exploration, notes, options)),
     ...(await unlistedErrorNotes(model, exploration, notes, options)),
   ];

@@ -29,6 +29,7 @@ const doubts = {
   'strong-fairness': 'the runtime gives no strong fairness',
   'forced-timer': 'a timer that keeps being restarted may never expire',
   majority: 'a replicated variable may lose its majority',
+  'fewer-calls': 'a property fails if the host makes fewer calls',
   'output-order': 'outputs may come in another order',
   'late-start': 'a process may start later than in the model',
   race: 'an attempt may always miss its deadline',

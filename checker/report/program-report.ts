@@ -2,6 +2,7 @@
 import { hasBehaviour } from '../../compiler/internals.ts';
 import { capacitiesOf, changesMemory, isInBytes, replacedValues } from '../model/index.ts';
 import type { BuiltModel, Placement } from '../model/index.ts';
+import type { ProgramParameter } from '../model/plan/program-plan.ts';
 import type { ProgramSettings } from '../config/index.ts';
 import { claimedCrashCaveats } from './claimed-crashes.ts';
 import { notesOfKind, withNotes } from './notes.ts';
@@ -120,9 +121,6 @@ function ofSettings(model: BuiltModel, settings: ProgramSettings, placement: Pla
   const fileWriters = parameters
     .filter((one) => one.model === 'FileSystem' && one.mapping.uses.includes('w'))
     .map(({ instance }) => instance.archetype);
-  const inputs = parameters.filter(
-    (one) => (one.model === 'Endpoint' || one.model === 'InputChannel') && one.mapping.uses.includes('r'),
-  );
   const tasks = parameters.filter((one) => one.model === 'Task');
   const hasCrashes = model.crashes !== undefined;
   const isDeployment = model.crashes?.plan.request.deployment !== undefined;
@@ -159,10 +157,7 @@ function ofSettings(model: BuiltModel, settings: ProgramSettings, placement: Pla
     ...(rehearsal?.otherConfig === undefined
       ? []
       : [`The check assumed that run gets --config ${rehearsal.otherConfig} too.`]),
-    ...sentence(
-      inputs.map(({ name }) => name),
-      (names) => `The check gave ${names} only the inputs that the model lists. A run may get others.`,
-    ),
+    ...ofSurroundings(model, placement),
     ...(modulePlace === undefined
       ? []
       : [`The resources, options and values in the module of ${modulePlace} were not checked.`]),
@@ -189,6 +184,32 @@ function ofSettings(model: BuiltModel, settings: ProgramSettings, placement: Pla
         ]
       : []),
     ...(model.crashes === undefined ? [] : ofFullStop(model.crashes)),
+  ];
+}
+
+/** What the model takes for granted of the host and of its machine. No setting can ensure it. */
+function ofSurroundings({ crashes }: BuiltModel, { parameters }: Placement): readonly string[] {
+  const namesOf = (...models: readonly ProgramParameter['model'][]): readonly string[] =>
+    parameters
+      .filter(({ model, mapping }) => models.includes(model) && mapping.uses.includes('r'))
+      .map(({ name }) => name);
+  const hasRestarts = crashes !== undefined && crashes.plan.request.most > 0;
+  return [
+    ...sentence(
+      namesOf('Endpoint', 'InputChannel'),
+      (names) =>
+        `The check gave ${names} only the inputs that the model lists. A run may get others, or fewer.`,
+    ),
+    ...sentence(
+      namesOf('Task'),
+      (names) =>
+        `The check assumed that each call of ${names} ends or has a timeout, and that its function stops at that timeout.`,
+    ),
+    ...sentence(
+      hasRestarts ? namesOf('Clock') : [],
+      (names) =>
+        `The check assumed that the system's time is not set back across a restart, since ${names} would then go back too.`,
+    ),
   ];
 }
 

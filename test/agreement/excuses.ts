@@ -27,6 +27,8 @@ const excusedBy: Readonly<Partial<Record<NoteKind, readonly Symptom[]>>> = {
   'late-decision': [...usually, 'no behaviour'],
   // The campaign's hosts send only the inputs of the model, unless an input has a type.
   'untyped-input': [],
+  // They make all its calls.
+  'fewer-calls': [],
   // They create the files that the model starts with.
   'initial-file': [],
   // All its nodes have the same time.

@@ -438,6 +438,18 @@ export const verdictMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'host-makes-all-calls',
+    promise: 'An ok says if a property fails when the host makes fewer calls.',
+    file: 'checker/fewer-calls.ts',
+    edit: ['(_, position) => shares[position] as number', '(limit) => limit'],
+    caughtBy: [
+      [
+        'checker/report/assumed/fewer-calls.test.ts',
+        'is named in the verdict, and its remedy shows the trace',
+      ],
+    ],
+  },
+  {
     name: 'ids-stay-small',
     promise: 'An ok says if a step fails with the id of a real call.',
     file: 'checker/real-starts.ts',
