@@ -14,7 +14,7 @@ import { except } from '../runtime/tla/index.ts';
 import type { Value } from '../runtime/tla/index.ts';
 import type { ExploreOptions } from './explore.ts';
 import { ExecutableModel } from './model/executable-model.ts';
-import type { BuiltModel, SlotValues } from './model/index.ts';
+import type { BuiltModel } from './model/index.ts';
 import { withChanges } from './model/index.ts';
 import { withMailboxes } from './model/machine/mailboxes.ts';
 import { callsInInitialValues } from './model/plan/time-uses.ts';
@@ -24,7 +24,7 @@ import type { Note } from './report/notes.ts';
 import { effectOf } from './report/outside-search.ts';
 import { safetyChecksOf } from './search/index.ts';
 import type { SearchOutcome } from './search/index.ts';
-import { checkSmallVariant, isSmall, variantOf } from './small-variants.ts';
+import { checkSmallVariant, initialValuesOf, isSmall, variantOf } from './small-variants.ts';
 
 const unfinishedText = `Liveness was checked in full only for the capacity that NewBoundedMailboxes gives each sender. A real mailbox holds ${grouped(defaultMailboxCapacity)} messages by default, and fewer if they are large. So does a node's send buffer for a peer`;
 
@@ -53,9 +53,7 @@ export async function largerMailboxNotes(
 /** A deadlock must not end the search. report/unreached/late-failures.ts looks for those. */
 function withRealCapacities(model: ExecutableModel, slots: readonly number[]): ExecutableModel {
   const variant = variantOf(model, (copy, visit) => {
-    const starts: SlotValues[] = [];
-    copy.initialStates((state) => starts.push(copy.valuesOf(state).slice()));
-    for (const values of starts)
+    for (const values of initialValuesOf(copy))
       visit(copy.stateOf(values.map((value, slot) => (slots.includes(slot) ? enlarged(value) : value))));
   });
   return withChanges(variant, { checksDeadlock: false });

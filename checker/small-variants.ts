@@ -8,7 +8,7 @@ import type { ExploreOptions } from './explore.ts';
 import { unpackedCopyOf } from './model/assemble.ts';
 import type { ExecutableModel } from './model/executable-model.ts';
 import { withChanges } from './model/index.ts';
-import type { State } from './model/index.ts';
+import type { SlotValues, State } from './model/index.ts';
 import { safetyChecksOf } from './search/index.ts';
 import type { SearchOutcome } from './search/index.ts';
 import { checkVariant } from './second-search.ts';
@@ -35,6 +35,12 @@ export function variantOf(
     properties: safetyChecksOf(copy).temporal,
     initialStates: (visit) => initialStates(copy, visit),
   });
+}
+
+export function initialValuesOf(model: ExecutableModel): readonly SlotValues[] {
+  const starts: SlotValues[] = [];
+  model.initialStates((state) => starts.push(model.valuesOf(state).slice()));
+  return starts;
 }
 
 /** True if the search has left room for a second one. */

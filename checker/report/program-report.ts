@@ -191,7 +191,7 @@ function ofSettings(model: BuiltModel, settings: ProgramSettings, placement: Pla
 function ofSurroundings({ crashes }: BuiltModel, { parameters }: Placement): readonly string[] {
   const namesOf = (...models: readonly ProgramParameter['model'][]): readonly string[] =>
     parameters
-      .filter(({ model, mapping }) => models.includes(model) && mapping.uses.includes('r'))
+      .filter(({ model, mapping }) => models.includes(model) && mapping.uses !== '')
       .map(({ name }) => name);
   const hasRestarts = crashes !== undefined && crashes.plan.request.most > 0;
   return [

@@ -440,8 +440,8 @@ export const verdictMutants: readonly CodeMutant[] = [
   {
     name: 'host-makes-all-calls',
     promise: 'An ok says if a property fails when the host makes fewer calls.',
-    file: 'checker/fewer-calls.ts',
-    edit: ['(_, position) => shares[position] as number', '(limit) => limit'],
+    file: 'checker/model/call-limits.ts',
+    edit: ['found.push(lowered);', 'found.push(values);'],
     caughtBy: [
       [
         'checker/report/assumed/fewer-calls.test.ts',

@@ -16,7 +16,8 @@ function server(body: string, most: number, properties = ['Answered']): Case {
       variables calls = NewEndpoint({"a", "b"}, ${most});
       fair process (S = 1) == instance Server(ref calls) mapping @1 via Endpoint;`,
     units: tla`Answered == []<>(OpenCalls(calls) = {})
-      AllServed == <>(Cardinality(AnsweredCalls(calls)) = ${most})`,
+      AllServed == <>(Cardinality(AnsweredCalls(calls)) = ${most})
+      Both == AllServed /\ Answered`,
     options: { properties },
   };
 }
@@ -49,6 +50,10 @@ describe('a property that needs a later call', () => {
     expect(await assumptionsOf(server(inPairs, 2, ['AllServed', 'Answered']))).toEqual([
       afterOne('Answered'),
     ]);
+  });
+
+  it('is found beside such a conjunct', async () => {
+    expect(await assumptionsOf(server(inPairs, 2, ['Both']))).toEqual([afterOne('Both')]);
   });
 
   it('is found if only one endpoint of a map gets a call', async () => {
@@ -87,6 +92,34 @@ it('the verdict says how far the search with fewer calls got', async () => {
   expect(await assumptionsOf(server(inTurn, 11))).toEqual([
     expect.stringMatching(/^scope: Liveness was not checked with fewer, apart from up to \d+$/u),
   ]);
+});
+
+it.each([
+  [tla`[key \in 1..8000 |-> NewEndpoint({"a"}, 1)]`, ''],
+  [tla`<<NewEndpoint({"a"}, 1000)>>`, ', apart from up to 31'],
+])('a tiny model with %s gets few searches', async (endpoints, tried) => {
+  const algorithm = tla`archetype Server(ref api[_]) { one: with (c = api[1]) api[1] := [id |-> c.id, reply |-> 0] }
+    variables calls = ${endpoints};
+    fair process (S = 1) == instance Server(ref calls[_]) mapping @1[_] via Endpoint;`;
+  const options = { properties: ['[]<>(OpenCalls(calls[1]) = {})'] };
+  expect(await assumptionsOf({ algorithm, options })).toEqual([
+    `scope: Liveness was not checked with fewer${tried}`,
+  ]);
+});
+
+it("the verdict says that the inputs of a user's own macro were not lowered", async () => {
+  const algorithm = tla`mapping macro Inputs {
+      read { await $variable > 0; $variable := $variable - 1; yield 1; }
+      write { yield $variable; }
+    }
+    archetype Reader(ref in) variables got = 0; { take: while (TRUE) { got := in } }
+    variables inputs = 2;
+    fair process (R = 1) == instance Reader(ref inputs) mapping @1 via Inputs;`;
+  const options = {
+    properties: ['<>(got = 1)'],
+    ...(await withSettings('macros: { Inputs: InputChannel }')),
+  };
+  expect(await assumptionsOf({ algorithm, options })).toEqual(['scope: Liveness was not checked with fewer']);
 });
 
 describe('with settings, the verdict names', () => {
