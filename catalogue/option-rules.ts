@@ -21,7 +21,7 @@ export const migration: Rule = { ...callback, isVital: true, aliases: ['migratio
 /** The schemas of other libraries, such as zod, cannot convert values. */
 export const schema: Rule = {
   expected: 'a schema that a compiled spec exports for one of its types',
-  accepts: (value) => isFields(value) && typeof value['toValue'] === 'function',
+  accepts: (value) => 'toValue' in Object(value),
 };
 
 export const source: Rule = {

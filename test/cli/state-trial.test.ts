@@ -69,7 +69,9 @@ describe('mpcal-ts state --spec', () => {
       0,
       expect.stringMatching(/were not tried: stock, replica .+ of price\. /u),
     ]);
-    expect(JSON.parse((await trial(text, '--json')).out).untried).toHaveLength(2);
+    expect(JSON.parse((await trial(text, '--json', '--name', 'stock')).out)).toMatchObject({
+      untried: { names: ['stock'], hasMore: false },
+    });
     expect((await trial(text, '--name', 'order')).error).toBe('');
   });
 

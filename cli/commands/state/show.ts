@@ -12,6 +12,7 @@ import type { Group, Item } from './items.ts';
 import { openSource } from './sources.ts';
 import type { Source } from './sources.ts';
 import { Tally } from './tally.ts';
+import type { Untried } from './tally.ts';
 
 const pageSize = 1000;
 const mostUntriedShown = 5;
@@ -138,12 +139,15 @@ async function tryOut(
       throw new Error(`${nothing} at the label ${query.label}. Leave out --label to try them all.`);
     terminal.error(`${printable(nothing)}.\n`);
   }
-  const untried = await untriedIn(source, query);
+  const chosen = query.name ?? query.id;
+  // If the chosen name or id is that of a stored state, the user has not asked about any resource.
+  const untried = chosen === undefined || tally.isEmpty ? await untriedIn(source, chosen) : undefined;
   terminal.out(tally.text(query.json, untried));
-  if (untried.length > 0)
-    terminal.error(
-      `${printable(`Note: these stored resources were not tried: ${untried.join(', ')}. Try a change of their variables with check --from`)}\n`,
-    );
+  if (untried !== undefined) {
+    const names = untried.names.join(', ') + (untried.hasMore ? ' and more' : '');
+    const text = `these stored resources were not tried: ${names}. Try a change of their variables with check --from`;
+    terminal.error(`Note: ${printable(text)}\n`);
+  }
   if (tally.isMigrateUnused)
     terminal.error(
       'Note: migrate never ran, because every stored state fits. Raise version to make it run\n',
@@ -151,13 +155,13 @@ async function tryOut(
   return tally.hasFailures ? exitCode.safety : exitCode.ok;
 }
 
-/** The first names of the stored resources, and `...` if there are more. A user who has chosen a name or an id gets none. */
-async function untriedIn(source: Source, { name, id }: StateArguments): Promise<readonly string[]> {
-  if ((name ?? id) !== undefined) return [];
+/** Undefined if the source has no resource, or none of the chosen name. */
+async function untriedIn(source: Source, chosen: string | undefined): Promise<Untried | undefined> {
   const names: string[] = [];
-  for await (const resource of source.resourceNames()) {
-    if (names.length === mostUntriedShown) return [...names, '...'];
-    names.push(resource);
+  for await (const name of source.resourceNames()) {
+    if (name !== (chosen ?? name)) continue;
+    if (names.length === mostUntriedShown) return { names, hasMore: true };
+    names.push(name);
   }
-  return names;
+  return names.length === 0 ? undefined : { names, hasMore: false };
 }

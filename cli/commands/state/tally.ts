@@ -19,6 +19,12 @@ interface Reason {
   readonly ids: string[];
 }
 
+/** The first few of the stored resources, which `state --spec` does not try. */
+export interface Untried {
+  readonly names: readonly string[];
+  readonly hasMore: boolean;
+}
+
 /** Reasons that differ only in stored data count as one. */
 function patternOf(reason: string): string {
   return reason.replace(/"(?:[^"\\]|\\.)*"|(?<!version |\w)-?\d+/g, '_');
@@ -68,16 +74,14 @@ export class Tally {
     if (doubts.length > 0) this.note(item, 'warn', doubts);
   }
 
-  /** @param untried The stored resources, which only the JSON lists. */
-  text(json: boolean, untried: readonly string[]): string {
+  /** @param untried Only the JSON has it. */
+  text(json: boolean, untried: Untried | undefined): string {
     const counts = [...this.counts].map(([name, count]) => ({ name, ...count }));
     const reasons = [...this.reasons.values()]
       .flatMap((byPattern) => [...byPattern.values()])
       .sort((a, b) => order.indexOf(a.outcome) - order.indexOf(b.outcome) || b.count - a.count);
-    if (json) {
-      const report = { schema: 1, ok: !this.hasFailures, counts, reasons };
-      return `${printable(JSON.stringify({ ...report, ...(untried.length > 0 && { untried }) }))}\n`;
-    }
+    if (json)
+      return `${printable(JSON.stringify({ schema: 1, ok: !this.hasFailures, counts, reasons, untried }))}\n`;
     const table = new Columns().lines([
       ['NAME', ...columns.map((column) => column.toUpperCase())],
       ...counts.map((count) => [count.name, ...columns.map((column) => String(count[column]))]),

@@ -13,7 +13,6 @@ export interface StoredVariable {
 
 /** The names under which replicated variables keep their own records. */
 const ofReplica = /^(incarnation of )?replica .+ of /su;
-const ofIncarnation = /^incarnation of replica .+ of /su;
 
 /** The names below `common`, each with the prefix of its records. */
 async function* namesIn(
@@ -55,7 +54,7 @@ export async function* storedVariables(storage: StorageReader): AsyncGenerator<S
 export async function* storedResourceNames(storage: StorageReader): AsyncGenerator<string> {
   for (const common of [keyPrefixes.structure, keyPrefixes.value, keyPrefixes.log])
     for await (const [name] of namesIn(storage, common))
-      if (!name.startsWith(archetypePrefix) && !ofIncarnation.test(name)) yield name;
+      if (!name.startsWith(archetypePrefix) && !name.startsWith('incarnation of replica ')) yield name;
 }
 
 /** The values of all variables, replicas and durable archetypes, and the entries of all logs, in their stored form. */
