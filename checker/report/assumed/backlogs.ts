@@ -20,7 +20,7 @@
  * A spec with none of these forms gets the note of surplus.ts, unless that can show that its mailboxes stay short.
  */
 import { coreNodes, stepsWithin } from '../../../compiler/internals.ts';
-import type { Section, Step } from '../../../compiler/internals.ts';
+import type { ReadStep, Section, Step } from '../../../compiler/internals.ts';
 import { isFunctionLike, sameValue, toTlaString } from '../../../runtime/tla/index.ts';
 import { elementsOf } from '../../model/machine/callers.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
@@ -324,7 +324,7 @@ function replyTo(
   return relay && `the messages from ${labelOf(relay)} stay unread`;
 }
 
-/** The labels at which a reader waits for the end of the loop or for many messages, before it reads the first. */
+/** The labels at which a reader waits for the end of the loop, for many messages or for a failure, before it reads the first. */
 function waitsInstead(
   program: CheckedProgram,
   reader: ProgramParameter,
@@ -345,7 +345,7 @@ function waitsInstead(
         operandsOf(node).every(({ kind }) => kind !== 'integer'),
     );
   const waits = (section: Section): boolean => {
-    if (awaitsMany(section)) return true;
+    if (awaitsMany(section) || awaitsSuspicion(program, declaration, section)) return true;
     const hasGuard = stepsWithin(section.body).some(({ kind }) => kind === 'await');
     return readsIn(section).some((read) =>
       program
@@ -364,4 +364,22 @@ function waitsInstead(
         .filter((one) => waits(one) && !isTaking(one) && flow.reachedFrom(one.body).some(isTaking))
         .map(({ label }) => `${body.name}.${label}`),
     );
+}
+
+/**
+ * True for `await fd[primary]`, which need not pass while that peer lives. This counts only with settings, because the loop
+ * may be short, and released checks of such a spec must still pass.
+ */
+function awaitsSuspicion(program: CheckedProgram, declaration: number, section: Section): boolean {
+  if (program.model.lowered.settings === undefined) return false;
+  const isAwaited = (read: ReadStep): boolean =>
+    section.body.some(
+      (step) =>
+        step.kind === 'await' &&
+        step.condition.kind === 'temporary' &&
+        step.condition.temporary === read.temporary,
+    );
+  return program
+    .readBy(readsIn(section).filter(isAwaited), declaration)
+    .some(({ model }) => model === 'FailureDetector');
 }

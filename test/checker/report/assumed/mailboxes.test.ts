@@ -417,6 +417,36 @@ describe('a reader that waits for a third process', () => {
   });
 });
 
+describe('a reader that first waits at a failure detector', () => {
+  const standby = (condition: string, options: Case['options']): Case => ({
+    algorithm: tla`archetype Primary(ref net[_]) variables sent = 0; { ${sendAll('net[2]')} }
+      archetype Standby(ref net[_], ref fd[_]) variables m; {
+        wait: await ${condition};
+        take: while (TRUE) { m := net[self] }
+      }
+      variables network = NewMailboxes(1..2), detector = NewFailureDetector(1..2);
+      fair process (P = 1) == instance Primary(ref network[_]) mapping @1[_] via TcpMailbox;
+      fair process (S = 2) == instance Standby(ref network[_], ref detector[_])
+        mapping @1[_] via TcpMailbox mapping @2[_] via FailureDetector;`,
+    options: { properties: ['<>(pc[1] = "Done")'], ...options },
+  });
+
+  it('is doubted with settings, if it waits for a suspicion', async () => {
+    const settings = await withSettings('{}');
+    expect(await notesOf('backlog', standby('fd[1]', settings))).toEqual([
+      expect.stringContaining('its reader waits at Standby.wait'),
+    ]);
+    expect(await notesOf('backlog', standby('fd[1] \\in BOOLEAN', settings))).toEqual([]);
+  });
+
+  it('leaves a note on the loop without settings', async () => {
+    expect(await notesOf('backlog', standby('fd[1]', {}))).toEqual([]);
+    expect(await notesOf('scope', standby('fd[1]', {}))).toContainEqual(
+      expect.stringContaining('Primary.send'),
+    );
+  });
+});
+
 describe('a loop that reads before each send', () => {
   const source = sendAll('net["boss"]');
   const forwarding = (rest = ''): string =>
