@@ -11,7 +11,7 @@ import { compare } from './compare.ts';
 import type { KindName } from './grammar/kinds.ts';
 import { specText } from './grammar/spec-text.ts';
 import { statement } from './grammar/system.ts';
-import type { Process, System } from './grammar/system.ts';
+import type { Process, Stress, System } from './grammar/system.ts';
 import { SystemModel } from './model.ts';
 import { programOf } from './running/program.ts';
 import { Trial } from './running/trial.ts';
@@ -62,6 +62,46 @@ it('validation counts an output as lost if its instance has finished before the 
     expect((await compare(system, seed)).difference).toBeUndefined();
 });
 
+const plainStress: Stress = {
+  durableIds: [],
+  addsTwin: false,
+  joinsNodes: false,
+  limit: 'none',
+  hasPadding: false,
+  ballast: undefined,
+};
+
+/** A process with one step, which has another text under stress. */
+function withStep(id: number, text: string, stressedText = text): Process {
+  const sections = [{ label: `s${id}_0`, body: [{ ...statement(text), stressedText }] }];
+  return { id, life: 'volatile', fairness: 'fair', sections };
+}
+
+it("validation keeps a lost step's write to a replicated variable that only its instance names", async () => {
+  const falseStart = 'either { with (v = r0) { await serial1 < 0; }; } or { skip; };';
+  const write = 'with (v = r0) { serial1 := serial1 + 1; r0 := Stamp(serial1, self, 1); };';
+  const system: System = {
+    ...systemWith('Replicated', 'volatile'),
+    processes: [withStep(1, 'with (v = r0) { r0 := 1; };', `${falseStart} ${write}`)],
+    variables: [{ name: 'r0', kind: 'Replicated', variant: 5, form: 'expression' }],
+    stress: { ...plainStress, durableIds: [1], addsTwin: true },
+  };
+  expect((await compare(system, 5001295)).difference).toBeUndefined();
+});
+
+it('a process that waits for a task wakes when a restart has interrupted the call of another', async () => {
+  const system: System = {
+    ...systemWith('Task', 'volatile'),
+    processes: [
+      withStep(1, 'with (v = r0) { skip; };'),
+      withStep(2, 'r0 := a2;', 'serial2 := serial2 + 1; r0 := Stamp(serial2, self, a2);'),
+    ],
+    variables: [{ name: 'r0', kind: 'Task', variant: 4, form: 'global' }],
+    stress: { ...plainStress, durableIds: [1, 2] },
+  };
+  expect((await compare(system, 5003893)).difference).toBeUndefined();
+});
+
 it('a recording names the replicated variable of a proposal, also after a read of a dummy', async () => {
   const { variables, ...rest } = systemWith('Replicated', 'volatile', 'r0 := 1;', 'a1 := r1; r0 := 0;');
   const system: System = {
@@ -103,14 +143,7 @@ function subscription(step: string): System {
   return {
     ...system,
     processes: [sender, { ...sender, id: 2, sections: [{ label: 's2_0', body: [statement(step)] }] }],
-    stress: {
-      durableIds: [],
-      addsTwin: false,
-      joinsNodes: false,
-      limit: 'none',
-      hasPadding: false,
-      ballast: undefined,
-    },
+    stress: plainStress,
   };
 }
 

@@ -202,7 +202,7 @@ export class Restarts implements RestartModel {
     const { durable, resets, crashes, resumed, starting, deferred, dropped, losable } = this.plans.get(
       restart,
     ) as Plan;
-    const { parts } = this.bound;
+    const { parts, replicated } = this.bound;
     // `disks[n]` is the state with the last n losable steps undone.
     const disks = [present.slice()];
     for (const event of losable) {
@@ -212,7 +212,9 @@ export class Restarts implements RestartModel {
         if (isWritten && durable.has(part)) parts.copy(part, before, state);
       for (const process of event.restarted ?? [event.process])
         if (resumed.has(process))
-          for (const slot of this.replayer.slotsOf(process)) state[slot] = before[slot] as Value;
+          for (const slot of this.replayer.slotsOf(process))
+            // The argument of an instance is a slot of its process. If it is replicated, it keeps the write of a lost step.
+            if (!replicated.has(slot)) state[slot] = before[slot] as Value;
       disks.push(state);
     }
     // A durable archetype that has lost all its steps starts afresh.

@@ -125,8 +125,11 @@ export class Tasks {
   /** Tells a task of the stored state that a restart has cut off its work. */
   interrupt(name: string): void {
     const task = this.named(name);
-    task?.interrupt();
-    if (task !== undefined) this.elements.set(task, name);
+    if (task === undefined) return;
+    task.interrupt();
+    // Another process that shares the task may have resumed first, and wait for this result.
+    task.wake();
+    this.elements.set(task, name);
   }
 
   /** Undefined if the archetype has no such task. An incremental map creates the element. */
