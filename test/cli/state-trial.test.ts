@@ -51,17 +51,17 @@ describe('mpcal-ts state --spec', () => {
   it('names the stored resources, since it does not try them', async () => {
     const { trial } = await site(async (directory) => {
       const { node } = await shop({ directory, self: 1, listen: '127.0.0.1:0' });
-      const { newAFill } = await loadCompiled(
+      const { newAFill } = (await loadCompiled(
         'fill',
         `---- MODULE fill ----
         (* --mpcal fill { archetype AFill(ref stock, ref price) { fill: stock := 1; price := 2; } } *)
         ====`,
-      );
+      )) as Record<'newAFill', Factory>;
       const params = {
         stock: await node.persistent('stock', 0),
         price: await node.replicated('price', 0, { replicas: [1] }),
       };
-      await node.run(newAFill as Factory, { params });
+      await node.run(newAFill, { params });
       return node;
     });
     const { code, error } = await trial(text);

@@ -258,7 +258,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'interrupted-element-forgotten',
     promise: 'A task whose result was not read counts as interrupted.',
     file: 'runtime/kernel/durable-state/tasks.ts',
-    edit: ['if (task !== undefined) this.elements.set(task, name);', ''],
+    edit: ['task.wake();\n    this.elements.set(task, name);', 'task.wake();'],
     caughtBy: [
       [
         'runtime/node/guarantees.test.ts',
