@@ -33,7 +33,9 @@ export class CallLimits {
   static of(initial: readonly SlotValues[], slots: readonly number[]): CallLimits | undefined {
     const starts: Start[] = [];
     for (const values of initial) {
-      const bySlot = slots.map((slot) => limitsIn(values[slot] as Value, slot, []));
+      const bySlot = slots.map((slot) =>
+        limitsIn(values[slot] as Value, []).map((limit) => ({ ...limit, slot })),
+      );
       const limits = bySlot.flat();
       if (limits.length > MOST_LIMITS || bySlot.some(({ length }) => length === 0)) return undefined;
       starts.push({ values, limits });
@@ -53,10 +55,15 @@ export class CallLimits {
   }
 }
 
-function limitsIn(value: Value, slot: number, keys: readonly Value[]): readonly Limit[] {
+/** The calls or inputs that all endpoints or input channels in a value have left. */
+export function callsLeftIn(value: Value): number {
+  return sumOf(limitsIn(value, []));
+}
+
+function limitsIn(value: Value, keys: readonly Value[]): readonly Omit<Limit, 'slot'>[] {
   const calls = isFunctionLike(value) ? value.get('left') : undefined;
-  if (typeof calls === 'number') return [{ slot, path: [...keys, 'left'], calls }];
-  return elementsOf(value, 1).flatMap(([key, part]) => limitsIn(part, slot, [...keys, ...key]));
+  if (typeof calls === 'number') return [{ path: [...keys, 'left'], calls }];
+  return elementsOf(value, 1).flatMap(([key, part]) => limitsIn(part, [...keys, ...key]));
 }
 
 /** Each way to share out the calls, in which no endpoint or channel gets more than its limit. */
@@ -73,6 +80,6 @@ function* withCalls(
   }
 }
 
-function sumOf(limits: readonly Limit[]): number {
+function sumOf(limits: readonly Pick<Limit, 'calls'>[]): number {
   return limits.reduce((sum, { calls }) => sum + calls, 0);
 }

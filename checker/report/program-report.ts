@@ -198,12 +198,17 @@ function ofSurroundings({ crashes }: BuiltModel, { parameters }: Placement): rea
     ...sentence(
       namesOf('Endpoint', 'InputChannel'),
       (names) =>
-        `The check gave ${names} only the inputs that the model lists. A run may get others, or fewer.`,
+        `The check gave ${names} only the inputs that the model lists. A run may get others, fewer, more, or a load that never ends.`,
+    ),
+    ...sentence(
+      namesOf('Endpoint'),
+      (names) =>
+        `The check assumed that no caller of ${names} gives up. The answer to such a caller is lost.`,
     ),
     ...sentence(
       namesOf('Task'),
       (names) =>
-        `The check assumed that each call of ${names} ends or has a timeout, and that its function stops at that timeout.`,
+        `The check assumed that each call of ${names} returns a value that the model lists, fails or times out, and that its function stops at a timeout.`,
     ),
     ...sentence(
       hasRestarts ? namesOf('Clock') : [],

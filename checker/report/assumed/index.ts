@@ -62,6 +62,7 @@ import {
   unlistedErrorsInCode,
 } from './task-errors.ts';
 import { dividesTime, spansAllTimes, variablesWithoutTimes } from './times.ts';
+import { unreadCallNotes } from './unread-calls.ts';
 import { unreadVariablesOf } from './unread-variables.ts';
 import { untypedInputNotes } from './untyped-inputs.ts';
 import { wideInputNotes } from './wide-inputs.ts';
@@ -83,6 +84,7 @@ const rules: readonly Rule[] = [
   forcedTimerNotes,
   steadyLoadNotes,
   heldCallNotes,
+  unreadCallNotes,
   openRequestNotes,
   openTransactionNotes,
   lockedResourceNotes,

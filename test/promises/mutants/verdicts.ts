@@ -450,6 +450,18 @@ export const verdictMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'inputs-stay-unread',
+    promise: 'An ok says if a process may stop reading its inputs.',
+    file: 'checker/report/assumed/unread-calls.ts',
+    edit: ['() => false) > 0', '() => false) > 9'],
+    caughtBy: [
+      [
+        'checker/report/assumed/unread-calls.test.ts',
+        'names an input channel whose consumer may hang, and the remedy shows the trace',
+      ],
+    ],
+  },
+  {
     name: 'ids-stay-small',
     promise: 'An ok says if a step fails with the id of a real call.',
     file: 'checker/real-starts.ts',

@@ -131,8 +131,13 @@ describe('with settings, the verdict names', () => {
   const verdictWith = async (options: Case['options']): Promise<string> =>
     (await reportOf({ algorithm, options: { ...(await withSettings('{}')), ...options } })).message;
 
+  it('each endpoint, whose callers may give up or never rest', async () => {
+    const { message } = await reportOf({ ...server(inTurn, 1), options: await withSettings('{}') });
+    expect(message).toMatch(/Server.api .* a load that never ends.\n.* no caller of Server.api gives up/u);
+  });
+
   it('each task, which may hang or outlive its timeout', async () => {
-    expect(await verdictWith({})).toContain('each call of Job.work ends or has a timeout');
+    expect(await verdictWith({})).toContain('each call of Job.work returns a value that the model lists');
   });
 
   it('each clock, if a node restarts', async () => {
