@@ -76,10 +76,12 @@ async function withFewerCalls(
   first: SearchOutcome,
   options: ExploreOptions,
 ): Promise<Result> {
-  const copy = variantOf(model, (unchanged, visit) => unchanged.initialStates(visit));
+  const merging = variantOf(model, (unchanged, visit) => unchanged.initialStates(visit));
+  // A search with a SYMMETRY may leave liveness undecided.
+  const copy = (merging.withoutSymmetry() ?? merging) as ExecutableModel;
   const limits = inSilence(model, () => CallLimits.of(initialValuesOf(copy), slots));
   if (limits === undefined) return untried;
-  const conjuncts = copy.properties.flatMap((property) =>
+  let conjuncts = copy.properties.flatMap((property) =>
     conjunctsOf(property.formula).map((formula): TemporalProperty => ({ ...property, formula })),
   );
   let statesLeft = MOST_STATES;
@@ -102,9 +104,10 @@ async function withFewerCalls(
       calls += 1;
       continue;
     }
-    const [failed] = result === 'property' ? conjuncts.splice(Number(violated), 1) : [];
+    const failed = result === 'property' ? conjuncts[Number(violated)] : undefined;
     if (failed === undefined) return { kind: 'unfinished', calls };
     if (calls > 0) return { kind: 'violated', calls, property: failed.name };
+    conjuncts = conjuncts.filter((conjunct) => conjunct !== failed);
   }
   return { kind: 'passed' };
 }

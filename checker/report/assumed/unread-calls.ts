@@ -28,7 +28,7 @@ export function unreadCallNotes(program: CheckedProgram): readonly Note[] {
       .map(({ name }) =>
         note(
           'scope',
-          `The spec may stop reading the ${noun} ${name} too early, and no property forbids that. To see the trace, check that its field left becomes 0 in the end`,
+          `The spec may stop reading the ${noun} ${name} too early. To see the trace, check that its field left becomes 0 in the end`,
         ),
       );
   });

@@ -159,7 +159,7 @@ async function tryOut(
 async function untriedIn(source: Source, chosen: string | undefined): Promise<Untried | undefined> {
   const names: string[] = [];
   for await (const name of source.resourceNames()) {
-    if (name !== (chosen ?? name)) continue;
+    if (chosen !== undefined && name !== chosen) continue;
     if (names.length === mostUntriedShown) return { names, hasMore: true };
     names.push(name);
   }

@@ -101,8 +101,8 @@ export class Binder {
   private readonly specsOfMailboxes = new Map<string | undefined, Set<string>>();
   /** The mappings of which the node has warned, each with the topic. */
   private readonly warnedOf = new Set<string>();
-  /** For each stored variable, the mappings whose types it has been tested against. That test reads the whole value. */
-  private readonly testedTypes = new WeakMap<Resource, Set<string>>();
+  /** For each stored variable and mapping, the constants of the last test of its type. That test reads the whole value. */
+  private readonly testedTypes = new WeakMap<Resource, Map<string, Constants>>();
 
   /**
    * @param keep Leaves a resource for the node to close. The context closes all others.
@@ -242,9 +242,10 @@ export class Binder {
     if (found === undefined) return;
     // Each process may use other keys.
     this.warnOnce(plan, 'keys', () => missingKeysWarning(start, plan, found));
-    const tested = this.testedTypes.get(resource) ?? new Set<string>();
-    if (tested.has(placeOf(plan))) return;
-    this.testedTypes.set(resource, tested.add(placeOf(plan)));
+    const tested = this.testedTypes.get(resource) ?? new Map<string, Constants>();
+    const earlier = tested.get(placeOf(plan));
+    if (earlier !== undefined && areIdentical(earlier, start.constants)) return;
+    this.testedTypes.set(resource, tested.set(placeOf(plan), start.constants));
     this.warnOnce(plan, 'type', () => storedTypeWarning(start, plan, found));
   }
 
@@ -333,6 +334,12 @@ export class Binder {
       );
     this.specsOfMailboxes.set(name, specs.add(spec));
   }
+}
+
+type Constants = Start['constants'];
+
+function areIdentical(one: Constants, other: Constants): boolean {
+  return Object.keys({ ...one, ...other }).every((name) => one[name] === other[name]);
 }
 
 /** Names the mapping of one parameter, for all processes that have it. */

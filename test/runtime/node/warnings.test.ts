@@ -299,8 +299,8 @@ CONSTANTS Rooms, Most
 } *)
 ====`;
 
-  /** Stores 3 for the room "a". Then restarts the node, and runs each of the guests. */
-  async function warningsAfterRestart(constants: object, guests: readonly number[]): Promise<string[]> {
+  /** Stores 3 for the room "a". Then restarts the node, and runs a guest with each of the constants. */
+  async function warningsAfterRestart(...starts: readonly object[]): Promise<string[]> {
     const { newAGuest } = (await loadCompiled('rooms', rooms)) as Record<'newAGuest', Factory>;
     const params = { used: { onOneNode: true } };
     const storage = rt.newMemoryStorage();
@@ -308,23 +308,30 @@ CONSTANTS Rooms, Most
     await earlier.run(newAGuest, { self: 1, params, constants: { Rooms: new Set(['a']), Most: 3 } } as never);
     await earlier.close();
     const node = await testNode({ storage: storage.crash() });
-    for (const self of guests) await node.run(newAGuest, { self, params, constants } as never);
+    for (const [place, constants] of starts.entries())
+      await node.run(newAGuest, { self: place + 1, params, constants } as never);
     await node.close();
     return messagesOf(node.warnings, 'STORED_STATE_DIFFERS');
   }
 
   it('gets both warnings if it lacks a key and breaks its type', async () => {
-    const warnings = await warningsAfterRestart({ Rooms: new Set(['a', 'b']), Most: 2 }, [1, 2]);
+    const warnings = await warningsAfterRestart({ Rooms: new Set(['a', 'b']), Most: 2 });
     expect(warnings).toEqual([
       expect.stringContaining('used["b"] is missing'),
       expect.stringContaining('does not have the type of AGuest.used'),
     ]);
   });
 
+  it('is tested again for a process with other constants', async () => {
+    const Rooms = new Set(['a']);
+    expect(await warningsAfterRestart({ Rooms, Most: 3 }, { Rooms, Most: 2 })).toHaveLength(1);
+  });
+
   it('is tested against its type only once, since that takes time for each element', async () => {
     const accepts = vi.spyOn(CheckedType.prototype, 'accepts');
     onTestFinished(() => accepts.mockRestore());
-    expect(await warningsAfterRestart({ Rooms: new Set(['a']), Most: 3 }, [1, 2, 3])).toEqual([]);
+    const constants = { Rooms: new Set(['a']), Most: 3 };
+    expect(await warningsAfterRestart(constants, constants, constants)).toEqual([]);
     expect(accepts.mock.calls.filter(([value]) => value === 3)).toHaveLength(1);
   });
 });

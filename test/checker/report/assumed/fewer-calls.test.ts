@@ -52,6 +52,18 @@ describe('a property that needs a later call', () => {
     ]);
   });
 
+  it('is found under a SYMMETRY', async () => {
+    const given = server(inPairs, 2);
+    const symmetric: Case = {
+      ...given,
+      algorithm: given.algorithm.replace('{"a", "b"}', 'Requests'),
+      constants: 'Requests',
+      units: `${given.units}\nSwaps == Permutations(Requests)`,
+      config: 'CONSTANT Requests = {a, b} SYMMETRY Swaps',
+    };
+    expect(await assumptionsOf(symmetric)).toEqual([afterOne('Answered')]);
+  });
+
   it('is found beside such a conjunct', async () => {
     expect(await assumptionsOf(server(inPairs, 2, ['Both']))).toEqual([afterOne('Both')]);
   });
