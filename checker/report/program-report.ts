@@ -187,35 +187,26 @@ function ofSettings(model: BuiltModel, settings: ProgramSettings, placement: Pla
   ];
 }
 
-/** What the model takes for granted of the host and of its machine. No setting can ensure it. */
+/** What the model takes for granted of the host and of its machine. No setting can ensure it, so one note has it all. */
 function ofSurroundings({ crashes }: BuiltModel, { parameters }: Placement): readonly string[] {
-  const namesOf = (...models: readonly ProgramParameter['model'][]): readonly string[] =>
-    parameters
-      .filter(({ model, mapping }) => models.includes(model) && mapping.uses !== '')
-      .map(({ name }) => name);
+  const used = parameters.filter(({ mapping }) => mapping.uses !== '');
+  const has = (resource: ProgramParameter['model']): boolean => used.some(({ model }) => model === resource);
+  const inputs = used.filter(({ model }) => model === 'Endpoint' || model === 'InputChannel');
   const hasRestarts = crashes !== undefined && crashes.plan.request.most > 0;
-  return [
+  const assumptions = [
+    ...(has('Endpoint') ? ['that no caller gives up'] : []),
+    ...(has('Task') ? ['that each task returns a listed value, fails or stops at its timeout'] : []),
+    ...(has('Clock') && hasRestarts ? ['that no restart sets the time back'] : []),
+  ];
+  const sentences = [
     ...sentence(
-      namesOf('Endpoint', 'InputChannel'),
+      inputs.map(({ name }) => name),
       (names) =>
         `The check gave ${names} only the inputs that the model lists. A run may get others, fewer, more, or a load that never ends.`,
     ),
-    ...sentence(
-      namesOf('Endpoint'),
-      (names) =>
-        `The check assumed that no caller of ${names} gives up. The answer to such a caller is lost.`,
-    ),
-    ...sentence(
-      namesOf('Task'),
-      (names) =>
-        `The check assumed that each call of ${names} returns a value that the model lists, fails or times out, and that its function stops at a timeout.`,
-    ),
-    ...sentence(
-      hasRestarts ? namesOf('Clock') : [],
-      (names) =>
-        `The check assumed that the system's time is not set back across a restart, since ${names} would then go back too.`,
-    ),
+    ...(assumptions.length > 0 ? [`The check assumed ${assumptions.join(', and ')}.`] : []),
   ];
+  return sentences.length > 0 ? [sentences.join(' ')] : [];
 }
 
 /** The variables that only the user's module can bind, and whose elements several processes may have in common. */

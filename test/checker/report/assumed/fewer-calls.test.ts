@@ -134,7 +134,7 @@ it("the verdict says that the inputs of a user's own macro were not lowered", as
   expect(await assumptionsOf({ algorithm, options })).toEqual(['scope: Liveness was not checked with fewer']);
 });
 
-describe('with settings, the verdict names', () => {
+describe('with settings, the verdict says what it assumes of', () => {
   const algorithm = tla`archetype Job(ref work, ref clock) variables result, now; {
       start: work := 1; now := clock;
       finish: result := work;
@@ -145,15 +145,15 @@ describe('with settings, the verdict names', () => {
 
   it('each endpoint, whose callers may give up or never rest', async () => {
     const { message } = await reportOf({ ...server(inTurn, 1), options: await withSettings('{}') });
-    expect(message).toMatch(/Server.api .* a load that never ends.\n.* no caller of Server.api gives up/u);
+    expect(message).toMatch(/Server.api .* a load that never ends. .* no caller gives up/u);
   });
 
   it('each task, which may hang or outlive its timeout', async () => {
-    expect(await verdictWith({})).toContain('each call of Job.work returns a value that the model lists');
+    expect(await verdictWith({})).toContain('each task returns a listed value');
   });
 
   it('each clock, if a node restarts', async () => {
-    expect(await verdictWith({ restarts: 1 })).toContain('Job.clock would then go back');
-    expect(await verdictWith({})).not.toContain('go back');
+    expect(await verdictWith({ restarts: 1 })).toContain('no restart sets the time back');
+    expect(await verdictWith({})).not.toContain('time back');
   });
 });
