@@ -14,15 +14,14 @@ import type { ExploreOptions } from './explore.ts';
 import { CallLimits } from './model/call-limits.ts';
 import { ExecutableModel } from './model/executable-model.ts';
 import { withChanges } from './model/index.ts';
-import type { BuiltModel, TemporalProperty } from './model/index.ts';
+import type { BuiltModel } from './model/index.ts';
 import { hasExcuse } from './model/plan/time-uses.ts';
 import { programFactsOf } from './report/assumed/index.ts';
 import { note } from './report/notes.ts';
 import type { Note } from './report/notes.ts';
 import { effectOf, inSilence } from './report/outside-search.ts';
-import { conjunctsOf } from './search/index.ts';
 import type { SearchOutcome } from './search/index.ts';
-import { checkSmallVariant, initialValuesOf, variantOf } from './small-variants.ts';
+import { checkSmallVariant, initialValuesOf, splitPropertiesOf, variantOf } from './small-variants.ts';
 
 /** All searches together generate about this many states. Even a search of few states takes milliseconds. */
 const MOST_STATES = 5000;
@@ -81,9 +80,7 @@ async function withFewerCalls(
   const copy = (merging.withoutSymmetry() ?? merging) as ExecutableModel;
   const limits = inSilence(model, () => CallLimits.of(initialValuesOf(copy), slots));
   if (limits === undefined) return untried;
-  let conjuncts = copy.properties.flatMap((property) =>
-    conjunctsOf(property.formula).map((formula): TemporalProperty => ({ ...property, formula })),
-  );
+  let conjuncts = splitPropertiesOf(copy);
   let statesLeft = MOST_STATES;
   let calls = 0;
   for (let searches = 0; conjuncts.length > 0 && calls < limits.total; searches += 1) {

@@ -17,16 +17,16 @@ import { ExecutableModel } from './model/executable-model.ts';
 import { leavesOf } from './model/formula.ts';
 import type { Formula } from './model/formula.ts';
 import { classKeyOf, withChanges } from './model/index.ts';
-import type { BuiltModel, State, TemporalProperty } from './model/index.ts';
+import type { BuiltModel, State } from './model/index.ts';
 import { conjunctsOfPlan } from './model/merging/temporal-parts.ts';
 import { formulasOwedBy } from './model/progression.ts';
 import { programFactsOf } from './report/assumed/index.ts';
 import { note } from './report/notes.ts';
 import type { Note } from './report/notes.ts';
 import { stepText } from './report/unreached/scout.ts';
-import { conjunctsOf, isOfEachStep } from './search/index.ts';
+import { isOfEachStep } from './search/index.ts';
 import type { CheckedVariant } from './second-search.ts';
-import { checkSmallVariant } from './small-variants.ts';
+import { checkSmallVariant, splitPropertiesOf } from './small-variants.ts';
 import { allowsTrials } from './start-trials.ts';
 
 /** Each of the two searches may generate twice as many states as the check itself, within these limits. */
@@ -88,9 +88,7 @@ async function trialOf(
 ): Promise<Trial> {
   const mostStates = Math.min(Math.max(LEAST_STATES, 2 * first.outcome.statistics.generated), MOST_STATES);
   const copy = unmergedCopyOf(model);
-  const conjuncts = copy.properties.flatMap((property) =>
-    conjunctsOf(property.formula).map((formula): TemporalProperty => ({ ...property, formula })),
-  );
+  const conjuncts = splitPropertiesOf(copy);
   const ofEachStep = conjuncts.filter(({ formula }) => isOfEachStep(formula));
   const temporal = conjuncts.filter(({ formula }) => !isOfEachStep(formula));
   const tried = assumesOnlyFairness(model)

@@ -8,8 +8,8 @@ import type { ExploreOptions } from './explore.ts';
 import { unpackedCopyOf } from './model/assemble.ts';
 import type { ExecutableModel } from './model/executable-model.ts';
 import { withChanges } from './model/index.ts';
-import type { SlotValues, State } from './model/index.ts';
-import { safetyChecksOf } from './search/index.ts';
+import type { SlotValues, State, TemporalProperty } from './model/index.ts';
+import { conjunctsOf, safetyChecksOf } from './search/index.ts';
 import type { SearchOutcome } from './search/index.ts';
 import { checkVariant } from './second-search.ts';
 import type { CheckedVariant } from './second-search.ts';
@@ -41,6 +41,13 @@ export function initialValuesOf(model: ExecutableModel): readonly SlotValues[] {
   const starts: SlotValues[] = [];
   model.initialStates((state) => starts.push(model.valuesOf(state).slice()));
   return starts;
+}
+
+/** Each conjunct of the model's properties as a property of its own, under the same name. */
+export function splitPropertiesOf({ properties }: ExecutableModel): readonly TemporalProperty[] {
+  return properties.flatMap((property) =>
+    conjunctsOf(property.formula).map((formula) => ({ ...property, formula })),
+  );
 }
 
 /** True if the search has left room for a second one. */

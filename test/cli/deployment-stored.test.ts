@@ -92,12 +92,21 @@ const room = String.raw`\* @values A.used: 0..1
   variables v = 0;
   process (P = 1) == instance A(NewEndpoint({0}, 1), ref v) mapping @1 via Endpoint mapping v via Persistent;`;
 
+const inTwos: readonly Edit[] = [
+  ['0..1', '{0, 2}'],
+  ['used + 1', 'used + 2'],
+];
+
+it('a read of a replicated value that breaks its new type fails the check', async () => {
+  const replicated = room.replace('Persistent', 'Replicated');
+  expect((await checked(replicated, inTwos, 'TRUE')).message).toMatch(
+    /Wrong type in a read of A.used:\s+the value is 1, but must be 0 or 2/u,
+  );
+  expect((await checked(replicated, [['0..1', '0..2']], 'TRUE')).message).not.toContain('breaks');
+});
+
 it('the verdict names a stored value that breaks its new type, although no step reads it', async () => {
-  const narrowed: readonly Edit[] = [
-    ['0..1', '{0, 2}'],
-    ['used + 1', 'used + 2'],
-  ];
-  expect((await checked(room, narrowed, 'TRUE')).message).toContain(
+  expect((await checked(room, inTwos, 'TRUE')).message).toContain(
     'A stored value breaks its new type. v: the value is 1, but must be 0 or 2',
   );
   expect((await checked(room, [['0..1', '0..2']], 'TRUE')).message).not.toContain('breaks');
