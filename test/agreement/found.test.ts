@@ -102,6 +102,13 @@ it('a process that waits for a task wakes when a restart has interrupted the cal
   expect((await compare(system, 5003893)).difference).toBeUndefined();
 });
 
+it('a check does not promise that a slow loop finds its timer running', async () => {
+  const system = systemWith('ElectionTimer', 'volatile', 'while (TRUE) { b1 := IF r0 THEN 1 ELSE 0; };');
+  const variables = system.variables.map((timer) => ({ ...timer, variant: 1 }));
+  for (const seed of [1, 2, 3])
+    expect((await compare({ ...system, variables }, seed)).difference).toBeUndefined();
+});
+
 it('a recording names the replicated variable of a proposal, also after a read of a dummy', async () => {
   const { variables, ...rest } = systemWith('Replicated', 'volatile', 'r0 := 1;', 'a1 := r1; r0 := 0;');
   const system: System = {

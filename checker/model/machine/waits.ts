@@ -11,6 +11,7 @@
  */
 import type { Value } from '../../../runtime/tla/index.ts';
 import { elements, makeRecordFromObject, makeTupleFrom, sameValue } from '../../../runtime/tla/index.ts';
+import { isTimer } from '../plan/timer-uses.ts';
 import type { Timers } from '../plan/timer-uses.ts';
 import { Callers } from './callers.ts';
 import { clocksOf, laterClocks } from './clocks.ts';
@@ -183,9 +184,12 @@ export class Waits implements WaitRecorder {
       : [...waits, ...this.callers.arrivals(process, !this.hasCompleted)];
   }
 
-  /** These reads leave no trace. Fairness ignores a run that changes nothing, so it would choose as a guard does. */
+  /**
+   * These reads can leave no trace, even the expiry of a timer that the step restarts. Fairness ignores a run that changes
+   * nothing, so it would choose as a guard does.
+   */
   private onlyPolls({ reference: { builtIn } }: Access, writes: readonly number[]): boolean {
-    if (builtIn !== 'FailureDetector' && builtIn !== 'MailboxLength') return false;
+    if (builtIn !== 'FailureDetector' && builtIn !== 'MailboxLength' && !isTimer(builtIn)) return false;
     return this.settings.checksLiveness === true && !this.hasChanged(writes);
   }
 

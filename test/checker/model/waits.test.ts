@@ -109,6 +109,17 @@ describe('a guard does not choose', () => {
     expect(await resultOf(system(...parts), `<>(${done})`)).toBe('property');
   });
 
+  it.each([
+    ['ElectionTimer', 'while (r) { skip }'],
+    ['Timer', 'while (r) { r := FALSE }'],
+    ['Timer', '(* @fair *) while (r) { r := FALSE }'],
+  ])('that a slow loop finds its %s running: %s', async (macro, body) => {
+    const alone = (text: string): string => system(macro, 'NewTimer', text, 'skip', '{}');
+    expect(await resultOf(alone(body), `<>(${done})`)).toBe('property');
+    expect(await resultOf(alone(body), `<>(${done})`, { optimize: false })).toBe('property');
+    expect(await resultOf(alone('while (~r) { skip }'), `<>(${done})`)).toBe('ok');
+  });
+
   it('what a detector gives to a loop that polls, if Termination is the only property', async () => {
     const block = system('FailureDetector', detector, 'while (r[2]) { skip }');
     expect(await resultOf(block, 'Termination')).toBe('property');
