@@ -36,6 +36,7 @@ import { reachedBy } from './report/unreached/index.ts';
 import { inOwnRun } from './run.ts';
 import { NondeterministicModel, unguarded } from './search/index.ts';
 import type { Checkpoint, SearchOutcome, StateGraph } from './search/index.ts';
+import { slowBranchNotes } from './slow-branches.ts';
 import type { TraceExpression } from './trace/index.ts';
 import { translationNotes } from './translation.ts';
 import { unlistedErrorNotes } from './unlisted-errors.ts';
@@ -189,6 +190,7 @@ async function notesOnProgram(
   return [
     ...notes,
     ...(hasRace ? [] : await endlessTimeNotes(judged.model, judged.outcome, options)),
+    ...(await slowBranchNotes(judged.model, judged.outcome, options)),
     ...(await largerMailboxNotes(model, outcome, options)),
     ...(await fewerCallNotes(model, outcome, options)),
     ...(await realStartNotes(model, exploration, notes, options)),

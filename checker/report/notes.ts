@@ -27,6 +27,7 @@ const doubts = {
   'distant-mailbox': 'a process may count a mailbox that its node lacks',
   suspicion: 'a process waits to suspect a peer that may stay alive',
   'strong-fairness': 'the runtime gives no strong fairness',
+  'slow-branch': 'a branch with a slow resource may never get its turn',
   'forced-timer': 'a timer that keeps being restarted may never expire',
   majority: 'a replicated variable may lose its majority',
   'fewer-calls': 'a property fails if the host makes fewer calls',

@@ -17,6 +17,7 @@ const excusedBy: Readonly<Partial<Record<NoteKind, readonly Symptom[]>>> = {
   // No two paths of the campaign name the same file, so a path can only fail its step.
   'file-path': ['failure'],
   'strong-fairness': ['no progress'],
+  'slow-branch': ['no progress'],
   majority: ['no progress'],
   suspicion: ['no progress'],
   race: ['no progress'],

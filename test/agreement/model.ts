@@ -19,6 +19,8 @@ import type { Facts } from './running/ending.ts';
 const tla = String.raw;
 const mostStates = 2500;
 
+type Settings = Awaited<ReturnType<typeof parseSettings>>;
+
 /** The subject of a check. */
 export interface Question {
   /** A part of the configuration, such as `INVARIANT Safe`. */
@@ -48,7 +50,7 @@ export class SystemModel {
   readonly ownQuestion: Question;
   readonly extent: StateSpace['extent'];
   private readonly system: System;
-  private readonly settings: Awaited<ReturnType<typeof parseSettings>>;
+  private readonly settings: Settings;
   private readonly own: PreparedModel;
   /** The values of the models' states are only valid until a search begins, so this has copies. */
   private readonly values: Record<'states' | 'resting', readonly (readonly Value[])[]>;
@@ -58,14 +60,14 @@ export class SystemModel {
   /** Gives undefined if the checker refuses the spec with these settings. */
   static async of(system: System): Promise<SystemModel | undefined> {
     try {
-      return new SystemModel(system, await parseSettings('settings.yaml', settingsText(system)));
+      return new SystemModel(system, await settingsOf(system));
     } catch (error) {
       if (error instanceof SpecProblem) return undefined;
       throw error;
     }
   }
 
-  private constructor(system: System, settings: SystemModel['settings']) {
+  private constructor(system: System, settings: Settings) {
     this.system = system;
     this.settings = settings;
     this.ownQuestion = { claims: ownClaims[system.claim.kind] };
@@ -168,8 +170,7 @@ export class SystemModel {
   private async answer(question: Question): Promise<CheckReport | undefined> {
     const isOwn = question === this.ownQuestion;
     const { realConstants } = question;
-    const settings =
-      realConstants && (await parseSettings('settings.yaml', settingsText(this.system, realConstants)));
+    const settings = realConstants && (await settingsOf(this.system, realConstants));
     const model = isOwn ? this.own : this.prepare(question, settings);
     const { extent } = isOwn ? this : stateSpaceOf(model.model);
     return extent === 'too large' ? undefined : (await checkModel(model)).report;
@@ -200,6 +201,13 @@ export class SystemModel {
     if (value === undefined) throw new SpecProblem(diagnostics);
     return value;
   }
+}
+
+/** Only a module can bind a nested archetype, so the settings of a system with one name a module. */
+async function settingsOf(system: System, constants?: Question['realConstants']): Promise<Settings> {
+  const settings = await parseSettings('settings.yaml', settingsText(system, constants));
+  const hasModule = system.variables.some(({ kind }) => kind === 'Nested');
+  return hasModule ? { ...settings, modulePlace: 'settings.yaml:1' } : settings;
 }
 
 /** The checker has no limit on the number of states, so this counts them first. */

@@ -51,6 +51,8 @@ import { sharedBufferNotes } from './shared-buffers.ts';
 import { sharedDirectoryNotes } from './shared-directories.ts';
 import { sharedInputNotes } from './shared-input.ts';
 import { sharedMailboxNotes } from './shared-mailboxes.ts';
+import { slowAccessesOf } from './slow-accesses.ts';
+import type { SlowAccess } from './slow-accesses.ts';
 import { steadyLoadNotes } from './steady-load.ts';
 import { strongFairnessNotes } from './strong-fairness.ts';
 import {
@@ -152,6 +154,8 @@ export interface ProgramFacts {
   unreadVariables(): readonly string[];
   /** See late-starts.ts. */
   initialClockReads(): readonly InitialClockRead[];
+  /** See slow-accesses.ts. */
+  slowAccesses(): readonly SlowAccess[];
   /** See times.ts. */
   dividesTime(): boolean;
   spansAllTimes(): boolean;
@@ -178,6 +182,7 @@ export function programFactsOf(model: BuiltModel): ProgramFacts | undefined {
       ),
     unreadVariables: () => unreadVariablesOf(program),
     initialClockReads: () => initialClockReadsOf(program),
+    slowAccesses: () => slowAccessesOf(program),
     dividesTime: () => dividesTime(program),
     spansAllTimes: () => spansAllTimes(program),
     variablesWithoutTimes: () => variablesWithoutTimes(program),

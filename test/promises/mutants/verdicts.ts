@@ -450,6 +450,13 @@ export const verdictMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'slow-branch-is-forced',
+    promise: 'An ok is doubted if it needs a slow branch to win against one that changes nothing.',
+    file: 'checker/liveness/checked-model.ts',
+    edit: ['isIdle ||= !changesSpec', 'isIdle &&= !changesSpec'],
+    caughtBy: [['checker/report/assumed/slow-branches.test.ts', 'is doubted, until its either is fair']],
+  },
+  {
     name: 'inputs-stay-unread',
     promise: 'An ok says if a process may stop reading its inputs.',
     file: 'checker/report/assumed/unread-calls.ts',
