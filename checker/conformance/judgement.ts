@@ -21,6 +21,7 @@ import { forgottenStart, lostStartNotes, lostStartsIn } from './report/lost-star
 import {
   assumedStepsNote,
   limitNote,
+  manyLossesNote,
   parameterNotes,
   partialNote,
   truncationNote,
@@ -86,7 +87,9 @@ export function judgementOf(
   const senders = unseenSenders(logs, bound, replayer, { differences, blamed }, hasLoggedIds);
   const noVerdictNotes = {
     conforms: options.partial !== true && isPartlyJudged(logs, bound, judged) ? [partialNote] : [],
-    undecided: [limitNote(limit)],
+    undecided: [
+      replayer.unlistedRestart === undefined ? limitNote(limit) : manyLossesNote(replayer.unlistedRestart),
+    ],
     differs: [
       ...resumptionNotes(explanation),
       ...(mayNeedUnjudged || (isTruncated && blamed.size > 0) ? [truncationNote] : []),

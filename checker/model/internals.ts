@@ -4,6 +4,7 @@ export type { CompiledSafety, LoadedProgram } from './compiled-spec.ts';
 export type { SlotValues } from './model.ts';
 export { Machine, force, noInitialState } from './machine/machine.ts';
 export type { MachineSpec, ProcessPlace } from './machine/machine.ts';
+export { unreadMessagesIn } from './machine/mailboxes.ts';
 export { Odometer } from './machine/odometer.ts';
 export { populationOf } from './machine/processes.ts';
 export type { Population } from './machine/processes.ts';

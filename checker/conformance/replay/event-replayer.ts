@@ -35,6 +35,7 @@ import type { ProcessVariable } from '../binding/process-variables.ts';
 import { variablesOf } from '../binding/process-variables.ts';
 import { localMismatch, resumedMismatch } from './locals.ts';
 import type { Mismatch } from './mismatch.ts';
+import { listedStatesAfter } from './restart-model.ts';
 import type { RestartModel, RestartState } from './restart-model.ts';
 import { Script } from './script.ts';
 import { ScriptedMachine } from './scripted-machine.ts';
@@ -56,6 +57,8 @@ export class EventReplayer {
   restarts: RestartModel | undefined = undefined;
   /** If true, an event without a strict outcome is tried again with the user's known differences. */
   acceptsKnownDifferences = false;
+  /** A restart that had too many outcomes to list. It got none, so a failed search then proves nothing. */
+  unlistedRestart: BoundEvent | undefined = undefined;
   private readonly script = new Script();
   private readonly ownSlots: readonly (readonly number[])[];
   private readonly pcSlots: readonly number[];
@@ -232,7 +235,9 @@ export class EventReplayer {
     const outcomes = new ChangeSet();
     const unfit: Change[] = [];
     script.begin(isReadingStart(event) ? event : undefined, isLenient);
-    for (const outcome of (this.restarts as RestartModel).statesAfter(event, state, this.initial)) {
+    const states = listedStatesAfter(this.restarts as RestartModel, event, state, this.initial);
+    if (states === undefined) this.unlistedRestart = event;
+    for (const outcome of states ?? []) {
       const { lost, starting, given, next: shown } = outcome;
       machine.choices.reset();
       do {

@@ -2,19 +2,21 @@
  * The notes of a report. "Conforms" is worth only as much as was compared, so each thing that validation skipped,
  * assumed or took from the log gets a sentence here.
  */
-import { anyCore, stepExpressions, stepsWithin } from '../../../compiler/internals.ts';
+import { anyCore, grouped, stepExpressions, stepsWithin } from '../../../compiler/internals.ts';
 import { sameValue, toTlaString } from '../../../runtime/tla/index.ts';
 import type { RestartRules } from '../../config/assumptions.ts';
 import type { SlotValues } from '../../model/internals.ts';
 import type { BoundLogs } from '../binding/bind-logs.ts';
 import { isConsumed } from '../binding/bind-logs.ts';
 import { hasUnsent } from '../binding/bound-event.ts';
+import type { BoundEvent } from '../binding/bound-event.ts';
 import type { Explanation } from '../search/explanation.ts';
 import type { LoggedSpec } from '../logged-spec.ts';
 import type { Log, LoggedStart } from '../logs/log.ts';
 import { Digest, accessName, placeText, splitName } from '../logs/log.ts';
 import type { SharedVariable } from '../binding/process-variables.ts';
 import type { EventReplayer } from '../replay/event-replayer.ts';
+import { MOST_RESTART_STATES } from '../replay/restart-model.ts';
 import { nameIn } from '../run-time-ids.ts';
 import { shortened } from './reasons.ts';
 import { counted } from './report.ts';
@@ -223,6 +225,14 @@ function hostParameters(start: LoggedStart | undefined): readonly (readonly [nam
 
 export function limitNote(attempts: number): string {
   return `The search stopped after ${counted(attempts, 'attempt')}. Raise --max-attempts to search further.`;
+}
+
+export function manyLossesNote({ logged }: BoundEvent): string {
+  return (
+    `The crash before ${placeText(logged.place)} has over ${grouped(MOST_RESTART_STATES)} possible outcomes, which are too many to try. ` +
+    'The logs do not show which messages it has lost if they are equal, or if a step counts their mailbox. ' +
+    'Number the messages, or record a run with fewer unread ones.'
+  );
 }
 
 export const partialNote =

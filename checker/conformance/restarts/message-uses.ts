@@ -8,12 +8,15 @@
 import type { Value } from '../../../runtime/tla/index.ts';
 import { makeSet } from '../../../runtime/tla/index.ts';
 import { printed } from '../../../runtime/tla/printed.ts';
+import { digestOf } from '../../../runtime/tracing/index.ts';
 import type { ElementUse, ModelledCrash } from '../../model/internals.ts';
+import { unreadMessagesIn } from '../../model/internals.ts';
 import { Digest } from '../logs/log.ts';
+import type { LoggedValue } from '../logs/log.ts';
 import type { BoundLogs } from '../binding/bind-logs.ts';
 import type { BoundEvent, SharedAccess } from '../binding/bound-event.ts';
 
-/** The events that use equal messages of one mailbox. The logs cannot tell such messages apart. */
+/** The events that use equal messages of one mailbox, or messages with one digest. The logs cannot tell such messages apart. */
 interface EqualMessages {
   /** The number of committed sends. */
   writes: number;
@@ -23,13 +26,18 @@ interface EqualMessages {
   readonly lastReads: Map<number, number>;
 }
 
-/** The messages of each part, as `ToString` writes them. */
-type Messages = ReadonlyMap<number, ReadonlyMap<string, EqualMessages>>;
+/** The logged messages of one mailbox. */
+interface Messages {
+  /** True if the logs have only the digest of some message. */
+  readonly hasDigests: boolean;
+  /** By their digests if `hasDigests` is true, and otherwise as `ToString` writes them. */
+  readonly uses: Map<string, EqualMessages>;
+}
 
 export class MessageUses {
   private readonly bound: BoundLogs;
   private readonly uses = new Map<number, Map<string, ElementUse>>();
-  private readonly bySlot = new Map<number, Messages>();
+  private readonly bySlot = new Map<number, ReadonlyMap<number, Messages>>();
 
   constructor(bound: BoundLogs) {
     this.bound = bound;
@@ -53,7 +61,8 @@ export class MessageUses {
     return {
       ...modelled,
       after: (machine, value, indices, crash) => {
-        const messages = [...(byPart.get(this.bound.parts.find(slot, indices) ?? -1) ?? [])];
+        const logged = byPart.get(this.bound.parts.find(slot, indices) ?? -1);
+        const messages = logged === undefined ? [] : usesByText(logged, value);
         const those = (test: (uses: EqualMessages) => boolean): Value =>
           makeSet(messages.filter(([, uses]) => test(uses)).map(([text]) => text));
         const sets = {
@@ -70,36 +79,44 @@ export class MessageUses {
     return [...(this.uses.get(this.bound.parts.find(slot, indices) ?? -1)?.values() ?? [])];
   }
 
-  /** The messages of each mailbox of a variable. A mailbox with an opaque access is left out. */
-  private messagesIn(slot: number): Messages {
+  /** The messages of each mailbox of a variable, by its part. */
+  private messagesIn(slot: number): ReadonlyMap<number, Messages> {
     const { timeline, parts } = this.bound;
-    const byPart = new Map<number, Map<string, EqualMessages>>();
-    const opaque = new Set<number>();
+    const isOfSlot = ({ part }: SharedAccess): boolean => parts.slotOf(part) === slot;
+    const accesses = timeline.flatMap(({ shared }) => shared.filter(isOfSlot));
+    const partsWith = (test: (access: SharedAccess) => boolean): ReadonlySet<number> =>
+      new Set(accesses.filter(test).map(({ part }) => part));
+    // A read of a mailbox's length may count messages that nobody reads, so such a mailbox is left out.
+    const counted = partsWith(({ kind, isMessage }) => kind === 'read' && isMessage === false);
+    const digested = partsWith(({ value }) => value instanceof Digest);
+    const byPart = new Map<number, Messages>();
     for (const { shared, logged, process, position } of timeline)
-      for (const access of shared) {
-        const { part, kind, value } = access;
-        if (parts.slotOf(part) !== slot) continue;
-        if (isOpaque(access)) opaque.add(part);
-        if (opaque.has(part)) continue;
-        const messages = byPart.get(part) ?? new Map<string, EqualMessages>();
-        const text = printed(value as Value);
-        const uses = messages.get(text) ?? {
-          writes: 0,
-          isTaken: false,
-          lastReads: new Map<number, number>(),
-        };
-        byPart.set(part, messages.set(text, uses));
+      for (const { part, kind, value } of shared.filter(isOfSlot)) {
+        if (counted.has(part)) continue;
+        const messages: Messages = byPart.get(part) ?? { hasDigests: digested.has(part), uses: new Map() };
+        const key = keyOf(value, messages);
+        const uses = messages.uses.get(key) ?? { writes: 0, isTaken: false, lastReads: new Map() };
+        byPart.set(part, messages);
+        messages.uses.set(key, uses);
         if (kind === 'read') uses.lastReads.set(process, position);
         if (logged.isAborted) continue;
         if (kind === 'read') uses.isTaken = true;
         else uses.writes += 1;
       }
-    for (const part of opaque) byPart.delete(part);
     return byPart;
   }
 }
 
-/** A digest hides its message, and a read of a mailbox's length may count messages that nobody reads. */
-function isOpaque({ kind, isMessage, value }: SharedAccess): boolean {
-  return value instanceof Digest || (kind === 'read' && isMessage === false);
+function keyOf(message: LoggedValue, { hasDigests }: Messages): string {
+  if (message instanceof Digest) return message.text;
+  return hasDigests ? digestOf(message) : printed(message);
+}
+
+/** Pairs messages, as `ToString` writes them, with their uses. A digest does not give that text, but the mailbox does. */
+function usesByText(messages: Messages, mailbox: Value): readonly (readonly [string, EqualMessages])[] {
+  if (!messages.hasDigests) return [...messages.uses];
+  return unreadMessagesIn(mailbox).flatMap((message) => {
+    const uses = messages.uses.get(keyOf(message, messages));
+    return uses === undefined ? [] : [[printed(message), uses] as const];
+  });
 }

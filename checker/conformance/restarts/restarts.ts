@@ -16,6 +16,7 @@
  */
 import type { Value } from '../../../runtime/tla/index.ts';
 import { TlaEvaluationError } from '../../../runtime/tla/index.ts';
+import { noteEnumeration } from '../../../runtime/tla/enumeration-meter.ts';
 import type { RestartRules } from '../../config/assumptions.ts';
 import { suggestion } from '../../config/assumptions.ts';
 import { ExpressionProblem } from '../../model/index.ts';
@@ -237,6 +238,7 @@ export class Restarts implements RestartModel {
         );
       }),
     );
+    let count = 0;
     // If no state fits, keep the one that loses nothing. The next event then fails, and the report names the
     // difference.
     return (fitting.length > 0 ? fitting : outcomes.slice(0, 1)).flatMap((outcome) =>
@@ -245,7 +247,10 @@ export class Restarts implements RestartModel {
         for (const part of reset) parts.copy(part, initial, state);
         for (const process of dropped)
           for (const slot of this.replayer.localsOf(process)) state[slot] = initial[slot] as Value;
-        return afterModelledCrashes(this.replayer.machine, state, crashes).map((after) => ({
+        const states = afterModelledCrashes(this.replayer.machine, state, crashes);
+        count += states.length;
+        noteEnumeration(count);
+        return states.map((after) => ({
           ...outcome,
           deferred: new Set(deferred.keys()),
           state: this.withRecovery(after, reset),

@@ -109,6 +109,10 @@ export class Search {
           return { kind: 'undecided' };
         }
         const blamed = this.advance(point);
+        if (this.replayer.unlistedRestart !== undefined) {
+          this.noteStuck();
+          return { kind: 'undecided' };
+        }
         if (blamed === undefined) break;
         this.lastBlamed = blamed;
         path.pop();

@@ -12,6 +12,7 @@ import {
   sameValue,
   toTlaString,
 } from '../../../runtime/tla/index.ts';
+import { noteEnumeration } from '../../../runtime/tla/enumeration-meter.ts';
 import { suggestion } from '../../config/index.ts';
 import type { SlotValues } from '../model.ts';
 import type { Machine, ProcessPlace } from './machine.ts';
@@ -82,7 +83,10 @@ export function modelledCrashes(
   }));
 }
 
-/** Every state that the restart operators allow. Throws TlaEvaluationError. */
+/**
+ * Every state that the restart operators allow. Their number is a product, which the enumeration meter sees before they are
+ * listed. Throws TlaEvaluationError.
+ */
 export function afterModelledCrashes(
   machine: Machine,
   state: SlotValues,
@@ -99,6 +103,7 @@ export function afterModelledCrashes(
       for (const key of elements(domain(value))) {
         const old = applyFunction(value, key);
         const own = outcomes(old, [...indices, key], `${place} ${toTlaString(key)}`);
+        noteEnumeration(wholes.length * own.length);
         wholes = wholes.flatMap((whole) => own.map((one) => (one === old ? whole : except(whole, key, one))));
       }
       return wholes;
@@ -109,11 +114,12 @@ export function afterModelledCrashes(
       if (!byPlace.has(place)) known.set(value, byPlace.set(place, computed(value, indices, place)));
       return byPlace.get(place) as readonly Value[];
     };
-    states = states.flatMap((each) =>
-      outcomes(each[slot] as Value, [], '').map((value) =>
-        value === each[slot] ? each : each.with(slot, value),
-      ),
-    );
+    const { length } = states;
+    states = states.flatMap((each) => {
+      const values = outcomes(each[slot] as Value, [], '');
+      noteEnumeration(length * values.length);
+      return values.map((value) => (value === each[slot] ? each : each.with(slot, value)));
+    });
   }
   return states;
 }

@@ -352,6 +352,7 @@ export function setMapMany(sets: readonly Value[], body: (...xs: Value[]) => Val
 /** Calls visit with every combination of elements, the last set varying fastest. */
 function forEachCombination(sets: readonly Value[], visit: (xs: Value[]) => void, at?: Site): void {
   const arrays = sets.map((set) => elements(set, at));
+  noteEnumeration(arrays.reduce((product, { length }) => product * length, 1));
   const walk = (depth: number, chosen: Value[]): void => {
     const array = arrays[depth];
     if (array === undefined) visit(chosen);

@@ -2,6 +2,8 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { conformanceText, validateRun } from '../../../../checker/index.ts';
 import type { ConformanceReport, Log, ValidationOptions } from '../../../../checker/index.ts';
 import * as rt from '../../../../runtime/index.ts';
+import { makeTupleFrom, toTlaString } from '../../../../runtime/tla/index.ts';
+import { digestOf } from '../../../../runtime/tracing/index.ts';
 import { recorded } from '../../../conformance/recording.ts';
 import type { Factory } from '../../../runtime/node/fixtures.ts';
 import { edited, loadCompiled } from '../../../specs/compiled-spec.ts';
@@ -164,9 +166,7 @@ EXTENDS Naturals
 
 describe('a receiver that crashes with unread messages from many senders', () => {
   const senders = Array.from({ length: 12 }, (_, index) => index + 1);
-  const fanIn = specOf(
-    'fanIn',
-    `---- MODULE fanIn ----
+  const fanInText = `---- MODULE fanIn ----
 EXTENDS Naturals, Resources
 (* --mpcal fanIn {
   archetype ASender(ref net[_], step) variables n = 0; { send: while (TRUE) { n := n + step; net[0] := <<self, n>>; } }
@@ -175,17 +175,18 @@ EXTENDS Naturals, Resources
   process (S \\in 1..12) == instance ASender(ref network[_], 1) mapping network[_] via TcpMailbox;
   process (R = 0) == instance AReceiver(ref network[_]) mapping network[_] via TcpMailbox;
 } *)
-====`,
-  );
+====`;
+  const fanIn = specOf('fanIn', fanInText);
   /** Each sender sends three messages. The restarted receiver takes those in `taken` from each. */
-  const run = (taken: readonly number[], step = '1'): ConformanceReport => {
+  const run = (taken: readonly number[], step = '1', logged = toTlaString): ConformanceReport => {
+    const message = (id: number, n: number): string => logged(makeTupleFrom([id, n]));
     const sent = senders.map((id) => ({
       of: `ASender(${id})@s${id}`,
       header: { params: { 'ASender.step': step } },
-      lines: [1, 2, 3].map((n) => `send -> send: write net[0] = <<${id}, ${n}>>`),
+      lines: [1, 2, 3].map((n) => `send -> send: write net[0] = ${message(id, n)}`),
     }));
     const lines = senders.flatMap((id) =>
-      taken.map((n) => `take -> take: receive net[0] = <<${id}, ${n}>> | ASender(${id})@s${id}:${n}`),
+      taken.map((n) => `take -> take: receive net[0] = ${message(id, n)} | ASender(${id})@s${id}:${n}`),
     );
     const lives = [
       { of: 'AReceiver(0)@a', lines: [] },
@@ -200,6 +201,27 @@ EXTENDS Naturals, Resources
 
   it('must not lose a message between two that arrive', () => {
     expect(run([1, 3]).result).not.toBe('conforms');
+  });
+
+  it('is judged just as quickly if the logs have only their digests', () => {
+    expect(run([2, 3], '1', digestOf).result).toBe('conforms');
+    expect(run([1, 3], '1', digestOf).result).not.toBe('conforms');
+  });
+
+  it('gets no verdict if they are equal, so that every combination may be lost', () => {
+    const sent = senders.map((id) => ({
+      of: `ASender(${id})@s${id}`,
+      lines: [1, 2, 3].map(() => 'send -> send: write net[0] = 0'),
+    }));
+    const clock = senders.map((id) => `ASender(${id})@s${id}:3`).join(' | ');
+    const lives = [
+      { of: 'AReceiver(0)@a', lines: [`take -> take: receive net[0] = 0 | ${clock}`] },
+      { of: 'AReceiver(0)@b', lines: ['take -> take: receive net[0] = 0', end] },
+    ];
+    const equal = specOf('fanIn', fanInText.replace('<<self, n>>', '0'));
+    const { result, notes } = validateRun(equal, recordings([...sent, ...lives]));
+    expect(result).toBe('undecided');
+    expect(notes.join()).toMatch(/The crash before .* has over 1,000,000 possible outcomes/u);
   });
 
   it('has a note on a value parameter that differs from the spec', () => {
