@@ -10,6 +10,7 @@ import { fewerCallNotes } from './fewer-calls.ts';
 import { endsWithin, startSampler } from './host.ts';
 import { largerMailboxNotes } from './larger-mailboxes.ts';
 import { lateClockNotes } from './late-start-trial.ts';
+import { longerClockNotes } from './longer-clocks.ts';
 import { ExpressionProblem, Phase, ProfiledModel, newProfileMemory } from './model/index.ts';
 import type { Model } from './model/index.ts';
 import { checkRunOptions } from './options.ts';
@@ -149,6 +150,10 @@ async function checked(prepared: PreparedModel, options: CheckOptions, threads: 
     ? await notesOnProgram(model, exploration, exploring)
     : weakenedNotes(model);
   const reached = shown.result === 'ok' ? reachedBy(model, outcome.statistics, endsWithin) : undefined;
+  const ofLongerClocks =
+    reached === undefined
+      ? []
+      : await longerClockNotes(model, outcome, [...reached.notes, ...ofProgram], exploring);
   const report = {
     ...reportOf(model, shortest, outcome, expressions),
     unreached: reached?.unreached,
@@ -159,6 +164,7 @@ async function checked(prepared: PreparedModel, options: CheckOptions, threads: 
       ...notes,
       ...limited.notes,
       ...(reached?.notes ?? []),
+      ...ofLongerClocks,
       ...ofProgram,
       ...(hasPassed(shown) ? [...propertyNotes(model), ...archetypeNotes(model)] : []),
       ...counterexampleNotes(model, shortest, figures),

@@ -63,7 +63,7 @@ import {
   tasksWithErrors,
   unlistedErrorsInCode,
 } from './task-errors.ts';
-import { dividesTime, spansAllTimes, variablesWithoutTimes } from './times.ts';
+import { dividesTime, spansAllTimes, variablesApartFromClocks, variablesWithoutTimes } from './times.ts';
 import { unreadCallNotes } from './unread-calls.ts';
 import { unreadVariablesOf } from './unread-variables.ts';
 import { untypedInputNotes } from './untyped-inputs.ts';
@@ -160,6 +160,7 @@ export interface ProgramFacts {
   dividesTime(): boolean;
   spansAllTimes(): boolean;
   variablesWithoutTimes(): readonly string[];
+  variablesApartFromClocks(): readonly string[];
 }
 
 export function programFactsOf(model: BuiltModel): ProgramFacts | undefined {
@@ -186,6 +187,7 @@ export function programFactsOf(model: BuiltModel): ProgramFacts | undefined {
     dividesTime: () => dividesTime(program),
     spansAllTimes: () => spansAllTimes(program),
     variablesWithoutTimes: () => variablesWithoutTimes(program),
+    variablesApartFromClocks: () => variablesApartFromClocks(program),
   };
 }
 

@@ -46,7 +46,19 @@ export function variablesWithoutTimes(program: CheckedProgram): readonly string[
     decide: (core) =>
       operatorOf(core) === '-' ? operandsOf(core).every((one) => times.carries(one)) : undefined,
   });
-  const getsTime = (holder: object): boolean => times.reaches(holder) || durations.reaches(holder);
+  return variablesExcept(program, (holder) => times.reaches(holder) || durations.reaches(holder));
+}
+
+/** Those of them whose values are in no way computed from a time. A time may still decide which statement sets them. */
+export function variablesApartFromClocks(program: CheckedProgram): readonly string[] {
+  const computed = new DataFlow(program, {
+    resources: program.parametersWith('Clock'),
+    decide: (core, flow) => operandsOf(core).some((operand) => flow.carries(operand)) || undefined,
+  });
+  return variablesExcept(program, (holder) => computed.reaches(holder));
+}
+
+function variablesExcept(program: CheckedProgram, getsTime: (holder: object) => boolean): readonly string[] {
   const { bySymbol } = program.model.spec.layout;
   const locals = program.initialLocals.flatMap(([local]) =>
     getsTime(local) ? [] : (bySymbol.get(local) ?? []),

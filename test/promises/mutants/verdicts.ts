@@ -457,6 +457,15 @@ export const verdictMutants: readonly CodeMutant[] = [
     caughtBy: [['checker/report/assumed/slow-branches.test.ts', 'is doubted, until its either is fair']],
   },
   {
+    name: 'clock-limits-timeouts',
+    promise: 'An ok is doubted if an invariant of a small model fails after a few more timeouts.',
+    file: 'checker/longer-clocks.ts',
+    edit: ['FACTOR * end', 'end'],
+    caughtBy: [
+      ['checker/report/assumed/longer-clocks.test.ts', 'is doubted, and a later end shows the trace'],
+    ],
+  },
+  {
     name: 'inputs-stay-unread',
     promise: 'An ok says if a process may stop reading its inputs.',
     file: 'checker/report/assumed/unread-calls.ts',

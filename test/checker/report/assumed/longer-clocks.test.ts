@@ -1,0 +1,50 @@
+/** A clock that ends limits the number of timeouts, and a real one does not. */
+import { describe, expect, it } from 'vitest';
+import { notesOf, reportOf } from './specs.ts';
+import type { Case } from './specs.ts';
+
+const tla = String.raw;
+
+/** After each timeout, the process turns to some server. `story` lists those, and ends with 0 after an answer. */
+function retrying(options: Case['options'], end = 2): Case {
+  return {
+    algorithm: tla`archetype A(ref clock, ref out) variables deadline = 0, last = [at |-> 0]; {
+        send: deadline := clock + 1; last := [at |-> clock];
+        wait: either { out := 0 } or { await clock >= deadline; with (server \in 1..3) { out := server }; goto send }
+      }
+      variables story = <<>>;
+      fair process (P = 1) == instance A(NewClock(${end}), ref story) mapping @1 via Clock mapping @2 via OutputChannel;`,
+    units: tla`NeverSo == story # <<3, 1, 2, 0>>`,
+    options,
+  };
+}
+
+const doubtsOf = async (given: Case): Promise<readonly string[]> =>
+  (await notesOf('short-clock', given)).filter((text) => text.includes('times as long'));
+
+describe('an invariant that fails only after more timeouts', () => {
+  it('is doubted, and a later end shows the trace', async () => {
+    const options = { invariants: ['NeverSo'] };
+    expect(await doubtsOf(retrying(options))).toEqual([
+      expect.stringContaining('The invariant NeverSo fails if it lasts 3 times as long'),
+    ]);
+    expect((await reportOf(retrying(options, 6))).result).toBe('invariant');
+  });
+
+  it('is doubted as a part of a property', async () => {
+    expect(await doubtsOf(retrying({ properties: [tla`[]NeverSo /\ <>(deadline > 0)`] }))).toHaveLength(1);
+  });
+
+  it('is doubted beside one that only describes the bound', async () => {
+    const invariants = [tla`deadline \in 0..3`, 'NeverSo'];
+    expect(await doubtsOf(retrying({ invariants }))).toEqual([expect.stringContaining('NeverSo')]);
+  });
+});
+
+it.each([
+  tla`deadline \in 0..3`,
+  tla`last \in [at : 0..2]`,
+  tla`\A i \in DOMAIN story : i < Len(story) => story[i] > 0`,
+])('longer clocks raise no doubt about %s', async (invariant) => {
+  expect(await doubtsOf(retrying({ invariants: [invariant] }))).toEqual([]);
+});
