@@ -183,6 +183,18 @@ function counting(index: string, hasTwin: boolean): System {
   };
 }
 
+it('a host that lists the counted mailboxes may start their readers last', async () => {
+  const processes = [
+    { ...withStep(1, 'either { await r0x[2] < 1; } or { a1 := r0[self]; };'), hasTwin: true },
+    withStep(2, 'a2 := r0[self];'),
+    withStep(3, 'a3 := r0[self];'),
+  ].map((one) => ({ ...one, isNeighbour: true }));
+  const claim = { kind: 'termination', ids: [1] } as const;
+  const system: System = { ...systemWith('MailboxLength', 'volatile'), processes, claim };
+  for (const seed of [1, 2, 3])
+    expect(await compare(system, seed)).toMatchObject({ verdict: 'passed', difference: undefined });
+});
+
 /** Twins on one node count a mailbox that no process reads. */
 function countingUnread(): System {
   const system = systemWith('MailboxLength', 'volatile', 'await r0x[2] < 2;');

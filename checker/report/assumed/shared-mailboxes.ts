@@ -50,7 +50,7 @@ function unknownMailboxTexts(readers: readonly Resource[]): readonly string[] {
   const names = readers.filter(({ indices }) => indices === undefined).map(({ parameter }) => parameter.name);
   if (names.length === 0) return [];
   return [
-    `Assumed: each mailbox that is read or counted through ${[...new Set(names)].join(' or ')} is on the node of that process. ` +
+    `Assumed: each mailbox that is read or counted through ${[...new Set(names)].join(' or ')} is on the node of that process, and open by its first step. ` +
       'The spec does not tell run which those are, so put all readers of a mailbox on one node, and list its mailboxes in the settings or in your host',
   ];
 }

@@ -62,7 +62,8 @@ export class MailboxLength extends Resource {
     if (mailbox !== undefined) return mailbox;
     throw new ResourceError(
       'RESOURCE_INDEX_OUTSIDE_DOMAIN',
-      `${toTlaString(id)} is no local mailbox: only those of this node have a length here. Run its reader on this node, or let it report the length in a message`,
+      `${toTlaString(id)} is no local mailbox: only those of this node have a length here. ` +
+        'Start its reader on this node first, list it in the option local, or let its reader report the length in a message',
     );
   }
 }

@@ -7,6 +7,8 @@ import type { Addresses } from '../../../runtime/launch/running/rpc.ts';
 import type { Wiring } from '../../../runtime/launch/running/wiring.ts';
 import type { ResourceMaker } from '../../../runtime/launch/types.ts';
 import { modelsOfInstances } from '../../../runtime/node/binding/types.ts';
+import type { Plan } from '../../../runtime/node/binding/plan.ts';
+import type { Value } from '../../../runtime/tla/index.ts';
 import type { World } from '../../../simulation/index.ts';
 import { currentTenant } from '../../../simulation/tenant.ts';
 import { processOf } from '../grammar/system.ts';
@@ -209,10 +211,25 @@ export class Host {
     return this.cluster.program[`new${archetype.name}`] as Factory;
   }
 
+  /**
+   * `run` opens all mailboxes before the first step, but this host starts its processes in turn. So if the spec does not tell
+   * which mailboxes a process counts, the host lists those of its node, as the manual says.
+   */
+  private countedMailboxes(self: number, { model, mapping }: Plan): { local?: readonly Value[] } {
+    const { processes } = this.planned;
+    const usesOf = ({ references }: BoundProcess): readonly Reference[] =>
+      references.filter((one) => one.mapping.variable === mapping.variable);
+    const countsAny = usesOf(processes.find((one) => one.self === self) as BoundProcess).some(
+      ({ plan, elements }) => plan?.model === 'MailboxLength' && elements === undefined,
+    );
+    if (!isMailbox(model) || !countsAny) return {};
+    return { local: processes.flatMap(usesOf).flatMap(({ plan }) => plan?.ids ?? []) };
+  }
+
   private parameterOf(self: number, { name, plan, given, stream }: Reference): unknown {
     const { system, wiring, outside } = this.cluster;
     if (plan === undefined) return (given as ResourceMaker).create({ node: this.node, self, constants: {} });
-    const options = wiring.optionsOf(plan, this.planned);
+    const options = { ...wiring.optionsOf(plan, this.planned), ...this.countedMailboxes(self, plan) };
     // The launcher's addresses would replace the `peers`, and they lack the processes that only send.
     if (this.client !== undefined && isMailbox(plan.model))
       return { ...options, addressOf: undefined, connectTo: this.client.connectTo };
