@@ -58,11 +58,13 @@ export function outputOrderNotes(program: CheckedProgram): readonly Note[] {
         `Assumed: the hosts get the outputs in the order of their steps, or else ${broken} fails. ${remedy}${remedyForAnswers}`,
       ),
     ];
-  // The views end with the model's clock, and the program goes on.
-  const areAllViews = isComplete && program.parametersWith('Clock').length === 0;
-  const assumptions = ordersReadBy(program, observersOf(program, !areAllViews));
+  const assumptions = ordersReadBy(program, observersOf(program, !isComplete));
   if (assumptions.length > 0) return assumptions.map((text) => note('output-order', `${text}. ${remedy}`));
-  return [...slowConsumerNotes(program), ...unsearchedNotes(program, !isComplete)];
+  return [
+    ...(isComplete ? lateOrderNotes(program) : []),
+    ...slowConsumerNotes(program),
+    ...unsearchedNotes(program, !isComplete),
+  ];
 }
 
 /** One sentence, without its full stop, for each output that has several writers and whose order a formula can see. */
@@ -80,6 +82,20 @@ function ordersReadBy(program: CheckedProgram, formulas: readonly Core[]): reado
     );
   }
   return [...texts];
+}
+
+/**
+ * The views end with the model's clock. An invariant that has held in all of them is probably right, and released checks of
+ * such specs must still pass. So this is a doubt only with settings.
+ */
+function lateOrderNotes(program: CheckedProgram): readonly Note[] {
+  if (program.parametersWith('Clock').length === 0) return [];
+  return ordersReadBy(program, observersOf(program, true)).map((text) =>
+    note(
+      program.model.lowered.settings === undefined ? 'scope' : 'output-order',
+      `${text}. It holds in all other orders too, but was tried only up to the end of the clock. ${remedy}`,
+    ),
+  );
 }
 
 /**

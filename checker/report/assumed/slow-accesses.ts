@@ -16,7 +16,7 @@ export interface SlowAccess {
   readonly step: number;
   /** The name of the archetype's parameter. */
   readonly parameter: string;
-  /** False if the parameter has a quick built-in resource by default, and nothing suggests that the host replaces it. */
+  /** True for a file, and for any resource that the module of the settings may create. False if nothing is known of the host. */
   readonly isLikely: boolean;
 }
 
@@ -24,7 +24,7 @@ export function slowAccessesOf(program: CheckedProgram): readonly SlowAccess[] {
   const { steps, parts, lowered } = program.model;
   const { settings } = lowered;
   const isLikely = ({ model }: ProgramParameter): boolean =>
-    model === undefined || model === 'FileSystem' || settings?.modulePlace !== undefined;
+    model === 'FileSystem' || settings?.modulePlace !== undefined;
   return steps.flatMap(({ process, span, isOfArchetype }, step) => {
     const declaration = parts.population.places[process]?.declaration;
     const section = parts.sections.find((one) => one.section.span === span)?.section;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { notesOf } from './specs.ts';
+import { notesOf, withSettings } from './specs.ts';
 import type { Case } from './specs.ts';
 
 const tla = String.raw;
@@ -49,13 +49,18 @@ it.each<[string, string?]>([
   expect(await notesOf('output-order', claiming(claim, units))).toEqual([]);
 });
 
-it('doubts an order that holds in every view, if the views end with a clock', async () => {
+it('names an order that holds in every view, if the views end with a clock', async () => {
   const algorithm = tla`archetype A(ref out, ref clock) { a: await clock >= 1; out := 1; } variables lines = <<>>;
     process (P \in 1..2) == instance A(ref lines, NewClock(1)) mapping lines via OutputChannel mapping @2 via Clock;`;
   const naming = (claim: string): Case => ({ algorithm, options: { invariants: [claim] } });
   const ordered = naming(tla`lines # <<>> => Head(lines) = 1`);
-  expect(await notesOf('output-order', ordered)).toEqual([expect.stringContaining('which a formula reads')]);
-  expect(await notesOf('output-order', naming('Len(lines) <= 2'))).toEqual([]);
+  expect(await notesOf('output-order', ordered)).toEqual([]);
+  expect(await notesOf('scope', ordered)).toEqual([
+    expect.stringContaining('only up to the end of the clock'),
+  ]);
+  expect(await notesOf('scope', naming('Len(lines) <= 2'))).toEqual([]);
+  const options = { ...ordered.options, ...(await withSettings('{}')) };
+  expect(await notesOf('output-order', { ...ordered, options })).toHaveLength(1);
 });
 
 it('reads properties too', async () => {

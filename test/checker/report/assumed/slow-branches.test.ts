@@ -46,8 +46,9 @@ describe('a property that needs a slow branch', () => {
     expect(await kindsOf(given)).toEqual(['slow-branch']);
   });
 
-  it("is doubted for a macro of the user's own", async () => {
-    expect(await kindsOf(poller(writing, 'Remote'))).toEqual(['slow-branch']);
+  it("is named for a macro of the user's own, and doubted once a module binds it", async () => {
+    expect(await kindsOf(poller(writing, 'Remote'))).toEqual(['host']);
+    expect(await kindsOf(poller(writing, 'Remote'), 'module: ./host.js')).toEqual(['slow-branch']);
   });
 
   it.each([
