@@ -35,7 +35,7 @@ import type { ProcessVariable } from '../binding/process-variables.ts';
 import { variablesOf } from '../binding/process-variables.ts';
 import { localMismatch, resumedMismatch } from './locals.ts';
 import type { Mismatch } from './mismatch.ts';
-import { listedStatesAfter } from './restart-model.ts';
+import { RestartBudget } from './restart-budget.ts';
 import type { RestartModel, RestartState } from './restart-model.ts';
 import { Script } from './script.ts';
 import { ScriptedMachine } from './scripted-machine.ts';
@@ -57,8 +57,7 @@ export class EventReplayer {
   restarts: RestartModel | undefined = undefined;
   /** If true, an event without a strict outcome is tried again with the user's known differences. */
   acceptsKnownDifferences = false;
-  /** A restart that had too many outcomes to list. It got none, so a failed search then proves nothing. */
-  unlistedRestart: BoundEvent | undefined = undefined;
+  readonly restartBudget = new RestartBudget();
   private readonly script = new Script();
   private readonly ownSlots: readonly (readonly number[])[];
   private readonly pcSlots: readonly number[];
@@ -235,9 +234,9 @@ export class EventReplayer {
     const outcomes = new ChangeSet();
     const unfit: Change[] = [];
     script.begin(isReadingStart(event) ? event : undefined, isLenient);
-    const states = listedStatesAfter(this.restarts as RestartModel, event, state, this.initial);
-    if (states === undefined) this.unlistedRestart = event;
-    for (const outcome of states ?? []) {
+    const list = (): readonly RestartState[] =>
+      (this.restarts as RestartModel).statesAfter(event, state, this.initial);
+    for (const outcome of this.restartBudget.statesOf(event, list)) {
       const { lost, starting, given, next: shown } = outcome;
       machine.choices.reset();
       do {

@@ -1,7 +1,6 @@
 /**
  * All that the replayer needs to know about restarts. The folder restarts/ implements it, and builds on the replayer.
  */
-import { withEnumerationMeter } from '../../../runtime/tla/enumeration-meter.ts';
 import type { SlotValues } from '../../model/internals.ts';
 import type { BoundEvent } from '../binding/bound-event.ts';
 
@@ -25,24 +24,4 @@ export interface RestartModel {
   note(event: BoundEvent, state: SlotValues): void;
   /** The possible states after a restart or an entry, those that lose the fewest steps first. */
   statesAfter(restart: BoundEvent, present: SlotValues, initial: SlotValues): readonly RestartState[];
-}
-
-/** The search keeps all outcomes of a restart in memory, and this many take about a gigabyte. */
-export const MOST_RESTART_STATES = 1_000_000;
-const TOO_MANY = new Error('conformance: too many states after a restart');
-
-/** Calls `statesAfter`. Returns undefined instead of listing more than `MOST_RESTART_STATES`. */
-export function listedStatesAfter(
-  model: RestartModel,
-  ...given: Parameters<RestartModel['statesAfter']>
-): readonly RestartState[] | undefined {
-  const meter = (size: number): void => {
-    if (size > MOST_RESTART_STATES) throw TOO_MANY;
-  };
-  try {
-    return withEnumerationMeter(meter, () => model.statesAfter(...given));
-  } catch (error) {
-    if (error === TOO_MANY) return undefined;
-    throw error;
-  }
 }

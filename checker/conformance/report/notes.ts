@@ -16,7 +16,7 @@ import type { Log, LoggedStart } from '../logs/log.ts';
 import { Digest, accessName, placeText, splitName } from '../logs/log.ts';
 import type { SharedVariable } from '../binding/process-variables.ts';
 import type { EventReplayer } from '../replay/event-replayer.ts';
-import { MOST_RESTART_STATES } from '../replay/restart-model.ts';
+import { MOST_RESTART_STATES } from '../replay/restart-budget.ts';
 import { nameIn } from '../run-time-ids.ts';
 import { shortened } from './reasons.ts';
 import { counted } from './report.ts';
@@ -229,8 +229,8 @@ export function limitNote(attempts: number): string {
 
 export function manyLossesNote({ logged }: BoundEvent): string {
   return (
-    `The crash before ${placeText(logged.place)} has over ${grouped(MOST_RESTART_STATES)} possible outcomes, which are too many to try. ` +
-    'The logs do not show which messages it has lost if they are equal, or if a step counts their mailbox. ' +
+    `The crashes up to ${placeText(logged.place)} have over ${grouped(MOST_RESTART_STATES)} possible outcomes, which are too many to try. ` +
+    'The logs do not show which messages were lost if they are equal, or if a step counts their mailbox. ' +
     'Number the messages, or record a run with fewer unread ones.'
   );
 }

@@ -109,7 +109,7 @@ export class Search {
           return { kind: 'undecided' };
         }
         const blamed = this.advance(point);
-        if (this.replayer.unlistedRestart !== undefined) {
+        if (this.replayer.restartBudget.exceededAt !== undefined) {
           this.noteStuck();
           return { kind: 'undecided' };
         }

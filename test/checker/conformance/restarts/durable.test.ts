@@ -221,7 +221,7 @@ EXTENDS Naturals, Resources
     const equal = specOf('fanIn', fanInText.replace('<<self, n>>', '0'));
     const { result, notes } = validateRun(equal, recordings([...sent, ...lives]));
     expect(result).toBe('undecided');
-    expect(notes.join()).toMatch(/The crash before .* has over 1,000,000 possible outcomes/u);
+    expect(notes.join()).toMatch(/The crashes up to .* have over 1,000,000 possible outcomes/u);
   });
 
   it('has a note on a value parameter that differs from the spec', () => {

@@ -1,0 +1,37 @@
+/**
+ * A crash may lose any combination of the messages that the logs cannot tell apart. The search keeps those outcomes in
+ * memory, for every restart on its path. So it gives up before they fill the heap.
+ */
+import { withEnumerationMeter } from '../../../runtime/tla/enumeration-meter.ts';
+import type { BoundEvent } from '../binding/bound-event.ts';
+import type { RestartState } from './restart-model.ts';
+
+/** For all restarts of a run together. This many take about two gigabytes. */
+export const MOST_RESTART_STATES = 1_000_000;
+const TOO_MANY = new Error('conformance: too many states after a restart');
+
+export class RestartBudget {
+  /** A restart that had too many outcomes to list. It got none, so a failed search then proves nothing. */
+  exceededAt: BoundEvent | undefined = undefined;
+  /** The length of each restart's latest list. A path has at most one list of each. */
+  private readonly lengths = new Map<BoundEvent, number>();
+  private total = 0;
+
+  /** Returns the result of `list`, or no states if those do not fit. */
+  statesOf(restart: BoundEvent, list: () => readonly RestartState[]): readonly RestartState[] {
+    const ofOthers = this.total - (this.lengths.get(restart) ?? 0);
+    const meter = (size: number): void => {
+      if (ofOthers + size > MOST_RESTART_STATES) throw TOO_MANY;
+    };
+    try {
+      const states = withEnumerationMeter(meter, list);
+      this.lengths.set(restart, states.length);
+      this.total = ofOthers + states.length;
+      return states;
+    } catch (error) {
+      if (error !== TOO_MANY) throw error;
+      this.exceededAt = restart;
+      return [];
+    }
+  }
+}
