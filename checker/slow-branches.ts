@@ -8,9 +8,11 @@
  */
 import { checkOnGraph } from './explore.ts';
 import type { ExploreOptions } from './explore.ts';
+import { RAN } from './model/branches.ts';
 import { ExecutableModel } from './model/executable-model.ts';
-import { withChanges } from './model/index.ts';
-import type { Model } from './model/index.ts';
+import { leavesOf } from './model/formula.ts';
+import { changesSpec, withChanges } from './model/index.ts';
+import type { Model, State } from './model/index.ts';
 import { programFactsOf } from './report/assumed/index.ts';
 import type { SlowAccess } from './report/assumed/slow-accesses.ts';
 import { note } from './report/notes.ts';
@@ -36,8 +38,9 @@ export async function slowBranchNotes(
   const contested = accesses.filter(({ step }) => idling.has(step));
   const likely = contested.filter(({ isLikely }) => isLikely);
   if (await mayMatter(likely, model, outcome, options)) return [note('slow-branch', textOf(model, likely))];
-  if (likely.length === contested.length || !(await mayMatter(contested, model, outcome, options))) return [];
-  return [note('host', textOf(model, contested))];
+  const others = contested.filter(({ isLikely }) => !isLikely);
+  if (others.length === 0 || !(await mayMatter(contested, model, outcome, options))) return [];
+  return [note('host', textOf(model, others))];
 }
 
 /** The steps that can change nothing in some state. */
@@ -60,20 +63,40 @@ async function mayMatter(
   options: ExploreOptions,
 ): Promise<boolean> {
   if (accesses.length === 0) return false;
-  // Steps with effects must not run again, and fairness in the form of a formula cannot be weakened.
-  if (effectOf(model) !== undefined || model.assumedFormulas.length > 0) return true;
-  const weaker = withChanges(model, { idlingSteps: new Set(accesses.map(({ step }) => step)) });
+  if (!canBeTested(model)) return true;
+  const weaker = withChanges(model, { isUnforced: (state, step) => mayIdle(model, accesses, state, step) });
   const { guard = unguarded } = options;
   const quietly: ExploreOptions = { ...options, guard: (work) => inSilence(model, () => guard(work)) };
   const finding = await checkOnGraph(weaker, safetyChecksOf(model).temporal, outcome, quietly);
   return finding.result !== 'ok';
 }
 
+/** Steps with effects must not run again. And fairness cannot be weakened if it has become a formula on actions. */
+function canBeTested(model: ExecutableModel): boolean {
+  return effectOf(model) === undefined && leavesOf(model.assumedFormulas, 'action').length === 0;
+}
+
+/** True if the step can change nothing, and each of its runs that does change something makes a slow access. */
+function mayIdle(model: Model, accesses: readonly SlowAccess[], state: State, step: number): boolean {
+  const own = accesses.filter((access) => access.step === step);
+  if (own.length === 0) return false;
+  const before = state.slice();
+  const runs: { readonly isIdle: boolean; readonly isSlow: boolean }[] = [];
+  model.successorsOf(before, step, (next, _, branches = RAN) => {
+    runs.push({
+      isIdle: !changesSpec(model, before, next),
+      isSlow: own.some((access) => access.isAlong(branches)),
+    });
+  });
+  return runs.some((run) => run.isIdle) && runs.every((run) => run.isIdle || run.isSlow);
+}
+
 function textOf(model: ExecutableModel, accesses: readonly SlowAccess[]): string {
   const uses = new Set(accesses.map(({ step, parameter }) => `${parameter} in ${stepText(model, step)}`));
   return [
-    `Assumed: a branch that uses ${[...uses].join(' or ')} gets its turn`,
+    `Assumed: a choice that uses ${[...uses].join(' or ')} gets its turn`,
     'If that resource is slow, as files and nested archetypes can be, a choice that changes nothing may win each time',
-    'Put the comment `\\* @fair` above the either, or remove that choice',
+    ...(canBeTested(model) ? [] : ['The check could not test whether a property depends on that']),
+    'Remove that choice, or make the two the branches of an either with the comment `\\* @fair`',
   ].join('. ');
 }

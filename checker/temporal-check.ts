@@ -381,7 +381,7 @@ function checkedFor(model: Model, properties: readonly TemporalProperty[]): Chec
     hasSymmetry,
     hasView,
     hasFairChoices,
-    idlingSteps: model.idlingSteps,
+    isUnforced: model.isUnforced,
     onlyRemovesMarks: model.onlyRemovesMarks,
     context,
     assumesOnlyFairSteps: () => model.assumesOnlyFairSteps?.() === true,

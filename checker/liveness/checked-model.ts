@@ -7,7 +7,7 @@ export type CheckedModel = Pick<
   | 'steps'
   | 'properties'
   | 'fairness'
-  | 'idlingSteps'
+  | 'isUnforced'
   | 'assumedFormulas'
   | 'assumesOnlyFairSteps'
   | 'hasSymmetry'
@@ -18,15 +18,6 @@ export type CheckedModel = Pick<
   | 'hasFairChoices'
   | 'alternativesOf'
 >;
-
-/** Runs a step on the model, and returns true if one of its runs changes nothing. The step must not fail. */
-export function canIdle(model: CheckedModel, state: State, step: number): boolean {
-  let isIdle = false;
-  model.successorsOf(state, step, (next) => {
-    isIdle ||= !changesSpec(model, state, next);
-  });
-  return isIdle;
-}
 
 /**
  * Runs the steps on the model and returns true if one changes the state. A step that fails to evaluate counts as

@@ -4,7 +4,7 @@ import type { StateGraph } from '../search/state-graph.ts';
 import { OUTSIDE, isIdle, stateAfter } from '../search/state-graph.ts';
 import type { Automaton } from './automaton.ts';
 import type { Limits } from './branches.ts';
-import { canIdle, isEnabled } from './checked-model.ts';
+import { isEnabled } from './checked-model.ts';
 import type { CheckedModel } from './checked-model.ts';
 import type { Propositions } from './propositions.ts';
 import { STUTTER } from './propositions.ts';
@@ -91,7 +91,7 @@ export class FairnessTable {
   }
 
   static *of(graph: StateGraph, model: CheckedModel, isIncomplete: boolean): Work<FairnessTable> {
-    const { fairness, idlingSteps, onlyRemovesMarks } = model;
+    const { fairness, isUnforced, onlyRemovesMarks } = model;
     const setsByStep: number[][] = model.steps.map(() => []);
     fairness.forEach((each, set) => {
       for (const step of each.steps) setsByStep[step]?.push(set);
@@ -112,7 +112,7 @@ export class FairnessTable {
         // ENABLED <<A>>_vars needs a successor that differs, even one outside the constraints.
         if (isIdle(graph, state, edge) || hasBit(marks?.unmarkingBits, edge)) continue;
         const step = graph.edgeSteps[edge] ?? 0;
-        if (idlingSteps?.has(step) === true && canIdle(model, graph.stateAt(state).slice(), step)) continue;
+        if (isUnforced?.(graph.stateAt(state), step) === true) continue;
         for (const set of setsByStep[step] ?? []) {
           setBit(enabledBits[set], state);
         }

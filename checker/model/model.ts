@@ -235,8 +235,8 @@ export interface Model {
   readonly properties: readonly TemporalProperty[];
   /** The fairness of the specification that is checked. */
   readonly fairness: readonly StepFairness[];
-  /** In a state in which one of these steps can change nothing, `fairness` does not force it. See slow-branches.ts. */
-  readonly idlingSteps?: ReadonlySet<number> | undefined;
+  /** True if `fairness` does not force a step in this state, although it could change something. See slow-branches.ts. */
+  readonly isUnforced?: ((state: State, step: number) => boolean) | undefined;
   /** Fairness and other temporal conjuncts of the specification that are not about steps alone; assumed, like `fairness`. */
   readonly assumedFormulas: readonly Formula[];
   /** True if `assumedFormulas` are only WF and SF of the model's own steps, so that every state has a fair future. */

@@ -5,8 +5,10 @@
  * Files are slow, and so is a nested archetype. The check cannot see where a host binds one of those, so it goes by who
  * creates the resource.
  */
-import { blocksOf, stepsWithin } from '../../../compiler/internals.ts';
-import type { Step } from '../../../compiler/internals.ts';
+import { blocksOf, branchesOf, stepsWithin } from '../../../compiler/internals.ts';
+import type { Section, Step } from '../../../compiler/internals.ts';
+import { callersOf, hasBranch } from '../../model/branches.ts';
+import type { Branches } from '../../model/branches.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { accessesOf } from './checked-program.ts';
 import type { Access, CheckedProgram } from './checked-program.ts';
@@ -18,6 +20,8 @@ export interface SlowAccess {
   readonly parameter: string;
   /** True for a file, and for any resource that the module of the settings may create. False if nothing is known of the host. */
   readonly isLikely: boolean;
+  /** True if a run of the step that has taken these branches may have made the access. */
+  isAlong(branches: Branches): boolean;
 }
 
 export function slowAccessesOf(program: CheckedProgram): readonly SlowAccess[] {
@@ -27,30 +31,54 @@ export function slowAccessesOf(program: CheckedProgram): readonly SlowAccess[] {
     model === 'FileSystem' || settings?.modulePlace !== undefined;
   return steps.flatMap(({ process, span, isOfArchetype }, step) => {
     const declaration = parts.population.places[process]?.declaration;
-    const section = parts.sections.find((one) => one.section.span === span)?.section;
-    if (isOfArchetype !== true || declaration === undefined || section === undefined) return [];
-    return (
-      accessesOfPlainBranches(section.body, false)
-        .flatMap((access) => program.targetsOf(access, declaration))
-        // Under settings without a module, the node creates every resource.
-        .filter((argument) => settings === undefined || isLikely(argument))
-        .map((argument) => ({ step, parameter: argument.parameter.name, isLikely: isLikely(argument) }))
-    );
+    const { body, section } = parts.sections.find((one) => one.section.span === span) ?? {};
+    if (isOfArchetype !== true || declaration === undefined || body === undefined || section === undefined)
+      return [];
+    return accessesOfPlainBranches(section, section.body, 0, false).flatMap((access) => {
+      // The branches of a procedure have one set of numbers for each of its callers.
+      const numbers = Array.from(
+        { length: Math.max(1, callersOf(body, parts.layout).size) },
+        (_, caller) => access.branch + caller * (branchesOf(section).all.length + 1),
+      );
+      const isAlong = (branches: Branches): boolean =>
+        numbers.some((number) => hasBranch(BigInt(branches), number));
+      return (
+        program
+          .targetsOf(access, declaration)
+          // Under settings without a module, the node creates every resource.
+          .filter((argument) => settings === undefined || isLikely(argument))
+          .map((argument) => ({
+            step,
+            parameter: argument.parameter.name,
+            isLikely: isLikely(argument),
+            isAlong,
+          }))
+      );
+    });
   });
 }
 
 /**
- * The accesses that come after a choice, unless they also come after a fair `either`.
- * @param hasChosen True if a choice precedes the statements.
+ * The accesses that come after a choice, unless they also come after a fair `either`. Each has the number of its branch.
+ * @param steps Those of a branch of the section. The number 0 stands for the whole section.
+ * @param hasChosen True if a choice precedes them.
  */
-function accessesOfPlainBranches(steps: readonly Step[], hasChosen: boolean): readonly Access[] {
-  const accesses: Access[] = [];
+function accessesOfPlainBranches(
+  section: Section,
+  steps: readonly Step[],
+  branch: number,
+  hasChosen: boolean,
+): readonly (Access & { readonly branch: number })[] {
+  const accesses: (Access & { readonly branch: number })[] = [];
   let isAfterChoice = hasChosen;
   for (const step of steps) {
-    if (isAfterChoice) accesses.push(...accessesOf(step));
+    if (isAfterChoice) accesses.push(...accessesOf(step).map((access) => ({ ...access, branch })));
     if (step.kind === 'either' && step.isFair) break;
-    for (const body of blocksOf(step))
-      accesses.push(...accessesOfPlainBranches(body, isAfterChoice || isChoice(step)));
+    const first = branchesOf(section).first.get(step);
+    for (const [position, block] of blocksOf(step).entries()) {
+      const inner = first === undefined ? branch : first + position;
+      accesses.push(...accessesOfPlainBranches(section, block, inner, isAfterChoice || isChoice(step)));
+    }
     isAfterChoice ||= stepsWithin([step]).some(isChoice);
   }
   return accesses;

@@ -28,7 +28,7 @@ describe('a property that needs a slow branch', () => {
   it('is doubted, until its either is fair', async () => {
     const { noteDetails } = await reportOf(poller(writing));
     expect(noteDetails.find(({ kind }) => kind === 'slow-branch')?.text).toMatch(
-      /^Assumed: a branch that uses r in A\.poll \(Spec\.tla:5:\d+\) gets its turn\..* `\\\* @fair`/u,
+      /^Assumed: a choice that uses r in A\.poll \(Spec\.tla:5:\d+\) gets its turn\..* `\\\* @fair`/u,
     );
     expect(await kindsOf(poller(`(* @fair *) ${writing}`))).toEqual([]);
   });
@@ -39,6 +39,18 @@ describe('a property that needs a slow branch', () => {
     tla`with (one \in {0, 1}) { if (one = 0) { goto poll } else { r["a"] := "text" } }`,
   ])('is doubted in `%s`', async (body) => {
     expect(await kindsOf(poller(body))).toEqual(['slow-branch']);
+  });
+
+  it('is doubted in a procedure with several callers', async () => {
+    const given = poller('call Save(ref r[_]); again: call Save(ref r[_]);');
+    const save = 'procedure Save(ref f[_]) { save: either { goto save } or { f["a"] := "x"; return } }';
+    expect(await kindsOf({ ...given, algorithm: `${save} ${given.algorithm}` })).toEqual(['slow-branch']);
+  });
+
+  it('is doubted untested if the fairness is not that of whole steps', async () => {
+    const units = tla`Own == Init /\ [][Next]_vars /\ WF_pc(P)`;
+    const { notes } = await reportOf({ ...poller(writing), units, config: 'SPECIFICATION Own' });
+    expect(notes.join()).toContain('The check could not test whether a property depends on that');
   });
 
   it('is doubted under a VIEW', async () => {
@@ -67,6 +79,18 @@ describe('no note is about', () => {
 
   it('a choice whose branches all change something', async () => {
     expect(await kindsOf(poller('either { n := 1 } or { r["a"] := "text" }'))).toEqual([]);
+  });
+
+  it('a slow branch that is itself the one that changes nothing', async () => {
+    const body = 'r["a"] := "x"; wait: either { await r["a"] = "x"; goto wait } or { n := 1 }';
+    expect(await kindsOf(poller(body))).toEqual([]);
+  });
+
+  it('an unrelated property under a specification with a further conjunct', async () => {
+    const given = poller(writing, 'FileSystem', '[]<>(n = 0)');
+    expect(
+      await kindsOf({ ...given, units: tla`Own == Spec /\ []<>seen`, config: 'SPECIFICATION Own' }),
+    ).toEqual([]);
   });
 
   it('a slow access that comes before the choice', async () => {
