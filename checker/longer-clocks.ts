@@ -5,31 +5,39 @@
  *     send: net[server] := request;  deadline := clock + 1;
  *     wait: either { reply := net[self] } or { await clock >= deadline; goto send }
  *
- * So a small model is searched again, breadth-first, with clocks that last longer. A claim that reads times is left out,
+ * So a small model is searched again, breadth-first, with clocks that end later. A conjunct that reads times is excused,
  * because `deadline \in 0..3` only describes the model's bound. report/unreached/late-failures.ts tries those.
  */
+import type { Core } from '../compiler/internals.ts';
 import { except } from '../runtime/tla/index.ts';
 import type { Value } from '../runtime/tla/index.ts';
+import { claimNamed, conjunctsByClaim, excusingVariantOf, truthOf } from './excusing-variants.ts';
+import type { Excuse } from './excusing-variants.ts';
 import type { ExploreOptions } from './explore.ts';
-import { unpackedCopyOf } from './model/assemble.ts';
 import { ExecutableModel } from './model/executable-model.ts';
-import { withChanges } from './model/index.ts';
 import type { BuiltModel } from './model/index.ts';
 import { withClocks } from './model/machine/clocks.ts';
-import { claimsAboutEnd } from './model/plan/time-uses.ts';
+import { bodyOf } from './model/plan/plan.ts';
+import { Reads } from './model/plan/reads.ts';
+import { mentionsEndIn } from './model/plan/time-uses.ts';
 import { programFactsOf } from './report/assumed/index.ts';
+import type { ProgramFacts } from './report/assumed/index.ts';
 import { note } from './report/notes.ts';
 import type { Note } from './report/notes.ts';
+import type { Finding } from './report/report.ts';
 import { safetyChecksOf } from './search/index.ts';
 import type { SearchOutcome } from './search/index.ts';
-import { checkSmallVariant, initialValuesOf, isSmall, splitPropertiesOf } from './small-variants.ts';
+import { checkSmallVariant, isSmall } from './small-variants.ts';
 import { allowsTrials } from './start-trials.ts';
 
-/** A longer clock would leave too few of the search's states for runs with several timeouts. */
-const FACTOR = 3;
+/** The states grow quickly with the end, so a search with the second may not get as deep as one with the first. */
+const laterEnds = [
+  { text: 'one tick longer', of: (end: number): number => end + 1 },
+  { text: 'three times as long', of: (end: number): number => 3 * end },
+] as const;
 
-/** @param reads The variables that the claim may read, if they are known. */
-type ClaimTest = (name: string, reads: ReadonlySet<string> | undefined) => boolean;
+const untriedText =
+  'The end of the clock limits the number of timeouts. With a later end, the model was too large to search again';
 
 /**
  * @param first The outcome of the search that has found no violation.
@@ -42,47 +50,60 @@ export async function longerClockNotes(
   options: ExploreOptions,
 ): Promise<readonly Note[]> {
   const { isContinuation = false } = model;
-  if (!(model instanceof ExecutableModel) || isContinuation || !isSmall(first)) return [];
+  // The notes of real-starts.ts say that such a model gets no search from other initial states.
+  if (!(model instanceof ExecutableModel) || isContinuation || !allowsTrials(model)) return [];
   const facts = programFactsOf(model);
   const slots = facts?.slotsWith('Clock') ?? [];
-  if (facts === undefined || slots.length === 0 || !allowsTrials(model)) return [];
-  if (known.some(({ kind }) => kind === 'short-clock')) return [];
+  if (facts === undefined || slots.length === 0 || known.some(({ kind }) => kind === 'short-clock'))
+    return [];
+  const { always, actions } = safetyChecksOf(model);
+  if (always.length + actions.length === 0 && !facts.hasAssertions()) return [];
+  if (!isSmall(first)) return [note('scope', untriedText)];
 
+  const isExcused = excuseForTimes(model, facts);
+  for (const laterEnd of laterEnds) {
+    const lengthened = (value: Value, slot: number): Value =>
+      slots.includes(slot)
+        ? withClocks(value, (clock, { end }) => except(clock, 'end', laterEnd.of(end)))
+        : value;
+    const variant = excusingVariantOf(model, lengthened, isExcused);
+    const finding = (await checkSmallVariant(variant, first, options))?.finding;
+    const fault = finding && faultOf(finding);
+    if (fault !== undefined) {
+      const text = `Assumed: the clock ends. If it lasts ${laterEnd.text}, ${fault}. Give NewClock a later end to see the trace`;
+      return [note('short-clock', text)];
+    }
+    if (finding?.result !== 'ok' && laterEnd === laterEnds[0]) return [note('scope', untriedText)];
+  }
+  return [];
+}
+
+function faultOf({ result, violated }: Finding): string | undefined {
+  if (result === 'assert') return 'an assertion fails';
+  return result === 'invariant' || result === 'property' ? `${violated} is violated` : undefined;
+}
+
+/** Excuses a claim unless a part of it is false that has nothing to do with times. */
+function excuseForTimes(model: ExecutableModel, facts: ProgramFacts): Excuse {
+  const { spec } = model;
   const timeless = new Set(['pc', ...facts.variablesApartFromClocks()]);
-  const aboutEnd = claimsAboutEnd(model.spec, model.lowered.roles);
-  const isTried: ClaimTest = (name, reads) =>
-    !aboutEnd.has(name) && reads !== undefined && [...reads].every((variable) => timeless.has(variable));
-  if (!safetyChecksOf(model).always.some(({ name, reads }) => isTried(name, reads))) return [];
-
-  const { finding } =
-    (await checkSmallVariant(withLongerClocks(model, slots, isTried), first, options)) ?? {};
-  if (finding?.result !== 'invariant' && finding?.result !== 'property') return [];
-  const text = `Assumed: the clock ends. The ${finding.result} ${finding.violated} fails if it lasts ${FACTOR} times as long. Give NewClock a later end to see the trace`;
-  return [note('short-clock', text)];
-}
-
-/** Its only claims are the invariants and the properties `[]P` that pass the test. */
-function withLongerClocks(
-  model: ExecutableModel,
-  slots: readonly number[],
-  isTried: ClaimTest,
-): ExecutableModel {
-  const copy = unpackedCopyOf(model);
-  return withChanges(copy, {
-    initialStates: (visit) => {
-      for (const values of initialValuesOf(copy))
-        visit(copy.stateOf(values.map((value, slot) => (slots.includes(slot) ? lengthened(value) : value))));
-    },
-    invariants: copy.invariants.filter(({ name, reads }) => isTried(name, reads)),
-    properties: splitPropertiesOf(copy).filter(
-      ({ name, formula }) =>
-        formula.kind === 'always' && formula.operand.kind === 'state' && isTried(name, formula.operand.reads),
-    ),
-    possible: [],
-    checksDeadlock: false,
-  });
-}
-
-function lengthened(clocks: Value): Value {
-  return withClocks(clocks, (clock, { end }) => except(clock, 'end', FACTOR * end));
+  const reads = new Reads(spec.layout, [...spec.bound.spec.operators, ...spec.bound.added]);
+  const mentionsEnd = mentionsEndIn(spec);
+  const known = new Map<Core, boolean>();
+  const isTimeless = (core: Core): boolean => {
+    if (!known.has(core)) {
+      // The subscript of `[A]_vars` names every variable.
+      const read = reads.of(core, (node) => (node.kind === 'action' ? [node.action] : undefined));
+      known.set(
+        core,
+        read !== undefined && [...read].every((name) => timeless.has(name)) && !mentionsEnd(core),
+      );
+    }
+    return known.get(core) === true;
+  };
+  const conjunctsOf = conjunctsByClaim(model);
+  return (name, _, states) =>
+    states.length === 1
+      ? conjunctsOf(name).every(({ core, holds }) => !isTimeless(core) || truthOf(holds, states) !== false)
+      : !isTimeless(bodyOf(claimNamed(model, name)));
 }

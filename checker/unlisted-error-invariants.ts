@@ -6,24 +6,16 @@
  *     PaidFirst == shipped => result.ok              holds in none, so it is violated
  *     Patient   == again => result.error = "down"    holds in some, so the trial cannot tell
  */
-import type { LoweredOperator } from '../compiler/internals.ts';
-import { TlaEvaluationError, asBoolean, asEvaluationError } from '../runtime/tla/index.ts';
 import type { Value } from '../runtime/tla/index.ts';
 import { UnlistedErrors } from './error-readings.ts';
+import { conjunctsByClaim, excusingVariantOf, truthOf } from './excusing-variants.ts';
+import type { Excuse, Test } from './excusing-variants.ts';
 import type { Exploration, ExploreOptions } from './explore.ts';
-import { unpackedCopyOf } from './model/assemble.ts';
 import type { ExecutableModel } from './model/executable-model.ts';
-import { ExpressionProblem, withChanges } from './model/index.ts';
-import type { SlotValues, State, StatePredicate } from './model/index.ts';
-import { UnfoldingTooLarge } from './model/plan/unfolding-budget.ts';
+import type { SlotValues } from './model/index.ts';
 import { safetyChecksOf } from './search/index.ts';
 import { checkSmallVariant } from './small-variants.ts';
 import { withUnlistedError } from './task-results.ts';
-
-type Test<Of> = (...states: readonly Of[]) => boolean;
-
-/** Judges a claim that is not true. It gets one state for an invariant, and two for a property of steps. */
-type Excuse = (name: string, holds: Test<SlotValues>, states: readonly SlotValues[]) => boolean;
 
 export interface InvariantTrial {
   /** An invariant that breaks, or a property such as `[]P` or `[][A]_v`. `error` is set if the code names it. */
@@ -62,14 +54,14 @@ export async function invariantTrialOf(
       isWhole: result === 'ok',
     };
   };
-  const conjunctsOf = conjunctTestsOf(model);
+  const conjunctsOf = conjunctsByClaim(model);
   const partsOf = (
     name: string,
     holds: Test<SlotValues>,
     states: readonly SlotValues[],
   ): readonly Test<SlotValues>[] => {
     const conjuncts = states.length === 1 ? conjunctsOf(name) : [];
-    return conjuncts.length === 0 ? [holds] : conjuncts;
+    return conjuncts.length === 0 ? [holds] : conjuncts.map((conjunct) => conjunct.holds);
   };
   const falsePartsOf = (...claim: Parameters<Excuse>): readonly string[] =>
     partsOf(...claim).flatMap((part, position) =>
@@ -105,40 +97,6 @@ export async function invariantTrialOf(
   return { violated: undefined, unclear: [...unclear], isEnough };
 }
 
-/** A copy with other initial values, and only the claims on states and steps. One that is excused counts as true. */
-function excusingVariantOf(
-  model: ExecutableModel,
-  replace: (value: Value, slot: number) => Value,
-  isExcused: Excuse,
-): ExecutableModel {
-  const copy = unpackedCopyOf(model);
-  const passes = (name: string, holds: Test<State>, ...states: readonly State[]): boolean =>
-    truthOf(holds, states) === true ||
-    isExcused(
-      name,
-      (...values) => holds(...values.map((each) => copy.stateOf(each))),
-      states.map((state) => copy.valuesOf(state).slice()),
-    );
-  const spans = new Map([...copy.invariants, ...copy.properties].map(({ name, span }) => [name, span]));
-  const checks = safetyChecksOf(copy);
-  return withChanges(copy, {
-    initialStates: (visit) => copy.initialStatesWith(replace, visit),
-    invariants: checks.always.map((check) => ({
-      name: check.name,
-      span: spans.get(check.name) as StatePredicate['span'],
-      holds: (state) => passes(check.name, check.holds.bind(check), state),
-    })),
-    properties: checks.actions.map((check) => {
-      const { name, span } = check;
-      const holds = (before: State, after: State): boolean =>
-        passes(name, check.holds.bind(check), before, after);
-      return { name, span, formula: { kind: 'always', operand: { kind: 'action', text: name, holds } } };
-    }),
-    possible: [],
-    checksDeadlock: false,
-  });
-}
-
 function judged(
   holds: Test<SlotValues>,
   states: readonly SlotValues[],
@@ -154,39 +112,4 @@ function judged(
   );
   if (truth === false && truths.every((one) => one === false)) return 'violated';
   return truths.every((one) => one === true) ? 'fine' : 'unclear';
-}
-
-/** Gives the tests of a claim's conjuncts, and compiles them at their first use. A claim that is too large for that has none. */
-function conjunctTestsOf({
-  spec,
-  lowered,
-  parts,
-}: ExecutableModel): (name: string) => readonly Test<SlotValues>[] {
-  const known = new Map<string, readonly Test<SlotValues>[]>();
-  const compiled = (name: string): readonly Test<SlotValues>[] => {
-    const position = lowered.roles.findIndex(({ expression }) => expression.name === name);
-    try {
-      return spec
-        .conjunctsOf(spec.bound.added[position] as LoweredOperator, parts)
-        .map((evaluate) => (values: SlotValues) => asBoolean(evaluate(values, values)));
-    } catch (error) {
-      if (error instanceof UnfoldingTooLarge || error instanceof ExpressionProblem) return [];
-      throw error;
-    }
-  };
-  return (name) => {
-    const tests = known.get(name) ?? compiled(name);
-    known.set(name, tests);
-    return tests;
-  };
-}
-
-/** Undefined if the formula cannot be evaluated, for example because it looks up the error in a table. */
-function truthOf<Of>(holds: Test<Of>, states: readonly Of[]): boolean | undefined {
-  try {
-    return holds(...states);
-  } catch (error) {
-    if (asEvaluationError(error) instanceof TlaEvaluationError) return undefined;
-    throw error;
-  }
 }

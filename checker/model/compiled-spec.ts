@@ -283,13 +283,17 @@ export class CompiledSpec implements MachineSpec {
    * Compiles each conjunct that a claim of this spec demands of all states. Throws ExpressionProblem and UnfoldingTooLarge.
    * @param claim The definition of an invariant or a property.
    */
-  conjunctsOf(claim: LoweredOperator, processes: Processes): readonly Evaluate[] {
+  conjunctsOf(
+    claim: LoweredOperator,
+    processes: Processes,
+  ): readonly { readonly core: Core; readonly evaluate: Evaluate }[] {
     const core = bodyOf(claim);
     const isInvariant = this.levels.of(core) <= levelOf.state;
     const predicates = safetyParts(core, this.levels, this.unfolding)
       .parts.filter(({ kind }) => isInvariant || kind === 'always')
       .flatMap((part) => conjunctsOfPredicate(part.core, this.unfolding));
-    return this.evaluators(`the conjuncts of ${claim.symbol.name}`, this, predicates, processes);
+    const evaluators = this.evaluators(`the conjuncts of ${claim.symbol.name}`, this, predicates, processes);
+    return evaluators.map((evaluate, at) => ({ core: predicates[at] as Core, evaluate }));
   }
 
   private evaluators(

@@ -95,8 +95,8 @@ export function callsInInitialValues(spec: Spec, operator: string): readonly Cor
   );
 }
 
-/** The names of the formulas that use a constant or a definition from which the end of a clock is computed. */
-export function claimsAboutEnd(spec: Spec, roles: readonly NamedRole[]): ReadonlySet<string> {
+/** Returns a test for expressions that use a constant or a definition from which the end of a clock is computed. */
+export function mentionsEndIn(spec: Spec): (core: Core) => boolean {
   const ends = callsInInitialValues(spec, 'NewClock').flatMap(({ args }) => args.filter(isExpression));
   const namesIn = (cores: readonly Core[]): readonly object[] =>
     nodesBehind(spec, cores).flatMap((node): object[] => {
@@ -105,9 +105,15 @@ export function claimsAboutEnd(spec: Spec, roles: readonly NamedRole[]): Readonl
       return used !== undefined && node.kind === 'apply' && node.args.length === 0 ? [used] : [];
     });
   const ofEnds = new Set(namesIn(ends));
-  const mentionsEnd = (position: number): boolean =>
-    namesIn([bodyOf(spec.bound.added[position] as LoweredOperator)]).some((name) => ofEnds.has(name));
-  return new Set(roles.flatMap(({ expression }, position) => (mentionsEnd(position) ? expression.name : [])));
+  return (core) => namesIn([core]).some((name) => ofEnds.has(name));
+}
+
+/** The names of the formulas that do so. */
+export function claimsAboutEnd(spec: Spec, roles: readonly NamedRole[]): ReadonlySet<string> {
+  const mentionsEnd = mentionsEndIn(spec);
+  const isAboutEnd = (position: number): boolean =>
+    mentionsEnd(bodyOf(spec.bound.added[position] as LoweredOperator));
+  return new Set(roles.flatMap(({ expression }, position) => (isAboutEnd(position) ? expression.name : [])));
 }
 
 function invariantsIn(plan: FormulaPlan): readonly number[] {

@@ -150,6 +150,8 @@ export interface ProgramFacts {
   cutsErrors(): boolean;
   /** The places of the archetypes' updates, such as `table[key] := 1` and `[table EXCEPT ![key] = 1]`. */
   placesOfUpdates(): readonly string[];
+  /** True if an archetype or one of its procedures has an `assert`. */
+  hasAssertions(): boolean;
   /** See unread-variables.ts. */
   unreadVariables(): readonly string[];
   /** See late-starts.ts. */
@@ -181,6 +183,7 @@ export function programFactsOf(model: BuiltModel): ProgramFacts | undefined {
       [...program.steps, ...program.expressions].flatMap((node) =>
         node.kind === 'write' || node.kind === 'except' ? [placeTextOf(node.span)] : [],
       ),
+    hasAssertions: () => program.steps.some(({ kind }) => kind === 'assert'),
     unreadVariables: () => unreadVariablesOf(program),
     initialClockReads: () => initialClockReadsOf(program),
     slowAccesses: () => slowAccessesOf(program),

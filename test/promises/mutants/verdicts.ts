@@ -452,15 +452,15 @@ export const verdictMutants: readonly CodeMutant[] = [
   {
     name: 'slow-branch-is-forced',
     promise: 'An ok is doubted if it needs a slow branch to win against one that changes nothing.',
-    file: 'checker/liveness/checked-model.ts',
-    edit: ['isIdle ||= !changesSpec', 'isIdle &&= !changesSpec'],
+    file: 'checker/slow-branches.ts',
+    edit: ['run.isIdle || run.isSlow', 'run.isIdle'],
     caughtBy: [['checker/report/assumed/slow-branches.test.ts', 'is doubted, until its either is fair']],
   },
   {
     name: 'clock-limits-timeouts',
     promise: 'An ok is doubted if an invariant of a small model fails after a few more timeouts.',
     file: 'checker/longer-clocks.ts',
-    edit: ['FACTOR * end', 'end'],
+    edit: ['laterEnd.of(end)', 'end'],
     caughtBy: [
       ['checker/report/assumed/longer-clocks.test.ts', 'is doubted, and a later end shows the trace'],
     ],

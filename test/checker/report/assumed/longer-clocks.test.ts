@@ -6,11 +6,11 @@ import type { Case } from './specs.ts';
 const tla = String.raw;
 
 /** After each timeout, the process turns to some server. `story` lists those, and ends with 0 after an answer. */
-function retrying(options: Case['options'], end = 2): Case {
+function retrying(options: Case['options'], end = 2, answer = 'out := 0'): Case {
   return {
-    algorithm: tla`archetype A(ref clock, ref out) variables deadline = 0, last = [at |-> 0]; {
+    algorithm: tla`archetype A(ref clock, ref out) variables deadline = 0, asked = <<>>, last = [at |-> 0]; {
         send: deadline := clock + 1; last := [at |-> clock];
-        wait: either { out := 0 } or { await clock >= deadline; with (server \in 1..3) { out := server }; goto send }
+        wait: either { ${answer} } or { await clock >= deadline; with (server \in 1..3) { out := server; asked := Append(asked, server) }; goto send }
       }
       variables story = <<>>;
       fair process (P = 1) == instance A(NewClock(${end}), ref story) mapping @1 via Clock mapping @2 via OutputChannel;`,
@@ -20,19 +20,40 @@ function retrying(options: Case['options'], end = 2): Case {
 }
 
 const doubtsOf = async (given: Case): Promise<readonly string[]> =>
-  (await notesOf('short-clock', given)).filter((text) => text.includes('times as long'));
+  (await notesOf('short-clock', given)).filter((text) => text.includes('If it lasts'));
 
 describe('an invariant that fails only after more timeouts', () => {
   it('is doubted, and a later end shows the trace', async () => {
     const options = { invariants: ['NeverSo'] };
     expect(await doubtsOf(retrying(options))).toEqual([
-      expect.stringContaining('The invariant NeverSo fails if it lasts 3 times as long'),
+      expect.stringContaining('If it lasts one tick longer, NeverSo is violated'),
     ]);
-    expect((await reportOf(retrying(options, 6))).result).toBe('invariant');
+    expect((await reportOf(retrying(options, 3))).result).toBe('invariant');
   });
 
   it('is doubted as a part of a property', async () => {
     expect(await doubtsOf(retrying({ properties: [tla`[]NeverSo /\ <>(deadline > 0)`] }))).toHaveLength(1);
+  });
+
+  it('is doubted if it needs a far longer clock', async () => {
+    expect(await doubtsOf(retrying({ invariants: ['NeverSo'] }, 1))).toEqual([
+      expect.stringContaining('three times as long'),
+    ]);
+  });
+
+  it('is doubted as a conjunct beside one that reads a time', async () => {
+    expect(await doubtsOf(retrying({ invariants: [tla`deadline <= 3 /\ NeverSo`] }))).toHaveLength(1);
+  });
+
+  it('is doubted as a property of steps, and as an assertion', async () => {
+    expect(await doubtsOf(retrying({ properties: ["[][NeverSo']_vars"] }))).toHaveLength(1);
+    expect(await doubtsOf(retrying({}, 2, 'assert asked # <<3, 1, 2>>'))).toHaveLength(1);
+  });
+
+  it('is named as a risk if the model is too large to search again', async () => {
+    expect(await notesOf('scope', retrying({ invariants: [tla`0 \notin DOMAIN story`] }, 5))).toContainEqual(
+      expect.stringContaining('limits the number of timeouts'),
+    );
   });
 
   it('is doubted beside one that only describes the bound', async () => {
