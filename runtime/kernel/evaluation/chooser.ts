@@ -80,12 +80,22 @@ interface Digit {
  */
 const mostRevisions = 8;
 
+/** After so many rounds through its combinations, a label that has not been left draws a new start. */
+const roundsPerStart = 64;
+
 /**
  * The default chooser. A section counts as blocked only after every combination of its choices has been tried.
  *
  * Each label has a counter with one digit per choice on the path, the deepest being least significant. The counter
  * starts at random and advances with every commit. While a section keeps meeting the same choices, with sets of the
- * same sizes, it therefore takes every combination that stays enabled. It promises nothing if these change.
+ * same sizes, it therefore takes every combination that stays enabled.
+ *
+ * The counter could move in step with another process, so that its element is always the wrong one:
+ *
+ *     place: while (~done) with (w \in Workers) { if (load[w] = 0) { done := TRUE } }
+ *
+ * The model's fairness forces the right one, because the others change nothing. So the counter of a label that runs again and
+ * again now and then starts at random once more.
  *
  * A fair `either` first tries the branch that has waited longest. So an enabled branch is passed over at most once for
  * each other branch, whatever the other choices do.
@@ -106,12 +116,15 @@ export class FairChooser implements Chooser {
   /** The number of choices that the current attempt has made. */
   private depth = 0;
   private revisions = 0;
+  /** The commits at this label since it was entered, or since its counter has got a new start. */
+  private commitsInRow = 0;
 
   constructor(random: () => number) {
     this.random = random;
   }
 
   beginEvaluation(label: number): void {
+    if (label !== this.label) this.commitsInRow = 0;
     this.label = label;
     this.fixedDepth = 0;
     this.revisions = 0;
@@ -214,6 +227,7 @@ export class FairChooser implements Chooser {
   /** Sets the label's counter to the combination after the one that was taken. */
   committed(): void {
     let carry = true;
+    let combinations = 1;
     for (let depth = this.depth - 1; depth >= 0; depth -= 1) {
       const { starts, chosen, ceiling, branches } = this.digits[depth] as Digit;
       const start = (starts[depth] as number) % ceiling;
@@ -226,6 +240,15 @@ export class FairChooser implements Chooser {
       if (hasWrapped) starts.fill(0, depth);
       else starts[depth] = digit % ceiling;
       carry = hasWrapped || digit === ceiling;
+      combinations *= ceiling;
     }
+    this.commitsInRow += 1;
+    if (combinations > 1 && this.commitsInRow >= roundsPerStart * combinations) this.startAtRandom();
+  }
+
+  private startAtRandom(): void {
+    this.commitsInRow = 0;
+    for (const [depth, { starts, ceiling, branches }] of this.digits.slice(0, this.depth).entries())
+      if (branches === undefined) starts[depth] = Math.floor(this.random() * ceiling);
   }
 }

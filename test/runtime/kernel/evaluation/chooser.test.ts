@@ -35,6 +35,18 @@ describe('the fair chooser', () => {
     expect([...tried].sort()).toEqual(['0,0', '0,1', '0,2', '1,0', '1,1', '1,2']);
   });
 
+  it('does not stay in step with another process, but gives each element its share of every 64 rounds', () => {
+    const draws = [0, 0, 0.5];
+    const chooser = new FairChooser(() => draws.shift() ?? 0);
+    const ofTwo = (path: readonly number[]): number | undefined => [2][path.length];
+    const taken = Array.from({ length: 3 * 128 }, () =>
+      Number(evaluate(chooser, ofTwo, () => true).committed),
+    );
+    const inStep = taken.map((element, commit) => element === commit % 2);
+    expect(inStep).toEqual(taken.map((_, commit) => commit < 2 * 128));
+    expect(taken.filter((element) => element === 0)).toHaveLength(3 * 64);
+  });
+
   it('tries every combination of a tree whose later choices depend on earlier ones', () => {
     fc.assert(
       fc.property(
