@@ -6,7 +6,7 @@ import type { CompiledSpec } from './compiled-spec.ts';
 import type { Engine } from './engine.ts';
 import { crashStepsOf, engineOf, recorderOf } from './engine.ts';
 import type { Formula } from './formula.ts';
-import { Alternatives } from './machine/alternatives.ts';
+import { Alternatives, stepsWithFairBranches } from './machine/alternatives.ts';
 import type { Recorder } from './machine/choice-recorder.ts';
 import { lastGuard, recordChoices } from './machine/choice-recorder.ts';
 import { historyIn, unsentNames } from './machine/crash-history.ts';
@@ -442,7 +442,11 @@ export class ExecutableModel implements Model {
     const start = this.valuesOf(before);
     // A caller may only want to know whether the step has alternatives at all.
     const among = once(() =>
-      (this.alternatives ??= new Alternatives(this.recording(), timerSlots)).of(
+      (this.alternatives ??= new Alternatives(
+        this.recording(),
+        timerSlots,
+        stepsWithFairBranches(this.parts.sections, stepping.steps),
+      )).of(
         start,
         step,
         (next) => allowed?.some((one) => sameStates(one, next, layout)) ?? true,

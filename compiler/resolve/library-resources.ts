@@ -318,8 +318,9 @@ LOCAL Channel_Commit(channel) == IF "written" \in DOMAIN channel THEN ${without(
 LOCAL Channel_Restart(channel, crash) == Becomes(channel, [NoneArrived(channel) EXCEPT !.values = <<>>], crash)
 LOCAL Channel_Validate(channel, access) == {[channel EXCEPT !.capacity = Len(channel.values) + 1]}
 LOCAL IntervalChannel_Restart(channel, crash) == Channel_Restart(channel, crash)
+\* Each read starts the interval again, so a branch that awaits its end may starve while another one reads.
 LOCAL IntervalChannel_Fair(channel, access) ==
-  IF Len(access.after.values) < Len(channel.values) THEN {"give a signal"} ELSE {}
+  {"give a value"} \cup (IF Len(access.after.values) < Len(channel.values) THEN {"give a signal"} ELSE {})
 LOCAL IntervalChannel_Refused(channel, accesses) ==
   IF Last(accesses).after = Last(accesses).before THEN {}
   ELSE IF "written" \in DOMAIN Last(accesses).before THEN {[prompt |-> TRUE] @@ channel}

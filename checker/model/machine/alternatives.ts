@@ -2,22 +2,26 @@
  * The fairness of choices asks what a step could have done instead. The state graph does not record that, so the step runs
  * again here, and its runs are compared: the branches of an `either`, and the events that `M_Fair` names.
  *
+ * A run that changes nothing is no edge of the graph, but a program counts it as the turn of its branch. So every step from
+ * a state also takes the fair branches that can pass there without a change, such as `if (isIdle) { stop := TRUE }`.
+ *
  * Timers need three more rules if restarts may hold one off (timer-restarts.ts), whether or not the spec says `@fair`.
  * The event "expire" of a timer stands for its restart too, as `Timer_Fair` says.
  *
  * - In `while (~stop) { lease := FALSE }` the restarts of `lease` end, because `stop` expires. So a timer that reads FALSE
  *   again and again owes that event.
- * - A restart may change nothing, and is then no edge of the graph. So every step from a state also takes the restarts that
- *   are possible there without a change.
+ * - A restart may change nothing too. So every step from a state also takes the restarts that are possible there without a
+ *   change.
  * - `await tick; tick := FALSE; either { skip } or { done := TRUE }` removes the mark of its own wait. The timer has expired
  *   then, and holds nothing off. So a run of a fair step that only does that owes progress, unless the progress needs a
  *   further timer, and something keeps restarting that one.
  */
-import type { NotedChoice } from '../../../compiler/internals.ts';
+import { stepsWithin } from '../../../compiler/internals.ts';
+import type { ModelSection, NotedChoice } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { elements, makeRecordFromObject, sameValue, toTlaString } from '../../../runtime/tla/index.ts';
 import { DID_NOT_RUN } from '../branches.ts';
-import type { Alternative, Offer, SlotValues, StepAlternatives } from '../model.ts';
+import type { Alternative, ModelStep, Offer, SlotValues, StepAlternatives } from '../model.ts';
 import { unlessStepFails } from '../model.ts';
 import { isTimer } from '../plan/timer-uses.ts';
 import type { Recorder } from './choice-recorder.ts';
@@ -64,12 +68,16 @@ export class Alternatives {
   /** The slots with timers. Empty unless restarts may hold one off. */
   private readonly timerSlots: readonly number[];
   private readonly timerEvents = new Set<Alternative>();
-  /** The result of `idleRestartsIn` for the latest state, since callers ask about one state's steps in a row. */
-  private latest: { readonly state: SlotValues; readonly restarts: readonly Alternative[] } | undefined;
+  /** The steps whose idle runs count. */
+  private readonly idlingSteps: readonly number[];
+  /** The result of `takenIdlyIn` for the latest state, since callers ask about one state's steps in a row. */
+  private latest: { readonly state: SlotValues; readonly taken: readonly Alternative[] } | undefined;
 
-  constructor(recorder: Recorder, timerSlots: readonly number[]) {
+  /** @param fairlyBranching The result of `stepsWithFairBranches`. */
+  constructor(recorder: Recorder, timerSlots: readonly number[], fairlyBranching: readonly number[]) {
     this.recorder = recorder;
     this.timerSlots = timerSlots;
+    this.idlingSteps = timerSlots.length > 0 ? [...recorder.runner.steps.keys()] : fairlyBranching;
   }
 
   /**
@@ -85,13 +93,13 @@ export class Alternatives {
     const hasTimers = this.timerSlots.length > 0;
     const plain = this.runsOf(before, step, isAllowed);
     const runs = hasTimers && isStepFair ? this.withProgress(before, step, plain) : plain;
-    const idleRestarts = hasTimers ? this.idleRestartsIn(before) : [];
+    const takenIdly = this.takenIdlyIn(before);
     return (isWanted) => {
       const wanted = runs.filter(({ next }) => isWanted(next));
       const [first = [], ...others] = wanted.map(offersOf);
       return {
         offered: first.filter((offer) => others.every((offers) => offers.some((one) => isSame(one, offer)))),
-        taken: [...wanted.flatMap(({ taken }) => taken), ...idleRestarts],
+        taken: [...wanted.flatMap(({ taken }) => taken), ...takenIdly],
       };
     };
   }
@@ -110,16 +118,18 @@ export class Alternatives {
     });
   }
 
-  /** The events of the timers that some step can restart without changing the state. */
-  private idleRestartsIn(state: SlotValues): readonly Alternative[] {
-    const { runner, layout } = this.recorder;
+  /** The fair branches that some step can take without changing the state, and the events of the timers that it can restart so. */
+  private takenIdlyIn(state: SlotValues): readonly Alternative[] {
+    const { layout } = this.recorder;
     if (this.latest === undefined || !sameStates(this.latest.state, state, layout)) {
       const isIdle = (next: SlotValues): boolean => sameStates(state, next, layout);
-      const runs = runner.steps.flatMap((_, step) => this.runsOf(state, step, isIdle));
-      const restarts = runs.flatMap(({ taken }) => taken).filter((one) => this.timerEvents.has(one));
-      this.latest = { state: state.slice(), restarts };
+      const taken = this.idlingSteps
+        .flatMap((step) => this.runsOf(state, step, isIdle))
+        .flatMap((run) => run.taken)
+        .filter((one) => this.timerEvents.has(one) || (one.isFair && one.step !== undefined));
+      this.latest = { state: state.slice(), taken };
     }
-    return this.latest.restarts;
+    return this.latest.taken;
   }
 
   private runsOf(before: SlotValues, step: number, isAllowed: (next: SlotValues) => boolean): readonly Run[] {
@@ -213,6 +223,19 @@ export class Alternatives {
     if (!this.known.has(key)) this.known.set(key, made);
     return this.known.get(key) as Alternative;
   }
+}
+
+/** The numbers of the steps that have an `either` with `@fair`. */
+export function stepsWithFairBranches(
+  sections: readonly ModelSection[],
+  steps: readonly ModelStep[],
+): readonly number[] {
+  const spans = new Set(
+    sections
+      .filter(({ section }) => stepsWithin(section.body).some((one) => one.kind === 'either' && one.isFair))
+      .map(({ section }) => section.span),
+  );
+  return steps.flatMap(({ span }, step) => (spans.has(span) ? [step] : []));
 }
 
 function offersOf({ forks, owed }: Run): readonly Offer[] {

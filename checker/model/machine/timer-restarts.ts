@@ -9,8 +9,15 @@
  * So if a step can change something only after such a timer has expired, it gets a wait, which marks the timer. The next
  * restart removes the mark, and only then can the step wait again. The two form a loop that the search can see, and that
  * exists only if the restarts go on for ever. timer-marks.ts hides the mark from the spec.
+ *
+ * A restart after the expiry holds off only a step that needs several timers at once. With two election timers, this step may
+ * use up each expiry alone:
+ *
+ *     poll: with (a = fast, b = slow) { if (a /\ b) { done := TRUE } }
+ *
+ * It gets a wait in which one of them expires, so that the run which uses that up changes the state.
  */
-import { fieldOf, sameValue } from '../../../runtime/tla/index.ts';
+import { fieldOf, makeRecordFromObject, sameValue } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { isTimer } from '../plan/timer-uses.ts';
 import type { Timers } from '../plan/timer-uses.ts';
@@ -18,6 +25,8 @@ import type { Machine } from './machine.ts';
 import type { MappedElement } from './reference.ts';
 import { overlaps } from './reference.ts';
 import { markedTimer } from './timer-marks.ts';
+
+const expiredTimer = makeRecordFromObject({ expired: true });
 
 interface TimerAccess extends MappedElement {
   readonly fields: Readonly<Record<'kind' | 'value' | 'before', Value>>;
@@ -31,14 +40,17 @@ export class TimerRestarts {
   /** For each run that changes something, the reads at which a timer expires. */
   private readonly expiries: (readonly TimerAccess[])[] = [];
 
+  /** The same for each run that changes nothing, and so restarts those timers. */
+  private readonly vainExpiries: (readonly TimerAccess[])[] = [];
+
   constructor(timers: Timers) {
     this.timers = timers;
   }
 
   addRun(accesses: readonly TimerAccess[], changesState: boolean): void {
     const running = accesses.filter((access) => isTimer(access.reference.builtIn) && isRunning(access));
-    if (changesState) this.expiries.push(running.filter(isExpiry));
-    else this.ownRestarts.push(...running.filter(({ fields }) => fields.kind === 'write'));
+    (changesState ? this.expiries : this.vainExpiries).push(running.filter(isExpiry));
+    if (!changesState) this.ownRestarts.push(...running.filter(({ fields }) => fields.kind === 'write'));
   }
 
   /**
@@ -66,10 +78,23 @@ export class TimerRestarts {
           : candidates.map((timer) => [...marked, timer]),
       );
     }
-    return ways.map((timers) => (): void => {
+    const setting = (timers: readonly TimerAccess[], value: Value) => (): void => {
       for (const { reference, indices } of timers)
-        reference.asReader(machine, indices, (part) => part.set(machine, markedTimer));
-    });
+        reference.asReader(machine, indices, (part) => part.set(machine, value));
+    };
+    return [
+      ...ways.map((timers) => setting(timers, markedTimer)),
+      ...this.neverExpiredTogether().map((timer) => setting([timer], expiredTimer)),
+    ];
+  }
+
+  /** The timers that the runs with a change need, if each of those runs needs several that may be used up one by one. */
+  private neverExpiredTogether(): readonly TimerAccess[] {
+    const isUsedUpAlone = (timer: TimerAccess, needed: readonly TimerAccess[]): boolean =>
+      this.vainExpiries.some((used) => isAmong(timer, used) && !needed.every((one) => isAmong(one, used)));
+    const mayMiss = (needed: readonly TimerAccess[]): boolean =>
+      needed.length > 1 && needed.every((timer) => isUsedUpAlone(timer, needed));
+    return this.expiries.every(mayMiss) ? this.expiries.flat() : [];
   }
 
   private canBeMarked(timer: TimerAccess): boolean {

@@ -138,6 +138,51 @@ describe('a guard does not choose', () => {
   });
 });
 
+describe('a run that changes nothing uses up', () => {
+  it('the turn of its fair branch', async () => {
+    const working = (stop: string): string =>
+      system('SharedVariable', '0', `(* @fair *) either { x := 1 - x; goto a } or { ${stop} }`, 'skip', '{}');
+    expect(await resultOf(working('if (x = 0) { goto a }'), `<>(${done})`)).toBe('property');
+    expect(await resultOf(working('await x = 1'), `<>(${done})`)).toBe('ok');
+  });
+
+  it('that turn also while only another process changes the state', async () => {
+    const beside = (stop: string): string =>
+      system(
+        'SharedVariable',
+        '0',
+        `(* @fair *) either { await r = 1; x := 1 - x; goto a } or { ${stop} }`,
+        'while (TRUE) { r := 1 - r }',
+      ).replace('fair process (P', 'fair+ process (P');
+    expect(await resultOf(beside('if (r = 0) { goto a }'), `<>(${done})`)).toBe('property');
+    expect(await resultOf(beside('await r = 1'), `<>(${done})`)).toBe('ok');
+  });
+
+  it.each([
+    ['ElectionTimer', tla`with (one = s, two = t) { if (~(one /\ two)) { goto a } }`, 'property'],
+    ['ElectionTimer', tla`(* @fair *) with (one = s, two = t) { if (~(one /\ two)) { goto a } }`, 'property'],
+    ['Timer', tla`with (one = s, two = t) { if (~(one /\ two)) { goto a } }`, 'ok'],
+    ['ElectionTimer', tla`await s /\ t; either { goto a } or { skip }`, 'ok'],
+  ])('the expiry of one of two of the kind %s in `%s`: %s', async (macro, body, result) => {
+    const block = `archetype A(ref s, ref t) { a: ${body} }
+      fair process (P = 1) == instance A(NewTimer, NewTimer) mapping @1 via ${macro} mapping @2 via ${macro};`;
+    expect(await resultOf(block, `<>(${done})`)).toBe(result);
+  });
+});
+
+it('a fair branch may miss each interval that another branch reads', async () => {
+  const ticking = (first: string): string =>
+    system(
+      'IntervalChannel',
+      'NewIntervalChannel(1, TRUE)',
+      `(* @fair *) either { await x = 0; ${first} x := 1; goto a } or { await x = 1; x := 0; goto a } or { await x = 1; await r }`,
+      'skip',
+      '{}',
+    );
+  expect(await resultOf(ticking('await r;'), `<>(${done})`)).toBe('property');
+  expect(await resultOf(ticking(''), `<>(${done})`)).toBe('ok');
+});
+
 describe('a restart of a timer that changes nothing else', () => {
   const watching = (macro: string, others: string): string =>
     system(macro, 'NewTimer', `either { await r } ${others}`, 'skip', '{}');
