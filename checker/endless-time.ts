@@ -65,7 +65,9 @@ export async function endlessTimeNotes(
   const search = { model, first, mostStates, options };
 
   const clock = new EndlessClock(model, clockSlots, forgetful);
-  const endless = clock.modelWith(properties);
+  // A wait for a remainder of the time, such as a certain hour, would look like a deadline that keeps moving.
+  const mayPostpone = !facts.dividesTime();
+  const endless = clock.modelWith(properties, mayPostpone);
   const { finding, outcome } = await checkVariant(endless, search);
   if (finding.result === 'ok') return [];
   if (finding.isLiveness && finding.path !== undefined) {
@@ -79,6 +81,7 @@ export async function endlessTimeNotes(
   if (smaller !== undefined) {
     const finite = new EndlessClock(model, clockSlots, (values) => smaller(forgetful(values))).modelWith(
       properties,
+      mayPostpone,
     );
     // A violation may come from the small capacity alone, so it is no better than the doubt below.
     if ((await checkVariant(finite, search)).finding.result === 'ok')
@@ -149,7 +152,7 @@ function violationNote({ violated }: Finding, labels: readonly string[], isExcus
   if (labels.length === 0) return note('short-clock', `${claim} Give NewClock a later end, and ${remedy}`);
   return note(
     'race',
-    `${claim} With more time, these steps can repeat for ever: ${labels.join(', ')}. If they retry after a deadline, limit the attempts or use the late result`,
+    `${claim} With more time, these steps can repeat for ever: ${labels.join(', ')}. If they retry after a deadline, limit the attempts or use the late result. If they keep moving a deadline, add one that stays`,
   );
 }
 

@@ -382,6 +382,7 @@ function checkedFor(model: Model, properties: readonly TemporalProperty[]): Chec
     hasView,
     hasFairChoices,
     isUnforced: model.isUnforced,
+    countsAsTurn: model.countsAsTurn,
     onlyRemovesMarks: model.onlyRemovesMarks,
     context,
     assumesOnlyFairSteps: () => model.assumesOnlyFairSteps?.() === true,

@@ -8,6 +8,7 @@ export type CheckedModel = Pick<
   | 'properties'
   | 'fairness'
   | 'isUnforced'
+  | 'countsAsTurn'
   | 'assumedFormulas'
   | 'assumesOnlyFairSteps'
   | 'hasSymmetry'

@@ -67,6 +67,7 @@ class MarkEdges {
 /** Records where in the state graph each fairness condition is enabled and taken. */
 export class FairnessTable {
   private readonly fairness: readonly StepFairness[];
+  private readonly countsAsTurn: CheckedModel['countsAsTurn'];
   private readonly graph: StateGraph;
   /** For each fairness condition, one bit per state. */
   private readonly enabledBits: readonly Uint32Array[];
@@ -84,6 +85,7 @@ export class FairnessTable {
     this.marks = marks;
     this.graph = graph;
     this.fairness = model.fairness;
+    this.countsAsTurn = model.countsAsTurn;
     this.enabledBits = enabledBits;
     // Fair choices depend on who takes a step, so a process must then take its own, as it does in a program.
     this.parallelBits =
@@ -139,16 +141,34 @@ export class FairnessTable {
         !isIdle(this.graph, state, step) &&
         !hasBit(unmarkingBits, step) &&
         !hasBit(marks?.markingBits, step);
-      const taken: EdgeTest =
+      const taken = this.withOtherTurns(
+        steps,
         substitutes === undefined
           ? takesOwn
-          : (state, step) => takesOwn(state, step, 0) || takesSubstitute(state, step);
+          : (state, step) => takesOwn(state, step, 0) || takesSubstitute(state, step),
+      );
       if (strong) return { triggers: (state) => hasBit(enabledBits, state), fulfils: taken };
       return {
         triggers: undefined,
         fulfils: (state, step) => !hasBit(enabledBits, state) || taken(state, step, 0),
       };
     });
+  }
+
+  /** Widens a test by the edges that the model counts as a turn of the steps. That runs the spec, so each edge is asked once. */
+  private withOtherTurns(steps: ReadonlySet<number>, takes: EdgeTest): EdgeTest {
+    const { graph, countsAsTurn } = this;
+    if (countsAsTurn === undefined) return takes;
+    const known = new Map<number, boolean>();
+    return (state, step) => {
+      if (takes(state, step, 0)) return true;
+      if (step === STUTTER) return false;
+      const counts =
+        known.get(step) ??
+        countsAsTurn(steps, graph.stateAt(state).slice(), stateAfter(graph, state, step).slice());
+      known.set(step, counts);
+      return counts;
+    };
   }
 
   /** <<A>>_vars depends only on the two states, so A counts as taken if any of its steps connects them. */

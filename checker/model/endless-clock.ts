@@ -17,6 +17,7 @@ import type { Times } from './machine/clocks.ts';
 import { withParts } from './machine/parts-of-values.ts';
 import type { Branches } from './branches.ts';
 import type { Model, SlotValues, State, StepAlternatives, SuccessorSink, TemporalProperty } from './model.ts';
+import { PostponedDeadlines } from './postponed-deadlines.ts';
 import { asRow } from './rows/index.ts';
 import { withChanges } from './with-changes.ts';
 
@@ -51,9 +52,17 @@ export class EndlessClock {
     this.bounded = bounded;
   }
 
-  /** The model, with these properties as its only claims. Invariants and constraints may speak of the times as numbers. */
-  modelWith(properties: readonly TemporalProperty[]): Model {
+  /**
+   * The model, with these properties as its only claims. Invariants and constraints may speak of the times as numbers.
+   * @param mayPostpone If true, fairness does not force a deadline that keeps moving. See postponed-deadlines.ts.
+   */
+  modelWith(properties: readonly TemporalProperty[], mayPostpone: boolean): Model {
     const { model } = this;
+    const deadlines = mayPostpone
+      ? new PostponedDeadlines(model, this.clockSlots, (before, after) =>
+          this.differsOnlyInClocks(before, after),
+        )
+      : undefined;
     const isSettled = settledTestOf(properties);
     const changes: Partial<Model> = {
       invariants: [],
@@ -69,7 +78,10 @@ export class EndlessClock {
         if (!isSettled(state))
           this.take(state, sink, (start, collect) => model.successorsOf(start, step, collect));
       },
-      alternativesOf: (before, step) => this.alternativesOf(before, step),
+      alternativesOf: (before, step) => this.alternativesOf(before, step, deadlines),
+      countsAsTurn:
+        deadlines &&
+        ((steps, before, after) => deadlines.keepsWaiting(steps, this.startOfStep(before), after)),
       // A collection would free the states of the search before this one, which its caller may still hold.
       newCollector: () => (slice) => slice(),
     };
@@ -106,11 +118,16 @@ export class EndlessClock {
   }
 
   /** A fair `either` owes no turn to a branch whose time was already over when the step read the clock. */
-  private alternativesOf(before: State, step: number): ((after: State) => StepAlternatives) | undefined {
+  private alternativesOf(
+    before: State,
+    step: number,
+    deadlines: PostponedDeadlines | undefined,
+  ): ((after: State) => StepAlternatives) | undefined {
     const { model } = this;
-    const start = this.startOfStep(before);
+    const start = this.startOfStep(before).slice();
     if (model.alternativesOf(start, step) === undefined) return undefined;
     const values = model.valuesOf(start).slice();
+    const revise = deadlines?.reviserOf(start, step);
     // The successors with the same times share one run of the step.
     const byTimes = new Map<string, ReturnType<ExecutableModel['alternativesOf']>>();
     return (after) => {
@@ -121,7 +138,8 @@ export class EndlessClock {
       );
       const among = byTimes.get(key) ?? model.alternativesOf(model.stateOf(delayed).slice(), step);
       byTimes.set(key, among);
-      return (among as (state: State) => StepAlternatives)(after);
+      const alternatives = (among as (state: State) => StepAlternatives)(after);
+      return revise?.(alternatives, after.slice()) ?? alternatives;
     };
   }
 

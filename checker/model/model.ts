@@ -237,6 +237,8 @@ export interface Model {
   readonly fairness: readonly StepFairness[];
   /** True if `fairness` does not force a step in this state, although it could change something. See slow-branches.ts. */
   readonly isUnforced?: ((state: State, step: number) => boolean) | undefined;
+  /** True if `fairness` treats a step between these states as one of `steps`. See postponed-deadlines.ts. */
+  readonly countsAsTurn?: ((steps: ReadonlySet<number>, before: State, after: State) => boolean) | undefined;
   /** Fairness and other temporal conjuncts of the specification that are not about steps alone; assumed, like `fairness`. */
   readonly assumedFormulas: readonly Formula[];
   /** True if `assumedFormulas` are only WF and SF of the model's own steps, so that every state has a fair future. */

@@ -54,7 +54,7 @@ export async function compare(system: System, seed: number): Promise<Compared> {
 
 /** The search itself doubts a parameter that only a module could bind. A rehearsal assumes such a module. */
 async function isRefusalForeseen(system: System): Promise<boolean> {
-  const model = await SystemModel.of(system);
+  const model = await SystemModel.of(system, false);
   const report = await model?.check(model.ownQuestion);
   // Only a check that has found no violation gets doubts.
   return report?.result !== 'ok' || report.noteDetails.some(({ kind }) => kind === 'no-start');

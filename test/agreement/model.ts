@@ -57,10 +57,14 @@ export class SystemModel {
   private readonly expressions = new Map<string, ReturnType<Model['traceExpression']>>();
   private readonly reports = new Map<string, Promise<CheckReport | undefined>>();
 
-  /** Gives undefined if the checker refuses the spec with these settings. */
-  static async of(system: System): Promise<SystemModel | undefined> {
+  /**
+   * Gives undefined if the checker refuses the spec with these settings.
+   * @param mayNameModule If false, the settings name no module, even if the system needs one.
+   */
+  static async of(system: System, mayNameModule = true): Promise<SystemModel | undefined> {
     try {
-      return new SystemModel(system, await settingsOf(system));
+      const settings = await settingsOf(system);
+      return new SystemModel(system, mayNameModule ? settings : { ...settings, modulePlace: undefined });
     } catch (error) {
       if (error instanceof SpecProblem) return undefined;
       throw error;

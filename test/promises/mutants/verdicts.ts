@@ -466,6 +466,20 @@ export const verdictMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'moving-deadline-comes',
+    promise: 'An ok is doubted if it needs a deadline that other steps may move for ever.',
+    file: 'checker/endless-time.ts',
+    edit: ['const mayPostpone = !facts.dividesTime();', 'const mayPostpone = facts.dividesTime();'],
+    caughtBy: [['checker/report/assumed/postponed-deadlines.test.ts', 'is doubted if each change moves it']],
+  },
+  {
+    name: 'idle-turn-is-no-turn',
+    promise: 'A fair branch that runs and changes nothing has had its turn, in the model as in the program.',
+    file: 'checker/model/machine/alternatives.ts',
+    edit: [' || (one.isFair && one.step !== undefined)', ''],
+    caughtBy: [['checker/model/waits.test.ts', 'the turn of its fair branch']],
+  },
+  {
     name: 'inputs-stay-unread',
     promise: 'An ok says if a process may stop reading its inputs.',
     file: 'checker/report/assumed/unread-calls.ts',

@@ -57,7 +57,10 @@ it('binds the parameters once for each file of settings', async () => {
 it('runs a step once for each time that it reads, to find its alternatives with an endless clock', () => {
   const model = newModel();
   const slot = model.slots.findIndex(({ variable }) => variable === 'time');
-  const endless = new EndlessClock(model, [slot]).modelWith(newModel('PROPERTY Termination').properties);
+  const endless = new EndlessClock(model, [slot]).modelWith(
+    newModel('PROPERTY Termination').properties,
+    false,
+  );
   const states: State[] = [];
   model.initialStates((state) => states.push(state.slice()));
   const start = states.pop() as State;

@@ -1,0 +1,61 @@
+/** Fairness must not force a deadline that keeps moving, and must still force one that stays. */
+import { describe, expect, it } from 'vitest';
+import { notesOf } from './specs.ts';
+import type { Case } from './specs.ts';
+
+const tla = String.raw;
+const options = { properties: [tla`<>(saved \/ TimeIsUp(time))`] };
+
+describe('a deadline that another process sets', () => {
+  const beside = (editing: string, clock = 'ref time'): Case => ({
+    algorithm: tla`archetype AEdit(ref due, ref clock, ref change) variables next = 0, n = 0; { edit: ${editing} }
+      archetype ASave(ref due, ref clock) variables saved = FALSE; { save: await due > 0 /\ clock >= due; saved := TRUE }
+      variables time = NewClock(3), deadline = 0;
+      fair process (Edit = 1) == instance AEdit(ref deadline, ${clock}, NewTimer) mapping @2 via Clock mapping @3 via ElectionTimer;
+      fair process (Save = 2) == instance ASave(ref deadline, ref time) mapping @2 via Clock;`,
+    options,
+  });
+
+  it('is doubted if each change moves it', async () => {
+    expect(await notesOf('race', beside('while (TRUE) { await change; due := clock + 1 }'))).toEqual([
+      expect.stringMatching(/repeat for ever: AEdit\.edit\..* keep moving a deadline/u),
+    ]);
+  });
+
+  it.each([
+    ['it stays', 'due := clock + 1; idle: while (TRUE) { await change; next := clock }'],
+    ['the changes end', 'while (n < 2) { await change; n := n + 1; due := clock + 1 }'],
+  ])('needs no note if %s', async (_, editing) => {
+    expect(await notesOf('race', beside(editing))).toEqual([]);
+  });
+
+  it('needs no note if only the time of another clock passes', async () => {
+    const editing = 'due := 1; idle: while (TRUE) { await change; next := clock }';
+    expect(await notesOf('race', beside(editing, 'NewClock(1)'))).toEqual([]);
+  });
+});
+
+describe('a deadline of a fair branch', () => {
+  const after = (change: string): Case => ({
+    algorithm: tla`archetype A(ref change, ref clock) variables due = clock + 1, last = clock, bit = 0, saved = FALSE; {
+        serve: while (~saved) {
+          \* @fair
+          either { await change; ${change} } or { await clock >= due; saved := TRUE }
+        }
+      }
+      variables time = NewClock(3);
+      fair process (P = 1) == instance A(NewTimer, ref time) mapping @1 via ElectionTimer mapping @2 via Clock;`,
+    options,
+  });
+
+  it.each(['due := clock + 1', 'move: due := clock + 1'])(
+    'is doubted if another branch moves it: %s',
+    async (change) => {
+      expect(await notesOf('race', after(change))).toHaveLength(1);
+    },
+  );
+
+  it.each(['last := clock', 'bit := 1 - bit'])('needs no note if it stays: %s', async (change) => {
+    expect(await notesOf('race', after(change))).toEqual([]);
+  });
+});
