@@ -164,7 +164,7 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
 // -------- the compiled spec --------
 
 const line$ = {
-  Effects: 28, retryStart: 662, retryResult: 663, retryPause: 669,
+  Effects: 28, retryStart: 663, retryResult: 664, retryPause: 670,
   Order: 8, Signal: 9, Command: 11, pay: 37, charging: 39, paid: 48, send: 59, shipping: 61, undo: 64, refunding: 66, TheOrder: 72, EffectsOf: 86, IsDone: 87, MayBeDone: 88,
 };
 
