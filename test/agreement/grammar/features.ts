@@ -56,6 +56,8 @@ const rarePercentages = {
   givenPaths: 3,
   /** The listed results of a task are also a type, or the domain of a table. */
   listedResults: 3,
+  /** A branch of a loop tests a phase that other branches change, and changes nothing if it comes at the wrong moment. */
+  polls: 3,
 } as const;
 
 export type Feature = keyof typeof percentages | keyof typeof rarePercentages;

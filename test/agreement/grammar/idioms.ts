@@ -205,6 +205,18 @@ export class Idioms {
     process.services.push([this.statements.reading(source, site, scope)]);
   }
 
+  /** Two branches switch between phases. A third, before or between them, acts only if it finds one phase. */
+  poll({ id, services }: DraftProcess): void {
+    const { pick } = this.draft;
+    const [phase, goal] = [`a${id}`, `b${id}`];
+    const test = pick([
+      `if (${phase} = ${pick([0, 1])}) { ${goal} := 1; };`,
+      tla`with (guess \in {0, 1}) { if (${phase} = guess) { ${goal} := 1; }; };`,
+    ]);
+    const branches = [0, 1].map((bit) => `await ${phase} = ${bit}; ${phase} := ${1 - bit};`);
+    services.push(...branches.toSpliced(pick([0, 1]), 0, test).map((text) => [statement(text)]));
+  }
+
   /** Adds the last section, which serves for ever or starts over. */
   finish(process: DraftProcess): void {
     const { services, sections, isCyclic } = process;

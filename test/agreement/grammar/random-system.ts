@@ -84,6 +84,7 @@ function addSections(draft: Draft, steps: number): void {
   if (draft.has('watches')) idioms.watch(pick(others), first);
   if (draft.has('streams')) idioms.streams(processes);
   if (draft.has('services')) idioms.service(pick(processes));
+  if (draft.has('polls')) idioms.poll(pick(processes));
   for (const process of processes) {
     if (process.sections.length + process.services.length === 0) idioms.step(process);
     idioms.finish(process);
