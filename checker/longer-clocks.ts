@@ -52,13 +52,14 @@ export async function longerClockNotes(
   const { isContinuation = false } = model;
   // The notes of real-starts.ts say that such a model gets no search from other initial states.
   if (!(model instanceof ExecutableModel) || isContinuation || !allowsTrials(model)) return [];
+  // A search of a few thousand states could not get further than that of a large model.
+  if (!isSmall(first)) return [];
   const facts = programFactsOf(model);
   const slots = facts?.slotsWith('Clock') ?? [];
   if (facts === undefined || slots.length === 0 || known.some(({ kind }) => kind === 'short-clock'))
     return [];
   const { always, actions } = safetyChecksOf(model);
   if (always.length + actions.length === 0 && !facts.hasAssertions()) return [];
-  if (!isSmall(first)) return [note('scope', untriedText)];
 
   const isExcused = excuseForTimes(model, facts);
   for (const laterEnd of laterEnds) {

@@ -231,7 +231,7 @@ export function manyLossesNote({ logged }: BoundEvent): string {
   return (
     `The crashes up to ${placeText(logged.place)} have over ${grouped(MOST_RESTART_STATES)} possible outcomes, which are too many to try. ` +
     'The logs do not show which messages were lost if they are equal, or if a step counts their mailbox. ' +
-    'Number the messages, or record a run with fewer unread ones.'
+    'Put the sender and a number into each message, or record a run with fewer unread ones.'
   );
 }
 
