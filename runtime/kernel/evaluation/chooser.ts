@@ -58,6 +58,8 @@ export function waysAlong(choices: readonly number[]): readonly string[] {
 interface FairBranch {
   readonly branch: number;
   readonly starts: number[];
+  /** Its commits since that counter has got a new start. */
+  commits: number;
 }
 
 /** A choice in the current attempt. */
@@ -116,15 +118,15 @@ export class FairChooser implements Chooser {
   /** The number of choices that the current attempt has made. */
   private depth = 0;
   private revisions = 0;
-  /** The commits at this label since it was entered, or since its counter has got a new start. */
-  private commitsInRow = 0;
+  /** The commits at this label since it was entered, or since its counter has got a new start. A fair branch counts its own. */
+  private readonly inRow = { commits: 0 };
 
   constructor(random: () => number) {
     this.random = random;
   }
 
   beginEvaluation(label: number): void {
-    if (label !== this.label) this.commitsInRow = 0;
+    if (label !== this.label) this.inRow.commits = 0;
     this.label = label;
     this.fixedDepth = 0;
     this.revisions = 0;
@@ -204,7 +206,11 @@ export class FairChooser implements Chooser {
 
   private branchesAt(site: number, ceiling: number): FairBranch[] {
     const sites = (this.branchesByLabel[this.label] ??= []);
-    return (sites[site] ??= Array.from({ length: ceiling }, (_, branch) => ({ branch, starts: [] })));
+    return (sites[site] ??= Array.from({ length: ceiling }, (_, branch) => ({
+      branch,
+      starts: [],
+      commits: 0,
+    })));
   }
 
   advance(): boolean {
@@ -228,6 +234,7 @@ export class FairChooser implements Chooser {
   committed(): void {
     let carry = true;
     let combinations = 1;
+    let innermost: FairBranch | undefined;
     for (let depth = this.depth - 1; depth >= 0; depth -= 1) {
       const { starts, chosen, ceiling, branches } = this.digits[depth] as Digit;
       const start = (starts[depth] as number) % ceiling;
@@ -240,14 +247,17 @@ export class FairChooser implements Chooser {
       if (hasWrapped) starts.fill(0, depth);
       else starts[depth] = digit % ceiling;
       carry = hasWrapped || digit === ceiling;
-      combinations *= ceiling;
+      if (branches === undefined) combinations *= ceiling;
+      else innermost ??= branches.at(-1);
     }
-    this.commitsInRow += 1;
-    if (combinations > 1 && this.commitsInRow >= roundsPerStart * combinations) this.startAtRandom();
+    if (combinations > 1) this.countCommit(innermost ?? this.inRow, combinations);
   }
 
-  private startAtRandom(): void {
-    this.commitsInRow = 0;
+  /** Gives the choices of the attempt a new start once they have had their rounds. */
+  private countCommit(count: { commits: number }, combinations: number): void {
+    count.commits += 1;
+    if (count.commits < roundsPerStart * combinations) return;
+    count.commits = 0;
     for (const [depth, { starts, ceiling, branches }] of this.digits.slice(0, this.depth).entries())
       if (branches === undefined) starts[depth] = Math.floor(this.random() * ceiling);
   }

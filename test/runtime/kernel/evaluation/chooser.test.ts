@@ -47,6 +47,18 @@ describe('the fair chooser', () => {
     expect(taken.filter((element) => element === 0)).toHaveLength(3 * 64);
   });
 
+  it('draws a new start for the choice of a fair branch, however often the other branch commits', () => {
+    const draws = [0, 0, 0.5];
+    const chooser = new FairChooser(() => draws.shift() ?? 0);
+    const withInFirst = ([branch, ...rest]: readonly number[]): number | undefined =>
+      branch === undefined || (branch === 0 && rest.length === 0) ? 2 : undefined;
+    const taken = Array.from(
+      { length: 2 * 130 },
+      () => evaluate(chooser, withInFirst, () => true, 0).committed,
+    );
+    expect(taken.filter((path) => path !== '1').slice(126)).toEqual(['0,0', '0,1', '0,1', '0,0']);
+  });
+
   it('tries every combination of a tree whose later choices depend on earlier ones', () => {
     fc.assert(
       fc.property(
