@@ -85,10 +85,10 @@ export function judgementOf(
     ({ reader, part }) => blamed.has(part) && reader !== differences[0]?.process,
   );
   const senders = unseenSenders(logs, bound, replayer, { differences, blamed }, hasLoggedIds);
-  const { exceededAt } = replayer.restartBudget;
+  const { exceededAt, limit: mostOutcomes } = replayer.restartBudget;
   const noVerdictNotes = {
     conforms: options.partial !== true && isPartlyJudged(logs, bound, judged) ? [partialNote] : [],
-    undecided: [exceededAt === undefined ? limitNote(limit) : manyLossesNote(exceededAt)],
+    undecided: [exceededAt === undefined ? limitNote(limit) : manyLossesNote(exceededAt, mostOutcomes)],
     differs: [
       ...resumptionNotes(explanation),
       ...(mayNeedUnjudged || (isTruncated && blamed.size > 0) ? [truncationNote] : []),

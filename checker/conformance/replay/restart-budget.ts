@@ -7,21 +7,28 @@ import type { BoundEvent } from '../binding/bound-event.ts';
 import type { RestartState } from './restart-model.ts';
 
 /** For all restarts of a run together. This many take about two gigabytes. */
-export const MOST_RESTART_STATES = 1_000_000;
+const MOST_STATES = 1_000_000;
 const TOO_MANY = new Error('conformance: too many states after a restart');
 
 export class RestartBudget {
+  /** The most outcomes. */
+  limit = MOST_STATES;
   /** A restart that had too many outcomes to list. It got none, so a failed search then proves nothing. */
   exceededAt: BoundEvent | undefined = undefined;
   /** The length of each restart's latest list. A path has at most one list of each. */
   private readonly lengths = new Map<BoundEvent, number>();
   private total = 0;
 
+  /** A user who allows more attempts than that has the patience, and must have the memory. */
+  allow(attempts: number): void {
+    this.limit = Math.max(this.limit, attempts);
+  }
+
   /** Returns the result of `list`, or no states if those do not fit. */
   statesOf(restart: BoundEvent, list: () => readonly RestartState[]): readonly RestartState[] {
     const ofOthers = this.total - (this.lengths.get(restart) ?? 0);
     const meter = (size: number): void => {
-      if (ofOthers + size > MOST_RESTART_STATES) throw TOO_MANY;
+      if (ofOthers + size > this.limit) throw TOO_MANY;
     };
     try {
       const states = withEnumerationMeter(meter, list);

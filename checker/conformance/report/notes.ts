@@ -16,7 +16,6 @@ import type { Log, LoggedStart } from '../logs/log.ts';
 import { Digest, accessName, placeText, splitName } from '../logs/log.ts';
 import type { SharedVariable } from '../binding/process-variables.ts';
 import type { EventReplayer } from '../replay/event-replayer.ts';
-import { MOST_RESTART_STATES } from '../replay/restart-budget.ts';
 import { nameIn } from '../run-time-ids.ts';
 import { shortened } from './reasons.ts';
 import { counted } from './report.ts';
@@ -227,11 +226,11 @@ export function limitNote(attempts: number): string {
   return `The search stopped after ${counted(attempts, 'attempt')}. Raise --max-attempts to search further.`;
 }
 
-export function manyLossesNote({ logged }: BoundEvent): string {
+export function manyLossesNote({ logged }: BoundEvent, limit: number): string {
   return (
-    `The crashes up to ${placeText(logged.place)} have over ${grouped(MOST_RESTART_STATES)} possible outcomes, which are too many to try. ` +
+    `The crashes up to ${placeText(logged.place)} have over ${grouped(limit)} possible outcomes, which are too many to try. ` +
     'The logs do not show which messages were lost if they are equal, or if a step counts their mailbox. ' +
-    'Put the sender and a number into each message, or record a run with fewer unread ones.'
+    'Put the sender and a number into each message, or record a run with fewer unread ones. A larger --max-attempts raises that limit too, but needs more memory.'
   );
 }
 

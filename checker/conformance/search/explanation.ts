@@ -37,6 +37,7 @@ export function explanationOf(
   options: ValidationOptions,
 ): Explanation {
   const replayer = new EventReplayer(spec);
+  replayer.restartBudget.allow(options.maxAttempts ?? 0);
   const bound = bindLogs(logs, spec, replayer, options);
   const restarts = new Restarts(spec, bound, replayer, options.restarts);
   replayer.restarts = restarts;

@@ -222,6 +222,8 @@ EXTENDS Naturals, Resources
     const { result, notes } = validateRun(equal, recordings([...sent, ...lives]));
     expect(result).toBe('undecided');
     expect(notes.join()).toMatch(/The crashes up to .* have over 1,000,000 possible outcomes/u);
+    const patient = validateRun(equal, recordings([...sent, ...lives]), { maxAttempts: 1_040_000 });
+    expect(patient.notes.join()).toContain('over 1,040,000 possible outcomes');
   });
 
   it('has a note on a value parameter that differs from the spec', () => {
