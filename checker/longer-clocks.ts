@@ -25,6 +25,7 @@ import type { ProgramFacts } from './report/assumed/index.ts';
 import { note } from './report/notes.ts';
 import type { Note } from './report/notes.ts';
 import type { Finding } from './report/report.ts';
+import { stepText } from './report/unreached/scout.ts';
 import { safetyChecksOf } from './search/index.ts';
 import type { SearchOutcome } from './search/index.ts';
 import { checkSmallVariant, isSmall } from './small-variants.ts';
@@ -37,7 +38,7 @@ const laterEnds = [
 ] as const;
 
 const untriedText =
-  'The end of the clock limits the number of timeouts. With a later end, the model was too large to search again';
+  'The end of the clock limits the number of timeouts. With a later end, the model could not be searched in full';
 
 /**
  * @param first The outcome of the search that has found no violation.
@@ -69,7 +70,7 @@ export async function longerClockNotes(
         : value;
     const variant = excusingVariantOf(model, lengthened, isExcused);
     const finding = (await checkSmallVariant(variant, first, options))?.finding;
-    const fault = finding && faultOf(finding);
+    const fault = finding && faultOf(finding, model);
     if (fault !== undefined) {
       const text = `Assumed: the clock ends. If it lasts ${laterEnd.text}, ${fault}. Give NewClock a later end to see the trace`;
       return [note('short-clock', text)];
@@ -79,8 +80,12 @@ export async function longerClockNotes(
   return [];
 }
 
-function faultOf({ result, violated }: Finding): string | undefined {
+/** A process that is no archetype needs to work only inside the model, so its errors are no faults. */
+function faultOf({ result, violated, path }: Finding, model: ExecutableModel): string | undefined {
   if (result === 'assert') return 'an assertion fails';
+  const step = path?.end?.kind === 'failure' ? path.end.step : undefined;
+  if (step !== undefined && model.steps[step]?.isOfArchetype === true)
+    return `${stepText(model, step)} fails`;
   return result === 'invariant' || result === 'property' ? `${violated} is violated` : undefined;
 }
 

@@ -50,6 +50,13 @@ describe('an invariant that fails only after more timeouts', () => {
     expect(await doubtsOf(retrying({}, 2, 'assert asked # <<3, 1, 2>>'))).toHaveLength(1);
   });
 
+  it('is doubted if the search meets a step that fails', async () => {
+    const dividing = tla`out := 0 \div (IF asked = <<3, 1, 2>> THEN 0 ELSE 1)`;
+    expect(await doubtsOf(retrying({ invariants: ['TRUE'] }, 2, dividing))).toEqual([
+      expect.stringMatching(/A\.wait .* fails/u),
+    ]);
+  });
+
   it('is named as a risk if the model is too large to search again', async () => {
     expect(await notesOf('scope', retrying({ invariants: [tla`0 \notin DOMAIN story`] }, 5))).toContainEqual(
       expect.stringContaining('limits the number of timeouts'),
