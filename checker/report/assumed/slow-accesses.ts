@@ -10,7 +10,7 @@ import type { Section, Step } from '../../../compiler/internals.ts';
 import { callersOf, hasBranch } from '../../model/branches.ts';
 import type { Branches } from '../../model/branches.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
-import { accessesOf } from './checked-program.ts';
+import { accessesOf, isInput } from './checked-program.ts';
 import type { Access, CheckedProgram } from './checked-program.ts';
 
 export interface SlowAccess {
@@ -18,7 +18,7 @@ export interface SlowAccess {
   readonly step: number;
   /** The name of the archetype's parameter. */
   readonly parameter: string;
-  /** True for a file, and for any resource that the module of the settings may create. False if nothing is known of the host. */
+  /** True for a file, and for a resource that the module of the settings may create, unless it is a mailbox or another queue. */
   readonly isLikely: boolean;
   /** True if a run of the step that has taken these branches may have made the access. */
   isAlong(branches: Branches): boolean;
@@ -27,8 +27,9 @@ export interface SlowAccess {
 export function slowAccessesOf(program: CheckedProgram): readonly SlowAccess[] {
   const { steps, parts, lowered } = program.model;
   const { settings } = lowered;
-  const isLikely = ({ model }: ProgramParameter): boolean =>
-    model === 'FileSystem' || settings?.modulePlace !== undefined;
+  const hasModule = settings?.modulePlace !== undefined;
+  const isLikely = (argument: ProgramParameter): boolean =>
+    argument.model === 'FileSystem' || (hasModule && !isInput(argument));
   return steps.flatMap(({ process, span, isOfArchetype }, step) => {
     const declaration = parts.population.places[process]?.declaration;
     const { body, section } = parts.sections.find((one) => one.section.span === span) ?? {};
@@ -46,7 +47,7 @@ export function slowAccessesOf(program: CheckedProgram): readonly SlowAccess[] {
         program
           .targetsOf(access, declaration)
           // Under settings without a module, the node creates every resource.
-          .filter((argument) => settings === undefined || isLikely(argument))
+          .filter((argument) => settings === undefined || hasModule || isLikely(argument))
           .map((argument) => ({
             step,
             parameter: argument.parameter.name,

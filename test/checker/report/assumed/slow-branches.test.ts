@@ -63,6 +63,15 @@ describe('a property that needs a slow branch', () => {
     expect(await kindsOf(poller(writing, 'Remote'), 'module: ./host.js')).toEqual(['slow-branch']);
   });
 
+  it('is only named for a mailbox, although a module could replace that', async () => {
+    const { algorithm, options } = poller(
+      'r[1] := 0; take: either { goto take } or { n := r[1] }',
+      'TcpMailbox',
+    );
+    const given = { algorithm: algorithm.replace('NewFiles({"a"})', 'NewMailboxes({1})'), options };
+    expect(await kindsOf(given, 'module: ./host.js')).toEqual(['host']);
+  });
+
   it.each([
     [undefined, ['host']],
     ['{}', []],
