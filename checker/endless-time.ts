@@ -43,6 +43,8 @@ const interruptedText =
   'Assumed: no loop misses its deadline each time. The search for one was stopped, so give it more time';
 const dividedTimeText =
   'Assumed: no loop misses its deadline each time. The search for one cannot follow a time that a step divides';
+const untriedBranchesText =
+  'Assumed: no step keeps moving the deadline of a fair branch. The search for one cannot follow a time that a step divides';
 const smallMailboxesText = `Liveness with a clock that never ends was checked only for mailboxes that hold ${SMALL_CAPACITY} messages of each sender`;
 
 /** @param first The outcome of the search that has found no violation. */
@@ -65,11 +67,11 @@ export async function endlessTimeNotes(
   const search = { model, first, mostStates, options };
 
   const clock = new EndlessClock(model, clockSlots, forgetful);
-  // A wait for a remainder of the time, such as a certain hour, would look like a deadline that keeps moving.
-  const mayPostpone = !facts.dividesTime();
-  const endless = clock.modelWith(properties, mayPostpone);
+  const hasOnlyDeadlines = !facts.dividesTime();
+  const endless = clock.modelWith(properties, hasOnlyDeadlines);
   const { finding, outcome } = await checkVariant(endless, search);
-  if (finding.result === 'ok') return [];
+  const hasUntriedBranches = !hasOnlyDeadlines && model.parts.layout.fairMark !== undefined;
+  if (finding.result === 'ok') return hasUntriedBranches ? [note('scope', untriedBranchesText)] : [];
   if (finding.isLiveness && finding.path !== undefined) {
     const loop = timedLoopOf(endless, clock, finding.path);
     // A stored quotient does not shift with the times, so `await clock \div Window > last` blocks only in that model.
@@ -81,7 +83,7 @@ export async function endlessTimeNotes(
   if (smaller !== undefined) {
     const finite = new EndlessClock(model, clockSlots, (values) => smaller(forgetful(values))).modelWith(
       properties,
-      mayPostpone,
+      hasOnlyDeadlines,
     );
     // A violation may come from the small capacity alone, so it is no better than the doubt below.
     if ((await checkVariant(finite, search)).finding.result === 'ok')

@@ -160,14 +160,15 @@ export class FairnessTable {
     const { graph, countsAsTurn } = this;
     if (countsAsTurn === undefined) return takes;
     const known = new Map<number, boolean>();
-    return (state, step) => {
-      if (takes(state, step, 0)) return true;
-      if (step === STUTTER) return false;
-      const counts =
-        known.get(step) ??
-        countsAsTurn(steps, graph.stateAt(state).slice(), stateAfter(graph, state, step).slice());
-      known.set(step, counts);
-      return counts;
+    return (state, edge) => {
+      if (takes(state, edge, 0)) return true;
+      if (edge === STUTTER) return false;
+      if (!known.has(edge)) {
+        const before = graph.stateAt(state).slice();
+        const after = stateAfter(graph, state, edge).slice();
+        known.set(edge, countsAsTurn(steps, { before, step: graph.edgeSteps[edge] as number, after }));
+      }
+      return known.get(edge) === true;
     };
   }
 

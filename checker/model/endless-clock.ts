@@ -19,6 +19,7 @@ import type { Branches } from './branches.ts';
 import type { Model, SlotValues, State, StepAlternatives, SuccessorSink, TemporalProperty } from './model.ts';
 import { PostponedDeadlines } from './postponed-deadlines.ts';
 import { asRow } from './rows/index.ts';
+import { sameState } from './states.ts';
 import { withChanges } from './with-changes.ts';
 
 /** Any value serves that is larger than the numbers of a small model, and small enough for `0..clock` to be listed. */
@@ -54,15 +55,15 @@ export class EndlessClock {
 
   /**
    * The model, with these properties as its only claims. Invariants and constraints may speak of the times as numbers.
-   * @param mayPostpone If true, fairness does not force a deadline that keeps moving. See postponed-deadlines.ts.
+   * Its fairness does not force a deadline that keeps moving. See postponed-deadlines.ts.
+   * @param hasOnlyDeadlines False if a branch may wait for a remainder of the time, such as a certain hour. To a fair
+   *   `either`, that would look like such a deadline.
    */
-  modelWith(properties: readonly TemporalProperty[], mayPostpone: boolean): Model {
+  modelWith(properties: readonly TemporalProperty[], hasOnlyDeadlines: boolean): Model {
     const { model } = this;
-    const deadlines = mayPostpone
-      ? new PostponedDeadlines(model, this.clockSlots, (before, after) =>
-          this.differsOnlyInClocks(before, after),
-        )
-      : undefined;
+    const deadlines = new PostponedDeadlines(model, this.clockSlots, (before, after) =>
+      this.differsOnlyInClocks(before, after),
+    );
     const isSettled = settledTestOf(properties);
     const changes: Partial<Model> = {
       invariants: [],
@@ -78,10 +79,10 @@ export class EndlessClock {
         if (!isSettled(state))
           this.take(state, sink, (start, collect) => model.successorsOf(start, step, collect));
       },
-      alternativesOf: (before, step) => this.alternativesOf(before, step, deadlines),
-      countsAsTurn:
-        deadlines &&
-        ((steps, before, after) => deadlines.keepsWaiting(steps, this.startOfStep(before), after)),
+      alternativesOf: (before, step) =>
+        this.alternativesOf(before, step, hasOnlyDeadlines ? deadlines : undefined),
+      countsAsTurn: (steps, change) =>
+        deadlines.postpones(steps, { ...change, before: this.startOfStep(change.before) }),
       // A collection would free the states of the search before this one, which its caller may still hold.
       newCollector: () => (slice) => slice(),
     };
@@ -100,8 +101,12 @@ export class EndlessClock {
   /**
    * A step may only let the time pass, as a process does that waits. That counts as a step for its fairness, and could now
    * go on for ever. So it is left out unless the process can do nothing else.
+   *
+   * A step that uses up all the new time may end in the very state from which the times were shifted. That would look like
+   * stuttering, so it leads to the shifted state instead.
    */
   private take(state: State, sink: SuccessorSink, run: (start: State, collect: SuccessorSink) => void): void {
+    const source = state.slice();
     const start = this.startOfStep(state);
     const before = start.slice();
     const waits: { next: State; step: number; branches: Branches | undefined }[] = [];
@@ -111,7 +116,7 @@ export class EndlessClock {
         waits.push({ next: next.slice(), step, branches });
       } else {
         progressing.add(step);
-        sink(next, step, branches);
+        sink(sameState(next, source) ? before : next, step, branches);
       }
     });
     for (const { next, step, branches } of waits) if (!progressing.has(step)) sink(next, step, branches);

@@ -83,6 +83,13 @@ export interface StepFairness {
   readonly substitutes?: ReadonlySet<number>;
 }
 
+/** A step, with the states before and after it. */
+export interface StateChange {
+  readonly before: State;
+  readonly step: number;
+  readonly after: State;
+}
+
 /** A named predicate of states. May throw TlaEvaluationError. */
 export interface StatePredicate {
   readonly name: string;
@@ -237,8 +244,8 @@ export interface Model {
   readonly fairness: readonly StepFairness[];
   /** True if `fairness` does not force a step in this state, although it could change something. See slow-branches.ts. */
   readonly isUnforced?: ((state: State, step: number) => boolean) | undefined;
-  /** True if `fairness` treats a step between these states as one of `steps`. See postponed-deadlines.ts. */
-  readonly countsAsTurn?: ((steps: ReadonlySet<number>, before: State, after: State) => boolean) | undefined;
+  /** True if `fairness` treats a change as if one of `steps` had made it. See postponed-deadlines.ts. */
+  readonly countsAsTurn?: ((steps: ReadonlySet<number>, change: StateChange) => boolean) | undefined;
   /** Fairness and other temporal conjuncts of the specification that are not about steps alone; assumed, like `fairness`. */
   readonly assumedFormulas: readonly Formula[];
   /** True if `assumedFormulas` are only WF and SF of the model's own steps, so that every state has a fair future. */

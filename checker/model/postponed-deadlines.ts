@@ -5,15 +5,16 @@
  *     edit: while (TRUE) { await change; due := clock + Quiet }
  *     save: await clock >= due
  *
- * So under a clock without an end, time that passes before a deadline counts as the turn of whatever awaits that deadline.
- * That can happen for ever only if the deadline keeps moving. It may move before it has passed, or before a slow step has
- * noticed that.
+ * So under a clock without an end, a step that moves a deadline before it has come counts as the turn of the step that
+ * awaits it. A branch with `@fair` is owed no turn while time passes before its deadline. Either can go on for ever only if
+ * the deadline keeps moving.
  */
 import { except } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
+import { DID_NOT_RUN } from './branches.ts';
 import type { ExecutableModel } from './executable-model.ts';
 import { timesIn, withClocks } from './machine/clocks.ts';
-import type { Alternative, State, StepAlternatives } from './model.ts';
+import type { Alternative, State, StateChange, StepAlternatives } from './model.ts';
 import { once } from './once.ts';
 
 /** The time of each clock of a state, in a fixed order. */
@@ -36,17 +37,26 @@ export class PostponedDeadlines {
     this.differsOnlyInClocks = differsOnlyInClocks;
   }
 
-  /** True if time passes between the two states, and the steps await it, but none could have run before the new time. */
-  keepsWaiting(steps: ReadonlySet<number>, before: State, after: State): boolean {
-    const earlier = this.readingsOf(before);
+  /** True if the waiters need more time, and the change makes them need still more before that time has come. */
+  postpones(waiters: ReadonlySet<number>, { before, step, after }: StateChange): boolean {
+    const movesIn = (state: State): readonly State[] =>
+      [...waiters].flatMap((waiter) => this.movesOf(state, waiter));
+    const present = this.readingsOf(before);
+    const times = movesIn(before).map((next) => this.readingsOf(next));
+    const deadlines = present.map((_, clock) =>
+      Math.min(...times.map((readings) => readings[clock] as number)),
+    );
+    const awaited = [...present.keys()].filter((clock) => deadlines[clock] !== present[clock]);
+    if (times.length === 0 || awaited.length === 0) return false;
+
+    // The times are whole ticks. A change at the very deadline stands for one a moment sooner, unless it had to wait too.
     const later = this.readingsOf(after);
-    if (earlier.every((time, clock) => time === later[clock])) return false;
-    const canRunBy = (ends: readonly (number | undefined)[]): boolean => {
-      const state = this.endingAt(before, ends);
-      return [...steps].some((step) => this.movesOf(state, step).length > 0);
-    };
-    const othersStopped = earlier.map((time, clock) => (time === later[clock] ? time : undefined));
-    return !canRunBy(justBefore(earlier, later)) && canRunBy(othersStopped);
+    const isAtDeadline = awaited.some((clock) => later[clock] === deadlines[clock]);
+    if (awaited.some((clock) => (later[clock] as number) > (deadlines[clock] as number))) return false;
+    if (isAtDeadline && !this.canRun(this.endingAt(before, justBefore(present, later)), step)) return false;
+
+    const ends = later.map((time, clock) => Math.max(time, deadlines[clock] as number));
+    return movesIn(this.endingAt(after, ends)).length === 0;
   }
 
   /**
@@ -89,6 +99,15 @@ export class PostponedDeadlines {
     return new Set(successors.flatMap((next) => alternativesOnWayTo?.(next).taken ?? []));
   }
 
+  /** A run that changes nothing counts too, but not a wait. */
+  private canRun(state: State, step: number): boolean {
+    let canRun = false;
+    this.model.successorsOf(state, step, (_next, _step, branches) => {
+      canRun ||= branches !== DID_NOT_RUN;
+    });
+    return canRun;
+  }
+
   /** The successors in which more has changed than the time. */
   private movesOf(state: State, step: number): readonly State[] {
     const moves: State[] = [];
@@ -98,13 +117,13 @@ export class PostponedDeadlines {
     return moves;
   }
 
-  /** The state with other ends for its clocks. Undefined keeps an end. */
-  private endingAt(state: State, ends: readonly (number | undefined)[]): State {
+  /** The state with other ends for its clocks. */
+  private endingAt(state: State, ends: Readings): State {
     const values = this.model.valuesOf(state).slice();
     let clock = 0;
     for (const slot of this.clockSlots)
-      values[slot] = withClocks(values[slot] as Value, (value, { end }) =>
-        except(value, 'end', ends[clock++] ?? end),
+      values[slot] = withClocks(values[slot] as Value, (value) =>
+        except(value, 'end', ends[clock++] as number),
       );
     return this.model.stateOf(values).slice();
   }

@@ -33,7 +33,7 @@ const doubts = {
   'fewer-calls': 'a property fails if the host makes fewer calls',
   'output-order': 'outputs may come in another order',
   'late-start': 'a process may start later than in the model',
-  race: 'an attempt may always miss its deadline',
+  race: 'a loop may always miss or move a deadline',
   'clock-skew': 'the clocks of the nodes may differ',
   'late-decision': 'a step may take effect long after it has read the time',
   'call-id': 'real calls have other ids',

@@ -208,7 +208,8 @@ export class Idioms {
   /** Two branches switch between phases. A third, before or between them, acts only if it finds one phase. */
   poll({ id, services }: DraftProcess): void {
     const { pick } = this.draft;
-    const [phase, goal] = [`a${id}`, `b${id}`];
+    const phase = `a${id}`;
+    const goal = `b${id}`;
     const test = pick([
       `if (${phase} = ${pick([0, 1])}) { ${goal} := 1; };`,
       tla`with (guess \in {0, 1}) { if (${phase} = guess) { ${goal} := 1; }; };`,

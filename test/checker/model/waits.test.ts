@@ -183,6 +183,14 @@ it('a fair branch may miss each interval that another branch reads', async () =>
   expect(await resultOf(ticking(''), `<>(${done})`)).toBe('ok');
 });
 
+it.each([
+  ['IntervalChannel', 'NewIntervalChannel(1, TRUE)'],
+  ['ElectionTimer', 'NewTimer'],
+])('two fair branches that await the same %s take turns', async (macro, initial) => {
+  const body = '(* @fair *) either { await r; x := 1 - x; goto a } or { await r }';
+  expect(await resultOf(system(macro, initial, body, 'skip', '{}'), `<>(${done})`)).toBe('ok');
+});
+
 describe('a restart of a timer that changes nothing else', () => {
   const watching = (macro: string, others: string): string =>
     system(macro, 'NewTimer', `either { await r } ${others}`, 'skip', '{}');
@@ -662,7 +670,7 @@ describe('every call is answered', () => {
   const tick = 'await clock >= due; due := clock + 1';
 
   it.each([
-    [`either { await x = 0; ${answer} } or { ${tick} }`, ['may hide a hang', 'check without TimeIsUp']],
+    [`either { await x = 0; ${answer} } or { ${tick} }`, ['may hide a hang', 'repeat for ever']],
     [`either { ${answer}; await x = 0 } or { ${tick}; b: skip }`, ['may hide a hang', 'repeat for ever']],
     [`either { await x = 0; ${answer} } or { ${tick}; x := 0 }`, []],
     [`either { await x = 0 \\/ clock > 9000; ${answer} } or { ${tick} }`, ['needs the time 9001']],

@@ -468,8 +468,8 @@ export const verdictMutants: readonly CodeMutant[] = [
   {
     name: 'moving-deadline-comes',
     promise: 'An ok is doubted if it needs a deadline that other steps may move for ever.',
-    file: 'checker/endless-time.ts',
-    edit: ['const mayPostpone = !facts.dividesTime();', 'const mayPostpone = facts.dividesTime();'],
+    file: 'checker/model/postponed-deadlines.ts',
+    edit: ['ends)).length === 0', 'ends)).length < 0'],
     caughtBy: [['checker/report/assumed/postponed-deadlines.test.ts', 'is doubted if each change moves it']],
   },
   {

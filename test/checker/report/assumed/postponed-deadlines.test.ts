@@ -25,8 +25,23 @@ describe('a deadline that another process sets', () => {
   it.each([
     ['it stays', 'due := clock + 1; idle: while (TRUE) { await change; next := clock }'],
     ['the changes end', 'while (n < 2) { await change; n := n + 1; due := clock + 1 }'],
+    [
+      'it moves only after it has passed',
+      'while (TRUE) { await clock >= next; next := clock + 2; due := clock + 1 }',
+    ],
+    ['its rival has to wait just as long', 'while (TRUE) { await clock >= due; due := clock + 1 }'],
   ])('needs no note if %s', async (_, editing) => {
     expect(await notesOf('race', beside(editing))).toEqual([]);
+  });
+
+  it('is doubted with the shortest clock, and if a step divides a time', async () => {
+    const { algorithm } = beside('while (TRUE) { await change; due := clock + 1 }');
+    const changed = (text: string, other: string): Case => ({
+      algorithm: algorithm.replace(text, other),
+      options,
+    });
+    expect(await notesOf('race', changed('NewClock(3)', 'NewClock(1)'))).toHaveLength(1);
+    expect(await notesOf('race', changed('await change;', 'await change; n := clock % 2;'))).toHaveLength(1);
   });
 
   it('needs no note if only the time of another clock passes', async () => {
@@ -54,6 +69,19 @@ describe('a deadline of a fair branch', () => {
       expect(await notesOf('race', after(change))).toHaveLength(1);
     },
   );
+
+  it('is doubted with the shortest clock', async () => {
+    const { algorithm } = after('due := clock + 1');
+    expect(
+      await notesOf('race', { algorithm: algorithm.replace('NewClock(3)', 'NewClock(1)'), options }),
+    ).toHaveLength(1);
+  });
+
+  it('is only named as an assumption if a step divides a time', async () => {
+    expect(await notesOf('scope', after('due := clock + 1; bit := clock % 2'))).toEqual([
+      expect.stringContaining('no step keeps moving the deadline of a fair branch'),
+    ]);
+  });
 
   it.each(['last := clock', 'bit := 1 - bit'])('needs no note if it stays: %s', async (change) => {
     expect(await notesOf('race', after(change))).toEqual([]);
