@@ -107,6 +107,7 @@ export class EndlessClock {
    */
   private take(state: State, sink: SuccessorSink, run: (start: State, collect: SuccessorSink) => void): void {
     const source = state.slice();
+    const wasShifted = this.isAtEnd(source);
     const start = this.startOfStep(state);
     const before = start.slice();
     const waits: { next: State; step: number; branches: Branches | undefined }[] = [];
@@ -116,7 +117,7 @@ export class EndlessClock {
         waits.push({ next: next.slice(), step, branches });
       } else {
         progressing.add(step);
-        sink(sameState(next, source) ? before : next, step, branches);
+        sink(wasShifted && sameState(next, source) ? before : next, step, branches);
       }
     });
     for (const { next, step, branches } of waits) if (!progressing.has(step)) sink(next, step, branches);

@@ -37,7 +37,7 @@ export class PostponedDeadlines {
     this.differsOnlyInClocks = differsOnlyInClocks;
   }
 
-  /** True if the waiters need more time, and the change makes them need still more before that time has come. */
+  /** True if the waiters need more time, and the change may make them need still more before that time has come. */
   postpones(waiters: ReadonlySet<number>, { before, step, after }: StateChange): boolean {
     const movesIn = (state: State): readonly State[] =>
       [...waiters].flatMap((waiter) => this.movesOf(state, waiter));
@@ -49,11 +49,12 @@ export class PostponedDeadlines {
     const awaited = [...present.keys()].filter((clock) => deadlines[clock] !== present[clock]);
     if (times.length === 0 || awaited.length === 0) return false;
 
-    // The times are whole ticks. A change at the very deadline stands for one a moment sooner, unless it had to wait too.
     const later = this.readingsOf(after);
-    const isAtDeadline = awaited.some((clock) => later[clock] === deadlines[clock]);
     if (awaited.some((clock) => (later[clock] as number) > (deadlines[clock] as number))) return false;
-    if (isAtDeadline && !this.canRun(this.endingAt(before, justBefore(present, later)), step)) return false;
+    // Times are whole ticks. A step that reads the very deadline stands for one that comes a moment sooner, unless it had to
+    // wait too. It may move the deadline at once or in a later step. One that stays is reached only once.
+    if (awaited.some((clock) => later[clock] === deadlines[clock]))
+      return this.canRun(this.endingAt(before, justBefore(present, later)), step);
 
     const ends = later.map((time, clock) => Math.max(time, deadlines[clock] as number));
     return movesIn(this.endingAt(after, ends)).length === 0;

@@ -54,9 +54,7 @@ interface Run {
   readonly taken: readonly Alternative[];
   /** If this run is taken again and again, so must be an alternative of each of these. */
   readonly owed: readonly Offer[];
-  /** The events of its reads. */
-  readonly read: readonly Alternative[];
-  /** Those of the timers that it has read as expired. */
+  /** The events of the timers that it has read as expired. */
   readonly expired: readonly Alternative[];
   readonly isWait: boolean;
 }
@@ -181,9 +179,10 @@ export class Alternatives {
       return fork;
     });
     const owed = accesses.flatMap((access): Offer[] => (access?.owed === undefined ? [] : [[access.owed]]));
-    const read = accesses.flatMap((access) => (access?.isRead === true ? access.events : []));
-    const expired = read.filter((event) => this.timerEvents.has(event));
-    return { next: next.slice(), forks, taken, owed, read, expired };
+    const expired = accesses
+      .flatMap((access) => (access?.isRead === true ? access.events : []))
+      .filter((event) => this.timerEvents.has(event));
+    return { next: next.slice(), forks, taken, owed, expired };
   }
 
   /** A program keeps one order of branches for each `either`, label and process. */
@@ -239,13 +238,8 @@ export function stepsWithFairBranches(
   return steps.flatMap(({ span }, step) => (spans.has(span) ? [step] : []));
 }
 
-/** A branch that needs only what this run has read was enabled at that moment, so nothing but its own turn meets its offer. */
-function offersOf({ forks, owed, read }: Run): readonly Offer[] {
-  const offered = forks.flatMap(({ offers, idle }) => offers.filter(([one]) => !idle.has(one)));
-  return [
-    ...offered.map(([one, ...needed]): Offer => [one, ...needed.filter((event) => !read.includes(event))]),
-    ...owed,
-  ];
+function offersOf({ forks, owed }: Run): readonly Offer[] {
+  return [...forks.flatMap(({ offers, idle }) => offers.filter(([one]) => !idle.has(one))), ...owed];
 }
 
 function isSame(a: Offer, b: Offer): boolean {

@@ -82,7 +82,7 @@ interface Digit {
  */
 const mostRevisions = 8;
 
-/** After so many rounds through its combinations, a label that has not been left draws a new start. */
+/** After so many rounds through its combinations, a counter draws a new start. That of a label must make them in a row. */
 const roundsPerStart = 64;
 
 /**

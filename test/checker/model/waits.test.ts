@@ -186,10 +186,13 @@ it('a fair branch may miss each interval that another branch reads', async () =>
 it.each([
   ['IntervalChannel', 'NewIntervalChannel(1, TRUE)'],
   ['ElectionTimer', 'NewTimer'],
-])('two fair branches that await the same %s take turns', async (macro, initial) => {
-  const body = '(* @fair *) either { await r; x := 1 - x; goto a } or { await r }';
-  expect(await resultOf(system(macro, initial, body, 'skip', '{}'), `<>(${done})`)).toBe('ok');
-});
+])(
+  'one fair branch may take each tick of %s, which can come just after the other was tried',
+  async (macro, initial) => {
+    const body = '(* @fair *) either { await r; x := 1 - x; goto a } or { await r }';
+    expect(await resultOf(system(macro, initial, body, 'skip', '{}'), `<>(${done})`)).toBe('property');
+  },
+);
 
 describe('a restart of a timer that changes nothing else', () => {
   const watching = (macro: string, others: string): string =>

@@ -1,6 +1,6 @@
 /** Fairness must not force a deadline that keeps moving, and must still force one that stays. */
 import { describe, expect, it } from 'vitest';
-import { notesOf } from './specs.ts';
+import { notesOf, reportOf } from './specs.ts';
 import type { Case } from './specs.ts';
 
 const tla = String.raw;
@@ -32,6 +32,11 @@ describe('a deadline that another process sets', () => {
     ['its rival has to wait just as long', 'while (TRUE) { await clock >= due; due := clock + 1 }'],
   ])('needs no note if %s', async (_, editing) => {
     expect(await notesOf('race', beside(editing))).toEqual([]);
+  });
+
+  it('is doubted if a change takes two steps to move it', async () => {
+    const editing = 'while (TRUE) { await change; next := clock; put: due := next + 1 }';
+    expect(await notesOf('race', beside(editing))).toHaveLength(1);
   });
 
   it('is doubted with the shortest clock, and if a step divides a time', async () => {
@@ -86,4 +91,14 @@ describe('a deadline of a fair branch', () => {
   it.each(['last := clock', 'bit := 1 - bit'])('needs no note if it stays: %s', async (change) => {
     expect(await notesOf('race', after(change))).toEqual([]);
   });
+});
+
+it('a loop that polls a deadline gets no doubt for a variable that nothing reads', async () => {
+  const algorithm = `archetype A(ref clock) variables due = clock + 1, remaining = 0, saved = FALSE; {
+      poll: while (~saved) { if (clock >= due) { saved := TRUE } else { remaining := due - clock } }
+    }
+    variables time = NewClock(3);
+    fair process (P = 1) == instance A(ref time) mapping @1 via Clock;`;
+  const { result, noteDetails } = await reportOf({ algorithm, options });
+  expect([result, noteDetails.filter(({ doubtsVerdict }) => doubtsVerdict)]).toEqual(['ok', []]);
 });
