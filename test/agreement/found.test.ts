@@ -89,6 +89,30 @@ it("validation keeps a lost step's write to a replicated variable that only its 
   expect((await compare(system, 5001295)).difference).toBeUndefined();
 });
 
+it.each([
+  ['Clock', 8, 2],
+  ['Timer', 1, 4],
+  ['Crdt', 0, 7],
+] as const)(
+  'validation lets a crash lose a step, although a later reader of its %s has written a file',
+  async (kind, variant, seed) => {
+    const processes = [
+      withStep(1, 'with (v = r0) { skip; };'),
+      withStep(2, 'with (v = r0) { r1["f"] := "1"; };'),
+    ];
+    const system: System = {
+      ...systemWith(kind, 'volatile'),
+      processes: processes.map((one) => ({ ...one, isNeighbour: true })),
+      variables: [
+        { name: 'r0', kind, variant, form: 'global' },
+        { name: 'r1', kind: 'FileSystem', variant: 0, form: 'global' },
+      ],
+      stress: { ...plainStress, durableIds: [1] },
+    };
+    expect((await compare(system, seed)).difference).toBeUndefined();
+  },
+);
+
 it('a process that waits for a task wakes when a restart has interrupted the call of another', async () => {
   const system: System = {
     ...systemWith('Task', 'volatile'),

@@ -298,6 +298,7 @@ class Binder {
           isModelled,
           isOutput: isOutput && kind === 'write',
           isSend: kind === 'write' && isMailbox(macro?.name),
+          passesNothingOn: neverLocked.has(macro?.name) || (kind === 'read' && macro?.name === 'Crdt'),
           isUnsent: kind === 'write' && macro?.unsent !== undefined && this.unsent.has(access),
         };
       },

@@ -21,6 +21,8 @@ export interface SharedAccess {
   readonly isOutput: boolean;
   /** A write to a built-in mailbox. It adds a message, and learns nothing of the others. */
   readonly isSend?: boolean;
+  /** It changes the model of its resource, but no later access waits until its step is on disk. */
+  readonly passesNothingOn?: boolean;
   /** A write through a macro with the operator `M_Unsent`, which never left its node. */
   readonly isUnsent?: boolean;
   /** See `LoggedAccess.isMessage`. */

@@ -11,7 +11,8 @@
  *
  * An event depends on the earlier events of its process, and on those that wrote what it uses. It does not depend on an
  * earlier reader of its variable, although its clock names that reader. Nor does a send depend on another process's
- * earlier message to that mailbox, which may still wait for the disk.
+ * earlier message to that mailbox, which may still wait for the disk. And clocks, timers and the reads of a CRDT
+ * pass nothing on, although each access changes their models.
  *
  * The disk takes writes in order, so a stored step that was seen also protects all earlier ones.
  */
@@ -89,10 +90,10 @@ function seeDependencies(
   const shareVariable = (one: TimelineEvent, other: TimelineEvent): boolean =>
     slotsOf(one).some((slot) => slotsOf(other).includes(slot));
   for (const event of crashed.toReversed()) {
-    const { process, position, touched, shared, causes, vectorClock, logged, restarted } = event;
+    const { process, position, shared, causes, vectorClock, logged, restarted } = event;
     if (restarted !== undefined) continue;
     const isUsedLater = (part: number): boolean => position < (beforeUse.get(part)?.[process] ?? 0);
-    if (touched.some(({ part, isWritten }) => isWritten && isUsedLater(part))) see(event);
+    if (partsPassedOnBy(event).some(isUsedLater)) see(event);
     if (!isSeen(event)) continue;
     // Without a common variable, the logs do not show what has passed between the two.
     for (const cause of causes) if (!shareVariable(event, cause)) see(cause);
@@ -105,4 +106,11 @@ function seeDependencies(
       );
     }
   }
+}
+
+/** The parts through which a later event may depend on this one. */
+function partsPassedOnBy({ touched, shared }: BoundEvent): readonly number[] {
+  const isPassedOn = (part: number): boolean =>
+    shared.some((access) => access.part === part && access.passesNothingOn !== true);
+  return touched.flatMap(({ part, isWritten }) => (isWritten && isPassedOn(part) ? [part] : []));
 }
