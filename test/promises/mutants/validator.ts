@@ -140,14 +140,14 @@ export const validatorMutants: readonly CodeMutant[] = [
     name: 'used-write-losable',
     promise: 'A crash may not lose a step whose write another process has used for an output.',
     file: 'checker/conformance/restarts/unseen-writes.ts',
-    edit: ['isWritten && isUsedLater(part)', 'false'],
+    edit: ['isWritten && isPassedOn(part)', 'false'],
     caughtBy: [['checker/conformance/restarts/lost-steps.test.ts', 'is wrong if that step has written it']],
   },
   {
     name: 'read-confirms-step',
     promise: 'A mere read confirms nothing.',
     file: 'checker/conformance/restarts/unseen-writes.ts',
-    edit: ['isWritten && isUsedLater(part)', 'isUsedLater(part)'],
+    edit: ['isWritten && isPassedOn(part)', 'isPassedOn(part)'],
     caughtBy: [
       [
         'checker/conformance/restarts/lost-steps.test.ts',
