@@ -133,6 +133,11 @@ export class Host {
     }
   }
 
+  /** Under stress, the initial values of a twin may wait for ever at a replicated variable that has lost its majority. */
+  hasStanding(self: number): boolean {
+    return this.cluster.system.isStressed !== true || this.contexts.has(self) || this.instances.has(self);
+  }
+
   async standingOf(self: number): Promise<Standing> {
     const stored = await this.instances.get(self)?.get(self);
     if (stored !== undefined) return { label: withoutOwner(stored.label), variables: stored.variables };

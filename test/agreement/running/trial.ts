@@ -205,7 +205,7 @@ export class Trial {
 
   private async observeProcesses(): Promise<void> {
     for (const host of this.living)
-      for (const self of host.ids)
+      for (const self of host.ids.filter((id) => host.hasStanding(id)))
         await this.on(host, async () => this.ending.addStanding(self, await host.standingOf(self)));
   }
 
