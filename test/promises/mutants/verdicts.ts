@@ -470,7 +470,12 @@ export const verdictMutants: readonly CodeMutant[] = [
     promise: 'An ok is doubted if it needs a deadline that other steps may move for ever.',
     file: 'checker/model/postponed-deadlines.ts',
     edit: ['ends)).length === 0', 'ends)).length < 0'],
-    caughtBy: [['checker/report/assumed/postponed-deadlines.test.ts', 'is doubted if each change moves it']],
+    caughtBy: [
+      [
+        'checker/report/assumed/postponed-deadlines.test.ts',
+        'is doubted if the changes read a clock of their own',
+      ],
+    ],
   },
   {
     name: 'idle-turn-is-no-turn',

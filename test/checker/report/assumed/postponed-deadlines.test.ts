@@ -34,6 +34,18 @@ describe('a deadline that another process sets', () => {
     expect(await notesOf('race', beside(editing))).toEqual([]);
   });
 
+  it('is doubted if a heartbeat with a shorter period moves it', async () => {
+    const beating = 'while (TRUE) { await clock >= next; next := clock + 1; due := clock + 2 }';
+    expect(await notesOf('race', beside(beating))).toHaveLength(1);
+  });
+
+  it('is doubted if the changes read a clock of their own', async () => {
+    const editing = 'while (TRUE) { await change; due := clock + 1 }';
+    expect(await notesOf('race', beside(editing, 'NewClock(2)'))).toEqual([
+      expect.stringContaining('repeat for ever'),
+    ]);
+  });
+
   it('is doubted if a change takes two steps to move it', async () => {
     const editing = 'while (TRUE) { await change; next := clock; put: due := next + 1 }';
     expect(await notesOf('race', beside(editing))).toHaveLength(1);

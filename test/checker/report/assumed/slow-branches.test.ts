@@ -27,7 +27,7 @@ async function kindsOf(given: Case, settings?: string): Promise<readonly string[
 describe('a property that needs a slow branch', () => {
   it('is doubted, until its either is fair', async () => {
     const { noteDetails } = await reportOf(poller(writing));
-    expect(noteDetails.find(({ kind }) => kind === 'slow-branch')?.text).toMatch(
+    expect(noteDetails.find(({ kind }) => kind === 'slow-branch')?.text ?? 'no doubt').toMatch(
       /^Assumed: a choice that uses r in A\.poll \(Spec\.tla:5:\d+\) gets its turn\..* `\\\* @fair`/u,
     );
     expect(await kindsOf(poller(`(* @fair *) ${writing}`))).toEqual([]);
