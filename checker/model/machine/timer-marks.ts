@@ -21,6 +21,7 @@ import type { ModelStep, SlotValues, StepFairness } from '../model.ts';
 import { withResults } from './parts-of-values.ts';
 
 const runningTimer = makeRecordFromObject({ expired: false });
+export const expiredTimer = makeRecordFromObject({ expired: true });
 export const markedTimer = makeRecordFromObject({ expired: false, awaited: true });
 
 /** The value of a timer, or of a map of timers, without marks. Returns the same object if it has none. */

@@ -17,16 +17,14 @@
  *
  * It gets a wait in which one of them expires, so that the run which uses that up changes the state.
  */
-import { fieldOf, makeRecordFromObject, sameValue } from '../../../runtime/tla/index.ts';
+import { fieldOf, sameValue } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { isTimer } from '../plan/timer-uses.ts';
 import type { Timers } from '../plan/timer-uses.ts';
 import type { Machine } from './machine.ts';
 import type { MappedElement } from './reference.ts';
 import { overlaps } from './reference.ts';
-import { markedTimer } from './timer-marks.ts';
-
-const expiredTimer = makeRecordFromObject({ expired: true });
+import { expiredTimer, markedTimer } from './timer-marks.ts';
 
 interface TimerAccess extends MappedElement {
   readonly fields: Readonly<Record<'kind' | 'value' | 'before', Value>>;
@@ -39,7 +37,6 @@ export class TimerRestarts {
   private readonly ownRestarts: TimerAccess[] = [];
   /** For each run that changes something, the reads at which a timer expires. */
   private readonly expiries: (readonly TimerAccess[])[] = [];
-
   /** The same for each run that changes nothing, and so restarts those timers. */
   private readonly vainExpiries: (readonly TimerAccess[])[] = [];
 
@@ -49,8 +46,12 @@ export class TimerRestarts {
 
   addRun(accesses: readonly TimerAccess[], changesState: boolean): void {
     const running = accesses.filter((access) => isTimer(access.reference.builtIn) && isRunning(access));
-    (changesState ? this.expiries : this.vainExpiries).push(running.filter(isExpiry));
-    if (!changesState) this.ownRestarts.push(...running.filter(({ fields }) => fields.kind === 'write'));
+    if (changesState) {
+      this.expiries.push(running.filter(isExpiry));
+      return;
+    }
+    this.vainExpiries.push(running.filter(isExpiry));
+    this.ownRestarts.push(...running.filter(({ fields }) => fields.kind === 'write'));
   }
 
   /**
