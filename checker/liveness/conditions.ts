@@ -110,11 +110,16 @@ export class FairnessTable {
         });
       }
       marks?.classify(state, from, to);
+      // The question runs the step, so its edges in a row share one answer.
+      let askedStep: number | undefined;
+      let isForced = true;
       for (let edge = from; edge < to; edge += 1) {
         // ENABLED <<A>>_vars needs a successor that differs, even one outside the constraints.
         if (isIdle(graph, state, edge) || hasBit(marks?.unmarkingBits, edge)) continue;
         const step = graph.edgeSteps[edge] ?? 0;
-        if (isUnforced?.(graph.stateAt(state), step) === true) continue;
+        if (step !== askedStep) isForced = isUnforced?.(graph.stateAt(state), step) !== true;
+        askedStep = step;
+        if (!isForced) continue;
         for (const set of setsByStep[step] ?? []) {
           setBit(enabledBits[set], state);
         }

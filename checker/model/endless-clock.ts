@@ -106,8 +106,7 @@ export class EndlessClock {
    * stuttering, so it leads to the shifted state instead.
    */
   private take(state: State, sink: SuccessorSink, run: (start: State, collect: SuccessorSink) => void): void {
-    const source = state.slice();
-    const wasShifted = this.isAtEnd(source);
+    const unshifted = this.isAtEnd(state) ? state.slice() : undefined;
     const start = this.startOfStep(state);
     const before = start.slice();
     const waits: { next: State; step: number; branches: Branches | undefined }[] = [];
@@ -117,7 +116,7 @@ export class EndlessClock {
         waits.push({ next: next.slice(), step, branches });
       } else {
         progressing.add(step);
-        sink(wasShifted && sameState(next, source) ? before : next, step, branches);
+        sink(unshifted !== undefined && sameState(next, unshifted) ? before : next, step, branches);
       }
     });
     for (const { next, step, branches } of waits) if (!progressing.has(step)) sink(next, step, branches);
