@@ -15,6 +15,9 @@ itInBulk('a server that gets no more writes removes deleted pairs from its disk'
   const store = await cluster.connect();
   const keys = Array.from({ length: 60 }, (_, number) => `report/${number}`);
   for (const key of keys) await store.put(key, 'x'.repeat(300_000));
+  // A snapshot is written in the background, and a stop would abandon it.
+  const written = cluster.statusOf(1).commitIndex;
+  await until('a snapshot with 40 pairs', () => cluster.statusOf(1).snapshotIndex >= written - 20);
   await store.close();
   await cluster.stopServer(1);
   // Its log will not fill up.
@@ -23,7 +26,7 @@ itInBulk('a server that gets no more writes removes deleted pairs from its disk'
   const again = await cluster.connect();
   await again.transaction({ then: keys.map((key) => ({ delete: key })) });
   const { commitIndex } = cluster.statusOf(1);
-  await until('a snapshot', () => cluster.statusOf(1).snapshotIndex >= commitIndex);
+  await until('a snapshot without them', () => cluster.statusOf(1).snapshotIndex >= commitIndex);
   await Promise.all([again.close(), cluster.stopServer(1)]);
   const reader = await openLevelReader(cluster.directoryOf(1));
   onTestFinished(() => reader.close());
