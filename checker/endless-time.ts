@@ -71,7 +71,8 @@ export async function endlessTimeNotes(
   const endless = clock.modelWith(properties, hasOnlyDeadlines);
   const { finding, outcome } = await checkVariant(endless, search);
   const hasUntriedBranches = !hasOnlyDeadlines && model.parts.layout.fairMark !== undefined;
-  if (finding.result === 'ok') return hasUntriedBranches ? [note('scope', untriedBranchesText)] : [];
+  const untried = hasUntriedBranches ? [note('scope', untriedBranchesText)] : [];
+  if (finding.result === 'ok') return untried;
   if (finding.isLiveness && finding.path !== undefined) {
     const loop = timedLoopOf(endless, clock, finding.path);
     // A stored quotient does not shift with the times, so `await clock \div Window > last` blocks only in that model.
@@ -87,7 +88,7 @@ export async function endlessTimeNotes(
     );
     // A violation may come from the small capacity alone, so it is no better than the doubt below.
     if ((await checkVariant(finite, search)).finding.result === 'ok')
-      return [note('scope', smallMailboxesText)];
+      return [note('scope', smallMailboxesText), ...untried];
   }
 
   return [options.signal?.aborted ? note('race', interruptedText) : unfinishedNote(outcome, areExcused)];

@@ -176,6 +176,16 @@ describe('heartbeats', () => {
     );
   });
 
+  it('do not hide that a fair branch was not tried, because a step divides a time', async () => {
+    const { algorithm, options } = beating(tla`
+      \* @fair
+      either { with (m = net[self]) { got := TRUE } } or { count := 1 - count }`);
+    const dividing = algorithm.replace('net[2] := "beat"', 'net[2] := clock % 2');
+    const notes = (await notesOf('scope', { algorithm: dividing, options })).join('\n');
+    expect(notes).toContain('hold 2 messages');
+    expect(notes).toContain('no step keeps moving the deadline of a fair branch');
+  });
+
   it('leave the doubt if something else grows too', async () => {
     const counting = beating('with (m = net[self]) { got := count >= 0; count := count + 1 }');
     expect(await notesOf('race', counting)).toEqual([expect.stringContaining('stopped after')]);
