@@ -58,8 +58,8 @@ export function waysAlong(choices: readonly number[]): readonly string[] {
 interface FairBranch {
   readonly branch: number;
   readonly starts: number[];
-  /** Its commits since that counter has got a new start. */
-  commits: number;
+  /** Its rounds since that counter has got a new start. */
+  rounds: number;
 }
 
 /** A choice in the current attempt. */
@@ -118,15 +118,15 @@ export class FairChooser implements Chooser {
   /** The number of choices that the current attempt has made. */
   private depth = 0;
   private revisions = 0;
-  /** The commits at this label since it was entered, or since its counter has got a new start. A fair branch counts its own. */
-  private readonly inRow = { commits: 0 };
+  /** The rounds at this label since it was entered, or since its counter has got a new start. A fair branch counts its own. */
+  private readonly inRow = { rounds: 0 };
 
   constructor(random: () => number) {
     this.random = random;
   }
 
   beginEvaluation(label: number): void {
-    if (label !== this.label) this.inRow.commits = 0;
+    if (label !== this.label) this.inRow.rounds = 0;
     this.label = label;
     this.fixedDepth = 0;
     this.revisions = 0;
@@ -209,7 +209,7 @@ export class FairChooser implements Chooser {
     return (sites[site] ??= Array.from({ length: ceiling }, (_, branch) => ({
       branch,
       starts: [],
-      commits: 0,
+      rounds: 0,
     })));
   }
 
@@ -253,11 +253,16 @@ export class FairChooser implements Chooser {
     if (combinations > 1) this.countCommit(innermost ?? this.inRow, combinations);
   }
 
-  /** Gives the choices of the attempt a new start once they have had their rounds. */
-  private countCommit(count: { commits: number }, combinations: number): void {
-    count.commits += 1;
-    if (count.commits < roundsPerStart * combinations) return;
-    count.commits = 0;
+  /**
+   * Gives the choices of the attempt a new start once they have had their rounds. A commit is one part of a round, and a
+   * smaller one in a branch with further choices.
+   */
+  private countCommit(count: { rounds: number }, combinations: number): void {
+    const part = 1 / combinations;
+    count.rounds += part;
+    // Half a part allows for the rounding of the sum.
+    if (count.rounds < roundsPerStart - part / 2) return;
+    count.rounds = 0;
     for (const [depth, { starts, ceiling, branches }] of this.digits.slice(0, this.depth).entries())
       if (branches === undefined) starts[depth] = Math.floor(this.random() * ceiling);
   }

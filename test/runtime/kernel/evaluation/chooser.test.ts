@@ -47,6 +47,16 @@ describe('the fair chooser', () => {
     expect(taken.filter((element) => element === 0)).toHaveLength(3 * 64);
   });
 
+  it('gives two small branches the same share beside a large one', () => {
+    const chooser = new FairChooser(() => 0);
+    const withInLast = ([branch, ...rest]: readonly number[]): number | undefined => {
+      if (branch === undefined) return 3;
+      return branch === 2 && rest.length === 0 ? 200 : undefined;
+    };
+    const taken = Array.from({ length: 20 * 202 }, () => evaluate(chooser, withInLast, () => true).committed);
+    expect(['0', '1'].map((branch) => taken.filter((path) => path === branch).length)).toEqual([20, 20]);
+  });
+
   it('draws a new start for the choice of a fair branch, however often the other branch commits', () => {
     const draws = [0, 0, 0.5];
     const chooser = new FairChooser(() => draws.shift() ?? 0);
