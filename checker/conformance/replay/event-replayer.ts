@@ -57,7 +57,7 @@ export class EventReplayer {
   restarts: RestartModel | undefined = undefined;
   /** If true, an event without a strict outcome is tried again with the user's known differences. */
   acceptsKnownDifferences = false;
-  readonly restartBudget = new RestartBudget();
+  readonly restartBudget: RestartBudget;
   private readonly script = new Script();
   private readonly ownSlots: readonly (readonly number[])[];
   private readonly pcSlots: readonly number[];
@@ -90,6 +90,7 @@ export class EventReplayer {
         ]),
       ];
     });
+    this.restartBudget = new RestartBudget(layout.sharedSize + this.ownSlots.flat().length);
   }
 
   /**

@@ -6,18 +6,27 @@ import { withEnumerationMeter } from '../../../runtime/tla/enumeration-meter.ts'
 import type { BoundEvent } from '../binding/bound-event.ts';
 import type { RestartState } from './restart-model.ts';
 
-/** For all restarts of a run together. This many take about two gigabytes. */
+/** For all restarts of a run together. With `USUAL_SLOTS`, this many take about three gigabytes. */
 const MOST_STATES = 1_000_000;
+const USUAL_SLOTS = 100;
+/** An outcome has a copy of each slot, and its other parts take as much memory as this many. */
+const OVERHEAD_SLOTS = 260;
 const TOO_MANY = new Error('conformance: too many states after a restart');
 
 export class RestartBudget {
   /** The most outcomes. */
-  limit = MOST_STATES;
+  limit: number;
   /** A restart that had too many outcomes to list. It got none, so a failed search then proves nothing. */
   exceededAt: BoundEvent | undefined = undefined;
   /** The length of each restart's latest list. A path has at most one list of each. */
   private readonly lengths = new Map<BoundEvent, number>();
   private total = 0;
+
+  /** @param slots The number of values in a state. */
+  constructor(slots: number) {
+    const share = (OVERHEAD_SLOTS + USUAL_SLOTS) / (OVERHEAD_SLOTS + Math.max(USUAL_SLOTS, slots));
+    this.limit = Math.floor(share * MOST_STATES);
+  }
 
   /** A user who allows more attempts than that has the patience, and must have the memory. */
   allow(attempts: number): void {

@@ -224,6 +224,11 @@ EXTENDS Naturals, Resources
     expect(notes.join()).toMatch(/The crashes up to .* have over 1,000,000 possible outcomes/u);
     const patient = validateRun(equal, recordings([...sent, ...lives]), { maxAttempts: 1_040_000 });
     expect(patient.notes.join()).toContain('over 1,040,000 possible outcomes');
+    // A state of so many processes takes far more memory.
+    const large = specOf('fanIn', fanInText.replace('<<self, n>>', '0').replace('1..12', '1..1000'));
+    expect(validateRun(large, recordings([...sent, ...lives])).notes.join()).toMatch(
+      /over 1\d\d,\d{3} possible/u,
+    );
   });
 
   it('has a note on a value parameter that differs from the spec', () => {
