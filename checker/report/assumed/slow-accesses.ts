@@ -13,12 +13,20 @@ import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { accessesOf, isInput } from './checked-program.ts';
 import type { Access, CheckedProgram } from './checked-program.ts';
 
+/** Like the queues of inputs, these are hardly ever replaced by a nested archetype. */
+const seldomNested: readonly ProgramParameter['model'][] = [
+  'OutputChannel',
+  'Clock',
+  'Timer',
+  'ElectionTimer',
+];
+
 export interface SlowAccess {
   /** The step of the model, as an index into `Model.steps`. */
   readonly step: number;
   /** The name of the archetype's parameter. */
   readonly parameter: string;
-  /** True for a file, and for a resource that the module of the settings may create, unless it is a mailbox or another queue. */
+  /** True for a file, and for a resource that the module of the settings may create, unless it is a queue or tells the time. */
   readonly isLikely: boolean;
   /** True if a run of the step that has taken these branches may have made the access. */
   isAlong(branches: Branches): boolean;
@@ -29,7 +37,8 @@ export function slowAccessesOf(program: CheckedProgram): readonly SlowAccess[] {
   const { settings } = lowered;
   const hasModule = settings?.modulePlace !== undefined;
   const isLikely = (argument: ProgramParameter): boolean =>
-    argument.model === 'FileSystem' || (hasModule && !isInput(argument));
+    argument.model === 'FileSystem' ||
+    (hasModule && !isInput(argument) && !seldomNested.includes(argument.model));
   return steps.flatMap(({ process, span, isOfArchetype }, step) => {
     const declaration = parts.population.places[process]?.declaration;
     const { body, section } = parts.sections.find((one) => one.section.span === span) ?? {};

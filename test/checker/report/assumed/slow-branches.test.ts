@@ -72,6 +72,13 @@ describe('a property that needs a slow branch', () => {
     expect(await kindsOf(given, 'module: ./host.js')).toEqual(['host']);
   });
 
+  it('is only named for a timer too', async () => {
+    const algorithm = `archetype A(ref timer) { poll: either { goto poll } or { await timer } }
+      fair process (P = 1) == instance A(NewTimer) mapping @1 via Timer;`;
+    const given = { algorithm, options: { properties: ['Termination'] } };
+    expect(await kindsOf(given, 'module: ./host.js')).toEqual(['host']);
+  });
+
   it.each([
     [undefined, ['host']],
     ['{}', []],
