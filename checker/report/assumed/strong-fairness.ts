@@ -47,12 +47,19 @@ function awaitedBy(
   declaration: number,
 ): readonly ProgramParameter[] {
   const steps = stepsWithin(section.body);
-  const hasGuard = steps.some(({ kind }) => kind === 'await' || kind === 'choose');
+  const hasGuard = steps.some(({ kind }) => kind === 'await' || kind === 'choose') || mayPoll(section);
   return steps.flatMap(accessesOf).flatMap((access) =>
     program.targetsOf(access, declaration).filter(({ model }) => {
       const blocksByItself = model === undefined || model === 'Channel';
       return blocksByItself || (hasGuard && !access.isWrite);
     }),
+  );
+}
+
+/** A round of `while (lock # 0) { skip }` changes nothing, so it is no step for fairness, and waits as `await` does. */
+function mayPoll({ label, body }: Section): boolean {
+  return stepsWithin(stepsWithin(body).filter(({ kind }) => kind === 'if')).some(
+    (step) => step.kind === 'jump' && step.target.kind === 'section' && step.target.label === label,
   );
 }
 

@@ -177,6 +177,15 @@ describe('strong fairness', () => {
     expect(await notesOf('strong-fairness', given)).toEqual([expect.stringContaining('only weak fairness')]);
   });
 
+  it.each(['while (lock # 0) { skip }; lock := self', 'if (lock # 0) { goto take } else { lock := self }'])(
+    'is doubted for a lock that is polled: %s',
+    async (poll) => {
+      const given = lock('fair+', '', 'SharedVariable');
+      const algorithm = given.algorithm.replace('await lock = 0; lock := self', poll);
+      expect(await notesOf('strong-fairness', { ...given, algorithm })).toHaveLength(1);
+    },
+  );
+
   it('is doubted in a spec with a variable beside the algorithm', async () => {
     const units = tla`VARIABLE g
       Both == Spec /\ g = 0 /\ [][Next /\ g' = 1 - g]_<<vars, g>>`;
