@@ -11,6 +11,7 @@ import { DataFlow, isComparison, isOrdering, operandsOf, operatorOf } from './da
 import { timesFrom } from './times.ts';
 
 const divisions: readonly unknown[] = ['\\div', '%'];
+const keepingStamps: readonly unknown[] = ['+', '*', ':>'];
 /** Times this, a time of this century exceeds the largest integer, 2^53. */
 const overflowingFactor = 5000;
 
@@ -23,9 +24,8 @@ export function clockSkewNotes(program: CheckedProgram): readonly Note[] {
   return [...new Set(clocks.map(({ variable }) => variable))].flatMap((variable) => {
     const own = clocks.filter((one) => one.variable === variable);
     if (nodesWith(program, program.usersOf(own[0] as ProgramParameter)) < 2) return [];
-    const times = timesFrom(program, own);
-    const sending = sendingOfTime(program, times);
-    const agreement = sending === undefined ? agreedTime(program, own, times) : undefined;
+    const sending = sendingOfTime(program, stampsFrom(program, own));
+    const agreement = sending === undefined ? agreedTime(program, own, timesFrom(program, own)) : undefined;
     const place = sending ?? agreement;
     if (place === undefined) return [];
     const use = sending === undefined ? 'several act at a fixed time' : 'one sends it to another';
@@ -38,6 +38,18 @@ export function clockSkewNotes(program: CheckedProgram): readonly Note[] {
 /** The number of nodes that run one of the processes. */
 function nodesWith({ model }: CheckedProgram, processes: readonly number[]): number {
   return (model.placement?.nodes ?? []).filter((node) => node.some((one) => processes.includes(one))).length;
+}
+
+/** Finds the values that tell a time: in any unit, rounded as in `(clock \div 60) * 60`, or as a key as in `clock :> entry`. */
+function stampsFrom(program: CheckedProgram, clocks: readonly ProgramParameter[]): DataFlow {
+  const times = timesFrom(program, clocks, { inAnyUnit: true });
+  return new DataFlow(program, {
+    decide(core, stamps) {
+      if (times.carries(core)) return true;
+      if (!keepingStamps.includes(operatorOf(core))) return undefined;
+      return operandsOf(core).some((operand) => stamps.carries(operand));
+    },
+  });
 }
 
 /** The sender may have the time from another process of its node, and no clock itself. */

@@ -18,6 +18,9 @@ describe('a clock of several nodes', () => {
     'a: call Send(ref net[_], clock);',
     'a: due := [until |-> clock]; b: net[3 - self] := due;',
     'a: due := [until |-> 0]; b: due.until := clock; net[3 - self] := <<due>>;',
+    tla`a: net[3 - self] := [at |-> clock \div 1000];`,
+    tla`a: net[3 - self] := (clock \div 1000) * 1000 + 1;`,
+    'a: net[3 - self] := clock :> "entry";',
   ])('is doubted if a time travels: %s', async (code) => {
     expect(await notesOf('clock-skew', sending(code))).toEqual([
       expect.stringContaining('same time from time'),
@@ -38,12 +41,14 @@ describe('a clock of several nodes', () => {
     expect(await notesOf('clock-skew', { algorithm })).toHaveLength(count);
   });
 
-  it.each(['a: net[3 - self] := clock - due;', 'a: net[3 - self] := [isLate |-> clock >= due];'])(
-    'needs no note for a duration or a test: %s',
-    async (code) => {
-      expect(await notesOf('clock-skew', sending(`first: due := clock; ${code}`))).toEqual([]);
-    },
-  );
+  it.each([
+    'a: net[3 - self] := clock - due;',
+    tla`a: net[3 - self] := (clock - due) \div 1000 + 1;`,
+    tla`a: net[3 - self] := 2 * (clock \div 1000 - due \div 1000);`,
+    'a: net[3 - self] := [isLate |-> clock >= due];',
+  ])('needs no note for a duration or a test: %s', async (code) => {
+    expect(await notesOf('clock-skew', sending(`first: due := clock; ${code}`))).toEqual([]);
+  });
 
   it.each([
     'a: await clock >= 1;',
