@@ -4,7 +4,7 @@
  *
  *     await Minute(clock) > last; last := Minute(clock)
  *
- * The same test in an `if`, in an `either` or beside `\/`, may be the spec's way to notice the wrap. So only the conjuncts of an `await` count.
+ * So does `Minute(clock) >= last + 1`. The same test in an `if`, in an `either` or beside `\/`, may be the spec's way to notice the wrap. So only the conjuncts of an `await` count.
  */
 import { anyCore, conjunctsOf, stepsWithin } from '../../../compiler/internals.ts';
 import type { Core, CoreArgument } from '../../../compiler/internals.ts';
@@ -13,7 +13,7 @@ import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { DataFlow, isComparison, operandsOf, operatorOf } from './data-flow.ts';
+import { DataFlow, isComparison, isOrdering, operandsOf, operatorOf } from './data-flow.ts';
 import { timesFrom } from './times.ts';
 
 export function wrappingTimeNotes(program: CheckedProgram): readonly Note[] {
@@ -23,25 +23,38 @@ export function wrappingTimeNotes(program: CheckedProgram): readonly Note[] {
   const waits = program.steps
     .filter((step) => !inBranches.has(step))
     .flatMap((step) => (step.kind === 'await' ? conjunctsOf(step.condition) : []))
-    .filter((core) => operatorOf(core) === '<' || operatorOf(core) === '>');
+    .filter(isOrdering);
   if (waits.length === 0) return [];
 
   const times = timesFrom(program, clocks, { inAnyUnit: true });
   const remainders = new DataFlow(program, {
-    decide: (core) => (operatorOf(core) === '%' ? times.carries(operandsOf(core)[0] as Core) : undefined),
+    decide(core, flow) {
+      if (operatorOf(core) === '%') return times.carries(operandsOf(core)[0] as Core);
+      return isSum(core) ? operandsOf(core).some((term) => flow.carries(term)) : undefined;
+    },
   });
   const wait = waits.find((core) => {
-    const operands = operandsOf(core);
+    const terms = operandsOf(core)
+      .flatMap(termsOf)
+      .filter((term) => remainders.carries(term));
+    const locals = terms.flatMap((term) => (term.kind === 'name' ? [term.symbol] : []));
     return (
-      operands.every((one) => remainders.carries(one)) &&
-      operands.some(
-        (one) => one.kind === 'name' && onlyFollowsRemainder(one.symbol, core, remainders, program),
+      terms.length === 2 &&
+      locals.some(
+        (local) =>
+          mustBePassed(local, core, program) && onlyFollowsRemainder(local, core, remainders, program),
       )
     );
   });
   if (wait === undefined) return [];
   const text = `Assumed: a remainder of the time gets past a stored one (${placeTextOf(wait.span)}). A real one starts again at 0, so it never passes its last value. Compare the times without %, or wait until the two differ`;
   return [note('short-clock', text)];
+}
+
+/** `Minute(clock) >= last` holds again in the next round. It does not if the wait or an assignment adds to `last`. */
+function mustBePassed(local: object, wait: Core, program: CheckedProgram): boolean {
+  const isStrict = operatorOf(wait) === '<' || operatorOf(wait) === '>';
+  return isStrict || [...operandsOf(wait), ...valuesOf(local, program)].some(isSum);
 }
 
 /** True if the steps set a local, but only to a plain remainder, and compare it only in the wait. Anything else may handle the wrap. */
@@ -51,9 +64,7 @@ function onlyFollowsRemainder(
   remainders: DataFlow,
   program: CheckedProgram,
 ): boolean {
-  const values = program.steps.flatMap((step) =>
-    step.kind === 'set' && step.target === local ? [step.value] : [],
-  );
+  const values = valuesOf(local, program);
   const isPlain = (value: Core): boolean =>
     remainders.carries(value) && !nodesBehind(program.model.spec, [value]).some(isComparison);
   const testsLocal = (node: CoreArgument): boolean =>
@@ -63,4 +74,16 @@ function onlyFollowsRemainder(
     values.every(isPlain) &&
     !program.expressions.some((node) => node !== wait && testsLocal(node))
   );
+}
+
+function valuesOf(local: object, program: CheckedProgram): readonly Core[] {
+  return program.steps.flatMap((step) => (step.kind === 'set' && step.target === local ? [step.value] : []));
+}
+
+function isSum(core: Core): boolean {
+  return operatorOf(core) === '+' || operatorOf(core) === '-';
+}
+
+function termsOf(core: Core): readonly Core[] {
+  return isSum(core) ? operandsOf(core).flatMap(termsOf) : [core];
 }

@@ -11,19 +11,24 @@ async function notesOnWraps(step: string): Promise<readonly string[]> {
 }
 
 describe('a wait for a remainder of the time', () => {
-  it.each(['await Minute(clock) > last', tla`await since >= 0 /\ last < clock % 60`])(
-    'is doubted if that must pass a stored one: %s',
-    async (step) => {
-      expect(await notesOnWraps(step)).toEqual([
-        expect.stringMatching(/\(Spec.tla:5:\d+\). A real one starts again at 0/),
-      ]);
-    },
-  );
+  it.each([
+    'await Minute(clock) > last',
+    tla`await since >= 0 /\ last < clock % 60`,
+    'await Minute(clock) >= last + 1',
+    'await Minute(clock) - last >= 1',
+    'last := Minute(clock) + 1; more: await last <= Minute(clock)',
+  ])('is doubted if that must pass a stored one: %s', async (step) => {
+    expect(await notesOnWraps(step)).toEqual([
+      expect.stringMatching(/\(Spec.tla:5:\d+\). A real one starts again at 0/),
+    ]);
+  });
 
   it.each([
     'await Minute(clock) # last',
     'await Minute(clock) >= last',
     'await Minute(clock) > 1',
+    'await (Minute(clock) - last) % 60 >= 1',
+    'await Minute(clock) >= (last + 1) % 60',
     'await clock > since',
     'either { await Minute(clock) > last } or { await clock > since + 1 }',
     'if (last < 59) { await Minute(clock) > last }',
