@@ -148,6 +148,7 @@ class IdUses {
 
   /** 0 and negative numbers often stand for "no call", and no real id equals them. */
   private isCount(core: Core): boolean {
+    if (core.kind === 'set') return core.elements.some((element) => this.isCount(element));
     return Number(constantOf(this.program.model.spec, core)) > 0 || this.counts.carries(core);
   }
 

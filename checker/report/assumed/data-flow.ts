@@ -71,6 +71,8 @@ export class DataFlow {
         return this.assignments.behind(core.parameter).some((holder) => this.holders.has(holder));
       case 'field':
         return this.holders.has(core.name);
+      case 'functionApplication':
+        return this.carries(core.function) || this.carriesAsField(core);
       default: {
         const used = definitionUsedBy(core);
         return used === undefined
@@ -103,6 +105,17 @@ export class DataFlow {
       },
     });
     return this.records.carries(core);
+  }
+
+  /** `call["id"]` means the same as `call.id`. */
+  private carriesAsField({
+    function: record,
+    args,
+    span,
+  }: Extract<Core, { kind: 'functionApplication' }>): boolean {
+    const [key, ...others] = args;
+    if (key?.kind !== 'string' || others.length > 0) return false;
+    return this.carries({ kind: 'field', record, name: key.value, span });
   }
 }
 

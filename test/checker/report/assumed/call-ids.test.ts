@@ -16,6 +16,8 @@ describe('the ids of calls', () => {
     'id := c.id; d: n := id - 1',
     'if (c.id = 1) { n := 1 }',
     'assert c.id <= 2',
+    'assert c["id"] <= 2',
+    tla`assert c.id \in {1, 2}`,
     'n := n + 1; d: await c.id = n',
     'n := LET Previous(one) == one - 1 IN Previous(c.id)',
   ])('are doubted as numbers in %s', async (code) => {
