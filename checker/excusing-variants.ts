@@ -62,22 +62,31 @@ export function claimNamed({ spec, lowered }: ExecutableModel, name: string): Lo
   return spec.bound.added[position] as LoweredOperator;
 }
 
-/** Gives the conjuncts that a claim demands of all states, and compiles them at their first use. A claim that is too large for that has none. */
-export function conjunctsByClaim(model: ExecutableModel): (name: string) => readonly Conjunct[] {
+/**
+ * Gives the conjuncts of a claim that judge so many states: one, or the two of a step. It compiles them at their first use.
+ * A claim that is too large for that has none.
+ */
+export function conjunctsByClaim(
+  model: ExecutableModel,
+): (name: string, stateCount: number) => readonly Conjunct[] {
   const known = new Map<string, readonly Conjunct[]>();
-  const compiled = (name: string): readonly Conjunct[] => {
+  const compiled = (name: string, stateCount: number): readonly Conjunct[] => {
     try {
       return model.spec
-        .conjunctsOf(claimNamed(model, name), model.parts)
-        .map(({ core, evaluate }) => ({ core, holds: (values) => asBoolean(evaluate(values, values)) }));
+        .conjunctsOf(claimNamed(model, name), stateCount === 1 ? 'states' : 'steps', model.parts)
+        .map(({ core, evaluate }) => ({
+          core,
+          holds: (before, after = before) => asBoolean(evaluate(before, after)),
+        }));
     } catch (error) {
       if (error instanceof UnfoldingTooLarge || error instanceof ExpressionProblem) return [];
       throw error;
     }
   };
-  return (name) => {
-    const conjuncts = known.get(name) ?? compiled(name);
-    known.set(name, conjuncts);
+  return (name, stateCount) => {
+    const key = `${stateCount} ${name}`;
+    const conjuncts = known.get(key) ?? compiled(name, stateCount);
+    known.set(key, conjuncts);
     return conjuncts;
   };
 }

@@ -80,7 +80,7 @@ export async function longerClockNotes(
   return [];
 }
 
-/** A process that is no archetype needs to work only inside the model, so its errors are no faults. */
+/** A process that is no archetype needs to work only inside the model, so only its assertions count, and not its other errors. */
 function faultOf({ result, violated, path }: Finding, model: ExecutableModel): string | undefined {
   if (result === 'assert') return 'an assertion fails';
   const step = path?.end?.kind === 'failure' ? path.end.step : undefined;
@@ -98,8 +98,7 @@ function excuseForTimes(model: ExecutableModel, facts: ProgramFacts): Excuse {
   const known = new Map<Core, boolean>();
   const isTimeless = (core: Core): boolean => {
     if (!known.has(core)) {
-      // The subscript of `[A]_vars` names every variable.
-      const read = reads.of(core, (node) => (node.kind === 'action' ? [node.action] : undefined));
+      const read = reads.ofBody(core);
       known.set(
         core,
         read !== undefined && [...read].every((name) => timeless.has(name)) && !mentionsEnd(core),
@@ -108,8 +107,10 @@ function excuseForTimes(model: ExecutableModel, facts: ProgramFacts): Excuse {
     return known.get(core) === true;
   };
   const conjunctsOf = conjunctsByClaim(model);
-  return (name, _, states) =>
-    states.length === 1
-      ? conjunctsOf(name).every(({ core, holds }) => !isTimeless(core) || truthOf(holds, states) !== false)
-      : !isTimeless(bodyOf(claimNamed(model, name)));
+  return (name, whole, states) => {
+    const conjuncts = conjunctsOf(name, states.length);
+    const parts =
+      conjuncts.length > 0 ? conjuncts : [{ core: bodyOf(claimNamed(model, name)), holds: whole }];
+    return parts.every(({ core, holds }) => !isTimeless(core) || truthOf(holds, states) !== false);
+  };
 }

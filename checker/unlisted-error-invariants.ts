@@ -60,7 +60,7 @@ export async function invariantTrialOf(
     holds: Test<SlotValues>,
     states: readonly SlotValues[],
   ): readonly Test<SlotValues>[] => {
-    const conjuncts = states.length === 1 ? conjunctsOf(name) : [];
+    const conjuncts = conjunctsOf(name, states.length);
     return conjuncts.length === 0 ? [holds] : conjuncts.map((conjunct) => conjunct.holds);
   };
   const falsePartsOf = (...claim: Parameters<Excuse>): readonly string[] =>

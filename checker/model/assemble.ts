@@ -116,10 +116,10 @@ export function assemble(
         watchesCalls: watchesCalls(spec, plan, all),
         timers: checksLiveness(plan) ? timersOf(spec, lowered.settings) : undefined,
       },
-      reads: (kind, index) => {
+      reads: (part, index) => {
         const core = all[index]?.core;
         if (core === undefined || !purity.ofExpression(index)) return undefined;
-        return kind === 'state' ? reads.of(core) : reads.ofSubscript(core);
+        return part === 'body' ? reads.ofBody(core) : reads.ofSubscript(core);
       },
       impurities: liveImpurities(spec, loaded, expressions, plan, lowered.drawn),
       observedProgram: once(() => loadProgram(loaded, spec.runtime)),

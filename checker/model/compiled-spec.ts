@@ -280,19 +280,22 @@ export class CompiledSpec implements MachineSpec {
   }
 
   /**
-   * Compiles each conjunct that a claim of this spec demands of all states. Throws ExpressionProblem and UnfoldingTooLarge.
+   * Compiles each conjunct that a claim of this spec demands of all states, or of all steps. Throws ExpressionProblem and UnfoldingTooLarge.
    * @param claim The definition of an invariant or a property.
    */
   conjunctsOf(
     claim: LoweredOperator,
+    subject: 'states' | 'steps',
     processes: Processes,
   ): readonly { readonly core: Core; readonly evaluate: Evaluate }[] {
     const core = bodyOf(claim);
     const isInvariant = this.levels.of(core) <= levelOf.state;
+    const ofStates = isInvariant ? 'initially' : 'always';
     const predicates = safetyParts(core, this.levels, this.unfolding)
-      .parts.filter(({ kind }) => isInvariant || kind === 'always')
+      .parts.filter(({ kind }) => kind === (subject === 'states' ? ofStates : 'step'))
       .flatMap((part) => conjunctsOfPredicate(part.core, this.unfolding));
-    const evaluators = this.evaluators(`the conjuncts of ${claim.symbol.name}`, this, predicates, processes);
+    const text = `the conjuncts of ${claim.symbol.name} on ${subject}`;
+    const evaluators = this.evaluators(text, this, predicates, processes);
     return evaluators.map((evaluate, at) => ({ core: predicates[at] as Core, evaluate }));
   }
 

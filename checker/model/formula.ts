@@ -45,6 +45,7 @@ type FormulaNode =
       /** Its value on a step that changes nothing, if its form decides that. */
       readonly onStuttering?: boolean | undefined;
       /** See ActionPredicate. */
+      readonly reads?: ReadonlySet<string> | undefined;
       readonly isUntouched?: (() => boolean) | undefined;
     }
   | { readonly kind: 'not'; readonly operand: Formula }

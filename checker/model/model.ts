@@ -105,6 +105,8 @@ export interface ActionPredicate {
   readonly name: string;
   readonly span: Span;
   holds(before: State, after: State): boolean;
+  /** The variables that it may read outside its subscript. Undefined if they are not known. */
+  readonly reads?: ReadonlySet<string> | undefined;
   /** During a call of a sink: true if the predicate is known to hold because its subscript is unchanged. */
   readonly isUntouched?: (() => boolean) | undefined;
 }

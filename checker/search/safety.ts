@@ -124,6 +124,7 @@ export function safetyChecksOf(model: Model): SafetyChecks {
           span,
           holds: (before, after) => body.holds(before, after),
           isUntouched: body.isUntouched,
+          reads: body.reads,
         });
       else remaining.push(conjunct);
     }

@@ -100,6 +100,7 @@ export class FormulaBinder {
           holds: this.steps.test(plan, bound),
           onStuttering: plan.onStuttering,
           isUntouched: this.steps.untouched('action', plan.index),
+          reads: this.steps.reads(plan.index),
         };
       case 'terminated':
         return {

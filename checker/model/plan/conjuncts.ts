@@ -1,7 +1,10 @@
 import type { Core } from '../../../compiler/internals.ts';
 import type { Unfolding } from './unfold.ts';
 
-/** The conjuncts of a state predicate, also under definitions, `\A` and `=>`. Throws UnfoldingTooLarge. */
+/**
+ * The conjuncts of a predicate on states or steps, also under definitions, `\A`, `=>`, a prime and `[A]_v`. Throws
+ * UnfoldingTooLarge.
+ */
 export function conjunctsOfPredicate(core: Core, unfolding: Unfolding): readonly Core[] {
   if (core.kind === 'primitive' && core.operator === '/\\')
     return (core.args as readonly Core[]).flatMap((operand) => conjunctsOfPredicate(operand, unfolding));
@@ -11,6 +14,10 @@ export function conjunctsOfPredicate(core: Core, unfolding: Unfolding): readonly
   }
   if (core.kind === 'quantifier' && core.quantifier === '\\A')
     return conjunctsOfPredicate(core.body, unfolding).map((body) => ({ ...core, body }));
+  if (core.kind === 'primitive' && core.operator === "'")
+    return conjunctsOfPredicate(core.args[0] as Core, unfolding).map((part) => ({ ...core, args: [part] }));
+  if (core.kind === 'action' && core.box)
+    return conjunctsOfPredicate(core.action, unfolding).map((action) => ({ ...core, action }));
   const unfolded = core.kind === 'let' ? unfolding.withoutLet(core) : unfolding.once(core);
   return unfolded === undefined || unfolded.kind === 'let'
     ? [core]

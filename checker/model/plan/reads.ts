@@ -27,6 +27,11 @@ export class Reads {
     this.definitions = new Map(operators.map(({ symbol, definition }) => [symbol, definition]));
   }
 
+  /** Leaves out the subscript of each action, because that of `[A]_vars` names every variable. */
+  ofBody(core: Core): ReadVariables {
+    return this.of(core, (node) => (node.kind === 'action' ? [node.action] : undefined));
+  }
+
   /** The variables of v in `[A]_v`. A step that changes none of them needs no check. */
   ofSubscript(core: Core): ReadVariables {
     const innermost = core.kind === 'let' ? core.body : core;

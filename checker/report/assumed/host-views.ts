@@ -5,13 +5,15 @@
  *
  * An invariant that reads only outputs must hold in all such views. One that also reads other variables speaks of what has
  * been written, so it gets only the other orders. Callers are hosts too: one may have its answer before the output of
- * another process has arrived. The search is breadth-first, and ends after a fixed number of evaluations.
+ * another process has arrived. A property of steps that reads only outputs must hold for each arrival.
+ *
+ * The search is breadth-first, and ends after a fixed number of evaluations.
  */
 import { exceptPath, isTuple, makeTupleFrom, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import type { ExecutableModel } from '../../model/executable-model.ts';
 import { awaitsCrash, isInsideConstraints } from '../../model/index.ts';
-import type { ModelStep, State, StatePredicate } from '../../model/index.ts';
+import type { ActionPredicate, ModelStep, State, StatePredicate } from '../../model/index.ts';
 import { elementsOf } from '../../model/machine/callers.ts';
 import { isFailureOfSpec } from '../../model/reduction/visibility.ts';
 
@@ -36,6 +38,13 @@ export interface Answers {
 /** An invariant, or a property `[]P`. */
 type Invariant = Pick<StatePredicate, 'name' | 'holds' | 'reads'>;
 
+/** What must hold in the views. */
+export interface Claims {
+  readonly invariants: readonly Invariant[];
+  /** Properties `[][A]_v` in which A reads only outputs. */
+  readonly actions: readonly ActionPredicate[];
+}
+
 interface Write {
   readonly process: number;
   readonly slot: number;
@@ -46,7 +55,7 @@ interface Write {
 }
 
 export interface ViewResult {
-  /** The name of an invariant that fails in a view. */
+  /** The name of a claim that fails in a view. */
   readonly broken: string | undefined;
   /** False if the model has further states or views. */
   readonly isComplete: boolean;
@@ -56,10 +65,10 @@ export function searchHostViews(
   model: ExecutableModel,
   outputs: readonly Output[],
   answers: Answers,
-  invariants: readonly Invariant[],
+  claims: Claims,
 ): ViewResult {
   try {
-    return new ViewSearch(model, outputs, answers, invariants).result();
+    return new ViewSearch(model, outputs, answers, claims).result();
   } catch (error) {
     // With a VIEW or a SYMMETRY, this search may meet states that the check has not.
     if (isFailureOfSpec(error)) return { broken: undefined, isComplete: false };
@@ -71,6 +80,7 @@ class ViewSearch {
   private readonly model: ExecutableModel;
   private readonly outputs: readonly Output[];
   private readonly invariants: readonly Invariant[];
+  private readonly actions: readonly ActionPredicate[];
   private readonly ofOutputsOnly: readonly Invariant[];
   private readonly ofOutputsAndAnswers: readonly Invariant[];
   private readonly answers: Answers;
@@ -80,11 +90,12 @@ class ViewSearch {
     model: ExecutableModel,
     outputs: readonly Output[],
     answers: Answers,
-    invariants: readonly Invariant[],
+    { invariants, actions }: Claims,
   ) {
     this.model = model;
     this.outputs = outputs;
     this.invariants = invariants;
+    this.actions = actions;
     this.answers = answers;
     const readingOnly = (names: readonly string[]): readonly Invariant[] =>
       invariants.filter(({ reads }) => reads !== undefined && [...reads].every((one) => names.includes(one)));
@@ -145,7 +156,7 @@ class ViewSearch {
     );
     const seen = new Set<string>();
     const deliver = (view: readonly Value[], pending: readonly Write[]): string | undefined => {
-      const state = this.model.stateOf(view);
+      const state = this.model.stateOf(view).slice();
       const key = `${state.join()} ${pending.map((write) => writes.indexOf(write)).join()}`;
       if (seen.has(key) || this.viewsLeft <= 0) return undefined;
       seen.add(key);
@@ -153,11 +164,14 @@ class ViewSearch {
       let broken = this.invariantsFor(pending).find((one) => !one.holds(state))?.name;
       for (const next of pending.filter(
         (write) => write === pending.find(({ queue }) => queue === write.queue),
-      ))
+      )) {
+        const later = changed(view, next, (items) => [...items, next.value]);
+        broken ??= this.actions.find((one) => !one.holds(state, this.model.stateOf(later)))?.name;
         broken ??= deliver(
-          changed(view, next, (items) => [...items, next.value]),
+          later,
           pending.filter((write) => write !== next),
         );
+      }
       return broken;
     };
     return deliver(unsent, writes);

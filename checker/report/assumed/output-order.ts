@@ -1,10 +1,11 @@
 /**
  * The model appends to an output in the step that writes it. Real processes have a queue for each output, so the writes of
- * two queues may reach their hosts in another order. host-views.ts tests the invariants on those orders. For the formulas
+ * two queues may reach their hosts in another order. host-views.ts tests the claims on those orders. For the formulas
  * that it cannot decide, uses-of-order.ts tells whether they can see the order at all.
  */
 import { stepExpressions } from '../../../compiler/internals.ts';
 import type { Core } from '../../../compiler/internals.ts';
+import type { StatePredicate } from '../../model/index.ts';
 import { bodyOf } from '../../model/plan/plan.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { nodesBehind } from '../../model/plan/time-uses.ts';
@@ -15,7 +16,7 @@ import { outsideSearch } from '../outside-search.ts';
 import { allStepsOf, placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { searchHostViews } from './host-views.ts';
-import type { Answers, ViewResult } from './host-views.ts';
+import type { Answers, Claims, ViewResult } from './host-views.ts';
 import { firstUseOfOrder } from './uses-of-order.ts';
 
 const remedy =
@@ -43,7 +44,7 @@ export function doubledOutputNotes(program: CheckedProgram): readonly Note[] {
 }
 
 export function outputOrderNotes(program: CheckedProgram): readonly Note[] {
-  const { broken, isComplete } = viewsOfInvariants(
+  const { broken, isComplete } = viewsOfClaims(
     program,
     answersOf(program, program.parametersWith('Endpoint')),
   );
@@ -63,7 +64,7 @@ export function outputOrderNotes(program: CheckedProgram): readonly Note[] {
   return [
     ...(isComplete ? lateOrderNotes(program) : []),
     ...slowConsumerNotes(program),
-    ...unsearchedNotes(program, !isComplete),
+    ...unsearchedNotes(program, isComplete),
   ];
 }
 
@@ -112,23 +113,26 @@ function slowConsumerNotes(program: CheckedProgram): readonly Note[] {
     [variables, outputs].every((names) => names.some((name) => reads?.has(name))),
   );
   if (onBoth === undefined) return [];
-  const { broken, isComplete } = viewsOfInvariants(program, { variables, processes: [] });
+  const { broken, isComplete } = viewsOfClaims(program, { variables, processes: [] });
   if (isComplete) return [];
   const risk = broken === undefined ? `${onBoth.name} may fail` : `${broken} fails`;
   const text = `Assumed: the host handles each output before a later answer or task, or else ${risk}. An asynchronous consumer may fall behind. To wait for it, use a task and read its result`;
   return [note('host', text)];
 }
 
-/** Names a formula on several outputs that the search of views has not decided. It may well hold in every order. */
-function unsearchedNotes(program: CheckedProgram, withInvariants: boolean): readonly Note[] {
+/**
+ * Names a claim that the search of views has not decided. It may well hold in every order.
+ * @param isComplete True if that search got to its end.
+ */
+function unsearchedNotes(program: CheckedProgram, isComplete: boolean): readonly Note[] {
   const { spec, lowered } = program.model;
   const outputs = program.parametersWith('OutputChannel');
-  if (outputs.length < 2) return [];
+  if (outputs.length === 0) return [];
   for (const [position, claim] of spec.bound.added.entries()) {
     const role = lowered.roles[position]?.role;
     if (role !== 'property' && role !== 'invariant') continue;
     const nodes = nodesBehind(spec, [bodyOf(claim)]);
-    if (!withInvariants && !nodes.some(({ kind }) => kind === 'action')) continue;
+    if (isComplete && !nodes.some(({ kind }) => kind === 'action')) continue;
     const symbols = new Set(nodes.flatMap((node) => (node.kind === 'name' ? [node.symbol] : [])));
     const read = outputs.filter(({ argument }) => argument.kind === 'name' && symbols.has(argument.symbol));
     const names = [...new Set(read.map(({ variable }) => variable.name))];
@@ -140,7 +144,17 @@ function unsearchedNotes(program: CheckedProgram, withInvariants: boolean): read
         ),
       ];
   }
-  return [];
+  return isComplete ? [] : unsearchedWriterNotes(program);
+}
+
+/** `Has("shipped") => Has("billed")` sees no position in an output, but needs the write of one process to arrive first. */
+function unsearchedWriterNotes(program: CheckedProgram): readonly Note[] {
+  const outputs = globalOutputsOf(program);
+  const { invariants, actions } = claimsOnSeveralQueues(program, []);
+  const claim = [...invariants, ...actions].find((one) => readsOnly(outputs, one));
+  if (claim === undefined) return [];
+  const text = `Assumed: ${claim.name} needs no order between the writers of an output. The model has too many states to try all orders. ${remedy}`;
+  return [note('scope', text)];
 }
 
 /** Those of the arguments that an invariant reads. */
@@ -153,33 +167,52 @@ function answersOf(program: CheckedProgram, all: readonly ProgramParameter[]): A
   };
 }
 
-/** Searches only if an invariant reads the writes of several queues, or an output and some of the answers. */
-function viewsOfInvariants(program: CheckedProgram, answers: Answers): ViewResult {
+function viewsOfClaims(program: CheckedProgram, answers: Answers): ViewResult {
   const { model } = program;
-  const global = program
-    .parametersWith('OutputChannel')
-    .filter(({ mapping }) => mapping.variable !== undefined);
-  const distinct = [...new Map(global.map((one) => [one.variable, one])).values()];
-  const { always } = safetyChecksOf(model);
-  const invariants = always.filter(({ reads }) => {
-    const read = distinct.filter(({ variable }) => reads?.has(variable.name) ?? true);
-    const readsAnswers = answers.variables.some((name) => reads?.has(name) === true);
-    return (
-      read.length > (readsAnswers ? 0 : 1) ||
-      read.some((one) => one.parameter.arity > 0 || program.writersOf(one).length > 1)
-    );
-  });
-  if (invariants.length === 0) return { broken: undefined, isComplete: true };
-  const outputs = distinct.map(({ variable: { name }, parameter: { arity } }) => ({
+  const claims = claimsOnSeveralQueues(program, answers.variables);
+  if (claims.invariants.length + claims.actions.length === 0) return { broken: undefined, isComplete: true };
+  const outputs = globalOutputsOf(program).map(({ variable: { name }, parameter: { arity } }) => ({
     name,
     arity,
     slot: model.slots.findIndex(({ variable }) => variable === name),
   }));
   return (
-    outsideSearch(model, () => searchHostViews(model, outputs, answers, invariants)) ?? {
+    outsideSearch(model, () => searchHostViews(model, outputs, answers, claims)) ?? {
       broken: undefined,
       isComplete: false,
     }
+  );
+}
+
+/** Those that read the writes of several queues, or an output and one of the variables of `answers`. */
+function claimsOnSeveralQueues(program: CheckedProgram, answers: readonly string[]): Claims {
+  const outputs = globalOutputsOf(program);
+  const readsSeveralQueues = ({ reads }: Pick<StatePredicate, 'reads'>): boolean => {
+    const read = outputs.filter(({ variable }) => reads?.has(variable.name) ?? true);
+    const readsAnswers = answers.some((name) => reads?.has(name) === true);
+    return (
+      read.length > (readsAnswers ? 0 : 1) ||
+      read.some((one) => one.parameter.arity > 0 || program.writersOf(one).length > 1)
+    );
+  };
+  const { always, actions } = safetyChecksOf(program.model);
+  return {
+    invariants: always.filter(readsSeveralQueues),
+    actions: actions.filter((one) => readsSeveralQueues(one) && readsOnly(outputs, one)),
+  };
+}
+
+/** One argument for each global variable that is an output. */
+function globalOutputsOf(program: CheckedProgram): readonly ProgramParameter[] {
+  const global = program
+    .parametersWith('OutputChannel')
+    .filter(({ mapping }) => mapping.variable !== undefined);
+  return [...new Map(global.map((one) => [one.variable, one])).values()];
+}
+
+function readsOnly(outputs: readonly ProgramParameter[], { reads }: Pick<StatePredicate, 'reads'>): boolean {
+  return (
+    reads !== undefined && [...reads].every((name) => outputs.some(({ variable }) => variable.name === name))
   );
 }
 

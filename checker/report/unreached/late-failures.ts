@@ -33,6 +33,14 @@ import { boundsOf, boundsText } from './bounds.ts';
 import type { Lookout, Move, Position } from './scout.ts';
 import { stepText } from './scout.ts';
 
+/** An invariant, which judges one state, or a property of steps, which judges two. */
+interface Claim {
+  readonly kind: 'invariant' | 'property';
+  readonly name: string;
+  readonly reads?: ReadonlySet<string> | undefined;
+  holds(...states: readonly State[]): boolean;
+}
+
 export class LateFailures implements Lookout {
   readonly bounds: readonly Bound[];
   private doubt: Note | undefined;
@@ -40,7 +48,8 @@ export class LateFailures implements Lookout {
   private readonly caveats = new Map<string, Note>();
   private knownTimeless: readonly string[] | undefined;
   private readonly model: ExecutableModel;
-  private readonly checks: ReturnType<typeof safetyChecksOf>['always'];
+  private readonly claimsOnStates: readonly Claim[];
+  private readonly claimsOnSteps: readonly Claim[];
   /** The names of the invariants and properties that mention the end of a clock. */
   private readonly claimsAboutEnd: ReadonlySet<string>;
   /** The names of those that bound the number of messages in a mailbox. */
@@ -53,8 +62,10 @@ export class LateFailures implements Lookout {
 
   /** @param isLifted Selects either the clocks or the capacities of mailboxes. */
   constructor(model: ExecutableModel, isLifted: (bound: Bound) => boolean) {
+    const { always, actions } = safetyChecksOf(model);
     this.model = model;
-    this.checks = safetyChecksOf(model).always;
+    this.claimsOnStates = always;
+    this.claimsOnSteps = actions.map((action) => ({ ...action, kind: 'property' }));
     this.claimsAboutEnd = claimsAboutEnd(model.spec, model.lowered.roles);
     this.claimsAboutCounts = claimsAboutCounts(model.spec, model.lowered.roles);
     const all = boundsOf(model, (end, _, random) => end + 2 * this.largest * 4 ** random.below(3));
@@ -89,19 +100,44 @@ export class LateFailures implements Lookout {
     for (const value of labels.flatMap((label) => constantsOfSteps(model.spec, label))) measure(value);
   }
 
-  see({ state, passed }: Position, moves: readonly Move[], failure: StepFailure | undefined): void {
+  see(position: Position, moves: readonly Move[], failure: StepFailure | undefined): void {
+    const { passed } = position;
     if (passed.length === 0) return;
-    const isLate = passed.some(({ kind }) => kind === 'clock');
-    const claim =
-      (failure && this.failedIn(failure, passed)) ??
-      (isLate ? this.brokenLate(state, passed) : this.brokenInFull(state, passed));
-    const isRoomier = passed.some(({ kind }) => kind === 'capacity');
-    const isDeadlock = isRoomier && failure === undefined && this.isDeadlock(state, moves);
-    if (claim === undefined && !isDeadlock) return;
-    const found = claim === undefined ? 'a deadlock' : `a state in which ${claim} fails`;
-    const remedy = isLate ? 'Raise that end' : 'A real mailbox holds far more. Raise that capacity';
+    const found = this.faultAt(position, moves, failure);
+    if (found === undefined) return;
+    const remedy = isLate(passed) ? 'Raise that end' : 'A real mailbox holds far more. Raise that capacity';
     const text = `Never reached, cut off by ${boundsText(passed)}: ${found}. ${remedy} to see the trace`;
-    this.doubt ??= note(isLate ? 'short-clock' : 'small-mailbox', text);
+    this.doubt ??= note(isLate(passed) ? 'short-clock' : 'small-mailbox', text);
+  }
+
+  /** Describes the first fault of a position or of its moves, such as `a deadlock`. */
+  private faultAt(
+    { state, passed }: Position,
+    moves: readonly Move[],
+    failure: StepFailure | undefined,
+  ): string | undefined {
+    const failed =
+      (failure && this.failedIn(failure, passed)) ?? this.brokenClaim(this.claimsOnStates, [state], passed);
+    if (failed !== undefined) return `a state in which ${failed} fails`;
+
+    const isRoomier = passed.some(({ kind }) => kind === 'capacity');
+    if (isRoomier && failure === undefined && this.isDeadlock(state, moves)) return 'a deadlock';
+
+    for (const { next } of moves) {
+      const broken = this.brokenClaim(this.claimsOnSteps, [state, next], passed);
+      if (broken !== undefined) return `a step in which ${broken} fails`;
+    }
+    return undefined;
+  }
+
+  private brokenClaim(
+    claims: readonly Claim[],
+    states: readonly State[],
+    passed: Position['passed'],
+  ): string | undefined {
+    return isLate(passed)
+      ? this.brokenLate(claims, states, passed)
+      : this.brokenInFull(claims, states, passed);
   }
 
   private isDeadlock(state: State, moves: readonly Move[]): boolean {
@@ -118,14 +154,20 @@ export class LateFailures implements Lookout {
    * bounds the count is doubted only if it fails once the mailboxes fit their capacities again. If it fails only before
    * that, the verdict names it. Any other claim, such as that no two messages in a mailbox are equal, is always doubted.
    */
-  private brokenInFull(state: State, passed: Position['passed']): string | undefined {
-    const readsMailboxes = ({ reads }: (typeof this.checks)[number]): boolean =>
+  private brokenInFull(
+    claims: readonly Claim[],
+    states: readonly State[],
+    passed: Position['passed'],
+  ): string | undefined {
+    const readsMailboxes = ({ reads }: Claim): boolean =>
       passed.some(({ name }) => reads?.has(name ?? '') !== false);
-    const restored = this.checks.some(readsMailboxes) ? this.withFirstCapacities(state) : undefined;
-    for (const check of this.checks) {
-      const seen = restored !== undefined && readsMailboxes(check) ? restored : { state, isOverfull: false };
-      if (check.holds(seen.state)) continue;
-      if (!seen.isOverfull || !this.claimsAboutCounts.has(check.name))
+    const restored = claims.some(readsMailboxes)
+      ? states.map((state) => this.withFirstCapacities(state))
+      : [];
+    for (const check of claims) {
+      const seen = readsMailboxes(check) ? restored : states.map((state) => ({ state, isOverfull: false }));
+      if (check.holds(...seen.map(({ state }) => state))) continue;
+      if (!seen.some(({ isOverfull }) => isOverfull) || !this.claimsAboutCounts.has(check.name))
         return `the ${check.kind} ${check.name}`;
       const text = `The ${check.kind} ${check.name} holds only because of ${boundsText(passed)}. A real mailbox holds far more, so the program can break it`;
       this.caveats.set(check.name, note('scope', text));
@@ -149,14 +191,19 @@ export class LateFailures implements Lookout {
    * A claim such as `deadline \in 0..End` only describes the bound, and holds again without the late times. The verdict then
    * names it, but does not doubt it. In `tokens <= Burst`, the large number is no time, so that claim is doubted.
    */
-  private brokenLate(state: State, passed: Position['passed']): string | undefined {
-    for (const check of this.checks) {
-      if (check.holds(state)) continue;
+  private brokenLate(
+    claims: readonly Claim[],
+    states: readonly State[],
+    passed: Position['passed'],
+  ): string | undefined {
+    for (const check of claims) {
+      if (check.holds(...states)) continue;
       const isAboutEnd = this.claimsAboutEnd.has(check.name);
       // With short delays, a claim such as `Len(log) <= End` only counts the ticks.
       const countsTicks = isAboutEnd && this.largest <= this.end;
-      if (!countsTicks && !check.holds(this.withoutLateTimes(state, isAboutEnd ? [] : this.timeless)))
-        return `the ${check.kind} ${check.name}`;
+      const early = (state: State): State =>
+        this.withoutLateTimes(state, isAboutEnd ? [] : this.timeless).slice();
+      if (!countsTicks && !check.holds(...states.map(early))) return `the ${check.kind} ${check.name}`;
       const text = `The ${check.kind} ${check.name} holds only because of ${boundsText(passed)}. A real clock goes on, so the program can break it`;
       this.caveats.set(check.name, note('scope', text));
     }
@@ -195,6 +242,10 @@ export class LateFailures implements Lookout {
     this.caveats.set(place, note('scope', text));
     return undefined;
   }
+}
+
+function isLate(passed: Position['passed']): boolean {
+  return passed.some(({ kind }) => kind === 'clock');
 }
 
 /** A trip passes a bound within its first steps. This one waits, for the failures that need some history inside the bound. */

@@ -244,6 +244,18 @@ describe('a case inside an expression that lies past the end of a clock', () => 
 
 describe('a failure after the end of a clock', () => {
   it.each([
+    ["[][waited' - waited <= 2]_waited", 'short-clock'],
+    ["[][last' <= 2]_last", 'scope'],
+    ["[][last' >= last]_vars", undefined],
+  ])('of the property %s gets a note of the kind %s', async (property, kind) => {
+    const body = `archetype A(ref c) variables last = c, waited = 0; { a: waited := c - last; b: last := c; }
+      variables time = NewClock(2);
+      process (P = 1) == instance A(ref time) mapping time via Clock;`;
+    const { noteDetails } = await reportOf({ body, properties: [property] });
+    expect(noteDetails.map((note) => note.kind)).toEqual(kind === undefined ? [] : [kind]);
+  });
+
+  it.each([
     ['a: n := r + 5; b: assert r < n;', true],
     ['a: while (TRUE) { await r >= 2 * n; n := <<1, 2>>[n + 1]; }', true],
     ['a: n := r; b: assert r >= n;', false],

@@ -50,6 +50,17 @@ describe('an invariant that fails only after more timeouts', () => {
     expect(await doubtsOf(retrying({}, 2, 'assert asked # <<3, 1, 2>>'))).toHaveLength(1);
   });
 
+  it.each([
+    tla`[][NeverSo']_vars /\ [][deadline' <= 3]_vars`,
+    tla`[][deadline' <= 3 /\ NeverSo']_vars`,
+    tla`[][(deadline <= 3 /\ NeverSo)']_vars`,
+  ])('is doubted beside a conjunct that reads a time in %s', async (property) => {
+    expect(await doubtsOf(retrying({ properties: [property] }))).toHaveLength(1);
+    expect(
+      await doubtsOf(retrying({ properties: [property.replace('NeverSo', '(story = story)')] })),
+    ).toEqual([]);
+  });
+
   it('is doubted if the search meets a step that fails', async () => {
     const dividing = tla`out := 0 \div (IF asked = <<3, 1, 2>> THEN 0 ELSE 1)`;
     expect(await doubtsOf(retrying({ invariants: ['TRUE'] }, 2, dividing))).toEqual([

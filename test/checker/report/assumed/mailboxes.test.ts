@@ -661,6 +661,24 @@ describe('the capacity of a mailbox', () => {
   });
 
   it.each([
+    ["[][sent' - got <= 2]_sent", 'small-mailbox', 'a step in which the property'],
+    ["[][UnreadCount(network'[2]) <= 2]_network", 'scope', 'holds only because of the capacity'],
+  ] as const)('is needed by %s, which gets a note of the kind %s', async (property, kind, text) => {
+    const { noteDetails } = await reportOf({ ...claiming('TRUE'), options: { properties: [property] } });
+    expect(noteDetails.filter((note) => note.text.includes('the capacity of'))).toMatchObject([
+      { kind, text: expect.stringContaining(text) },
+    ]);
+  });
+
+  it.each(["[][got' = got + 1]_got", "[][network'[2].capacity = 2]_vars"])(
+    'is not needed by %s',
+    async (property) => {
+      const { notes } = await reportOf({ ...claiming('TRUE'), options: { properties: [property] } });
+      expect(notes.join()).not.toContain('the capacity of');
+    },
+  );
+
+  it.each([
     ['DOMAIN q.messages', 'TRUE'],
     ['1..Len(q.messages)', 'TRUE'],
     ['DOMAIN q.messages', 'UnreadCount(network[2]) = sent - got'],

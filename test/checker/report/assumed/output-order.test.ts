@@ -71,6 +71,24 @@ it('reads properties too', async () => {
 });
 
 it.each([
+  ["[][Has(lines', 2) => Has(lines, 1)]_lines", 1],
+  ["[][Has(lines', 2) => Has(lines, 1)]_vars", 1],
+  ["[][Has(lines, 2) => Has(lines', 2)]_vars", 0],
+  ["[][Len(lines') - Len(lines) = next' - next]_vars", 0],
+])('tries each arrival of an output with %s, which gets %i doubts', async (property, count) => {
+  const given = claiming(property, tla`Has(s, n) == \E i \in DOMAIN s : s[i] = n`, 'properties');
+  expect(await notesOf('output-order', given)).toHaveLength(count);
+});
+
+it('names a claim on one output with two writers, if the model is too large for a search', async () => {
+  const given = claiming('Has(2) => Has(1)', tla`Has(n) == \E i \in DOMAIN lines : lines[i] = n`);
+  const algorithm = given.algorithm.replace('variables next', tla`variables any \in 1..1000, next`);
+  expect(await notesOf('scope', { ...given, algorithm })).toEqual([
+    expect.stringContaining('needs no order between the writers of an output'),
+  ]);
+});
+
+it.each([
   ['self', 0],
   ['1', 1],
 ])('gives the outputs at the index %s %i notes', async (index, count) => {
@@ -84,7 +102,9 @@ it('doubts an order between two outputs of one process', async () => {
   const algorithm = `archetype A(ref first, ref second) { a: first := 1; b: second := 1; } variables paid = <<>>, shipped = <<>>;
     process (P = 1) == instance A(ref paid, ref shipped) mapping paid via OutputChannel mapping shipped via OutputChannel;`;
   const options = { invariants: ['Len(shipped) <= Len(paid)'] };
+  const onSteps = { properties: ["[][Len(shipped') <= Len(paid)]_shipped"] };
   expect(await notesOf('output-order', { algorithm, options })).toHaveLength(1);
+  expect(await notesOf('output-order', { algorithm, options: onSteps })).toHaveLength(1);
 });
 
 it.each([
@@ -144,7 +164,7 @@ it.each([
 });
 
 it.each([
-  [1, { properties: ["[][Len(shipped') <= Len(paid)]_shipped"] }, 1],
+  [1, { properties: ["[][Len(shipped') <= Len(paid) + any - 1]_shipped"] }, 1],
   [1, { properties: ["[][Len(shipped') >= Len(shipped)]_vars"] }, 0],
   [1, { properties: ['paid # <<>> ~> shipped # <<>>'] }, 0],
   [1000, { invariants: ['Len(shipped) <= Len(paid)'] }, 1],
