@@ -40,10 +40,11 @@ const symptoms = {
 
 const noFailure: Question = { claims: 'CHECK_DEADLOCK FALSE' };
 
-const always = (predicate: string): Question => ({
-  claims: 'INVARIANT Always CHECK_DEADLOCK FALSE',
-  definitions: `Always == ${predicate}`,
-});
+/** An invariant, and a property of steps that says the same. Each needs its own excuse. */
+const always = (predicate: string): readonly Question[] => [
+  { claims: 'INVARIANT Always CHECK_DEADLOCK FALSE', definitions: `Always == ${predicate}` },
+  { claims: 'PROPERTY Stays CHECK_DEADLOCK FALSE', definitions: `Stays == [][(${predicate})']_vars` },
+];
 
 const neverStays = (predicate: string): Question => ({
   claims: 'PROPERTY Leaves CHECK_DEADLOCK FALSE',
@@ -98,7 +99,11 @@ export class Judge implements RunJudge {
       ...this.breachOfClaim(trial),
       ...(objection === undefined
         ? []
-        : [{ kind: 'invariant' as const, text: objection.text, question: always(this.invariant) }]),
+        : always(this.invariant).map((question) => ({
+            kind: 'invariant' as const,
+            text: objection.text,
+            question,
+          }))),
       ...this.strangeEnd(trial),
     ]);
   }
@@ -144,9 +149,11 @@ export class Judge implements RunJudge {
       case 'reachable':
         return [{ kind, text: 'No fair behaviour of the model ends so.', question: neverStays(facts.text) }];
       case 'unreachable':
-        return [
-          { kind: 'unreachable', text: 'The model has no such state.', question: always(`~(${facts.text})`) },
-        ];
+        return always(`~(${facts.text})`).map((question) => ({
+          kind: 'unreachable',
+          text: 'The model has no such state.',
+          question,
+        }));
     }
   }
 
