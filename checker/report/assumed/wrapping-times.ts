@@ -30,13 +30,16 @@ export function wrappingTimeNotes(program: CheckedProgram): readonly Note[] {
   const remainders = new DataFlow(program, {
     decide(core, flow) {
       if (operatorOf(core) === '%') return times.carries(operandsOf(core)[0] as Core);
-      return isSum(core) ? operandsOf(core).some((term) => flow.carries(term)) : undefined;
+      if (!isSum(core)) return undefined;
+      // `clock - (clock % 60)` is a rounded time, which never starts again.
+      const terms = termsOf(core);
+      return terms.some((term) => flow.carries(term)) && !terms.some((term) => times.carries(term));
     },
   });
   const wait = waits.find((core) => {
-    const terms = operandsOf(core)
-      .flatMap(termsOf)
-      .filter((term) => remainders.carries(term));
+    const allTerms = operandsOf(core).flatMap(termsOf);
+    if (allTerms.some((term) => times.carries(term))) return false;
+    const terms = allTerms.filter((term) => remainders.carries(term));
     const locals = terms.flatMap((term) => (term.kind === 'name' ? [term.symbol] : []));
     return (
       terms.length === 2 &&
