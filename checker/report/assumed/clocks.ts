@@ -46,6 +46,8 @@ function stampsFrom(program: CheckedProgram, clocks: readonly ProgramParameter[]
   return new DataFlow(program, {
     decide(core, stamps) {
       if (times.carries(core)) return true;
+      // The result at a key is not that key.
+      if (core.kind === 'functionApplication') return false;
       if (!keepingStamps.includes(operatorOf(core))) return undefined;
       return operandsOf(core).some((operand) => stamps.carries(operand));
     },

@@ -45,6 +45,7 @@ describe('a clock of several nodes', () => {
     'a: net[3 - self] := clock - due;',
     tla`a: net[3 - self] := (clock - due) \div 1000 + 1;`,
     tla`a: net[3 - self] := 2 * (clock \div 1000 - due \div 1000);`,
+    'a: net[3 - self] := (due :> "entry")[due];',
     'a: net[3 - self] := [isLate |-> clock >= due];',
   ])('needs no note for a duration or a test: %s', async (code) => {
     expect(await notesOf('clock-skew', sending(`first: due := clock; ${code}`))).toEqual([]);
