@@ -11,7 +11,8 @@
 import type { Core } from '../compiler/internals.ts';
 import { except } from '../runtime/tla/index.ts';
 import type { Value } from '../runtime/tla/index.ts';
-import { claimNamed, conjunctsByClaim, excusingVariantOf, truthOf } from './excusing-variants.ts';
+import { claimNamed, conjunctsByClaim, truthOf } from './claim-conjuncts.ts';
+import { excusingVariantOf } from './excusing-variants.ts';
 import type { Excuse } from './excusing-variants.ts';
 import type { ExploreOptions } from './explore.ts';
 import { ExecutableModel } from './model/executable-model.ts';

@@ -7,9 +7,11 @@
  *     Patient   == again => result.error = "down"    holds in some, so the trial cannot tell
  */
 import type { Value } from '../runtime/tla/index.ts';
+import { conjunctsByClaim, truthOf } from './claim-conjuncts.ts';
+import type { Test } from './claim-conjuncts.ts';
 import { UnlistedErrors } from './error-readings.ts';
-import { conjunctsByClaim, excusingVariantOf, truthOf } from './excusing-variants.ts';
-import type { Excuse, Test } from './excusing-variants.ts';
+import { excusingVariantOf } from './excusing-variants.ts';
+import type { Excuse } from './excusing-variants.ts';
 import type { Exploration, ExploreOptions } from './explore.ts';
 import type { ExecutableModel } from './model/executable-model.ts';
 import type { SlotValues } from './model/index.ts';

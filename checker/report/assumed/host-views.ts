@@ -11,9 +11,11 @@
  */
 import { exceptPath, isTuple, makeTupleFrom, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
+import { truthOf } from '../../claim-conjuncts.ts';
+import type { Claim } from '../../claim-conjuncts.ts';
 import type { ExecutableModel } from '../../model/executable-model.ts';
 import { awaitsCrash, isInsideConstraints } from '../../model/index.ts';
-import type { ActionPredicate, ModelStep, State, StatePredicate } from '../../model/index.ts';
+import type { ModelStep, State } from '../../model/index.ts';
 import { elementsOf } from '../../model/machine/callers.ts';
 import { isFailureOfSpec } from '../../model/reduction/visibility.ts';
 
@@ -35,14 +37,10 @@ export interface Answers {
   readonly processes: readonly number[];
 }
 
-/** An invariant, or a property `[]P`. */
-type Invariant = Pick<StatePredicate, 'name' | 'holds' | 'reads'>;
-
-/** What must hold in the views. */
 export interface Claims {
-  readonly invariants: readonly Invariant[];
-  /** Properties `[][A]_v` in which A reads only outputs. */
-  readonly actions: readonly ActionPredicate[];
+  readonly invariants: readonly Claim[];
+  /** Properties `[][A]_v`. */
+  readonly actions: readonly Claim[];
 }
 
 interface Write {
@@ -59,6 +57,10 @@ export interface ViewResult {
   readonly broken: string | undefined;
   /** False if the model has further states or views. */
   readonly isComplete: boolean;
+}
+
+export function readsOnly(variables: readonly string[], { reads }: Claim): boolean {
+  return reads !== undefined && [...reads].every((name) => variables.includes(name));
 }
 
 export function searchHostViews(
@@ -79,10 +81,10 @@ export function searchHostViews(
 class ViewSearch {
   private readonly model: ExecutableModel;
   private readonly outputs: readonly Output[];
-  private readonly invariants: readonly Invariant[];
-  private readonly actions: readonly ActionPredicate[];
-  private readonly ofOutputsOnly: readonly Invariant[];
-  private readonly ofOutputsAndAnswers: readonly Invariant[];
+  private readonly invariants: readonly Claim[];
+  private readonly actions: readonly Claim[];
+  private readonly ofOutputsOnly: readonly Claim[];
+  private readonly ofOutputsAndAnswers: readonly Claim[];
   private readonly answers: Answers;
   private viewsLeft = MOST_VIEWS;
 
@@ -97,11 +99,9 @@ class ViewSearch {
     this.invariants = invariants;
     this.actions = actions;
     this.answers = answers;
-    const readingOnly = (names: readonly string[]): readonly Invariant[] =>
-      invariants.filter(({ reads }) => reads !== undefined && [...reads].every((one) => names.includes(one)));
     const names = outputs.map(({ name }) => name);
-    this.ofOutputsOnly = readingOnly(names);
-    this.ofOutputsAndAnswers = readingOnly([...names, ...answers.variables]);
+    this.ofOutputsOnly = invariants.filter((one) => readsOnly(names, one));
+    this.ofOutputsAndAnswers = invariants.filter((one) => readsOnly([...names, ...answers.variables], one));
   }
 
   result(): ViewResult {
@@ -161,12 +161,12 @@ class ViewSearch {
       if (seen.has(key) || this.viewsLeft <= 0) return undefined;
       seen.add(key);
       this.viewsLeft -= 1;
-      let broken = this.invariantsFor(pending).find((one) => !one.holds(state))?.name;
+      let broken = firstBroken(this.invariantsFor(pending), state);
       for (const next of pending.filter(
         (write) => write === pending.find(({ queue }) => queue === write.queue),
       )) {
         const later = changed(view, next, (items) => [...items, next.value]);
-        broken ??= this.actions.find((one) => !one.holds(state, this.model.stateOf(later)))?.name;
+        broken ??= firstBroken(this.actions, state, this.model.stateOf(later).slice());
         broken ??= deliver(
           later,
           pending.filter((write) => write !== next),
@@ -178,11 +178,16 @@ class ViewSearch {
   }
 
   /** The invariants that must hold while these writes are still under way. */
-  private invariantsFor(pending: readonly Write[]): readonly Invariant[] {
+  private invariantsFor(pending: readonly Write[]): readonly Claim[] {
     if (pending.length === 0) return this.invariants;
     const isAnswererBehind = pending.some(({ process }) => this.answers.processes.includes(process));
     return isAnswererBehind ? this.ofOutputsOnly : this.ofOutputsAndAnswers;
   }
+}
+
+/** A claim such as `shipped[1] = paid[1]` also needs an order if a view leaves it without a value. */
+function firstBroken(claims: readonly Claim[], ...states: readonly State[]): string | undefined {
+  return claims.find((claim) => truthOf(claim.holds.bind(claim), states) !== true)?.name;
 }
 
 function itemsOf(sequence: Value): readonly Value[] {

@@ -5,7 +5,6 @@
  */
 import { stepExpressions } from '../../../compiler/internals.ts';
 import type { Core } from '../../../compiler/internals.ts';
-import type { StatePredicate } from '../../model/index.ts';
 import { bodyOf } from '../../model/plan/plan.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { nodesBehind } from '../../model/plan/time-uses.ts';
@@ -15,8 +14,9 @@ import type { Note } from '../notes.ts';
 import { outsideSearch } from '../outside-search.ts';
 import { allStepsOf, placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { searchHostViews } from './host-views.ts';
-import type { Answers, Claims, ViewResult } from './host-views.ts';
+import { readsOnly, searchHostViews } from './host-views.ts';
+import type { Answers, ViewResult } from './host-views.ts';
+import { claimsOnSeveralQueues, globalOutputsOf, withConjuncts } from './output-claims.ts';
 import { firstUseOfOrder } from './uses-of-order.ts';
 
 const remedy =
@@ -149,7 +149,7 @@ function unsearchedNotes(program: CheckedProgram, isComplete: boolean): readonly
 
 /** `Has("shipped") => Has("billed")` sees no position in an output, but needs the write of one process to arrive first. */
 function unsearchedWriterNotes(program: CheckedProgram): readonly Note[] {
-  const outputs = globalOutputsOf(program);
+  const outputs = globalOutputsOf(program).map(({ variable }) => variable.name);
   const { invariants, actions } = claimsOnSeveralQueues(program, []);
   const claim = [...invariants, ...actions].find((one) => readsOnly(outputs, one));
   if (claim === undefined) return [];
@@ -169,7 +169,8 @@ function answersOf(program: CheckedProgram, all: readonly ProgramParameter[]): A
 
 function viewsOfClaims(program: CheckedProgram, answers: Answers): ViewResult {
   const { model } = program;
-  const claims = claimsOnSeveralQueues(program, answers.variables);
+  const wholes = claimsOnSeveralQueues(program, answers.variables);
+  const claims = withConjuncts(program, wholes, answers.variables);
   if (claims.invariants.length + claims.actions.length === 0) return { broken: undefined, isComplete: true };
   const outputs = globalOutputsOf(program).map(({ variable: { name }, parameter: { arity } }) => ({
     name,
@@ -181,38 +182,6 @@ function viewsOfClaims(program: CheckedProgram, answers: Answers): ViewResult {
       broken: undefined,
       isComplete: false,
     }
-  );
-}
-
-/** Those that read the writes of several queues, or an output and one of the variables of `answers`. */
-function claimsOnSeveralQueues(program: CheckedProgram, answers: readonly string[]): Claims {
-  const outputs = globalOutputsOf(program);
-  const readsSeveralQueues = ({ reads }: Pick<StatePredicate, 'reads'>): boolean => {
-    const read = outputs.filter(({ variable }) => reads?.has(variable.name) ?? true);
-    const readsAnswers = answers.some((name) => reads?.has(name) === true);
-    return (
-      read.length > (readsAnswers ? 0 : 1) ||
-      read.some((one) => one.parameter.arity > 0 || program.writersOf(one).length > 1)
-    );
-  };
-  const { always, actions } = safetyChecksOf(program.model);
-  return {
-    invariants: always.filter(readsSeveralQueues),
-    actions: actions.filter((one) => readsSeveralQueues(one) && readsOnly(outputs, one)),
-  };
-}
-
-/** One argument for each global variable that is an output. */
-function globalOutputsOf(program: CheckedProgram): readonly ProgramParameter[] {
-  const global = program
-    .parametersWith('OutputChannel')
-    .filter(({ mapping }) => mapping.variable !== undefined);
-  return [...new Map(global.map((one) => [one.variable, one])).values()];
-}
-
-function readsOnly(outputs: readonly ProgramParameter[], { reads }: Pick<StatePredicate, 'reads'>): boolean {
-  return (
-    reads !== undefined && [...reads].every((name) => outputs.some(({ variable }) => variable.name === name))
   );
 }
 

@@ -73,12 +73,18 @@ it('reads properties too', async () => {
 it.each([
   ["[][Has(lines', 2) => Has(lines, 1)]_lines", 1],
   ["[][Has(lines', 2) => Has(lines, 1)]_vars", 1],
+  [tla`[][(Has(lines', 2) => Has(lines, 1)) /\ next' >= next]_vars`, 1],
+  [tla`[](next > 0 /\ (Has(lines, 2) => Has(lines, 1)))`, 1],
+  [tla`[](next = 3 => Has(lines, 1) /\ Has(lines, 2))`, 0],
   ["[][Has(lines, 2) => Has(lines', 2)]_vars", 0],
   ["[][Len(lines') - Len(lines) = next' - next]_vars", 0],
-])('tries each arrival of an output with %s, which gets %i doubts', async (property, count) => {
-  const given = claiming(property, tla`Has(s, n) == \E i \in DOMAIN s : s[i] = n`, 'properties');
-  expect(await notesOf('output-order', given)).toHaveLength(count);
-});
+])(
+  'tries each arrival of an output with each conjunct of %s, which gets %i doubts',
+  async (property, count) => {
+    const given = claiming(property, tla`Has(s, n) == \E i \in DOMAIN s : s[i] = n`, 'properties');
+    expect(await notesOf('output-order', given)).toHaveLength(count);
+  },
+);
 
 it('names a claim on one output with two writers, if the model is too large for a search', async () => {
   const given = claiming('Has(2) => Has(1)', tla`Has(n) == \E i \in DOMAIN lines : lines[i] = n`);
@@ -105,6 +111,8 @@ it('doubts an order between two outputs of one process', async () => {
   const onSteps = { properties: ["[][Len(shipped') <= Len(paid)]_shipped"] };
   expect(await notesOf('output-order', { algorithm, options })).toHaveLength(1);
   expect(await notesOf('output-order', { algorithm, options: onSteps })).toHaveLength(1);
+  const withoutValue = { properties: ["[][shipped'[1] = paid[1]]_shipped"] };
+  expect(await notesOf('output-order', { algorithm, options: withoutValue })).toHaveLength(1);
 });
 
 it.each([
