@@ -4,6 +4,7 @@
  * get more than two messages ahead. So this lookout looks past these bounds for a failure. Past a capacity,
  * a deadlock counts too.
  */
+import { withEnumerationMeter } from '../../../runtime/tla/enumeration-meter.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import {
   TlaAssertionError,
@@ -17,6 +18,7 @@ import {
 } from '../../../runtime/tla/index.ts';
 import { entriesOf } from '../../../runtime/tla/leaves.ts';
 import { EnumeratedSet } from '../../../runtime/tla/sets/enumerated-set.ts';
+import type { Claim } from '../../claim-conjuncts.ts';
 import type { ExecutableModel } from '../../model/executable-model.ts';
 import type { State, StepFailure } from '../../model/index.ts';
 import { needsStep } from '../../model/model.ts';
@@ -33,12 +35,12 @@ import { boundsOf, boundsText } from './bounds.ts';
 import type { Lookout, Move, Position } from './scout.ts';
 import { stepText } from './scout.ts';
 
-/** An invariant, which judges one state, or a property of steps, which judges two. */
-interface Claim {
+/** The properties of steps may visit this many elements of sets. They do not use up the scout's own limit. */
+const MOST_ELEMENTS_FOR_STEPS = 5_000_000;
+const TOO_COSTLY = new Error('checker: a costly property of steps');
+
+interface Check extends Claim {
   readonly kind: 'invariant' | 'property';
-  readonly name: string;
-  readonly reads?: ReadonlySet<string> | undefined;
-  holds(...states: readonly State[]): boolean;
 }
 
 export class LateFailures implements Lookout {
@@ -48,8 +50,9 @@ export class LateFailures implements Lookout {
   private readonly caveats = new Map<string, Note>();
   private knownTimeless: readonly string[] | undefined;
   private readonly model: ExecutableModel;
-  private readonly claimsOnStates: readonly Claim[];
-  private readonly claimsOnSteps: readonly Claim[];
+  private readonly claimsOnStates: readonly Check[];
+  private readonly claimsOnSteps: readonly Check[];
+  private elementsLeft = MOST_ELEMENTS_FOR_STEPS;
   /** The names of the invariants and properties that mention the end of a clock. */
   private readonly claimsAboutEnd: ReadonlySet<string>;
   /** The names of those that bound the number of messages in a mailbox. */
@@ -124,14 +127,30 @@ export class LateFailures implements Lookout {
     if (isRoomier && failure === undefined && this.isDeadlock(state, moves)) return 'a deadlock';
 
     for (const { next } of moves) {
-      const broken = this.brokenClaim(this.claimsOnSteps, [state, next], passed);
+      const broken = this.brokenByStep(state, next, passed);
       if (broken !== undefined) return `a step in which ${broken} fails`;
     }
     return undefined;
   }
 
+  private brokenByStep(before: State, after: State, passed: Position['passed']): string | undefined {
+    if (this.claimsOnSteps.length === 0 || this.elementsLeft < 0) return undefined;
+    const count = (elements: number): void => {
+      this.elementsLeft -= elements;
+      if (this.elementsLeft < 0) throw TOO_COSTLY;
+    };
+    try {
+      return withEnumerationMeter(count, () => this.brokenClaim(this.claimsOnSteps, [before, after], passed));
+    } catch (error) {
+      if (error !== TOO_COSTLY) throw error;
+      const text = `Assumed: the properties of steps hold past ${boundsText(passed)}. They are too costly to try there`;
+      this.caveats.set(text, note('scope', text));
+      return undefined;
+    }
+  }
+
   private brokenClaim(
-    claims: readonly Claim[],
+    claims: readonly Check[],
     states: readonly State[],
     passed: Position['passed'],
   ): string | undefined {
@@ -155,7 +174,7 @@ export class LateFailures implements Lookout {
    * that, the verdict names it. Any other claim, such as that no two messages in a mailbox are equal, is always doubted.
    */
   private brokenInFull(
-    claims: readonly Claim[],
+    claims: readonly Check[],
     states: readonly State[],
     passed: Position['passed'],
   ): string | undefined {
@@ -167,7 +186,10 @@ export class LateFailures implements Lookout {
     for (const check of claims) {
       const seen = readsMailboxes(check) ? restored : states.map((state) => ({ state, isOverfull: false }));
       if (check.holds(...seen.map(({ state }) => state))) continue;
-      if (!seen.some(({ isOverfull }) => isOverfull) || !this.claimsAboutCounts.has(check.name))
+      const isAboutCounts = this.claimsAboutCounts.has(check.name);
+      // A claim such as `[][Next]_vars` names a send, which the first capacities disable.
+      if (!isAboutCounts && check.holds(...states)) continue;
+      if (!isAboutCounts || !seen.some(({ isOverfull }) => isOverfull))
         return `the ${check.kind} ${check.name}`;
       const text = `The ${check.kind} ${check.name} holds only because of ${boundsText(passed)}. A real mailbox holds far more, so the program can break it`;
       this.caveats.set(check.name, note('scope', text));
@@ -190,12 +212,16 @@ export class LateFailures implements Lookout {
   /**
    * A claim such as `deadline \in 0..End` only describes the bound, and holds again without the late times. The verdict then
    * names it, but does not doubt it. In `tokens <= Burst`, the large number is no time, so that claim is doubted.
+   *
+   * Two late times become equal, so a step that refines `due' \in (due + 1)..Max` does not hold again, although it only
+   * describes the bound too. Released checks of such specs must still pass. So a step is doubted only with settings.
    */
   private brokenLate(
-    claims: readonly Claim[],
+    claims: readonly Check[],
     states: readonly State[],
     passed: Position['passed'],
   ): string | undefined {
+    const mayDoubt = states.length === 1 || this.model.lowered.settings !== undefined;
     for (const check of claims) {
       if (check.holds(...states)) continue;
       const isAboutEnd = this.claimsAboutEnd.has(check.name);
@@ -203,7 +229,8 @@ export class LateFailures implements Lookout {
       const countsTicks = isAboutEnd && this.largest <= this.end;
       const early = (state: State): State =>
         this.withoutLateTimes(state, isAboutEnd ? [] : this.timeless).slice();
-      if (!countsTicks && !check.holds(...states.map(early))) return `the ${check.kind} ${check.name}`;
+      if (mayDoubt && !countsTicks && !check.holds(...states.map(early)))
+        return `the ${check.kind} ${check.name}`;
       const text = `The ${check.kind} ${check.name} holds only because of ${boundsText(passed)}. A real clock goes on, so the program can break it`;
       this.caveats.set(check.name, note('scope', text));
     }

@@ -1,6 +1,12 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { CheckOptions, CheckReport, SpecTexts } from '../../../checker/index.ts';
-import { SpecProblem, checkModel, prepareModel, reportToJson } from '../../../checker/index.ts';
+import {
+  SpecProblem,
+  checkModel,
+  parseSettings,
+  prepareModel,
+  reportToJson,
+} from '../../../checker/index.ts';
 import { Source } from '../../../compiler/index.ts';
 import { itInBulk } from '../../bulk.ts';
 
@@ -244,15 +250,26 @@ describe('a case inside an expression that lies past the end of a clock', () => 
 
 describe('a failure after the end of a clock', () => {
   it.each([
-    ["[][waited' - waited <= 2]_waited", 'short-clock'],
-    ["[][last' <= 2]_last", 'scope'],
-    ["[][last' >= last]_vars", undefined],
-  ])('of the property %s gets a note of the kind %s', async (property, kind) => {
+    ["[][waited' - waited <= 2]_waited", ['scope'], ['short-clock']],
+    ["[][last' <= 2]_last", ['scope'], ['scope']],
+    ["[][last' >= last]_vars", [], []],
+  ])('of the property %s gets the notes %j, and with settings %j', async (property, plain, withSettings) => {
     const body = `archetype A(ref c) variables last = c, waited = 0; { a: waited := c - last; b: last := c; }
       variables time = NewClock(2);
       process (P = 1) == instance A(ref time) mapping time via Clock;`;
-    const { noteDetails } = await reportOf({ body, properties: [property] });
-    expect(noteDetails.map((note) => note.kind)).toEqual(kind === undefined ? [] : [kind]);
+    const kindsWith = async (settings: Case['settings']): Promise<readonly string[]> => {
+      const { noteDetails } = await reportOf({ body, properties: [property], settings });
+      return noteDetails.filter(({ text }) => text.includes('the end of the clock')).map(({ kind }) => kind);
+    };
+    expect(await kindsWith(undefined)).toEqual(plain);
+    expect(await kindsWith(await parseSettings('app.yaml', '{}'))).toEqual(withSettings);
+  });
+
+  it('is not sought in a property of steps that is too costly there', async () => {
+    const given = using('Clock', 'NewClock(2)', 'a: while (TRUE) { n := r + 60000 }');
+    const properties = [tla`[][\E t \in 0..v'.now : n' = t + 60000]_n`];
+    const { result, notes } = await reportOf({ ...given, properties }, { requireCoverage: true });
+    expect([result, notes.join()]).toEqual(['ok', expect.stringContaining('too costly to try there')]);
   });
 
   it.each([

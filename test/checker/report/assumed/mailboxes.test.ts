@@ -670,13 +670,15 @@ describe('the capacity of a mailbox', () => {
     ]);
   });
 
-  it.each(["[][got' = got + 1]_got", "[][network'[2].capacity = 2]_vars"])(
-    'is not needed by %s',
-    async (property) => {
-      const { notes } = await reportOf({ ...claiming('TRUE'), options: { properties: [property] } });
-      expect(notes.join()).not.toContain('the capacity of');
-    },
-  );
+  it.each([
+    "[][got' = got + 1]_got",
+    "[][network'[2].capacity = 2]_vars",
+    '[][Next]_vars',
+    "[][sent' # sent => ENABLED P]_vars",
+  ])('is not needed by %s', async (property) => {
+    const { notes } = await reportOf({ ...claiming('TRUE'), options: { properties: [property] } });
+    expect(notes.join()).not.toContain('the capacity of');
+  });
 
   it.each([
     ['DOMAIN q.messages', 'TRUE'],
