@@ -1,5 +1,4 @@
 /** A verdict is about a model. These caveats say where the user's program may differ from it, and what to do then. */
-import { hasBehaviour } from '../../compiler/internals.ts';
 import { capacitiesOf, changesMemory, isInBytes, replacedValues } from '../model/index.ts';
 import type { BuiltModel, Placement } from '../model/index.ts';
 import type { ProgramParameter } from '../model/plan/program-plan.ts';
@@ -9,6 +8,7 @@ import { notesOfKind, withNotes } from './notes.ts';
 import { hasPassed } from './report.ts';
 import type { CheckReport } from './report.ts';
 import { sentence } from './restart-report.ts';
+import { storesData } from './stored-data.ts';
 
 type Crashes = NonNullable<BuiltModel['crashes']>;
 
@@ -124,7 +124,6 @@ function ofSettings(model: BuiltModel, settings: ProgramSettings, placement: Pla
   const tasks = parameters.filter((one) => one.model === 'Task');
   const hasCrashes = model.crashes !== undefined;
   const isDeployment = model.crashes?.plan.request.deployment !== undefined;
-  const storesData = durable.length > 0 || parameters.some((one) => hasBehaviour(one.model, 'storesValues'));
   return [
     ...sentence(
       claims.map((claim) => `${claim.subject} (${claim.model})`),
@@ -178,7 +177,7 @@ function ofSettings(model: BuiltModel, settings: ProgramSettings, placement: Pla
       hasCrashes ? [] : [...durable, ...fileWriters],
       (names) => `No crash of ${names} was explored. Add --restarts 1.`,
     ),
-    ...(storesData && !isDeployment && settings.constants.length > 0
+    ...(storesData(model.spec, settings, parameters) && !isDeployment && settings.constants.length > 0
       ? [
           'The check started without stored data. If some were stored with other constants, check that change with --from, on a copy of the spec and its earlier configuration.',
         ]
