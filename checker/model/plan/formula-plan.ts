@@ -79,3 +79,12 @@ export function partsOfPlan(plan: FormulaPlan): readonly FormulaPlan[] {
   if ('operand' in plan) return [plan, ...partsOfPlan(plan.operand)];
   return 'body' in plan ? [plan, ...partsOfPlan(plan.body)] : [plan];
 }
+
+/** The subformulas that a property assumes, such as `WF_vars(P)` in `WF_vars(P) => <>done`. */
+export function partsOfPremises(property: FormulaPlan): readonly FormulaPlan[] {
+  const premises = partsOfPlan(property).flatMap((part) => {
+    if (part.kind === 'not') return [part.operand];
+    return part.kind === 'implies' || part.kind === 'equivalent' ? [part.left] : [];
+  });
+  return premises.flatMap((premise) => partsOfPlan(premise));
+}

@@ -4,8 +4,7 @@
  * `WF_vars(P) => <>done`. Either then forces the timer to expire. So does a process that uses the timer's variable without its
  * macro, because that timer can have no waits.
  */
-import { partsOfPlan } from '../../model/plan/formula-plan.ts';
-import type { FormulaPlan } from '../../model/plan/formula-plan.ts';
+import { partsOfPremises } from '../../model/plan/formula-plan.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import type { CheckedProgram } from './checked-program.ts';
@@ -24,18 +23,12 @@ function exposedTimerNote(name: string): Note {
 }
 
 function forcingFairnessNotes(model: CheckedProgram['model']): readonly Note[] {
-  const hasPremise = model.parts.plan.properties.some(({ formula }) => hasFairPremise(formula));
+  const hasPremise = model.parts.plan.properties
+    .flatMap(({ formula }) => partsOfPremises(formula))
+    .some(({ kind }) => kind === 'fairness');
   if (!hasPremise && model.isFairnessAboutSteps()) return [];
   const text =
     'Assumed: a timer expires even if it is restarted again and again, because of a fairness condition in a property, or one that is not about whole steps. ' +
     'Write `fair process`, or WF_vars(P) in the specification';
   return [note('forced-timer', text)];
-}
-
-function hasFairPremise(property: FormulaPlan): boolean {
-  const premises = partsOfPlan(property).flatMap((part) => {
-    if (part.kind === 'not') return [part.operand];
-    return part.kind === 'implies' || part.kind === 'equivalent' ? [part.left] : [];
-  });
-  return premises.flatMap((premise) => partsOfPlan(premise)).some(({ kind }) => kind === 'fairness');
 }

@@ -6,10 +6,10 @@
  * for a step that can wait for something which others, or the time, can take away again. checker/weak-fairness.ts
  * then drops the note if no property needs it.
  */
-import { hasBehaviour, stepsWithin } from '../../../compiler/internals.ts';
-import type { Section } from '../../../compiler/internals.ts';
+import { blocksOf, hasBehaviour, stepsWithin } from '../../../compiler/internals.ts';
+import type { Section, Step } from '../../../compiler/internals.ts';
 import type { ModelStep } from '../../model/index.ts';
-import { partsOfPlan } from '../../model/plan/formula-plan.ts';
+import { partsOfPlan, partsOfPremises } from '../../model/plan/formula-plan.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
@@ -25,7 +25,18 @@ export function strongFairnessNotes(program: CheckedProgram): readonly Note[] {
   const steps = program.fairness.flatMap(({ strong, steps }) => (strong ? [...steps] : []));
   const texts = new Set(steps.flatMap((step) => textOfStep(program, model.steps[step] as ModelStep) ?? []));
   const [first] = texts.size > 0 ? texts : textsOfFormulas(program);
-  return first === undefined ? [] : [note('strong-fairness', `${first} ${remedy}`)];
+  const doubts = first === undefined ? [] : [note('strong-fairness', `${first} ${remedy}`)];
+  return [...doubts, ...premiseNotes(program)];
+}
+
+/** `SF_vars(P) => <>done` is true of the program too, so it gets no doubt. But it may promise nothing about a real run. */
+function premiseNotes({ model }: CheckedProgram): readonly Note[] {
+  const property = model.parts.plan.properties.find(({ formula }) =>
+    partsOfPremises(formula).some((part) => part.kind === 'fairness' && part.strong),
+  );
+  if (property === undefined) return [];
+  const text = `Property ${property.name} has strong fairness as a premise. A program gets only weak fairness, so its runs may not meet that premise. Check with WF instead`;
+  return [note('scope', text)];
 }
 
 function textOfStep(program: CheckedProgram, step: ModelStep): string | undefined {
@@ -58,9 +69,11 @@ function awaitedBy(
 
 /** A round of `while (lock # 0) { skip }` changes nothing, so it is no step for fairness, and waits as `await` does. */
 function mayPoll({ label, body }: Section): boolean {
-  return stepsWithin(stepsWithin(body).filter(({ kind }) => kind === 'if')).some(
-    (step) => step.kind === 'jump' && step.target.kind === 'section' && step.target.label === label,
-  );
+  const staysHere = (step: Step): boolean =>
+    step.kind === 'jump' && step.target.kind === 'section' && step.target.label === label;
+  const isIdle = (block: readonly Step[]): boolean =>
+    block.some(staysHere) && !block.some(({ kind }) => kind === 'set' || kind === 'write');
+  return stepsWithin(body).some((step) => step.kind === 'if' && blocksOf(step).some(isIdle));
 }
 
 function canBeTakenAway(program: CheckedProgram, argument: ProgramParameter, process: number): boolean {

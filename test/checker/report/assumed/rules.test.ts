@@ -198,6 +198,23 @@ describe('strong fairness', () => {
     expect(await notesOf('strong-fairness', { ...lock('fair+', '', 'Replicated'), options })).toEqual([]);
   });
 
+  it('needs no note for a loop that only counts its rounds', async () => {
+    const algorithm = tla`archetype A(ref x) variables i = 0; { look: while (i < 2) { x := 1 - x; i := i + 1 } }
+      variables shared = 0; fair+ process (P \in 1..2) == instance A(ref shared) mapping shared via SharedVariable;`;
+    const units = tla`Own == Spec /\ []<>(shared >= 0)`;
+    const given = { algorithm, units, config: 'SPECIFICATION Own', options: { properties: ['Termination'] } };
+    expect(await notesOf('strong-fairness', given)).toEqual([]);
+  });
+
+  it.each([
+    ['SF_vars(P(1)) => []<>(owner = 1)', 1],
+    ['WF_vars(P(1)) => []<>(owner # 0)', 0],
+  ])('as a premise is named for %s in %i notes', async (property, count) => {
+    const options = { properties: [property] };
+    const notes = await notesOf('scope', { ...lock('fair', '', 'SharedVariable'), options });
+    expect(notes.filter((text) => text.includes('strong fairness as a premise'))).toHaveLength(count);
+  });
+
   it('needs no note without liveness', async () => {
     expect(await notesOf('strong-fairness', { ...lock('fair+', '', 'Replicated'), options: {} })).toEqual([]);
   });
@@ -227,6 +244,17 @@ describe('an input without a type', () => {
     ]);
     expect(await notesOf('untyped-input', await counter('', '{}'))).toEqual([]);
     expect(await notesOf('untyped-input', await counter(tla`\* @reads A.in: Nat`, durable))).toEqual([]);
+  });
+
+  it.each([
+    ['DurableCrdt(NewAddWinsSet)', 1],
+    ['NewAddWinsSet', 0],
+  ])('beside the CRDT %s gets %i doubts', async (initial, count) => {
+    const algorithm = `archetype A(ref in, ref items) { a: items := AddElement(in); } variables basket = ${initial};
+      process (P = 1) == instance A(NewInputChannel({1}, 1), ref basket) mapping @1 via InputChannel mapping @2 via Crdt;`;
+    expect(await notesOf('untyped-input', { algorithm, options: await withSettings('{}') })).toHaveLength(
+      count,
+    );
   });
 });
 
