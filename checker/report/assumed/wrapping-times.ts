@@ -8,13 +8,19 @@
  */
 import { anyCore, conjunctsOf, stepsWithin } from '../../../compiler/internals.ts';
 import type { Core, CoreArgument } from '../../../compiler/internals.ts';
-import { nodesBehind } from '../../model/plan/time-uses.ts';
+import { constantOf, nodesBehind } from '../../model/plan/time-uses.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { DataFlow, isComparison, isOrdering, operandsOf, operatorOf } from './data-flow.ts';
 import { timesFrom } from './times.ts';
+
+interface Term {
+  readonly core: Core;
+  /** 1 if it is added, and -1 if it is subtracted. */
+  readonly sign: number;
+}
 
 export function wrappingTimeNotes(program: CheckedProgram): readonly Note[] {
   const clocks = program.parametersWith('Clock');
@@ -32,32 +38,34 @@ export function wrappingTimeNotes(program: CheckedProgram): readonly Note[] {
       if (operatorOf(core) === '%') return times.carries(operandsOf(core)[0] as Core);
       if (!isSum(core)) return undefined;
       // `clock - (clock % 60)` is a rounded time, which never starts again.
-      const terms = termsOf(core);
+      const terms = termsOf(core, 1).map((term) => term.core);
       return terms.some((term) => flow.carries(term)) && !terms.some((term) => times.carries(term));
     },
   });
   const wait = waits.find((core) => {
-    const allTerms = operandsOf(core).flatMap(termsOf);
-    if (allTerms.some((term) => times.carries(term))) return false;
-    const terms = allTerms.filter((term) => remainders.carries(term));
-    const locals = terms.flatMap((term) => (term.kind === 'name' ? [term.symbol] : []));
-    return (
-      terms.length === 2 &&
-      locals.some(
-        (local) =>
-          mustBePassed(local, core, program) && onlyFollowsRemainder(local, core, remainders, program),
-      )
-    );
+    const terms = termsOfOrdering(core);
+    const compared = terms.filter((term) => remainders.carries(term.core));
+    if (compared.length !== 2 || terms.some((term) => times.carries(term.core))) return false;
+    return compared.some(({ core: operand, sign }) => {
+      if (operand.kind !== 'name' || !onlyFollowsRemainder(operand.symbol, core, remainders, program))
+        return false;
+      // `Minute(clock) >= last` holds again in the next round. It does not if the wait or an assignment adds to `last`.
+      const isStrict = operatorOf(core) === '<' || operatorOf(core) === '>';
+      return valuesOf(operand.symbol, program)
+        .map((value) => offsetOf([...terms, ...termsOf(value, sign)], remainders, program))
+        .some((offset) => offset < 0 || (isStrict && offset === 0));
+    });
   });
   if (wait === undefined) return [];
   const text = `Assumed: a remainder of the time gets past a stored one (${placeTextOf(wait.span)}). A real one starts again at 0, so it never passes its last value. Compare the times without %, or wait until the two differ`;
   return [note('short-clock', text)];
 }
 
-/** `Minute(clock) >= last` holds again in the next round. It does not if the wait or an assignment adds to `last`. */
-function mustBePassed(local: object, wait: Core, program: CheckedProgram): boolean {
-  const isStrict = operatorOf(wait) === '<' || operatorOf(wait) === '>';
-  return isStrict || [...operandsOf(wait), ...valuesOf(local, program)].some(isSum);
+/** The sum of the terms that are no remainders. One whose value is not known counts as 1. */
+function offsetOf(terms: readonly Term[], remainders: DataFlow, { model }: CheckedProgram): number {
+  return terms
+    .filter(({ core }) => !remainders.carries(core))
+    .reduce((sum, { core, sign }) => sum + sign * Number(constantOf(model.spec, core) ?? 1), 0);
 }
 
 /** True if the steps set a local, but only to a plain remainder, and compare it only in the wait. Anything else may handle the wrap. */
@@ -87,6 +95,15 @@ function isSum(core: Core): boolean {
   return operatorOf(core) === '+' || operatorOf(core) === '-';
 }
 
-function termsOf(core: Core): readonly Core[] {
-  return isSum(core) ? operandsOf(core).flatMap(termsOf) : [core];
+/** The terms of the greater side minus the lesser one. */
+function termsOfOrdering(ordering: Core): readonly Term[] {
+  const [left, right] = operandsOf(ordering) as readonly [Core, Core];
+  const sign = ['>', '>=', '\\geq'].includes(operatorOf(ordering) ?? '') ? 1 : -1;
+  return [...termsOf(left, sign), ...termsOf(right, -sign)];
+}
+
+function termsOf(core: Core, sign: number): readonly Term[] {
+  if (!isSum(core)) return [{ core, sign }];
+  const [left, right] = operandsOf(core) as readonly [Core, Core];
+  return [...termsOf(left, sign), ...termsOf(right, operatorOf(core) === '-' ? -sign : sign)];
 }

@@ -27,6 +27,8 @@ describe('a wait for a remainder of the time', () => {
     'await Minute(clock) # last',
     'await Minute(clock) >= last',
     'await Minute(clock) > 1',
+    'await Minute(clock) - last >= 0',
+    'await Minute(clock) > last - 1',
     'await clock - Minute(clock) > since; since := clock - Minute(clock)',
     'since := clock - Minute(clock); more: await clock - Minute(clock) > since',
     'await (Minute(clock) - last) % 60 >= 1',
