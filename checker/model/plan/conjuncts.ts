@@ -19,7 +19,7 @@ export function conjunctsOfPredicate(core: Core, unfolding: Unfolding): readonly
   if (core.kind === 'action' && core.box)
     return conjunctsOfPredicate(core.action, unfolding).map((action) => ({ ...core, action }));
   const unfolded = core.kind === 'let' ? unfolding.withoutLet(core) : unfolding.once(core);
-  return unfolded === undefined || unfolded.kind === 'let'
+  return unfolded === undefined || (core.kind === 'let' && unfolded.kind === 'let')
     ? [core]
     : conjunctsOfPredicate(unfolded, unfolding);
 }
