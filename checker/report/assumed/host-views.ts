@@ -5,7 +5,8 @@
  *
  * An invariant that reads only outputs must hold in all such views. One that also reads other variables speaks of what has
  * been written, so it gets only the other orders. Callers are hosts too: one may have its answer before the output of
- * another process has arrived. A property of steps that reads only outputs must hold for each arrival.
+ * another process has arrived. A property of steps that reads only outputs must hold for each arrival
+ * of what one step has written to one queue.
  *
  * The search is breadth-first, and ends after a fixed number of evaluations.
  */
@@ -50,6 +51,9 @@ interface Write {
   /** Names the process and the sequence. */
   readonly queue: string;
   readonly value: Value;
+  /** The values that its step has written to that queue, and its own position among them. */
+  readonly batch: readonly Value[];
+  readonly position: number;
 }
 
 export interface ViewResult {
@@ -137,11 +141,10 @@ class ViewSearch {
       const lengths = elementsOf(earlier[slot] as Value, arity).map(
         ([, sequence]) => itemsOf(sequence).length,
       );
-      return elementsOf(later[slot] as Value, arity).flatMap(([indices, sequence], position) => {
+      return elementsOf(later[slot] as Value, arity).flatMap(([indices, sequence], element) => {
         const queue = [process, slot, ...indices.map((index) => toTlaString(index))].join(' ');
-        return itemsOf(sequence)
-          .slice(lengths[position])
-          .map((value) => ({ process, slot, indices, queue, value }));
+        const batch = itemsOf(sequence).slice(lengths[element]);
+        return batch.map((value, position) => ({ process, slot, indices, queue, value, batch, position }));
       });
     });
   }
@@ -161,20 +164,28 @@ class ViewSearch {
       if (seen.has(key) || this.viewsLeft <= 0) return undefined;
       seen.add(key);
       this.viewsLeft -= 1;
-      let broken = firstBroken(this.invariantsFor(pending), state);
-      for (const next of pending.filter(
-        (write) => write === pending.find(({ queue }) => queue === write.queue),
-      )) {
-        const later = changed(view, next, (items) => [...items, next.value]);
-        broken ??= firstBroken(this.actions, state, this.model.stateOf(later).slice());
+      const heads = pending.filter((write) => write === pending.find(({ queue }) => queue === write.queue));
+      let broken = firstBroken(this.invariantsFor(pending), state) ?? this.brokenByArrival(view, heads);
+      for (const next of heads)
         broken ??= deliver(
-          later,
+          changed(view, next, (items) => [...items, next.value]),
           pending.filter((write) => write !== next),
         );
-      }
       return broken;
     };
     return deliver(unsent, writes);
+  }
+
+  /** @param heads The next write of each queue. A view in which a part of a batch has arrived begins no step. */
+  private brokenByArrival(view: readonly Value[], heads: readonly Write[]): string | undefined {
+    if (this.actions.length === 0 || heads.some(({ position }) => position > 0)) return undefined;
+    const before = this.model.stateOf(view).slice();
+    let broken: string | undefined;
+    for (const head of heads) {
+      const after = this.model.stateOf(changed(view, head, (items) => [...items, ...head.batch])).slice();
+      broken ??= firstBroken(this.actions, before, after);
+    }
+    return broken;
   }
 
   /** The invariants that must hold while these writes are still under way. */

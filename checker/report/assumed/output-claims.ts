@@ -1,4 +1,5 @@
 /** Selects the claims, and the conjuncts of claims, that host-views.ts must test. */
+import type { Core } from '../../../compiler/internals.ts';
 import { conjunctsByClaim } from '../../claim-conjuncts.ts';
 import type { Claim } from '../../claim-conjuncts.ts';
 import type { State } from '../../model/index.ts';
@@ -6,6 +7,7 @@ import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { Reads } from '../../model/plan/reads.ts';
 import { safetyChecksOf } from '../../search/index.ts';
 import type { CheckedProgram } from './checked-program.ts';
+import { operandsOf, operatorOf } from './data-flow.ts';
 import { readsOnly } from './host-views.ts';
 import type { Claims } from './host-views.ts';
 
@@ -17,19 +19,16 @@ export function globalOutputsOf(program: CheckedProgram): readonly ProgramParame
   return [...new Map(global.map((one) => [one.variable, one])).values()];
 }
 
-/** Those that read the writes of several queues, or an output and one of the variables of `answers`. */
-export function claimsOnSeveralQueues(program: CheckedProgram, answers: readonly string[]): Claims {
-  const { always, actions } = safetyChecksOf(program.model);
-  const isRelevant = (claim: Claim): boolean => readsSeveralQueues(program, answers, claim);
-  return { invariants: always.filter(isRelevant), actions: actions.filter(isRelevant) };
-}
-
 /**
+ * The claims that read the writes of several queues, or an output and one of the variables of `answers`. A property of steps
+ * must read nothing but outputs, since an arrival changes nothing else.
+ *
  * In `TypeOk /\ Len(shipped) <= Len(paid)`, the second conjunct speaks of what the hosts see, although the whole does not.
- * So this adds such conjuncts. It drops the properties of steps that read other variables, since no arrival changes those.
+ * So such a conjunct is a claim of its own.
  */
-export function withConjuncts(program: CheckedProgram, claims: Claims, answers: readonly string[]): Claims {
+export function claimsForViews(program: CheckedProgram, answers: readonly string[]): Claims {
   const outputs = globalOutputsOf(program).map(({ variable }) => variable.name);
+  const isRelevant = (claim: Claim): boolean => readsSeveralQueues(program, answers, claim);
   const partsOf = (
     wholes: readonly Claim[],
     stateCount: number,
@@ -38,23 +37,30 @@ export function withConjuncts(program: CheckedProgram, claims: Claims, answers: 
     const mixed = wholes.filter((whole) => !readsOnly(outputs, whole));
     return [...new Set(mixed.map(({ name }) => name))]
       .flatMap((name) => conjunctsOf(program, name, stateCount))
-      .filter((part) => readsOnly(seen, part) && readsSeveralQueues(program, answers, part));
+      .filter((part) => readsOnly(seen, part) && isRelevant(part));
   };
-  const { invariants, actions } = claims;
+  const checks = safetyChecksOf(program.model);
+  const invariants = checks.always.filter(isRelevant);
+  const actions = checks.actions.filter(isRelevant);
   return {
     invariants: [...invariants, ...partsOf(invariants, 1, [...outputs, ...answers])],
     actions: [...actions.filter((whole) => readsOnly(outputs, whole)), ...partsOf(actions, 2, outputs)],
   };
 }
 
+/** Leaves out a type such as `lines \in Seq(Nat)`. */
 function conjunctsOf({ model }: CheckedProgram, name: string, stateCount: number): readonly Claim[] {
   const { layout, bound } = model.spec;
   const reads = new Reads(layout, [...bound.spec.operators, ...bound.added]);
-  return conjunctsByClaim(model)(name, stateCount).map(({ core, holds }) => ({
-    name,
-    reads: reads.ofBody(core),
-    holds: (...states: readonly State[]) => holds(...states.map((state) => model.valuesOf(state).slice())),
-  }));
+  const isType = (core: Core): boolean =>
+    operatorOf(core) === '\\in' && operatorOf(operandsOf(core)[1] as Core) === 'Seq';
+  return conjunctsByClaim(model)(name, stateCount)
+    .filter(({ core }) => !isType(core))
+    .map(({ core, holds }) => ({
+      name,
+      reads: reads.ofBody(core),
+      holds: (...states: readonly State[]) => holds(...states.map((state) => model.valuesOf(state).slice())),
+    }));
 }
 
 function readsSeveralQueues(program: CheckedProgram, answers: readonly string[], { reads }: Claim): boolean {

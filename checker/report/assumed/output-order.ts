@@ -16,7 +16,7 @@ import { allStepsOf, placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { readsOnly, searchHostViews } from './host-views.ts';
 import type { Answers, ViewResult } from './host-views.ts';
-import { claimsOnSeveralQueues, globalOutputsOf, withConjuncts } from './output-claims.ts';
+import { claimsForViews, globalOutputsOf } from './output-claims.ts';
 import { firstUseOfOrder } from './uses-of-order.ts';
 
 const remedy =
@@ -132,11 +132,15 @@ function unsearchedNotes(program: CheckedProgram, isComplete: boolean): readonly
     const role = lowered.roles[position]?.role;
     if (role !== 'property' && role !== 'invariant') continue;
     const nodes = nodesBehind(spec, [bodyOf(claim)]);
-    if (isComplete && !nodes.some(({ kind }) => kind === 'action')) continue;
+    const isOnSteps = nodes.some(({ kind }) => kind === 'action');
+    if (isComplete && !isOnSteps) continue;
     const symbols = new Set(nodes.flatMap((node) => (node.kind === 'name' ? [node.symbol] : [])));
-    const read = outputs.filter(({ argument }) => argument.kind === 'name' && symbols.has(argument.symbol));
+    const isRead = ({ argument }: ProgramParameter): boolean =>
+      argument.kind === 'name' && symbols.has(argument.symbol);
+    // The views do not test a step against the answers.
+    const read = [...outputs, ...(isOnSteps ? program.parametersWith('Endpoint') : [])].filter(isRead);
     const names = [...new Set(read.map(({ variable }) => variable.name))];
-    if (names.length > 1)
+    if (outputs.some(isRead) && names.length > 1)
       return [
         note(
           'scope',
@@ -150,7 +154,7 @@ function unsearchedNotes(program: CheckedProgram, isComplete: boolean): readonly
 /** `Has("shipped") => Has("billed")` sees no position in an output, but needs the write of one process to arrive first. */
 function unsearchedWriterNotes(program: CheckedProgram): readonly Note[] {
   const outputs = globalOutputsOf(program).map(({ variable }) => variable.name);
-  const { invariants, actions } = claimsOnSeveralQueues(program, []);
+  const { invariants, actions } = claimsForViews(program, []);
   const claim = [...invariants, ...actions].find((one) => readsOnly(outputs, one));
   if (claim === undefined) return [];
   const text = `Assumed: ${claim.name} needs no order between the writers of an output. The model has too many states to try all orders. ${remedy}`;
@@ -169,8 +173,7 @@ function answersOf(program: CheckedProgram, all: readonly ProgramParameter[]): A
 
 function viewsOfClaims(program: CheckedProgram, answers: Answers): ViewResult {
   const { model } = program;
-  const wholes = claimsOnSeveralQueues(program, answers.variables);
-  const claims = withConjuncts(program, wholes, answers.variables);
+  const claims = claimsForViews(program, answers.variables);
   if (claims.invariants.length + claims.actions.length === 0) return { broken: undefined, isComplete: true };
   const outputs = globalOutputsOf(program).map(({ variable: { name }, parameter: { arity } }) => ({
     name,

@@ -75,6 +75,7 @@ it.each([
   ["[][Has(lines', 2) => Has(lines, 1)]_vars", 1],
   [tla`[][(Has(lines', 2) => Has(lines, 1)) /\ next' >= next]_vars`, 1],
   [tla`[](next > 0 /\ (Has(lines, 2) => Has(lines, 1)))`, 1],
+  [tla`[](LET least == 1 IN next >= least /\ (Has(lines, 2) => Has(lines, 1)))`, 1],
   [tla`[](next = 3 => Has(lines, 1) /\ Has(lines, 2))`, 0],
   ["[][Has(lines, 2) => Has(lines', 2)]_vars", 0],
   ["[][Len(lines') - Len(lines) = next' - next]_vars", 0],
@@ -86,12 +87,33 @@ it.each([
   },
 );
 
-it('names a claim on one output with two writers, if the model is too large for a search', async () => {
-  const given = claiming('Has(2) => Has(1)', tla`Has(n) == \E i \in DOMAIN lines : lines[i] = n`);
+it('lets the writes of one step arrive together', async () => {
+  const algorithm = tla`archetype A(ref out) { a: out := "begin"; out := "end" } variables lines = <<>>;
+    process (P \in 1..2) == instance A(ref lines) mapping lines via OutputChannel;`;
+  const options = { properties: ["[][Len(lines') = Len(lines) + 2]_lines"] };
+  expect(await notesOf('output-order', { algorithm, options })).toEqual([]);
+});
+
+it('names a property of steps on an answer and an output', async () => {
+  const algorithm = `archetype A(ref api, ref out) variables c; { take: c := api; out := 1; answer: api := [id |-> c.id, reply |-> 1] }
+    variables calls = NewEndpoint({0}, 1), lines = <<>>;
+    process (P = 1) == instance A(ref calls, ref lines) mapping @1 via Endpoint mapping @2 via OutputChannel;`;
+  const options = { properties: ["[][Cardinality(AnsweredCalls(calls')) <= Len(lines)]_vars"] };
+  expect(await notesOf('scope', { algorithm, options })).toContainEqual(
+    expect.stringContaining('reads lines and calls'),
+  );
+});
+
+it.each([
+  ['Has(2) => Has(1)', 1],
+  [tla`next > 0 /\ (Has(2) => Has(1))`, 1],
+  [tla`next > 0 /\ lines \in Seq(1..2)`, 0],
+])('names %s in %i notes, if the model is too large for a search', async (claim, count) => {
+  const given = claiming(claim, tla`Has(n) == \E i \in DOMAIN lines : lines[i] = n`);
   const algorithm = given.algorithm.replace('variables next', tla`variables any \in 1..1000, next`);
-  expect(await notesOf('scope', { ...given, algorithm })).toEqual([
-    expect.stringContaining('needs no order between the writers of an output'),
-  ]);
+  expect(await notesOf('scope', { ...given, algorithm })).toEqual(
+    new Array(count).fill(expect.stringContaining('needs no order between the writers of an output')),
+  );
 });
 
 it.each([
