@@ -18,6 +18,7 @@ import {
 } from '../../../runtime/tla/index.ts';
 import { entriesOf } from '../../../runtime/tla/leaves.ts';
 import { EnumeratedSet } from '../../../runtime/tla/sets/enumerated-set.ts';
+import { truthOf } from '../../claim-conjuncts.ts';
 import type { Claim } from '../../claim-conjuncts.ts';
 import type { ExecutableModel } from '../../model/executable-model.ts';
 import type { State, StepFailure } from '../../model/index.ts';
@@ -42,6 +43,9 @@ const TOO_COSTLY = new Error('checker: a costly property of steps');
 interface Check extends Claim {
   readonly kind: 'invariant' | 'property';
 }
+
+/** What becomes of a claim that is false past a bound. The verdict mentions one that is `named`, but has no doubt. */
+type Judgement = 'doubted' | 'named' | 'harmless';
 
 export class LateFailures implements Lookout {
   readonly bounds: readonly Bound[];
@@ -149,14 +153,39 @@ export class LateFailures implements Lookout {
     }
   }
 
+  /** Names the first claim whose failure deserves a doubt. Other failures leave a caveat. */
   private brokenClaim(
     claims: readonly Check[],
     states: readonly State[],
     passed: Position['passed'],
   ): string | undefined {
-    return isLate(passed)
-      ? this.brokenLate(claims, states, passed)
-      : this.brokenInFull(claims, states, passed);
+    for (const check of claims) {
+      const truth = truthOf(check.holds.bind(check), states);
+      if (truth === true) continue;
+      const title = `${check.kind} ${check.name}`;
+      const bounds = boundsText(passed);
+      if (truth === undefined) {
+        const text = `Assumed: the ${title} holds past ${bounds}. It cannot be evaluated there`;
+        this.caveats.set(check.name, note('scope', text));
+        continue;
+      }
+      const judgement = isLate(passed)
+        ? this.judgedLate(check, states)
+        : this.judgedInFull(check, states, passed);
+      if (judgement === 'doubted') return `the ${title}`;
+      const reality = isLate(passed) ? 'A real clock goes on' : 'A real mailbox holds far more';
+      const text = `The ${title} holds only because of ${bounds}. ${reality}, so the program can break it`;
+      if (judgement === 'named') this.caveats.set(check.name, note('scope', text));
+    }
+    return undefined;
+  }
+
+  /**
+   * A refinement often has the model's bound in its steps, as in `due' \in (due + 1)..Max`, and no rule here can tell. Released
+   * checks of such specs must still pass. So a property of steps that reads a time or a mailbox is doubted only with settings.
+   */
+  private sparesStep(states: readonly State[]): boolean {
+    return states.length > 1 && this.model.lowered.settings === undefined;
   }
 
   private isDeadlock(state: State, moves: readonly Move[]): boolean {
@@ -173,28 +202,19 @@ export class LateFailures implements Lookout {
    * bounds the count is doubted only if it fails once the mailboxes fit their capacities again. If it fails only before
    * that, the verdict names it. Any other claim, such as that no two messages in a mailbox are equal, is always doubted.
    */
-  private brokenInFull(
-    claims: readonly Check[],
-    states: readonly State[],
-    passed: Position['passed'],
-  ): string | undefined {
-    const readsMailboxes = ({ reads }: Claim): boolean =>
-      passed.some(({ name }) => reads?.has(name ?? '') !== false);
-    const restored = claims.some(readsMailboxes)
-      ? states.map((state) => this.withFirstCapacities(state))
-      : [];
-    for (const check of claims) {
-      const seen = readsMailboxes(check) ? restored : states.map((state) => ({ state, isOverfull: false }));
-      if (check.holds(...seen.map(({ state }) => state))) continue;
-      const isAboutCounts = this.claimsAboutCounts.has(check.name);
-      // A claim such as `[][Next]_vars` names a send, which the first capacities disable.
-      if (!isAboutCounts && check.holds(...states)) continue;
-      if (!isAboutCounts || !seen.some(({ isOverfull }) => isOverfull))
-        return `the ${check.kind} ${check.name}`;
-      const text = `The ${check.kind} ${check.name} holds only because of ${boundsText(passed)}. A real mailbox holds far more, so the program can break it`;
-      this.caveats.set(check.name, note('scope', text));
-    }
-    return undefined;
+  private judgedInFull(check: Check, states: readonly State[], passed: Position['passed']): Judgement {
+    if (passed.every(({ name }) => check.reads?.has(name ?? '') === false)) return 'doubted';
+    const restored = states.map((state) => this.withFirstCapacities(state));
+    if (
+      truthOf(
+        check.holds.bind(check),
+        restored.map(({ state }) => state),
+      ) === true
+    )
+      return 'harmless';
+    const isAboutBound =
+      this.claimsAboutCounts.has(check.name) && restored.some(({ isOverfull }) => isOverfull);
+    return isAboutBound || this.sparesStep(states) ? 'named' : 'doubted';
   }
 
   /** The state with the capacities of the model. `isOverfull` is true if a mailbox holds more than that. */
@@ -212,29 +232,16 @@ export class LateFailures implements Lookout {
   /**
    * A claim such as `deadline \in 0..End` only describes the bound, and holds again without the late times. The verdict then
    * names it, but does not doubt it. In `tokens <= Burst`, the large number is no time, so that claim is doubted.
-   *
-   * Two late times become equal, so a step that refines `due' \in (due + 1)..Max` does not hold again, although it only
-   * describes the bound too. Released checks of such specs must still pass. So a step is doubted only with settings.
    */
-  private brokenLate(
-    claims: readonly Check[],
-    states: readonly State[],
-    passed: Position['passed'],
-  ): string | undefined {
-    const mayDoubt = states.length === 1 || this.model.lowered.settings !== undefined;
-    for (const check of claims) {
-      if (check.holds(...states)) continue;
-      const isAboutEnd = this.claimsAboutEnd.has(check.name);
-      // With short delays, a claim such as `Len(log) <= End` only counts the ticks.
-      const countsTicks = isAboutEnd && this.largest <= this.end;
-      const early = (state: State): State =>
-        this.withoutLateTimes(state, isAboutEnd ? [] : this.timeless).slice();
-      if (mayDoubt && !countsTicks && !check.holds(...states.map(early)))
-        return `the ${check.kind} ${check.name}`;
-      const text = `The ${check.kind} ${check.name} holds only because of ${boundsText(passed)}. A real clock goes on, so the program can break it`;
-      this.caveats.set(check.name, note('scope', text));
-    }
-    return undefined;
+  private judgedLate(check: Check, states: readonly State[]): Judgement {
+    const isAboutEnd = this.claimsAboutEnd.has(check.name);
+    // With short delays, a claim such as `Len(log) <= End` only counts the ticks.
+    const countsTicks = isAboutEnd && this.largest <= this.end;
+    if (countsTicks || this.sparesStep(states)) return 'named';
+    const early = states.map((state) =>
+      this.withoutLateTimes(state, isAboutEnd ? [] : this.timeless).slice(),
+    );
+    return truthOf(check.holds.bind(check), early) === false ? 'doubted' : 'named';
   }
 
   private get timeless(): readonly string[] {

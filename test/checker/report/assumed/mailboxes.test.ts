@@ -663,6 +663,8 @@ describe('the capacity of a mailbox', () => {
   it.each([
     ["[][sent' - got <= 2]_sent", 'small-mailbox', 'a step in which the property'],
     ["[][UnreadCount(network'[2]) <= 2]_network", 'scope', 'holds only because of the capacity'],
+    ["[][(UnreadCount(network[2]))' <= 2]_network", 'scope', 'holds only because of the capacity'],
+    ["[][<<0, 0, 0>>[sent' - got' + 1] = 0]_sent", 'scope', 'cannot be evaluated there'],
   ] as const)('is needed by %s, which gets a note of the kind %s', async (property, kind, text) => {
     const { noteDetails } = await reportOf({ ...claiming('TRUE'), options: { properties: [property] } });
     expect(noteDetails.filter((note) => note.text.includes('the capacity of'))).toMatchObject([
@@ -674,6 +676,7 @@ describe('the capacity of a mailbox', () => {
     "[][got' = got + 1]_got",
     "[][network'[2].capacity = 2]_vars",
     '[][Next]_vars',
+    tla`[][Next /\ UnreadCount(network[2]) >= 0]_vars`,
     "[][sent' # sent => ENABLED P]_vars",
   ])('is not needed by %s', async (property) => {
     const { notes } = await reportOf({ ...claiming('TRUE'), options: { properties: [property] } });
