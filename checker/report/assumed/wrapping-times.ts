@@ -45,7 +45,8 @@ export function wrappingTimeNotes(program: CheckedProgram): readonly Note[] {
   const wait = waits.find((core) => {
     const terms = termsOfOrdering(core);
     const compared = terms.filter((term) => remainders.carries(term.core));
-    if (compared.length !== 2 || terms.some((term) => times.carries(term.core))) return false;
+    const hasTime = terms.some((term) => !compared.includes(term) && times.carries(term.core));
+    if (compared.length !== 2 || hasTime) return false;
     return compared.some(({ core: operand, sign }) => {
       if (operand.kind !== 'name' || !onlyFollowsRemainder(operand.symbol, core, remainders, program))
         return false;

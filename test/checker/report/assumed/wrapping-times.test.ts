@@ -15,6 +15,7 @@ describe('a wait for a remainder of the time', () => {
     'await Minute(clock) > last',
     tla`await since >= 0 /\ last < clock % 60`,
     'await Minute(clock) >= last + 1',
+    'since := Minute(clock); more: await Minute(clock) > since',
     'await Minute(clock) - last >= 1',
     'last := Minute(clock) + 1; more: await last <= Minute(clock)',
   ])('is doubted if that must pass a stored one: %s', async (step) => {
