@@ -112,6 +112,8 @@ function excuseForTimes(model: ExecutableModel, facts: ProgramFacts): Excuse {
     const conjuncts = conjunctsOf(name, states.length);
     const parts =
       conjuncts.length > 0 ? conjuncts : [{ core: bodyOf(claimNamed(model, name)), holds: whole }];
-    return parts.every(({ core, holds }) => !isTimeless(core) || truthOf(holds, states) !== false);
+    // A conjunct of an invariant may have no value because an excused one is its guard.
+    const excused = states.length === 1 ? [true, undefined] : [true];
+    return parts.every(({ core, holds }) => !isTimeless(core) || excused.includes(truthOf(holds, states)));
   };
 }

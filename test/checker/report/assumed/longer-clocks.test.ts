@@ -61,6 +61,11 @@ describe('an invariant that fails only after more timeouts', () => {
     ).toEqual([]);
   });
 
+  it('is doubted as a property of steps that then has no value', async () => {
+    const properties = ["[][<<0, 0, 0>>[Len(asked') + 1] = 0]_asked"];
+    expect(await doubtsOf(retrying({ properties }))).toHaveLength(1);
+  });
+
   it('is doubted if the search meets a step that fails', async () => {
     const dividing = tla`out := 0 \div (IF asked = <<3, 1, 2>> THEN 0 ELSE 1)`;
     expect(await doubtsOf(retrying({ invariants: ['TRUE'] }, 2, dividing))).toEqual([
