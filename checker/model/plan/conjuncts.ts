@@ -1,3 +1,4 @@
+import { withNeededDefinitions } from '../../../compiler/internals.ts';
 import type { Core } from '../../../compiler/internals.ts';
 import type { Unfolding } from './unfold.ts';
 
@@ -18,8 +19,13 @@ export function conjunctsOfPredicate(core: Core, unfolding: Unfolding): readonly
     return conjunctsOfPredicate(core.args[0] as Core, unfolding).map((part) => ({ ...core, args: [part] }));
   if (core.kind === 'action' && core.box)
     return conjunctsOfPredicate(core.action, unfolding).map((action) => ({ ...core, action }));
-  const unfolded = core.kind === 'let' ? unfolding.withoutLet(core) : unfolding.once(core);
-  return unfolded === undefined || (core.kind === 'let' && unfolded.kind === 'let')
-    ? [core]
-    : conjunctsOfPredicate(unfolded, unfolding);
+  if (core.kind === 'let') {
+    const inlined = unfolding.withoutLet(core);
+    if (inlined.kind !== 'let') return conjunctsOfPredicate(inlined, unfolding);
+    return conjunctsOfPredicate(inlined.body, unfolding).map((part) =>
+      withNeededDefinitions(part, [inlined.definitions]),
+    );
+  }
+  const unfolded = unfolding.once(core);
+  return unfolded === undefined ? [core] : conjunctsOfPredicate(unfolded, unfolding);
 }
