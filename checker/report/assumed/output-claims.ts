@@ -22,45 +22,53 @@ export function globalOutputsOf(program: CheckedProgram): readonly ProgramParame
 /**
  * The claims that read the writes of several queues, or an output and one of the variables of `answers`. A property of steps
  * must read nothing but outputs, since an arrival changes nothing else.
- *
- * In `TypeOk /\ Len(shipped) <= Len(paid)`, the second conjunct speaks of what the hosts see, although the whole does not.
- * So such a conjunct is a claim of its own.
  */
-export function claimsForViews(program: CheckedProgram, answers: readonly string[]): Claims {
+export function wholeClaimsOf(program: CheckedProgram, answers: readonly string[]): Claims {
+  const { always, actions } = safetyChecksOf(program.model);
   const outputs = globalOutputsOf(program).map(({ variable }) => variable.name);
   const isRelevant = (claim: Claim): boolean => readsSeveralQueues(program, answers, claim);
-  const partsOf = (
-    wholes: readonly Claim[],
-    stateCount: number,
-    seen: readonly string[],
-  ): readonly Claim[] => {
-    const mixed = wholes.filter((whole) => !readsOnly(outputs, whole));
-    return [...new Set(mixed.map(({ name }) => name))]
-      .flatMap((name) => conjunctsOf(program, name, stateCount))
-      .filter((part) => readsOnly(seen, part) && isRelevant(part));
-  };
-  const checks = safetyChecksOf(program.model);
-  const invariants = checks.always.filter(isRelevant);
-  const actions = checks.actions.filter(isRelevant);
   return {
-    invariants: [...invariants, ...partsOf(invariants, 1, [...outputs, ...answers])],
-    actions: [...actions.filter((whole) => readsOnly(outputs, whole)), ...partsOf(actions, 2, outputs)],
+    invariants: always.filter(isRelevant),
+    actions: actions.filter((action) => isRelevant(action) && readsOnly(outputs, action)),
   };
 }
 
-/** Leaves out a type such as `lines \in Seq(Nat)`. */
+/**
+ * In `TypeOk /\ Len(shipped) <= Len(paid)`, the second conjunct speaks of what the hosts see, although the whole does not.
+ * This gives such conjuncts, under the names of their claims.
+ */
+export function hostConjunctsOf(program: CheckedProgram, answers: readonly string[]): Claims {
+  const { always, actions } = safetyChecksOf(program.model);
+  const outputs = globalOutputsOf(program).map(({ variable }) => variable.name);
+  const isRelevant = (claim: Claim): boolean => readsSeveralQueues(program, answers, claim);
+  const partsOf = (claims: readonly Claim[], stateCount: number): readonly Claim[] =>
+    [...new Set(claims.filter(isRelevant).map(({ name }) => name))]
+      .flatMap((name) => conjunctsOf(program, name, stateCount))
+      .filter(isRelevant);
+  return {
+    invariants: partsOf(always, 1).filter((part) => readsOnly([...outputs, ...answers], part)),
+    actions: partsOf(actions, 2).filter((part) => readsOnly(outputs, part)),
+  };
+}
+
 function conjunctsOf({ model }: CheckedProgram, name: string, stateCount: number): readonly Claim[] {
   const { layout, bound } = model.spec;
   const reads = new Reads(layout, [...bound.spec.operators, ...bound.added]);
-  const isType = (core: Core): boolean =>
-    operatorOf(core) === '\\in' && operatorOf(operandsOf(core)[1] as Core) === 'Seq';
   return conjunctsByClaim(model)(name, stateCount)
-    .filter(({ core }) => !isType(core))
+    .filter(({ core }) => !isType(core, reads))
     .map(({ core, holds }) => ({
       name,
       reads: reads.ofBody(core),
       holds: (...states: readonly State[]) => holds(...states.map((state) => model.valuesOf(state).slice())),
     }));
+}
+
+/** True for `lines \in Seq(Nat)` and `\A i \in DOMAIN lines : lines[i] \in Nat`. */
+function isType(core: Core, reads: Reads): boolean {
+  if (core.kind === 'quantifier') return core.quantifier === '\\A' && isType(core.body, reads);
+  if (operatorOf(core) !== '\\in') return false;
+  const [value, set] = operandsOf(core) as readonly [Core, Core];
+  return (value.kind === 'name' || value.kind === 'functionApplication') && reads.of(set)?.size === 0;
 }
 
 function readsSeveralQueues(program: CheckedProgram, answers: readonly string[], { reads }: Claim): boolean {

@@ -15,8 +15,8 @@ import { outsideSearch } from '../outside-search.ts';
 import { allStepsOf, placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { readsOnly, searchHostViews } from './host-views.ts';
-import type { Answers, ViewResult } from './host-views.ts';
-import { claimsForViews, globalOutputsOf } from './output-claims.ts';
+import type { Answers, Claims, ViewResult } from './host-views.ts';
+import { globalOutputsOf, hostConjunctsOf, wholeClaimsOf } from './output-claims.ts';
 import { firstUseOfOrder } from './uses-of-order.ts';
 
 const remedy =
@@ -44,28 +44,47 @@ export function doubledOutputNotes(program: CheckedProgram): readonly Note[] {
 }
 
 export function outputOrderNotes(program: CheckedProgram): readonly Note[] {
-  const { broken, isComplete } = viewsOfClaims(
-    program,
-    answersOf(program, program.parametersWith('Endpoint')),
-  );
+  const answers = answersOf(program, program.parametersWith('Endpoint'));
+  const { broken, isComplete } = viewsOf(program, answers, wholeClaimsOf(program, answers.variables));
+  if (broken !== undefined) return [note('output-order', brokenText(program, broken))];
+  const assumptions = ordersReadBy(program, observersOf(program, !isComplete));
+  if (assumptions.length > 0) return assumptions.map((text) => note('output-order', `${text}. ${remedy}`));
+  const unsearched = unsearchedNotes(program, isComplete);
+  const ofConjuncts = conjunctNotes(program, answers, unsearched.length > 0);
+  return [
+    ...(isComplete ? lateOrderNotes(program) : []),
+    ...slowConsumerNotes(program),
+    ...unsearched,
+    ...ofConjuncts,
+  ];
+}
+
+function brokenText(program: CheckedProgram, claim: string): string {
   const remedyForAnswers =
     program.parametersWith('Endpoint').length === 0
       ? ''
       : '. If an answer must follow an output, write that with a task, and read its result first';
-  if (broken !== undefined)
-    return [
-      note(
-        'output-order',
-        `Assumed: the hosts get the outputs in the order of their steps, or else ${broken} fails. ${remedy}${remedyForAnswers}`,
-      ),
-    ];
-  const assumptions = ordersReadBy(program, observersOf(program, !isComplete));
-  if (assumptions.length > 0) return assumptions.map((text) => note('output-order', `${text}. ${remedy}`));
-  return [
-    ...(isComplete ? lateOrderNotes(program) : []),
-    ...slowConsumerNotes(program),
-    ...unsearchedNotes(program, isComplete),
-  ];
+  return `Assumed: the hosts get the outputs in the order of their steps, or else ${claim} fails. ${remedy}${remedyForAnswers}`;
+}
+
+/**
+ * A claim that also reads other variables may well mean what has been written, and released checks of such specs must still
+ * pass. So a conjunct that fails for the hosts is a doubt only with settings.
+ * @param hasCaveat True if a note already says that some orders were not tried.
+ */
+function conjunctNotes(program: CheckedProgram, answers: Answers, hasCaveat: boolean): readonly Note[] {
+  const conjuncts = hostConjunctsOf(program, answers.variables);
+  const { broken, isComplete } = viewsOf(program, answers, conjuncts);
+  const kind = program.model.lowered.settings === undefined ? 'scope' : 'output-order';
+  if (broken !== undefined) return [note(kind, brokenText(program, `a conjunct of ${broken}`))];
+  if (isComplete || hasCaveat) return [];
+
+  // `Has("shipped") => Has("billed")` sees no position in an output, but needs the write of one process to arrive first.
+  const outputs = globalOutputsOf(program).map(({ variable }) => variable.name);
+  const claim = [...conjuncts.invariants, ...conjuncts.actions].find((one) => readsOnly(outputs, one));
+  if (claim === undefined) return [];
+  const text = `Assumed: ${claim.name} needs no order between the writers of an output. The model has too many states to try all orders. ${remedy}`;
+  return [note('scope', text)];
 }
 
 /** One sentence, without its full stop, for each output that has several writers and whose order a formula can see. */
@@ -113,7 +132,11 @@ function slowConsumerNotes(program: CheckedProgram): readonly Note[] {
     [variables, outputs].every((names) => names.some((name) => reads?.has(name))),
   );
   if (onBoth === undefined) return [];
-  const { broken, isComplete } = viewsOfClaims(program, { variables, processes: [] });
+  const { broken, isComplete } = viewsOf(
+    program,
+    { variables, processes: [] },
+    wholeClaimsOf(program, variables),
+  );
   if (isComplete) return [];
   const risk = broken === undefined ? `${onBoth.name} may fail` : `${broken} fails`;
   const text = `Assumed: the host handles each output before a later answer or task, or else ${risk}. An asynchronous consumer may fall behind. To wait for it, use a task and read its result`;
@@ -148,17 +171,7 @@ function unsearchedNotes(program: CheckedProgram, isComplete: boolean): readonly
         ),
       ];
   }
-  return isComplete ? [] : unsearchedWriterNotes(program);
-}
-
-/** `Has("shipped") => Has("billed")` sees no position in an output, but needs the write of one process to arrive first. */
-function unsearchedWriterNotes(program: CheckedProgram): readonly Note[] {
-  const outputs = globalOutputsOf(program).map(({ variable }) => variable.name);
-  const { invariants, actions } = claimsForViews(program, []);
-  const claim = [...invariants, ...actions].find((one) => readsOnly(outputs, one));
-  if (claim === undefined) return [];
-  const text = `Assumed: ${claim.name} needs no order between the writers of an output. The model has too many states to try all orders. ${remedy}`;
-  return [note('scope', text)];
+  return [];
 }
 
 /** Those of the arguments that an invariant reads. */
@@ -171,9 +184,8 @@ function answersOf(program: CheckedProgram, all: readonly ProgramParameter[]): A
   };
 }
 
-function viewsOfClaims(program: CheckedProgram, answers: Answers): ViewResult {
+function viewsOf(program: CheckedProgram, answers: Answers, claims: Claims): ViewResult {
   const { model } = program;
-  const claims = claimsForViews(program, answers.variables);
   if (claims.invariants.length + claims.actions.length === 0) return { broken: undefined, isComplete: true };
   const outputs = globalOutputsOf(program).map(({ variable: { name }, parameter: { arity } }) => ({
     name,

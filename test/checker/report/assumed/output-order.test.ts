@@ -73,19 +73,27 @@ it('reads properties too', async () => {
 it.each([
   ["[][Has(lines', 2) => Has(lines, 1)]_lines", 1],
   ["[][Has(lines', 2) => Has(lines, 1)]_vars", 1],
+  ["[][Has(lines, 2) => Has(lines', 2)]_vars", 0],
+  ["[][Len(lines') - Len(lines) = next' - next]_vars", 0],
+])('tries each arrival of an output with %s, which gets %i doubts', async (property, count) => {
+  const given = claiming(property, tla`Has(s, n) == \E i \in DOMAIN s : s[i] = n`, 'properties');
+  expect(await notesOf('output-order', given)).toHaveLength(count);
+});
+
+it.each([
   [tla`[][(Has(lines', 2) => Has(lines, 1)) /\ next' >= next]_vars`, 1],
   [tla`[](next > 0 /\ (Has(lines, 2) => Has(lines, 1)))`, 1],
   [tla`[](LET least == 1 IN next >= least /\ (Has(lines, 2) => Has(lines, 1)))`, 1],
+  [tla`[](LET has[n \in 1..2] == Has(lines, n) IN next > 0 /\ (has[2] => has[1]))`, 1],
   [tla`[](next = 3 => Has(lines, 1) /\ Has(lines, 2))`, 0],
-  ["[][Has(lines, 2) => Has(lines', 2)]_vars", 0],
-  ["[][Len(lines') - Len(lines) = next' - next]_vars", 0],
-])(
-  'tries each arrival of an output with each conjunct of %s, which gets %i doubts',
-  async (property, count) => {
-    const given = claiming(property, tla`Has(s, n) == \E i \in DOMAIN s : s[i] = n`, 'properties');
-    expect(await notesOf('output-order', given)).toHaveLength(count);
-  },
-);
+])('tries each conjunct of %s. It gets %i notes, which are doubts with settings', async (property, count) => {
+  const given = claiming(property, tla`Has(s, n) == \E i \in DOMAIN s : s[i] = n`, 'properties');
+  const options = { ...given.options, ...(await withSettings('{}')) };
+  const notes = new Array(count).fill(expect.stringContaining('or else a conjunct of'));
+  expect(await notesOf('output-order', given)).toEqual([]);
+  expect(await notesOf('scope', given)).toEqual(notes);
+  expect(await notesOf('output-order', { ...given, options })).toEqual(notes);
+});
 
 it('lets the writes of one step arrive together', async () => {
   const algorithm = tla`archetype A(ref out) { a: out := "begin"; out := "end" } variables lines = <<>>;
@@ -107,7 +115,8 @@ it('names a property of steps on an answer and an output', async () => {
 it.each([
   ['Has(2) => Has(1)', 1],
   [tla`next > 0 /\ (Has(2) => Has(1))`, 1],
-  [tla`next > 0 /\ lines \in Seq(1..2)`, 0],
+  [tla`lines \in Seq(1..2)`, 0],
+  [tla`next > 0 /\ \A i \in DOMAIN lines : lines[i] \in 1..2`, 0],
 ])('names %s in %i notes, if the model is too large for a search', async (claim, count) => {
   const given = claiming(claim, tla`Has(n) == \E i \in DOMAIN lines : lines[i] = n`);
   const algorithm = given.algorithm.replace('variables next', tla`variables any \in 1..1000, next`);
