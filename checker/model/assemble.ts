@@ -119,6 +119,7 @@ export function assemble(
       reads: (part, index) => {
         const core = all[index]?.core;
         if (core === undefined || !purity.ofExpression(index)) return undefined;
+        if (part === 'whole') return reads.of(core);
         return part === 'body' ? reads.ofBody(core) : reads.ofSubscript(core);
       },
       impurities: liveImpurities(spec, loaded, expressions, plan, lowered.drawn),

@@ -71,8 +71,8 @@ export interface ModelParts {
   readonly purity: Purity;
   readonly tuning: Tuning;
   readonly profiler: Profiler | undefined;
-  /** The variables that a part of an expression reads. The body of `[A]_v` is A, and a state predicate is all body. */
-  reads(part: 'body' | 'subscript', index: number): ReadVariables;
+  /** The variables that an expression reads. Of an action `[A]_v`, the body is A and the subscript is v. */
+  reads(part: 'whole' | 'body' | 'subscript', index: number): ReadVariables;
   // These two are made on first use. Generated code has no state of its own, so all copies of a model share them.
   /** A second copy of the program, which V8 optimises separately. */
   observedProgram(): Program;

@@ -101,7 +101,7 @@ export class Predicates {
       span,
       holds: (state) => test(state, state),
       isUntouched: this.untouched('state', index),
-      reads: this.parts.reads('body', index),
+      reads: this.parts.reads('whole', index),
     };
   }
 
@@ -112,7 +112,7 @@ export class Predicates {
   /** `origin` is named in the error if the value is not a Boolean. */
   test(index: number, origin?: Origin, bound: readonly Value[] = []): Test {
     const test = this.testWithMarks(index, origin, bound);
-    const read = this.timerSlots.length === 0 ? undefined : this.parts.reads('body', index);
+    const read = this.timerSlots.length === 0 ? undefined : this.parts.reads('whole', index);
     const timerSlots = this.timerSlots.filter(
       (slot) => read?.has((this.slots[slot] as Slot).variable) ?? true,
     );
@@ -158,7 +158,7 @@ export class Predicates {
 
   private untouched(kind: 'state' | 'action', index: number): (() => boolean) | undefined {
     if (this.parts.tuning.skipsUntouched === false) return undefined;
-    const read = this.parts.reads(kind === 'state' ? 'body' : 'subscript', index);
+    const read = this.parts.reads(kind === 'state' ? 'whole' : 'subscript', index);
     if (read === undefined) return undefined;
     // A state that awaits a crash may have been skipped, so the state after that crash must be.
     const isWatched = ({ variable }: Slot, slot: number): boolean =>

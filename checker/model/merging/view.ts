@@ -44,7 +44,7 @@ export function analyseView(
   );
   for (const core of [...properties, ...leafIndices(assumed).map(coreAt)]) flow.forbid(core);
   const namesInPredicates = new Set(
-    leafIndices(livenessParts(plan), 'state').flatMap((index) => [...(parts.reads('body', index) ?? [])]),
+    leafIndices(livenessParts(plan), 'state').flatMap((index) => [...(parts.reads('whole', index) ?? [])]),
   );
   const influential = flow.influential ?? [...hidden].find(({ name }) => namesInPredicates.has(name));
   const isConfined =

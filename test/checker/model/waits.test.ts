@@ -348,6 +348,12 @@ describe('a restart of a timer that changes nothing else', () => {
     expect(await resultOf(block, `<>(${done})`)).toBe('property');
   });
 
+  it('is no step for a property whose subscript has the timer', async () => {
+    const block = sharingTwo('await t', 'while (TRUE) { t := FALSE }');
+    const properties = ['[]<>(y0 = 0)', '[][FALSE]_<<DOMAIN v>>'];
+    expect((await check(block, { properties })).result).toBe('ok');
+  });
+
   it('leaves a doubt if the fairness is a premise of the property', async () => {
     const block = sharingTwo('await t', 'while (TRUE) { t := FALSE }');
     const { noteDetails } = await check(block, { properties: [`WF_vars(P0) => <>(${done})`] });
