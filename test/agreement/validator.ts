@@ -3,9 +3,10 @@ import { conformanceText, validateRun } from '../../checker/index.ts';
 import type { Log, TraceSpec } from '../../checker/index.ts';
 import { Source } from '../../compiler/index.ts';
 import { epochMilliseconds } from '../../simulation/clocks.ts';
+import type { KindName } from './grammar/kinds.ts';
 import { specText, twinsText } from './grammar/spec-text.ts';
 import { idsOf, mentions, usersOf } from './grammar/system.ts';
-import type { Process, System } from './grammar/system.ts';
+import type { Process, Section, System } from './grammar/system.ts';
 import { pauseMilliseconds, unitMilliseconds } from './running/deployment.ts';
 import type { Trial } from './running/trial.ts';
 
@@ -26,7 +27,8 @@ export class Validator {
 
   objectionTo(trial: Trial, logs: readonly Log[], invariant: string): Objection | undefined {
     if (trial.outcome.sections === 0 || hasSplitOutput(this.system)) return undefined;
-    if (hasSharedTask(this.system) || hasLateTwin(this.system)) return undefined;
+    if (hasSharedTask(this.system) || hasLateTwin(this.system) || hasLateDecision(this.system))
+      return undefined;
     // A crash with thousands of unread messages takes many minutes to explain.
     const isLoaded = trial.options.rounds !== this.system.rounds;
     if (isLoaded && trial.outcome.sightings.faults.includes('crash')) return undefined;
@@ -86,6 +88,14 @@ function hasLateTwin(system: System): boolean {
   const readsAtStart = ({ hasTwin, initial }: Process): boolean =>
     hasTwin === true && shared.some(({ name }) => mentions({ sections: [], initial }, name));
   return system.isStressed === true && system.processes.some(readsAtStart);
+}
+
+/** Twins that use one clock and a replicated variable in the same step would give that check the note `late-decision`. */
+function hasLateDecision({ isStressed, processes, variables }: System): boolean {
+  const uses = (section: Section, wanted: KindName): boolean =>
+    variables.some(({ kind, name }) => kind === wanted && mentions({ sections: [section] }, name));
+  const twins = processes.filter(({ hasTwin }) => isStressed === true && hasTwin === true);
+  return twins.some(({ sections }) => sections.some((one) => uses(one, 'Clock') && uses(one, 'Replicated')));
 }
 
 /** A node may crash before its processes start. Then no log shows that life, or the loss of the messages that it had taken. */
