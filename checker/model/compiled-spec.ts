@@ -280,7 +280,8 @@ export class CompiledSpec implements MachineSpec {
   }
 
   /**
-   * Compiles each conjunct that a claim of this spec demands of all states, or of all steps. Throws ExpressionProblem and UnfoldingTooLarge.
+   * Compiles each conjunct that a claim of this spec demands of all states, or of all steps. Throws ExpressionProblem and
+   * UnfoldingTooLarge.
    * @param claim The definition of an invariant or a property.
    */
   conjunctsOf(

@@ -5,8 +5,8 @@
  *
  * An invariant that reads only outputs must hold in all such views. One that also reads other variables speaks of what has
  * been written, so it gets only the other orders. Callers are hosts too: one may have its answer before the output of
- * another process has arrived. A property of steps that reads only outputs must hold for each arrival
- * of what one step has written to one queue.
+ * another process has arrived. A property of steps that reads only outputs must hold for each arrival of what one step
+ * has written to one queue.
  *
  * The search is breadth-first, and ends after a fixed number of evaluations.
  */

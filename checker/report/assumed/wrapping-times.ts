@@ -4,7 +4,8 @@
  *
  *     await Minute(clock) > last; last := Minute(clock)
  *
- * So does `Minute(clock) >= last + 1`. The same test in an `if`, in an `either` or beside `\/`, may be the spec's way to notice the wrap. So only the conjuncts of an `await` count.
+ * So does `Minute(clock) >= last + 1`. The same test in an `if`, in an `either` or beside `\/`, may be the spec's way to
+ * notice the wrap. So only the conjuncts of an `await` count.
  */
 import { anyCore, conjunctsOf, stepsWithin } from '../../../compiler/internals.ts';
 import type { Core, CoreArgument } from '../../../compiler/internals.ts';

@@ -205,13 +205,8 @@ export class LateFailures implements Lookout {
   private judgedInFull(check: Check, states: readonly State[], passed: Position['passed']): Judgement {
     if (passed.every(({ name }) => check.reads?.has(name ?? '') === false)) return 'doubted';
     const restored = states.map((state) => this.withFirstCapacities(state));
-    if (
-      truthOf(
-        check.holds.bind(check),
-        restored.map(({ state }) => state),
-      ) === true
-    )
-      return 'harmless';
+    const small = restored.map(({ state }) => state);
+    if (truthOf(check.holds.bind(check), small) === true) return 'harmless';
     const isAboutBound =
       this.claimsAboutCounts.has(check.name) && restored.some(({ isOverfull }) => isOverfull);
     return isAboutBound || this.sparesStep(states) ? 'named' : 'doubted';
