@@ -219,6 +219,18 @@ it('a host that lists the counted mailboxes may start their readers last', async
     expect(await compare(system, seed)).toMatchObject({ verdict: 'passed', difference: undefined });
 });
 
+it('only a doubt excuses an initial value that sees a write to a nested archetype', async () => {
+  const system: System = {
+    ...systemWith('Nested', 'volatile'),
+    processes: [withStep(1, 'r0 := 1;'), { ...withStep(2, 'skip;'), initial: 'r0' }].map((one) => ({
+      ...one,
+      isNeighbour: true,
+    })),
+    variables: [{ name: 'r0', kind: 'Nested', variant: 1, form: 'global' }],
+  };
+  expect(await compare(system, 1)).toMatchObject({ verdict: 'late-start', difference: undefined });
+});
+
 /** Twins on one node count a mailbox that no process reads. */
 function countingUnread(): System {
   const system = systemWith('MailboxLength', 'volatile', 'await r0x[2] < 2;');

@@ -3,7 +3,7 @@
  * processes one after the other, and an initial value cannot wait for an input. So `variables seen = version` may see a
  * value that no initial state has, if another process writes `version`.
  */
-import { coreNodes, hasBehaviour } from '../../../compiler/internals.ts';
+import { coreNodes, hasBehaviour, stepsWithin } from '../../../compiler/internals.ts';
 import type { CoreArgument, ModelDeclaration } from '../../../compiler/internals.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { nodesBehind } from '../../model/plan/time-uses.ts';
@@ -33,13 +33,23 @@ export interface InitialClockRead {
 }
 
 export function lateStartNotes(program: CheckedProgram): readonly Note[] {
-  const texts = initialReadsOf(program).flatMap(({ target, text }) => {
-    const assumption = assumptionAbout(program, target);
-    return assumption === undefined
-      ? []
-      : `Assumed: ${text} ${assumption}. Read it in the first step instead`;
-  });
-  return notesOfKind('late-start', [...new Set(texts)]);
+  const textsOf = (reads: readonly InitialRead[]): readonly string[] => {
+    const texts = reads.flatMap(({ target, text }) => {
+      const assumption = assumptionAbout(program, target);
+      return assumption === undefined
+        ? []
+        : `Assumed: ${text} ${assumption}. Read it in the first step instead`;
+    });
+    return [...new Set(texts)];
+  };
+  const reads = initialReadsOf(program);
+  // Without settings, nothing says that a program binds a macro of the user's.
+  const isUnbound = ({ target }: InitialRead): boolean =>
+    target.mapping.isOwnMacro === true && program.model.lowered.settings === undefined;
+  return [
+    ...notesOfKind('late-start', textsOf(reads.filter((read) => !isUnbound(read)))),
+    ...notesOfKind('scope', textsOf(reads.filter(isUnbound))),
+  ];
 }
 
 export function initialClockReadsOf(program: CheckedProgram): readonly InitialClockRead[] {
@@ -118,13 +128,25 @@ export function sharedTaskNotes(program: CheckedProgram): readonly Note[] {
 /** Undefined if a real process reads the same as the model does, whenever it starts. */
 function assumptionAbout(program: CheckedProgram, target: ProgramParameter): string | undefined {
   const { model, mapping, declaration } = target;
-  // Unless the settings make a claim, only the host knows the resource behind a macro of the user's.
-  if ((mapping.isOwnMacro === true && mapping.claim === undefined) || model === 'Dummy') return undefined;
-  if (hasBehaviour(model ?? mapping.macro, 'waitsForDelivery') || mapping.macro === 'Nested')
+  if (model === 'Dummy') return undefined;
+  // Only the host knows the resource behind a macro of the user's. But any such resource shows what others have done.
+  const builtIn = mapping.isOwnMacro === true ? undefined : mapping.macro;
+  if (hasBehaviour(model ?? builtIn, 'waitsForDelivery') || builtIn === 'Nested')
     return 'at once. A real read may have to wait, and the process then fails to start';
   if (model === 'Replicated') return 'as it is now. A real process gets its own replica, which may be stale';
   const readers = program.processesOf(declaration);
-  const other = program.writersOf(target).find((one) => readers.some((reader) => reader !== one));
+  const changers = hasChangingRead(program, target) ? program.usersOf(target) : program.writersOf(target);
+  const other = changers.find((one) => readers.some((reader) => reader !== one));
   if (other === undefined) return undefined;
   return `before ${program.processName(other)} takes a step. Real processes start one after the other`;
+}
+
+/** True if a process reads the variable via a macro of the user's whose read assigns it, as one that hands out tickets does. */
+function hasChangingRead({ model, parameters }: CheckedProgram, { variable }: ProgramParameter): boolean {
+  const ownMacros = parameters
+    .filter((one) => one.variable === variable && one.mapping.isOwnMacro === true)
+    .map(({ mapping }) => mapping.macro);
+  return model.spec.layout.mappingMacros
+    .filter(({ name }) => ownMacros.includes(name))
+    .some(({ read }) => stepsWithin(read).some(({ kind }) => kind === 'setMapped'));
 }

@@ -83,6 +83,30 @@ describe('an initial value that reads a variable', () => {
     expect(await notesOf('late-start', { algorithm, options })).toEqual([]);
   });
 
+  const viaOwnMacro = (read: string, writerCode: string): Case => {
+    const { algorithm } = reader('Own', writerCode);
+    return { algorithm: `mapping macro Own { read { ${read} } write { yield $value; } } ${algorithm}` };
+  };
+  const hosted = async (given: Case): Promise<Case> => ({
+    ...given,
+    options: await withSettings('module: host.js'),
+  });
+
+  it.each([
+    ['writes it', 'yield $variable;', 'v := 1'],
+    ['changes it by a read', '$variable := $variable + 1; yield $variable;', 'skip'],
+  ])("is named behind a macro of the user's if another process %s", async (_, read, writerCode) => {
+    const given = viaOwnMacro(read, writerCode);
+    const named = expect.stringMatching(/Reader.seen reads version .* before W\(1\) takes a step/);
+    expect(await notesOf('late-start', await hosted(given))).toContainEqual(named);
+    expect(await notesOf('late-start', given)).toEqual([]);
+    expect(await notesOf('scope', given)).toContainEqual(named);
+  });
+
+  it("needs no note behind a macro of the user's if nothing changes the variable", async () => {
+    expect(await notesOf('late-start', await hosted(viaOwnMacro('yield $variable;', 'skip')))).toEqual([]);
+  });
+
   it('is named if a process of the same archetype writes it', async () => {
     expect(await notesOf('late-start', pair('3 - self'))).toHaveLength(1);
   });
