@@ -11,6 +11,7 @@ import { DataFlow, isComparison, isOrdering, operandsOf, operatorOf } from './da
 import { timesFrom } from './times.ts';
 
 const divisions: readonly unknown[] = ['\\div', '%'];
+const arithmetic: readonly unknown[] = ['+', '-', '*', '\\div'];
 const keepingStamps: readonly unknown[] = ['+', '*', ':>'];
 /** Times this, a time of this century exceeds the largest integer, 2^53. */
 const overflowingFactor = 5000;
@@ -24,14 +25,24 @@ export function clockSkewNotes(program: CheckedProgram): readonly Note[] {
   return [...new Set(clocks.map(({ variable }) => variable))].flatMap((variable) => {
     const own = clocks.filter((one) => one.variable === variable);
     if (nodesWith(program, program.usersOf(own[0] as ProgramParameter)) < 2) return [];
-    const sending = sendingOfTime(program, stampsFrom(program, own));
-    const agreement = sending === undefined ? agreedTime(program, own, timesFrom(program, own)) : undefined;
-    const place = sending ?? agreement;
-    if (place === undefined) return [];
-    const use = sending === undefined ? 'several act at a fixed time' : 'one sends it to another';
-    const remedy = sending === undefined ? 'Let one node tell the others' : 'Send durations instead';
-    const text = `Assumed: all nodes read the same time from ${variable.name}, and ${use} (${placeTextOf(place)}). The clocks of real machines differ. ${remedy}, or pass NewClock(...) to each instance to check any difference`;
-    return [note('clock-skew', text)];
+    const assumption = (use: string, place: Span, remedy: string): string =>
+      `Assumed: all nodes read the same time from ${variable.name}, and ${use} (${placeTextOf(place)}). The clocks of real machines differ. ${remedy}, or pass NewClock(...) to each instance to check any difference`;
+
+    const stamps = stampsFrom(program, own);
+    const sending = sendingOfTime(program, stamps);
+    if (sending !== undefined)
+      return [note('clock-skew', assumption('one sends it to another', sending, 'Send durations instead'))];
+
+    const remedy = 'Let one node tell the others';
+    const fixed = placeOnSeveralNodes(program, own, fixedTimeTest(program, own));
+    if (fixed !== undefined)
+      return [note('clock-skew', assumption('several act at a fixed time', fixed, remedy))];
+
+    // Each node may well be given times of its own, and released checks of such specs must still pass.
+    const kind = program.model.lowered.settings === undefined ? 'scope' : 'clock-skew';
+    const given = placeOnSeveralNodes(program, own, givenTimeTest(program, stamps));
+    if (given === undefined) return [];
+    return [note(kind, assumption('several act at a time that they are given', given, remedy))];
   });
 }
 
@@ -69,13 +80,43 @@ function sendingOfTime(program: CheckedProgram, times: DataFlow): Span | undefin
     .find(({ value }) => times.carries(value) || times.carriesInField(value))?.span;
 }
 
-/** The place of a test such as `clock >= Noon` or `(clock \div Slot) % 2 = self`, if several nodes evaluate one. */
-function agreedTime(
+type ExpressionTest = (node: CoreArgument) => boolean;
+
+/** The place of such an expression, if the users of the clock evaluate one on several nodes. */
+function placeOnSeveralNodes(
   program: CheckedProgram,
   clocks: readonly ProgramParameter[],
-  times: DataFlow,
+  isWanted: ExpressionTest,
 ): Span | undefined {
+  const uses = clocks.flatMap(({ declaration }) => {
+    const expressions = program.bodiesOf(declaration).flatMap(allStepsOf).flatMap(stepExpressions);
+    const use = nodesBehind(program.model.spec, expressions).find(isWanted);
+    return use === undefined ? [] : [{ declaration, span: use.span }];
+  });
+  const processes = uses.flatMap(({ declaration }) => program.processesOf(declaration));
+  return nodesWith(program, processes) < 2 ? undefined : uses[0]?.span;
+}
+
+/** Finds a test such as `clock >= call.request.until`, whose other time comes from a resource and from no clock. */
+function givenTimeTest(program: CheckedProgram, stamps: DataFlow): ExpressionTest {
+  const given = new DataFlow(program, {
+    resources: program.parameters.filter(({ model }) => model !== 'Clock'),
+    decide(core, flow) {
+      if (core.kind === 'field') return flow.carries(core.record) || undefined;
+      if (!arithmetic.includes(operatorOf(core))) return undefined;
+      return operandsOf(core).some((operand) => flow.carries(operand));
+    },
+  });
+  return (node) => {
+    const others = isComparison(node) ? operandsOf(node).filter((operand) => !stamps.carries(operand)) : [];
+    return others.length === 1 && given.carries(others[0] as Core);
+  };
+}
+
+/** Finds a test such as `clock >= Noon` or `(clock \div Slot) % 2 = self`. */
+function fixedTimeTest(program: CheckedProgram, clocks: readonly ProgramParameter[]): ExpressionTest {
   const { spec } = program.model;
+  const times = timesFrom(program, clocks);
   const unchanging = unchangingVariables(program, clocks);
   const isFixed = (core: Core): boolean => {
     const isConstant = !anyCore(core, (node) => mayChange(node, unchanging));
@@ -86,7 +127,7 @@ function agreedTime(
   const slots = slotsFrom(program, times);
   const isDuration = (core: Core): boolean =>
     operatorOf(core) === '-' && operandsOf(core).every((operand) => times.carries(operand));
-  const usesAbsoluteTime = (node: CoreArgument): boolean => {
+  return (node) => {
     const operands = operandsOf(node);
     if (operands.some((operand) => times.carries(operand))) return isOrdering(node) && operands.some(isFixed);
     // In `clock - start >= pause`, the pause may well come from a remainder of the time.
@@ -94,13 +135,6 @@ function agreedTime(
     // Two slots are compared as two times are, for example in seconds.
     return isComparison(node) && operands.filter((operand) => slots.carries(operand)).length === 1;
   };
-  const uses = clocks.flatMap(({ declaration }) => {
-    const expressions = program.bodiesOf(declaration).flatMap(allStepsOf).flatMap(stepExpressions);
-    const use = nodesBehind(spec, expressions).find(usesAbsoluteTime);
-    return use === undefined ? [] : [{ declaration, span: use.span }];
-  });
-  const processes = uses.flatMap(({ declaration }) => program.processesOf(declaration));
-  return nodesWith(program, processes) < 2 ? undefined : uses[0]?.span;
 }
 
 /** Finds the quotients and remainders of a time, and what they select, as in `Leaders[(clock \div Slot) % 2 + 1]`. */

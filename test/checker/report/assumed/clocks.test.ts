@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { notesOf } from './specs.ts';
+import { notesOf, withSettings } from './specs.ts';
 import type { Case } from './specs.ts';
 
 const tla = String.raw;
@@ -85,6 +85,33 @@ describe('a clock of several nodes', () => {
       variables time = NewClock(2);
       process (P \in 1..2) == instance A(ref time, 1) mapping @1 via Clock;`;
     expect(await notesOf('clock-skew', { algorithm })).toHaveLength(count);
+  });
+
+  const given = (macro: string, initial: string, code: string): Case => ({
+    algorithm: tla`archetype A(ref clock, ref source) variables start = clock, m; { a: m := source; b: ${code} }
+      variables time = NewClock(2), plan = ${initial};
+      process (P \in 1..2) == instance A(ref time, ref plan) mapping @1 via Clock mapping @2 via ${macro};`,
+  });
+  const withNodes = async (spec: Case): Promise<Case> => ({ ...spec, options: await withSettings('{}') });
+
+  it.each([
+    ['Replicated', '1', 'await clock >= m'],
+    ['Replicated', '[until |-> 1]', 'await m.until + 1 > clock'],
+    ['Immutable', '<<1, 2>>', 'await clock >= m[self]'],
+  ])('is doubted with settings if a %s gives the time %s', async (macro, initial, code) => {
+    const spec = given(macro, initial, code);
+    const named = expect.stringContaining('at a time that they are given');
+    expect(await notesOf('clock-skew', await withNodes(spec))).toEqual([named]);
+    expect(await notesOf('clock-skew', spec)).toEqual([]);
+    expect(await notesOf('scope', spec)).toContainEqual(named);
+  });
+
+  it.each([
+    'await clock >= start + m',
+    'await clock - start >= m',
+    'start := start + m; c: await clock >= start',
+  ])('needs no note for a given duration: %s', async (code) => {
+    expect(await notesOf('clock-skew', await withNodes(given('Replicated', '1', code)))).toEqual([]);
   });
 
   it('is doubted if a real time would overflow', async () => {
