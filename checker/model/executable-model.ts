@@ -12,6 +12,7 @@ import { lastGuard, recordChoices } from './machine/choice-recorder.ts';
 import { historyIn, unsentNames } from './machine/crash-history.ts';
 import type { CrashSteps } from './machine/crash-steps.ts';
 import type { ProcessPlace } from './machine/machine.ts';
+import { sizeOf } from './machine/section-runner.ts';
 import { ownersAmong } from './machine/machine.ts';
 import { TERMINATED, sameStates } from './machine/step-oracle.ts';
 import type { SymmetricImage } from './machine/symmetry.ts';
@@ -561,8 +562,9 @@ function allowedSteps(count: number, sets: readonly (readonly number[])[]): read
 }
 
 function slotsOf(layout: ModelLayout, places: readonly ProcessPlace[]): readonly Slot[] {
-  // The slot with the history of restarts has no variable.
-  const slots = new Array<Slot>(layout.sharedSize).fill({ variable: '', process: undefined });
+  // The slot with the history of restarts has no variable. Neither has that of a `ref` parameter in an instance that passes
+  // a global variable, if another instance passes an expression.
+  const slots = new Array<Slot>(sizeOf(layout, places)).fill({ variable: '', process: undefined });
   for (const variable of layout.variables) {
     const { name, place } = variable;
     if (place.kind === 'shared') slots[place.slot] = { variable: name, process: undefined };

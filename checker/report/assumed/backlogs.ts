@@ -22,7 +22,6 @@
 import { coreNodes, stepsWithin } from '../../../compiler/internals.ts';
 import type { ReadStep, Section, Step } from '../../../compiler/internals.ts';
 import { isFunctionLike, sameValue, toTlaString } from '../../../runtime/tla/index.ts';
-import { elementsOf } from '../../model/machine/callers.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { nodesBehind } from '../../model/plan/time-uses.ts';
 import { notesOfKind } from '../notes.ts';
@@ -263,7 +262,7 @@ function readerWithoutLoop(
 
 /** True if the model's mailboxes, or its array of channels, have a capacity, so that a sender blocks there too. */
 function isBounded(program: CheckedProgram, sender: ProgramParameter): boolean {
-  const initial = elementsOf(program.initialValueOf(sender) ?? false, 1);
+  const initial = program.initialElementsOf(sender, 1);
   return initial.every(([, mailbox]) => isFunctionLike(mailbox) && mailbox.get('capacity') !== undefined);
 }
 

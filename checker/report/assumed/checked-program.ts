@@ -16,12 +16,13 @@ import type {
   Span,
   Step,
 } from '../../../compiler/internals.ts';
-import { domain, elements, isFunctionLike } from '../../../runtime/tla/index.ts';
+import { toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import type { RealValue } from '../../config/index.ts';
 import type { ExecutableModel } from '../../model/executable-model.ts';
 import { firstInitialState } from '../../model/first-initial-state.ts';
 import type { ModelProcess } from '../../model/index.ts';
+import { elementsOf } from '../../model/machine/callers.ts';
 import { algorithmFairness } from '../../model/machine/fairness.ts';
 import { withMailboxes } from '../../model/machine/mailboxes.ts';
 import { partsOfPlan } from '../../model/plan/formula-plan.ts';
@@ -44,6 +45,8 @@ export interface Access {
   readonly span: Span;
 }
 
+type Argument = Pick<ProgramParameter, 'variable' | 'declaration'>;
+
 export class CheckedProgram {
   readonly model: ExecutableModel;
   private knownParameters: readonly ProgramParameter[] | undefined;
@@ -53,7 +56,7 @@ export class CheckedProgram {
   private knownFormulas: readonly CoreArgument[] | undefined;
   private fairProcesses: ReadonlySet<number | undefined> | undefined;
   private readonly searches = new Map<string, readonly Vertex[]>();
-  private readonly queues = new Map<ProgramParameter['variable'], readonly Queue[]>();
+  private readonly queues = new Map<number, readonly Queue[]>();
   private readonly symbols = new Map<ProgramParameter, ReadonlySet<object>>();
 
   constructor(model: ExecutableModel) {
@@ -163,29 +166,47 @@ export class CheckedProgram {
       .filter((name) => declarations.some(({ instance }) => instance?.mappings.includes(name)));
   }
 
-  /** The value of an argument's variable in the first initial state. Undefined if there is no such state. */
-  initialValueOf({ variable }: Pick<ProgramParameter, 'variable'>): Value | undefined {
-    const { parts, engine, slots } = this.model;
+  /**
+   * The slots that hold an argument. A global variable has one. An expression, as in `instance A(NewTimer)`, gives each
+   * process of that instance a resource and a slot of its own.
+   */
+  slotsOf({ variable, declaration }: Argument): readonly number[] {
+    const { place } = variable;
+    if (place.kind === 'shared') return [place.slot];
+    return this.model.parts.population.places
+      .filter((process) => process.declaration === declaration)
+      .map(({ base }) => base + place.offset);
+  }
+
+  /** The values of those slots in the first initial state. None if there is no such state. */
+  initialValuesOf(argument: Argument): readonly Value[] {
+    const { parts, engine } = this.model;
     this.initialValues ??= inSilence(this.model, () =>
       firstInitialState(parts, engine.machine, engine.stepping),
     );
-    return this.initialValues?.[slots.findIndex((slot) => slot.variable === variable.name)];
+    return this.slotsOf(argument).flatMap((slot) => this.initialValues?.slice(slot, slot + 1) ?? []);
+  }
+
+  /** The elements of those values after `arity` indices, each with its indices. */
+  initialElementsOf(argument: Argument, arity: number): ReturnType<typeof elementsOf> {
+    return this.initialValuesOf(argument).flatMap((value) => elementsOf(value, arity));
   }
 
   /** The indices of an argument's variable in that state, such as the ids of its mailboxes. */
-  keysOf(argument: Pick<ProgramParameter, 'variable'>): readonly Value[] {
-    const state = this.initialValueOf(argument);
-    return state !== undefined && isFunctionLike(state) ? elements(domain(state)) : [];
+  keysOf(argument: Argument): readonly Value[] {
+    const keys = this.initialElementsOf(argument, 1).flatMap(([indices]) => indices);
+    return [...new Map(keys.map((key) => [toTlaString(key), key])).values()];
   }
 
   /** The largest capacity among the model's mailboxes in an argument's variable. Undefined if one of them has none. */
-  boundOfMailboxes(argument: Pick<ProgramParameter, 'variable'>): number | undefined {
+  boundOfMailboxes(argument: Argument): number | undefined {
     const bounds: number[] = [];
-    withMailboxes(this.initialValueOf(argument) ?? false, (mailbox) => {
-      const capacity = mailbox.get('capacity');
-      bounds.push(typeof capacity === 'number' && capacity > 0 ? capacity : Infinity);
-      return mailbox;
-    });
+    for (const value of this.initialValuesOf(argument))
+      withMailboxes(value, (mailbox) => {
+        const capacity = mailbox.get('capacity');
+        bounds.push(typeof capacity === 'number' && capacity > 0 ? capacity : Infinity);
+        return mailbox;
+      });
     return bounds.length === 0 || bounds.includes(Infinity) ? undefined : Math.max(...bounds);
   }
 
@@ -199,10 +220,12 @@ export class CheckedProgram {
 
   /** For an argument with mailboxes, the queues that have a message in some state. The first call searches the model. */
   queuesOf(argument: ProgramParameter): readonly Queue[] {
-    const queues =
-      this.queues.get(argument.variable) ?? queuesOf(this.model, argument, (slot) => this.firstStates(slot));
-    this.queues.set(argument.variable, queues);
-    return queues;
+    return this.slotsOf(argument).flatMap((slot) => {
+      const queues =
+        this.queues.get(slot) ?? queuesOf(this.model, argument, slot, () => this.firstStates(slot));
+      this.queues.set(slot, queues);
+      return queues;
+    });
   }
 
   /** The numbers of the processes that a declaration starts. */

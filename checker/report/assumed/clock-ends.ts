@@ -7,7 +7,6 @@
  */
 import { definitionUsedBy, isExpression } from '../../../compiler/internals.ts';
 import type { Core, CoreArgument } from '../../../compiler/internals.ts';
-import { elementsOf } from '../../model/machine/callers.ts';
 import { asClock } from '../../model/machine/clocks.ts';
 import { constantOf, nodesBehind } from '../../model/plan/time-uses.ts';
 import { note } from '../notes.ts';
@@ -25,9 +24,7 @@ const holding: readonly unknown[] = ['name', 'temporary', 'field'];
 export function clockEndNotes(program: CheckedProgram): readonly Note[] {
   const clocks = program.parametersWith('Clock');
   const ends = clocks.flatMap((clock) =>
-    elementsOf(program.initialValueOf(clock) ?? false, clock.parameter.arity).flatMap(
-      ([, state]) => asClock(state)?.end ?? [],
-    ),
+    program.initialElementsOf(clock, clock.parameter.arity).flatMap(([, state]) => asClock(state)?.end ?? []),
   );
   if (ends.length === 0) return [];
   const end = Math.max(...ends);

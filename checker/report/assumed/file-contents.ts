@@ -43,17 +43,15 @@ function wrongInCode(program: CheckedProgram, files: ProgramParameter): string |
   return write && `the value at ${placeTextOf(write.value.span)}`;
 }
 
-function wrongInStates(
-  program: CheckedProgram,
-  { variable, parameter }: ProgramParameter,
-): string | undefined {
-  const { model } = program;
-  const slots = [...model.slots.keys()].filter((slot) => model.slots[slot]?.variable === variable.name);
-  const texts = modelValuesForTexts(model);
+function wrongInStates(program: CheckedProgram, files: ProgramParameter): string | undefined {
+  const slots = program.slotsOf(files);
+  const texts = modelValuesForTexts(program.model);
   const isText = (content: Value): boolean =>
     typeof content === 'string' || (isModelValue(content) && texts.has(content.name));
-  for (const { values } of program.firstStates(slots[0] as number))
-    for (const [, file] of slots.flatMap((slot) => elementsOf(values[slot] as Value, parameter.arity))) {
+  for (const { values } of program.firstStates(slots[0]))
+    for (const [, file] of slots.flatMap((slot) =>
+      elementsOf(values[slot] as Value, files.parameter.arity),
+    )) {
       const content = isFunctionLike(file) ? file.get('content') : undefined;
       if (content !== undefined && !isText(content)) return abbreviate(content);
     }

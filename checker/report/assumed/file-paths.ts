@@ -12,7 +12,10 @@ export function filePathNotes(program: CheckedProgram): readonly Note[] {
   const texts = new Set<string>();
   for (const files of program.parametersWith('FileSystem')) {
     // A model value stands for a string that only the program knows.
-    const problem = problemAmong(program.keysOf(files).filter((key) => !isModelValue(key)));
+    const [problem] = program.initialValuesOf(files).flatMap((state) => {
+      const paths = elementsOf(state, 1).flatMap(([indices]) => indices);
+      return problemAmong(paths.filter((path) => !isModelValue(path))) ?? [];
+    });
     if (problem !== undefined)
       texts.add(
         `Assumed: each path of ${files.variable.name} is a file of its own, but ${problem}. Change the path`,
@@ -28,7 +31,8 @@ export function existingFileNotes(program: CheckedProgram): readonly Note[] {
     const { claim, uses } = files.mapping;
     const exists = (file: Value): boolean =>
       claim === undefined ? file instanceof TlaRecord && file.get('exists') === true : uses.includes('r');
-    const paths = elementsOf(program.initialValueOf(files) ?? false, 1)
+    const paths = program
+      .initialElementsOf(files, 1)
       .filter(([, file]) => exists(file))
       .map(([[path]]) => toTlaString(path as Value));
     return paths.length === 0

@@ -10,7 +10,6 @@ import { defaultEndpointCapacity, mostPendingLines } from '../../../runtime/load
 import { fieldOf, TlaRecord } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { elementsOf } from '../../model/machine/callers.ts';
-import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import type { CheckedProgram } from './checked-program.ts';
@@ -20,7 +19,8 @@ export function heldCallNotes(program: CheckedProgram): readonly Note[] {
   if (!program.model.parts.waiting.checksProgress) return [];
   // The state of a user's own macro may have any form.
   const endpoints = program.parametersWith('Endpoint').filter(({ mapping }) => mapping.claim === undefined);
-  const names = new Set(endpoints.filter((one) => holdsCalls(program, one)).map(({ name }) => name));
+  const holding = endpoints.filter((one) => program.slotsOf(one).some((slot) => holdsCalls(program, slot)));
+  const names = new Set(holding.map(({ name }) => name));
   const limits = `An endpoint takes no further call while ${grouped(defaultEndpointCapacity)} are open, and \`run\` none while ${grouped(mostPendingLines)} are`;
   return [...names].map((name) =>
     note(
@@ -31,9 +31,7 @@ export function heldCallNotes(program: CheckedProgram): readonly Note[] {
 }
 
 /** True if several calls can be open in a state from which no step answers one. */
-function holdsCalls(program: CheckedProgram, { variable }: ProgramParameter): boolean {
-  const slot = program.model.slots.findIndex((one) => one.variable === variable.name);
-  if (slot < 0) return false;
+function holdsCalls(program: CheckedProgram, slot: number): boolean {
   const vertices = program.firstStates(slot);
   const counts = new Map(vertices.map((vertex) => [vertex, openCallsIn(vertex.values[slot] as Value)]));
   return mostStranded(vertices, counts, () => false) > 1;

@@ -23,11 +23,13 @@ import { isFailureOfSpec } from '../../model/reduction/visibility.ts';
 const MOST_STATES = 1000;
 const MOST_VIEWS = 20_000;
 
-/** A global variable that is mapped via OutputChannel. It is a sequence after `arity` indices. */
+/** A slot of a variable that is mapped via OutputChannel. It holds a sequence after `arity` indices. */
 export interface Output {
   readonly name: string;
   readonly slot: number;
   readonly arity: number;
+  /** The number of processes that share the slot and write it. */
+  readonly writerCount: number;
 }
 
 /** The endpoints or tasks of a program. */

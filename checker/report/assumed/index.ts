@@ -168,10 +168,9 @@ export interface ProgramFacts {
 export function programFactsOf(model: BuiltModel): ProgramFacts | undefined {
   const program = programOf(model);
   if (program === undefined) return undefined;
-  const slotsOf = (parameters: readonly ProgramParameter[]): readonly number[] => {
-    const names = parameters.map(({ variable }) => variable.name);
-    return model.slots.flatMap(({ variable }, slot) => (names.includes(variable) ? slot : []));
-  };
+  const slotsOf = (parameters: readonly ProgramParameter[]): readonly number[] => [
+    ...new Set(parameters.flatMap((one) => program.slotsOf(one))),
+  ];
   const slotsWith: ProgramFacts['slotsWith'] = (resource) => slotsOf(program.parametersWith(resource));
   return {
     slotsWith,

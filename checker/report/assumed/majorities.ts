@@ -76,8 +76,8 @@ function closingNotes(
 
 function isWatched(program: CheckedProgram, process: number): boolean {
   const id = program.model.processes[process]?.self ?? false;
-  return program.parametersWith('FailureDetector').some((detector) => {
-    const state = program.initialValueOf(detector) ?? false;
-    return isFunctionLike(state) && state.get(id) !== undefined;
-  });
+  return program
+    .parametersWith('FailureDetector')
+    .flatMap((detector) => program.initialValuesOf(detector))
+    .some((state) => isFunctionLike(state) && state.get(id) !== undefined);
 }

@@ -16,7 +16,7 @@ export function opaqueResultNotes(program: CheckedProgram): readonly Note[] {
   if (untyped.length === 0) return [];
   const markers = markersOf(program);
   const texts = untyped.flatMap((task) => {
-    const names = listedResultsIn(program.initialValueOf(task) ?? false).flatMap(modelValueNamesIn);
+    const names = program.initialValuesOf(task).flatMap(listedResultsIn).flatMap(modelValueNamesIn);
     const name = names.find((one) => !markers.includes(one));
     if (name === undefined) return [];
     return `Assumed: the results of ${task.name} can be compared with anything, as the model value ${name} can. A real record or number cannot. List small results of the real kind, or give them a type with @reads`;

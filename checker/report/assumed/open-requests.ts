@@ -27,10 +27,7 @@ export function openRequestNotes(program: CheckedProgram): readonly Note[] {
 }
 
 function noteOn(program: CheckedProgram, reader: ProgramParameter): Note | undefined {
-  const { model } = program;
-  const slots = model.slots.flatMap(({ variable }, slot) =>
-    variable === reader.variable.name ? [slot] : [],
-  );
+  const slots = program.slotsOf(reader);
   const busyIn = ({ values }: Vertex): readonly TlaRecord[] =>
     slots.flatMap((slot) => usersIn(values[slot] as Value)).filter(isBusy);
   const vertices = program.firstStates(slots[0], MOST_STATES);

@@ -3,20 +3,24 @@ import type { Core } from '../../../compiler/internals.ts';
 import { conjunctsByClaim } from '../../claim-conjuncts.ts';
 import type { Claim } from '../../claim-conjuncts.ts';
 import type { State } from '../../model/index.ts';
-import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { Reads } from '../../model/plan/reads.ts';
 import { safetyChecksOf } from '../../search/index.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { operandsOf, operatorOf } from './data-flow.ts';
 import { readsOnly } from './host-views.ts';
-import type { Claims } from './host-views.ts';
+import type { Claims, Output } from './host-views.ts';
 
-/** One argument for each global variable that is an output. */
-export function globalOutputsOf(program: CheckedProgram): readonly ProgramParameter[] {
-  const global = program
-    .parametersWith('OutputChannel')
-    .filter(({ mapping }) => mapping.variable !== undefined);
-  return [...new Map(global.map((one) => [one.variable, one])).values()];
+/** The slots that are outputs. An output that an instance passes as an expression has one for each process. */
+export function outputsOf(program: CheckedProgram): readonly Output[] {
+  const outputs = program.parametersWith('OutputChannel').flatMap((one) =>
+    program.slotsOf(one).map((slot) => ({
+      name: one.variable.name,
+      arity: one.parameter.arity,
+      slot,
+      writerCount: program.writersOf(one).length,
+    })),
+  );
+  return [...new Map(outputs.map((one) => [one.slot, one])).values()];
 }
 
 /**
@@ -25,7 +29,7 @@ export function globalOutputsOf(program: CheckedProgram): readonly ProgramParame
  */
 export function wholeClaimsOf(program: CheckedProgram, answers: readonly string[]): Claims {
   const { always, actions } = safetyChecksOf(program.model);
-  const outputs = globalOutputsOf(program).map(({ variable }) => variable.name);
+  const outputs = outputsOf(program).map(({ name }) => name);
   const isRelevant = (claim: Claim): boolean => readsSeveralQueues(program, answers, claim);
   return {
     invariants: always.filter(isRelevant),
@@ -39,7 +43,7 @@ export function wholeClaimsOf(program: CheckedProgram, answers: readonly string[
  */
 export function hostConjunctsOf(program: CheckedProgram, answers: readonly string[]): Claims {
   const { always, actions } = safetyChecksOf(program.model);
-  const outputs = globalOutputsOf(program).map(({ variable }) => variable.name);
+  const outputs = outputsOf(program).map(({ name }) => name);
   const isRelevant = (claim: Claim): boolean => readsSeveralQueues(program, answers, claim);
   const partsOf = (claims: readonly Claim[], stateCount: number): readonly Claim[] =>
     [...new Set(claims.filter(isRelevant).map(({ name }) => name))]
@@ -72,10 +76,10 @@ function isType(core: Core, reads: Reads): boolean {
 }
 
 function readsSeveralQueues(program: CheckedProgram, answers: readonly string[], { reads }: Claim): boolean {
-  const read = globalOutputsOf(program).filter(({ variable }) => reads?.has(variable.name) ?? true);
+  const read = outputsOf(program).filter(({ name }) => reads?.has(name) ?? true);
   const readsAnswers = answers.some((name) => reads?.has(name) === true);
   return (
     read.length > (readsAnswers ? 0 : 1) ||
-    read.some((one) => one.parameter.arity > 0 || program.writersOf(one).length > 1)
+    read.some(({ arity, writerCount }) => arity > 0 || writerCount > 1)
   );
 }

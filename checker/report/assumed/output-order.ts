@@ -16,7 +16,7 @@ import { allStepsOf, placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { readsOnly, searchHostViews } from './host-views.ts';
 import type { Answers, Claims, ViewResult } from './host-views.ts';
-import { globalOutputsOf, hostConjunctsOf, wholeClaimsOf } from './output-claims.ts';
+import { hostConjunctsOf, outputsOf, wholeClaimsOf } from './output-claims.ts';
 import { firstUseOfOrder } from './uses-of-order.ts';
 
 const remedy =
@@ -80,7 +80,7 @@ function conjunctNotes(program: CheckedProgram, answers: Answers, hasCaveat: boo
   if (isComplete || hasCaveat) return [];
 
   // `Has("shipped") => Has("billed")` sees no position in an output, but needs the write of one process to arrive first.
-  const outputs = globalOutputsOf(program).map(({ variable }) => variable.name);
+  const outputs = outputsOf(program).map(({ name }) => name);
   const claim = [...conjuncts.invariants, ...conjuncts.actions].find((one) => readsOnly(outputs, one));
   if (claim === undefined) return [];
   const text = `Assumed: ${claim.name} needs no order between the writers of an output. The model has too many states to try all orders. ${remedy}`;
@@ -157,9 +157,10 @@ function unsearchedNotes(program: CheckedProgram, isComplete: boolean): readonly
     const nodes = nodesBehind(spec, [bodyOf(claim)]);
     const isOnSteps = nodes.some(({ kind }) => kind === 'action');
     if (isComplete && !isOnSteps) continue;
-    const symbols = new Set(nodes.flatMap((node) => (node.kind === 'name' ? [node.symbol] : [])));
-    const isRead = ({ argument }: ProgramParameter): boolean =>
-      argument.kind === 'name' && symbols.has(argument.symbol);
+    const variables = new Set(
+      nodes.flatMap((node) => (node.kind === 'name' ? [spec.layout.bySymbol.get(node.symbol)] : [])),
+    );
+    const isRead = ({ variable }: ProgramParameter): boolean => variables.has(variable);
     // The views do not test a step against the answers.
     const read = [...outputs, ...(isOnSteps ? program.parametersWith('Endpoint') : [])].filter(isRead);
     const names = [...new Set(read.map(({ variable }) => variable.name))];
@@ -187,11 +188,7 @@ function answersOf(program: CheckedProgram, all: readonly ProgramParameter[]): A
 function viewsOf(program: CheckedProgram, answers: Answers, claims: Claims): ViewResult {
   const { model } = program;
   if (claims.invariants.length + claims.actions.length === 0) return { broken: undefined, isComplete: true };
-  const outputs = globalOutputsOf(program).map(({ variable: { name }, parameter: { arity } }) => ({
-    name,
-    arity,
-    slot: model.slots.findIndex(({ variable }) => variable === name),
-  }));
+  const outputs = outputsOf(program);
   return (
     outsideSearch(model, () => searchHostViews(model, outputs, answers, claims)) ?? {
       broken: undefined,

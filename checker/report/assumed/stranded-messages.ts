@@ -24,11 +24,11 @@ export interface Queue {
 export function queuesOf(
   model: ExecutableModel,
   argument: ProgramParameter,
-  firstStates: (slot: number) => readonly Vertex[],
+  slot: number,
+  firstStates: () => readonly Vertex[],
 ): readonly Queue[] {
   if (argument.mapping.claim !== undefined) return [];
-  const slot = model.slots.findIndex((one) => one.variable === argument.variable.name);
-  const vertices = firstStates(slot);
+  const vertices = firstStates();
   const queues = new Map<string, { mailbox: Value; sender: Value; lengths: Map<Vertex, number> }>();
   for (const vertex of vertices)
     for (const [indices, contents] of elementsOf(vertex.values[slot] as Value, 1))

@@ -14,7 +14,6 @@ import {
 import type { Core } from '../../../compiler/internals.ts';
 import { elements, isFunctionLike, isSet, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
-import { elementsOf } from '../../model/machine/callers.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { constantOf, nodesBehind } from '../../model/plan/time-uses.ts';
 import { safetyChecksOf } from '../../search/index.ts';
@@ -142,7 +141,7 @@ export function collectedErrorNotes(program: CheckedProgram): readonly Note[] {
 function listedResults(program: CheckedProgram): ReadonlyMap<ProgramParameter, readonly Value[]> {
   const tasks = program.parametersWith('Task').filter(({ mapping }) => mapping.claim === undefined);
   const resultsOf = (task: ProgramParameter): readonly Value[] =>
-    elementsOf(program.initialValueOf(task) ?? false, task.parameter.arity).flatMap(([, state]) => {
+    program.initialElementsOf(task, task.parameter.arity).flatMap(([, state]) => {
       const listed = fieldIn(state, 'results');
       return listed !== undefined && isSet(listed) ? elements(listed) : [];
     });

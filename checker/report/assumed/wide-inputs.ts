@@ -137,7 +137,7 @@ function misfitsOf(
 /** Undefined if the resource takes anything, as far as the spec tells. */
 function demandOf(program: CheckedProgram, target: ProgramParameter, write: WriteStep): Demand | undefined {
   const { model, name, reads, writes, widening, mapping } = target;
-  if (model === 'Crdt' && isCounter(program.initialValueOf(target)))
+  if (model === 'Crdt' && program.initialValuesOf(target).some(isCounter))
     return { types: [{ kind: 'natural' }], name: `the grow-only counter ${name}` };
   if (model === undefined || widening !== undefined) return undefined;
   if (model === 'FileSystem')
@@ -154,7 +154,7 @@ function demandOf(program: CheckedProgram, target: ProgramParameter, write: Writ
   return type && { types: [type], name: `that of ${name}` };
 }
 
-function isCounter(crdt: Value | undefined): boolean {
+function isCounter(crdt: Value): boolean {
   return crdt instanceof TlaRecord && crdt.get('type') === 'counter';
 }
 
