@@ -8,10 +8,12 @@ import type { Note } from '../notes.ts';
 import { allStepsOf, placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { DataFlow, isComparison, isOrdering, operandsOf, operatorOf } from './data-flow.ts';
+import { termsOf, termsOfComparison } from './sums.ts';
+import type { Term } from './sums.ts';
 import { timesFrom } from './times.ts';
 
 const divisions: readonly unknown[] = ['\\div', '%'];
-const arithmetic: readonly unknown[] = ['+', '-', '*', '\\div'];
+const arithmetic: readonly unknown[] = ['+', '-', '*', '\\div', '..'];
 const keepingStamps: readonly unknown[] = ['+', '*', ':>'];
 /** Times this, a time of this century exceeds the largest integer, 2^53. */
 const overflowingFactor = 5000;
@@ -97,20 +99,42 @@ function placeOnSeveralNodes(
   return nodesWith(program, processes) < 2 ? undefined : uses[0]?.span;
 }
 
-/** Finds a test such as `clock >= call.request.until`, whose other time comes from a resource and from no clock. */
+/**
+ * Finds a test such as `clock >= call.request.until`, and the time left as in `call.request.until - clock`. The times of the
+ * node's own clock do not cancel out in these. In `clock >= start + call.request.pause` they do, so that is a duration.
+ */
 function givenTimeTest(program: CheckedProgram, stamps: DataFlow): ExpressionTest {
-  const given = new DataFlow(program, {
-    resources: program.parameters.filter(({ model }) => model !== 'Clock'),
-    decide(core, flow) {
-      if (core.kind === 'field') return flow.carries(core.record) || undefined;
+  const given = givenValuesOf(program, stamps);
+  const ownTimesIn = (terms: readonly Term[]): number =>
+    terms
+      .filter(({ core }) => stamps.carries(core) && !given.carries(core))
+      .reduce((sum, { sign }) => sum + sign, 0);
+  return (node) => {
+    if (isComparison(node)) {
+      const terms = termsOfComparison(node as Core);
+      return ownTimesIn(terms) !== 0 && terms.some(({ core }) => given.carries(core));
+    }
+    const terms = operatorOf(node) === '-' ? termsOf(node as Core, 1) : [];
+    return ownTimesIn(terms) < 0 && terms.some(({ core, sign }) => sign > 0 && given.carries(core));
+  };
+}
+
+/** Finds the values that come from a resource, and in which no time of the clock has a part. A local may get both kinds. */
+function givenValuesOf(program: CheckedProgram, stamps: DataFlow): DataFlow {
+  return new DataFlow(program, {
+    resources: program.parameters.filter(
+      ({ model, variable }) => model !== 'Clock' && !stamps.reaches(variable),
+    ),
+    decide(core, given) {
+      if (core.kind === 'field')
+        return stamps.carries(core) ? false : given.carries(core.record) || undefined;
       if (!arithmetic.includes(operatorOf(core))) return undefined;
-      return operandsOf(core).some((operand) => flow.carries(operand));
+      const operands = operandsOf(core);
+      return operands.some(
+        (one) => given.carries(one) && operands.every((other) => other === one || !stamps.carries(other)),
+      );
     },
   });
-  return (node) => {
-    const others = isComparison(node) ? operandsOf(node).filter((operand) => !stamps.carries(operand)) : [];
-    return others.length === 1 && given.carries(others[0] as Core);
-  };
 }
 
 /** Finds a test such as `clock >= Noon` or `(clock \div Slot) % 2 = self`. */

@@ -15,13 +15,9 @@ import type { Note } from '../notes.ts';
 import { placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { DataFlow, isComparison, isOrdering, operandsOf, operatorOf } from './data-flow.ts';
+import { isSum, termsOf, termsOfComparison } from './sums.ts';
+import type { Term } from './sums.ts';
 import { timesFrom } from './times.ts';
-
-interface Term {
-  readonly core: Core;
-  /** 1 if it is added, and -1 if it is subtracted. */
-  readonly sign: number;
-}
 
 export function wrappingTimeNotes(program: CheckedProgram): readonly Note[] {
   const clocks = program.parametersWith('Clock');
@@ -44,7 +40,7 @@ export function wrappingTimeNotes(program: CheckedProgram): readonly Note[] {
     },
   });
   const wait = waits.find((core) => {
-    const terms = termsOfOrdering(core);
+    const terms = termsOfComparison(core);
     const compared = terms.filter((term) => remainders.carries(term.core));
     const hasTime = terms.some((term) => !compared.includes(term) && times.carries(term.core));
     if (compared.length !== 2 || hasTime) return false;
@@ -53,8 +49,10 @@ export function wrappingTimeNotes(program: CheckedProgram): readonly Note[] {
         return false;
       // `Minute(clock) >= last` holds again in the next round. It does not if the wait or an assignment adds to `last`.
       const isStrict = operatorOf(core) === '<' || operatorOf(core) === '>';
+      const awaited = compared.find((term) => term.core !== operand) as Term;
+      const leadOver = (value: Core): number => (sign < 0 ? leadOf(awaited.core, value, program) : 0);
       return valuesOf(operand.symbol, program)
-        .map((value) => offsetOf([...terms, ...termsOf(value, sign)], remainders, program))
+        .map((value) => offsetOf([...terms, ...termsOf(value, sign)], remainders, program) + leadOver(value))
         .some((offset) => offset < 0 || (isStrict && offset === 0));
     });
   });
@@ -68,6 +66,17 @@ function offsetOf(terms: readonly Term[], remainders: DataFlow, { model }: Check
   return terms
     .filter(({ core }) => !remainders.carries(core))
     .reduce((sum, { core, sign }) => sum + sign * Number(constantOf(model.spec, core) ?? 1), 0);
+}
+
+/** How much larger one remainder can get than another: 58 for `clock % 60` and `clock % 2`. It is 0 if that is not known. */
+function leadOf(one: Core, other: Core, { model: { spec } }: CheckedProgram): number {
+  const [divisor, otherDivisor] = [one, other].map((core) => {
+    const remainders = nodesBehind(spec, [core]).filter((node) => operatorOf(node) === '%');
+    return remainders.length === 1
+      ? constantOf(spec, operandsOf(remainders[0] as Core)[1] as Core)
+      : undefined;
+  });
+  return typeof divisor === 'number' && typeof otherDivisor === 'number' ? divisor - otherDivisor : 0;
 }
 
 /** True if the steps set a local, but only to a plain remainder, and compare it only in the wait. Anything else may handle the wrap. */
@@ -91,21 +100,4 @@ function onlyFollowsRemainder(
 
 function valuesOf(local: object, program: CheckedProgram): readonly Core[] {
   return program.steps.flatMap((step) => (step.kind === 'set' && step.target === local ? [step.value] : []));
-}
-
-function isSum(core: Core): boolean {
-  return operatorOf(core) === '+' || operatorOf(core) === '-';
-}
-
-/** The terms of the greater side minus the lesser one. */
-function termsOfOrdering(ordering: Core): readonly Term[] {
-  const [left, right] = operandsOf(ordering) as readonly [Core, Core];
-  const sign = ['>', '>=', '\\geq'].includes(operatorOf(ordering) ?? '') ? 1 : -1;
-  return [...termsOf(left, sign), ...termsOf(right, -sign)];
-}
-
-function termsOf(core: Core, sign: number): readonly Term[] {
-  if (!isSum(core)) return [{ core, sign }];
-  const [left, right] = operandsOf(core) as readonly [Core, Core];
-  return [...termsOf(left, sign), ...termsOf(right, operatorOf(core) === '-' ? -sign : sign)];
 }

@@ -98,6 +98,10 @@ describe('a clock of several nodes', () => {
     ['Replicated', '1', 'await clock >= m'],
     ['Replicated', '[until |-> 1]', 'await m.until + 1 > clock'],
     ['Immutable', '<<1, 2>>', 'await clock >= m[self]'],
+    ['Replicated', '1', 'start := m; c: await clock >= start'],
+    ['Replicated', '1', 'await m - clock <= 0'],
+    ['Replicated', '1', tla`await clock \in m..(m + 1)`],
+    ['Replicated', '1', 'start := m - clock; c: await start <= 0'],
   ])('is doubted with settings if a %s gives the time %s', async (macro, initial, code) => {
     const spec = given(macro, initial, code);
     const named = expect.stringContaining('at a time that they are given');
@@ -109,6 +113,8 @@ describe('a clock of several nodes', () => {
   it.each([
     'await clock >= start + m',
     'await clock - start >= m',
+    'await m - (clock - start) <= 0',
+    'await clock - m >= start',
     'start := start + m; c: await clock >= start',
   ])('needs no note for a given duration: %s', async (code) => {
     expect(await notesOf('clock-skew', await withNodes(given('Replicated', '1', code)))).toEqual([]);

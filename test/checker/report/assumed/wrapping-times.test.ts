@@ -17,6 +17,8 @@ describe('a wait for a remainder of the time', () => {
     'await Minute(clock) >= last + 1',
     'since := Minute(clock); more: await Minute(clock) > since',
     'await Minute(clock) - last >= 1',
+    'since := clock % 59; more: await Minute(clock) >= since + 2',
+    'since := clock % 2; more: await Minute(clock) < since',
     'last := Minute(clock) + 1; more: await last <= Minute(clock)',
   ])('is doubted if that must pass a stored one: %s', async (step) => {
     expect(await notesOnWraps(step)).toEqual([
@@ -28,6 +30,8 @@ describe('a wait for a remainder of the time', () => {
     'await Minute(clock) # last',
     'await Minute(clock) >= last',
     'await Minute(clock) > 1',
+    'since := clock % 59; more: await Minute(clock) >= since + 1',
+    'since := clock % 2; more: await Minute(clock) > since',
     'await Minute(clock) - last >= 0',
     'await Minute(clock) > last - 1',
     'await clock - Minute(clock) > since; since := clock - Minute(clock)',
