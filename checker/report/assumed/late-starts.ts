@@ -4,7 +4,7 @@
  * value that no initial state has, if another process writes `version`.
  */
 import { coreNodes, hasBehaviour, stepsWithin } from '../../../compiler/internals.ts';
-import type { CoreArgument, ModelDeclaration } from '../../../compiler/internals.ts';
+import type { CoreArgument, ModelDeclaration, Step } from '../../../compiler/internals.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { nodesBehind } from '../../model/plan/time-uses.ts';
 import { note, notesOfKind } from '../notes.ts';
@@ -131,7 +131,11 @@ function assumptionAbout(program: CheckedProgram, target: ProgramParameter): str
   if (model === 'Dummy') return undefined;
   // Only the host knows the resource behind a macro of the user's. But any such resource shows what others have done.
   const builtIn = mapping.isOwnMacro === true ? undefined : mapping.macro;
-  if (hasBehaviour(model ?? builtIn, 'waitsForDelivery') || builtIn === 'Nested')
+  if (
+    hasBehaviour(model ?? builtIn, 'waitsForDelivery') ||
+    builtIn === 'Nested' ||
+    isOwnQueue(program, target)
+  )
     return 'at once. A real read may have to wait, and the process then fails to start';
   if (model === 'Replicated') return 'as it is now. A real process gets its own replica, which may be stale';
   const readers = program.processesOf(declaration);
@@ -142,11 +146,26 @@ function assumptionAbout(program: CheckedProgram, target: ProgramParameter): str
 }
 
 /** True if a process reads the variable via a macro of the user's whose read assigns it, as one that hands out tickets does. */
-function hasChangingRead({ model, parameters }: CheckedProgram, { variable }: ProgramParameter): boolean {
-  const ownMacros = parameters
-    .filter((one) => one.variable === variable && one.mapping.isOwnMacro === true)
-    .map(({ mapping }) => mapping.macro);
-  return model.spec.layout.mappingMacros
-    .filter(({ name }) => ownMacros.includes(name))
-    .some(({ read }) => stepsWithin(read).some(({ kind }) => kind === 'setMapped'));
+function hasChangingRead(program: CheckedProgram, { variable }: ProgramParameter): boolean {
+  return program.parameters.some(
+    (one) => one.variable === variable && statementsOfOwnRead(program, one).includes('setMapped'),
+  );
+}
+
+/** True for a macro of the user's whose read waits for a value and takes it away. A claim says itself what it stands for. */
+function isOwnQueue(program: CheckedProgram, argument: ProgramParameter): boolean {
+  const statements = statementsOfOwnRead(program, argument);
+  return (
+    argument.mapping.claim === undefined && statements.includes('await') && statements.includes('setMapped')
+  );
+}
+
+/** The kinds of statement in the read of an argument's macro. None unless that macro is the user's. */
+function statementsOfOwnRead(
+  { model }: CheckedProgram,
+  { mapping }: ProgramParameter,
+): readonly Step['kind'][] {
+  if (mapping.isOwnMacro !== true) return [];
+  const macro = model.spec.layout.mappingMacros.find(({ name }) => name === mapping.macro);
+  return stepsWithin(macro?.read ?? []).map(({ kind }) => kind);
 }

@@ -103,6 +103,14 @@ describe('an initial value that reads a variable', () => {
     expect(await notesOf('scope', given)).toContainEqual(named);
   });
 
+  it("is named behind a macro of the user's whose read waits for a value and takes it", async () => {
+    const given = viaOwnMacro('await $variable < 9; $variable := $variable + 1; yield 1;', 'skip');
+    expect(await notesOf('late-start', await hosted(given))).toContainEqual(
+      expect.stringContaining('A real read may have to wait'),
+    );
+    expect(await notesOf('late-start', given)).toEqual([]);
+  });
+
   it("needs no note behind a macro of the user's if nothing changes the variable", async () => {
     expect(await notesOf('late-start', await hosted(viaOwnMacro('yield $variable;', 'skip')))).toEqual([]);
   });
