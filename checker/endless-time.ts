@@ -16,6 +16,7 @@ import type { Value } from '../runtime/tla/index.ts';
 import type { ExploreOptions } from './explore.ts';
 import { withoutTimeIsUp } from './liveness/index.ts';
 import { EndlessClock } from './model/endless-clock.ts';
+import type { Postponable } from './model/endless-clock.ts';
 import { ExecutableModel } from './model/executable-model.ts';
 import { firstInitialState } from './model/first-initial-state.ts';
 import { leavesOf } from './model/formula.ts';
@@ -24,13 +25,14 @@ import { withMailboxes } from './model/machine/mailboxes.ts';
 import type { SlotValues } from './model/model.ts';
 import { programFactsOf } from './report/assumed/index.ts';
 import type { ProgramFacts } from './report/assumed/index.ts';
-import { note } from './report/notes.ts';
+import { firstDoubt, note } from './report/notes.ts';
 import type { Note } from './report/notes.ts';
 import { effectOf, inSilence } from './report/outside-search.ts';
 import type { Finding } from './report/report.ts';
 import { conjunctsOf, safetyChecksOf } from './search/index.ts';
 import type { SearchOutcome } from './search/index.ts';
 import { checkVariant } from './second-search.ts';
+import type { SecondSearch } from './second-search.ts';
 import type { Path } from './trace/index.ts';
 
 /** The second search may generate this many states for each of the first, but at least `FEWEST_STATES`. */
@@ -45,6 +47,8 @@ const dividedTimeText =
   'Assumed: no loop misses its deadline each time. The search for one cannot follow a time that a step divides';
 const untriedBranchesText =
   'Assumed: no step keeps moving the deadline of a fair branch. The search for one cannot follow a time that a step divides';
+const movedDeadlineText =
+  'Assumed: no step keeps moving a deadline. One seems to, but the search cannot tell that from a wait for a remainder of the time';
 const smallMailboxesText = `Liveness with a clock that never ends was checked only for mailboxes that hold ${SMALL_CAPACITY} messages of each sender`;
 
 /** @param first The outcome of the search that has found no violation. */
@@ -58,19 +62,33 @@ export async function endlessTimeNotes(
   if (temporal.length === 0 || !(model instanceof ExecutableModel) || effectOf(model) !== undefined)
     return [];
   const facts = programFactsOf(model);
-  const clockSlots = facts?.slotsWith('Clock') ?? [];
-  if (facts === undefined || clockSlots.length === 0) return [];
+  if (facts === undefined || facts.slotsWith('Clock').length === 0) return [];
 
-  const { properties, areExcused } = claimsWithoutExcuses(temporal);
-  const forgetful = resetOfUnread(model, facts, properties);
   const mostStates = Math.max(FEWEST_STATES, STATES_PER_STATE * first.statistics.generated);
   const search = { model, first, mostStates, options };
+  if (!facts.dividesTime()) return notesWith('steps and branches', facts, search);
+  const notes = await notesWith('steps', facts, search);
+  if (model.lowered.settings !== undefined || firstDoubt(notes, []) === undefined) return notes;
 
+  // The step that seems to be postponed may only wait for a certain hour, and released checks of such specs must still pass.
+  const certain = await notesWith('nothing', facts, search);
+  return firstDoubt(certain, []) === undefined ? [note('scope', movedDeadlineText), ...certain] : certain;
+}
+
+async function notesWith(
+  postponable: Postponable,
+  facts: ProgramFacts,
+  search: SecondSearch,
+): Promise<readonly Note[]> {
+  const { model, options } = search;
+  const { properties, areExcused } = claimsWithoutExcuses(safetyChecksOf(model).temporal);
+  const forgetful = resetOfUnread(model, facts, properties);
+  const clockSlots = facts.slotsWith('Clock');
   const clock = new EndlessClock(model, clockSlots, forgetful);
-  const hasOnlyDeadlines = !facts.dividesTime();
-  const endless = clock.modelWith(properties, hasOnlyDeadlines);
+  const endless = clock.modelWith(properties, postponable);
   const { finding, outcome } = await checkVariant(endless, search);
-  const hasUntriedBranches = !hasOnlyDeadlines && model.parts.layout.fairMark !== undefined;
+  const hasUntriedBranches =
+    postponable !== 'steps and branches' && model.parts.layout.fairMark !== undefined;
   const untried = hasUntriedBranches ? [note('scope', untriedBranchesText)] : [];
   if (finding.result === 'ok') return untried;
   if (finding.isLiveness && finding.path !== undefined) {
@@ -84,7 +102,7 @@ export async function endlessTimeNotes(
   if (smaller !== undefined) {
     const finite = new EndlessClock(model, clockSlots, (values) => smaller(forgetful(values))).modelWith(
       properties,
-      hasOnlyDeadlines,
+      postponable,
     );
     // A violation may come from the small capacity alone, so it is no better than the doubt below.
     if ((await checkVariant(finite, search)).finding.result === 'ok')

@@ -87,7 +87,7 @@ function faultOf({ result, violated, path }: Finding, model: ExecutableModel): s
   const step = path?.end?.kind === 'failure' ? path.end.step : undefined;
   if (step !== undefined && model.steps[step]?.isOfArchetype === true)
     return `${stepText(model, step)} fails`;
-  return result === 'invariant' || result === 'property' ? `${violated} is violated` : undefined;
+  return result === 'invariant' || result === 'property' ? `${violated} does not hold` : undefined;
 }
 
 /** Excuses a claim unless a part of it is false that has nothing to do with times. */
@@ -112,8 +112,10 @@ function excuseForTimes(model: ExecutableModel, facts: ProgramFacts): Excuse {
     const conjuncts = conjunctsOf(name, states.length);
     const parts =
       conjuncts.length > 0 ? conjuncts : [{ core: bodyOf(claimNamed(model, name)), holds: whole }];
-    // A conjunct of an invariant may have no value because an excused one is its guard.
-    const excused = states.length === 1 ? [true, undefined] : [true];
+    // A conjunct of an invariant may have no value because an excused one is its guard. One on steps may read a table that
+    // is made for the model's size, and released checks of such specs must still pass.
+    const needsValue = states.length > 1 && model.lowered.settings !== undefined;
+    const excused = needsValue ? [true] : [true, undefined];
     return parts.every(({ core, holds }) => !isTimeless(core) || excused.includes(truthOf(holds, states)));
   };
 }

@@ -29,6 +29,12 @@ const FARTHEST = 1000;
 /** Replaces each time that is older than a clock can count, which would otherwise differ in each round. It never shifts again. */
 const LONG_AGO = EPOCH / 2;
 
+/**
+ * What fairness does not force while its deadline keeps moving. See postponed-deadlines.ts. A wait for a remainder of the
+ * time, such as a certain hour, looks like such a deadline too.
+ */
+export type Postponable = 'steps and branches' | 'steps' | 'nothing';
+
 export class EndlessClock {
   private readonly model: ExecutableModel;
   private readonly clockSlots: readonly number[];
@@ -55,11 +61,8 @@ export class EndlessClock {
 
   /**
    * The model, with these properties as its only claims. Invariants and constraints may speak of the times as numbers.
-   * Its fairness does not force a deadline that keeps moving. See postponed-deadlines.ts.
-   * @param hasOnlyDeadlines False if a branch may wait for a remainder of the time, such as a certain hour. To a fair
-   *   `either`, that would look like such a deadline.
    */
-  modelWith(properties: readonly TemporalProperty[], hasOnlyDeadlines: boolean): Model {
+  modelWith(properties: readonly TemporalProperty[], postponable: Postponable): Model {
     const { model } = this;
     const deadlines = new PostponedDeadlines(model, this.clockSlots, (before, after) =>
       this.differsOnlyInClocks(before, after),
@@ -80,13 +83,16 @@ export class EndlessClock {
           this.take(state, sink, (start, collect) => model.successorsOf(start, step, collect));
       },
       alternativesOf: (before, step) =>
-        this.alternativesOf(before, step, hasOnlyDeadlines ? deadlines : undefined),
-      countsAsTurn: (steps, change) =>
-        deadlines.postpones(steps, { ...change, before: this.startOfStep(change.before) }),
+        this.alternativesOf(before, step, postponable === 'steps and branches' ? deadlines : undefined),
       // A collection would free the states of the search before this one, which its caller may still hold.
       newCollector: () => (slice) => slice(),
     };
-    return withChanges(model, changes);
+    if (postponable === 'nothing') return withChanges(model, changes);
+    return withChanges(model, {
+      ...changes,
+      countsAsTurn: (steps, change) =>
+        deadlines.postpones(steps, { ...change, before: this.startOfStep(change.before) }),
+    });
   }
 
   /** True if a clock has reached its end, so that the next step begins by making room. */

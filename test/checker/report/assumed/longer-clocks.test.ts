@@ -1,6 +1,6 @@
 /** A clock that ends limits the number of timeouts, and a real one does not. */
 import { describe, expect, it } from 'vitest';
-import { notesOf, reportOf } from './specs.ts';
+import { notesOf, reportOf, withSettings } from './specs.ts';
 import type { Case } from './specs.ts';
 
 const tla = String.raw;
@@ -26,7 +26,7 @@ describe('an invariant that fails only after more timeouts', () => {
   it('is doubted, and a later end shows the trace', async () => {
     const options = { invariants: ['NeverSo'] };
     expect(await doubtsOf(retrying(options))).toEqual([
-      expect.stringContaining('If it lasts one tick longer, NeverSo is violated'),
+      expect.stringContaining('If it lasts one tick longer, NeverSo does not hold'),
     ]);
     expect((await reportOf(retrying(options, 3))).result).toBe('invariant');
   });
@@ -61,9 +61,13 @@ describe('an invariant that fails only after more timeouts', () => {
     ).toEqual([]);
   });
 
-  it('is doubted as a property of steps that then has no value', async () => {
+  it('is doubted with settings as a property of steps that then has no value', async () => {
     const properties = ["[][<<0, 0, 0>>[Len(asked') + 1] = 0]_asked"];
-    expect(await doubtsOf(retrying({ properties }))).toHaveLength(1);
+    expect(await doubtsOf(retrying({ ...(await withSettings('{}')), properties }))).toHaveLength(1);
+    expect(await doubtsOf(retrying({ properties }))).toEqual([]);
+    expect(await notesOf('scope', retrying({ properties }))).toContainEqual(
+      expect.stringContaining('cannot be evaluated'),
+    );
   });
 
   it('is doubted if the search meets a step that fails', async () => {

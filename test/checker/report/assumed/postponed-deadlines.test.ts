@@ -1,6 +1,6 @@
 /** Fairness must not force a deadline that keeps moving, and must still force one that stays. */
 import { describe, expect, it } from 'vitest';
-import { notesOf, reportOf } from './specs.ts';
+import { notesOf, reportOf, withSettings } from './specs.ts';
 import type { Case } from './specs.ts';
 
 const tla = String.raw;
@@ -51,14 +51,27 @@ describe('a deadline that another process sets', () => {
     expect(await notesOf('race', beside(editing))).toHaveLength(1);
   });
 
-  it('is doubted with the shortest clock, and if a step divides a time', async () => {
+  it('is doubted with the shortest clock', async () => {
     const { algorithm } = beside('while (TRUE) { await change; due := clock + 1 }');
-    const changed = (text: string, other: string): Case => ({
-      algorithm: algorithm.replace(text, other),
-      options,
-    });
-    expect(await notesOf('race', changed('NewClock(3)', 'NewClock(1)'))).toHaveLength(1);
-    expect(await notesOf('race', changed('await change;', 'await change; n := clock % 2;'))).toHaveLength(1);
+    const shortest = { algorithm: algorithm.replace('NewClock(3)', 'NewClock(1)'), options };
+    expect(await notesOf('race', shortest)).toHaveLength(1);
+  });
+
+  it('is doubted with settings if a step divides a time, and named without', async () => {
+    const dividing = beside('while (TRUE) { await change; n := clock % 2; due := clock + 1 }');
+    const settled = { ...dividing, options: { ...(await withSettings('{}')), ...options } };
+    expect(await notesOf('race', settled)).toHaveLength(1);
+    expect(await notesOf('scope', dividing)).toContainEqual(
+      expect.stringContaining('keeps moving a deadline'),
+    );
+  });
+
+  it('is not confused with a wait for a certain hour', async () => {
+    const { algorithm } = beside('while (TRUE) { await clock >= next + 1; next := clock }');
+    const nightly = algorithm
+      .replace(tla`due > 0 /\ clock >= due`, tla`(clock \div 2) % 3 = 1`)
+      .replace('NewClock(3)', 'NewClock(6)');
+    expect(await notesOf('race', { algorithm: nightly, options })).toEqual([]);
   });
 
   it('needs no note if only the time of another clock passes', async () => {

@@ -59,7 +59,7 @@ it('runs a step once for each time that it reads, to find its alternatives with 
   const slot = model.slots.findIndex(({ variable }) => variable === 'time');
   const endless = new EndlessClock(model, [slot]).modelWith(
     newModel('PROPERTY Termination').properties,
-    false,
+    'steps',
   );
   const states: State[] = [];
   model.initialStates((state) => states.push(state.slice()));
