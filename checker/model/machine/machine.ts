@@ -1,6 +1,6 @@
 import type { ModelLayout, ModelVariable } from '../../../compiler/internals.ts';
 import { isSlotBeside, slotOf } from '../../../compiler/internals.ts';
-import { DONE } from '../../../runtime/kernel/index.ts';
+import { BLOCKED, DONE } from '../../../runtime/kernel/index.ts';
 import type { Site, Value } from '../../../runtime/tla/index.ts';
 import {
   TlaEvaluationError,
@@ -64,6 +64,17 @@ export const noInitialState: unique symbol = Symbol('no initial state');
 
 /** The result of a section when the machine has already set `pc`. */
 export const MOVED = -3;
+
+/** The initial values of a procedure's locals belong to the step that calls it. So that step blocks if one of them does. */
+function movedUnlessBlocked(call: () => void): number {
+  try {
+    call();
+    return MOVED;
+  } catch (error) {
+    if (error === noInitialState) return BLOCKED;
+    throw error;
+  }
+}
 
 /**
  * The `iface` of generated code: two states, the constants and the running process. `state` is the source of a step, or
@@ -347,7 +358,8 @@ export class Machine implements ActionMachine, TypeCheckMachine {
   }
 
   /**
-   * A read inside an expression. In an initial value, a mapping macro that blocks means that there is no initial state.
+   * A read inside an expression. In an initial value, a mapping macro that blocks means that there is no initial state,
+   * or that the call of a procedure blocks.
    * Elsewhere the variable is unmapped and indexed by a bound name, so the read cannot block.
    */
   readNested(reference: Reference, indices: readonly Value[]): Value {
@@ -388,13 +400,11 @@ export class Machine implements ActionMachine, TypeCheckMachine {
 
   call(procedure: number, args: readonly Value[], returnTo: number): number {
     const label = returnTo === DONE ? 'Done' : (this.labels[returnTo] as string);
-    this.calls.call(this, procedure, args, label);
-    return MOVED;
+    return movedUnlessBlocked(() => this.calls.call(this, procedure, args, label));
   }
 
   tailCall(procedure: number, args: readonly Value[]): number {
-    this.calls.tailCall(this, procedure, args);
-    return MOVED;
+    return movedUnlessBlocked(() => this.calls.tailCall(this, procedure, args));
   }
 
   return(): number {

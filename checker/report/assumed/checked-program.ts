@@ -9,6 +9,7 @@ import {
   withPassedOn,
 } from '../../../compiler/internals.ts';
 import type {
+  CallStep,
   Core,
   CoreArgument,
   CoreDefinition,
@@ -286,6 +287,24 @@ export class CheckedProgram {
     return [...withCalled([declarations[declaration]?.body as LoweredArchetype], procedures)];
   }
 
+  /** The accesses of one statement, without those of the statements inside it. */
+  accessesOf(step: Step): readonly Access[] {
+    const reads = readsIn(stepExpressions(step));
+    if (step.kind === 'call') return [...reads, ...this.initialReadsOf(step)];
+    if (step.kind !== 'read' && step.kind !== 'write') return reads;
+    return [...reads, { symbol: step.parameter, isWrite: step.kind === 'write', span: step.span }];
+  }
+
+  /** A call evaluates the initial values of the procedure's locals. This gives their reads, by the caller's parameters. */
+  private initialReadsOf({ procedure, args }: CallStep): readonly Access[] {
+    const callee = this.model.spec.layout.procedures.find(({ name }) => name === procedure);
+    if (callee === undefined) return [];
+    return readsIn(initialExpressionsOf(callee)).flatMap((read) => {
+      const argument = args[callee.params.findIndex((one) => one === read.symbol)];
+      return argument?.kind === 'reference' ? [{ ...read, symbol: argument.parameter }] : [];
+    });
+  }
+
   /** The arguments of a declaration that an access may reach. A procedure may be called with several. */
   targetsOf({ symbol }: Pick<Access, 'symbol'>, declaration: number): readonly ProgramParameter[] {
     return this.parameters.filter(
@@ -296,14 +315,14 @@ export class CheckedProgram {
   /** The arguments of a declaration that some statements read, also inside their branches. */
   readBy(steps: readonly Step[], declaration: number): readonly ProgramParameter[] {
     const reads = stepsWithin(steps)
-      .flatMap(accessesOf)
+      .flatMap((step) => this.accessesOf(step))
       .filter(({ isWrite }) => !isWrite);
     return reads.flatMap((access) => this.targetsOf(access, declaration));
   }
 
   writtenBy(steps: readonly Step[], declaration: number): readonly ProgramParameter[] {
     const writes = stepsWithin(steps)
-      .flatMap(accessesOf)
+      .flatMap((step) => this.accessesOf(step))
       .filter(({ isWrite }) => isWrite);
     return writes.flatMap((access) => this.targetsOf(access, declaration));
   }
@@ -339,20 +358,20 @@ export function allStepsOf({ sections }: Pick<LoweredArchetype, 'sections'>): re
   return sections.flatMap(({ body }) => stepsWithin(body));
 }
 
+export function initialExpressionsOf({ variables }: LoweredArchetype): readonly Core[] {
+  return variables.flatMap(({ initial }) => initial?.value ?? []);
+}
+
 /** True for a jump to the end of the process, and for a call that is its last statement. */
 function isFinish(step: Step): boolean {
   if (step.kind === 'call') return step.returnTo?.kind === 'done';
   return step.kind === 'jump' && step.target.kind === 'done';
 }
 
-/** The accesses of one statement, without those of the statements inside it. */
-export function accessesOf(step: Step): readonly Access[] {
-  const accesses = coreNodes(stepExpressions(step)).flatMap((node): Access[] =>
+function readsIn(expressions: readonly Core[]): readonly Access[] {
+  return coreNodes(expressions).flatMap((node) =>
     node.kind === 'nestedRead' ? [{ symbol: node.parameter, isWrite: false, span: node.span }] : [],
   );
-  if (step.kind === 'read' || step.kind === 'write')
-    accesses.push({ symbol: step.parameter, isWrite: step.kind === 'write', span: step.span });
-  return accesses;
 }
 
 /** True for a resource whose read takes a new input, and waits if there is none. */

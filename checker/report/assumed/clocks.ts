@@ -5,7 +5,7 @@ import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { constantOf, nodesBehind } from '../../model/plan/time-uses.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
-import { allStepsOf, placeTextOf } from './checked-program.ts';
+import { allStepsOf, initialExpressionsOf, placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { DataFlow, isComparison, isOrdering, operandsOf, operatorOf } from './data-flow.ts';
 import { termsOf, termsOfComparison } from './sums.ts';
@@ -91,7 +91,9 @@ function placeOnSeveralNodes(
   isWanted: ExpressionTest,
 ): Span | undefined {
   const uses = clocks.flatMap(({ declaration }) => {
-    const expressions = program.bodiesOf(declaration).flatMap(allStepsOf).flatMap(stepExpressions);
+    const expressions = program
+      .bodiesOf(declaration)
+      .flatMap((body) => [...allStepsOf(body).flatMap(stepExpressions), ...initialExpressionsOf(body)]);
     const use = nodesBehind(program.model.spec, expressions).find(isWanted);
     return use === undefined ? [] : [{ declaration, span: use.span }];
   });

@@ -3,7 +3,7 @@ import { deciderModels, endsPath, twoDecidersRemedy } from '../../../compiler/in
 import type { Section, Step } from '../../../compiler/internals.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
-import { accessesOf, placeTextOf } from './checked-program.ts';
+import { placeTextOf } from './checked-program.ts';
 import type { Access, CheckedProgram } from './checked-program.ts';
 
 export function deciderNotes(program: CheckedProgram): readonly Note[] {
@@ -16,7 +16,7 @@ export function deciderNotes(program: CheckedProgram): readonly Note[] {
         .flatMap((target) => (deciders.includes(target) ? [target.variable.name] : []));
     for (const { name, sections } of program.bodiesOf(declaration))
       for (const section of sections) {
-        const conflict = firstConflict(section, namesOf);
+        const conflict = firstConflict(program, section, namesOf);
         if (conflict === undefined) continue;
         const { first, second, span } = conflict;
         texts.add(
@@ -34,6 +34,7 @@ interface Conflict extends Pick<Access, 'span'> {
 
 /** Two accesses on one path through the section that reach different variables. Separate branches may use one each. */
 function firstConflict(
+  program: CheckedProgram,
   section: Section,
   namesOf: (access: Access) => readonly string[],
 ): Conflict | undefined {
@@ -49,7 +50,7 @@ function firstConflict(
   const visit = (steps: readonly Step[], before: readonly Access[]): readonly Access[] => {
     let accesses = before;
     for (const step of steps) {
-      for (const access of accessesOf(step).filter((one) => namesOf(one).length > 0)) {
+      for (const access of program.accessesOf(step).filter((one) => namesOf(one).length > 0)) {
         for (const earlier of accesses) compare(earlier, access);
         accesses = [...accesses, access];
       }

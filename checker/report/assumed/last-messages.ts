@@ -12,7 +12,6 @@ import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { absentDeclarationsOf } from './absent-processes.ts';
 import { addresseesOf, argumentOf, idsOf, writesOf } from './addressees.ts';
-import { accessesOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { ControlFlow, endsSection, stepsAfter } from './control-flow.ts';
 
@@ -94,10 +93,12 @@ function mayFinishUnanswered(program: CheckedProgram, declaration: number, send:
     .find(({ body }) => stepsWithin(body).includes(send));
   if (first === undefined) return false;
   const readsMessage = (step: Step): boolean =>
-    accessesOf(step).some(
-      (access) =>
-        !access.isWrite && program.targetsOf(access, declaration).some(({ model }) => isMailbox(model)),
-    );
+    program
+      .accessesOf(step)
+      .some(
+        (access) =>
+          !access.isWrite && program.targetsOf(access, declaration).some(({ model }) => isMailbox(model)),
+      );
   const exits = new Set(stepsWithin(stepsAfter(first.body, send)).filter(endsSection));
   // Iterating over a Set also visits the elements added on the way.
   for (const exit of exits)

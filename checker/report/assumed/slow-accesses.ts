@@ -10,7 +10,7 @@ import type { Section, Step } from '../../../compiler/internals.ts';
 import { callersOf, hasBranch } from '../../model/branches.ts';
 import type { Branches } from '../../model/branches.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
-import { accessesOf, isInput } from './checked-program.ts';
+import { isInput } from './checked-program.ts';
 import type { Access, CheckedProgram } from './checked-program.ts';
 
 /** Like the queues of inputs, these are hardly ever replaced by a nested archetype. */
@@ -44,7 +44,7 @@ export function slowAccessesOf(program: CheckedProgram): readonly SlowAccess[] {
     const { body, section } = parts.sections.find((one) => one.section.span === span) ?? {};
     if (isOfArchetype !== true || declaration === undefined || body === undefined || section === undefined)
       return [];
-    return accessesOfPlainBranches(section, section.body, 0, false).flatMap((access) => {
+    return accessesOfPlainBranches(program, section, section.body, 0, false).flatMap((access) => {
       // The branches of a procedure have one set of numbers for each of its callers.
       const numbers = Array.from(
         { length: Math.max(1, callersOf(body, parts.layout).size) },
@@ -74,6 +74,7 @@ export function slowAccessesOf(program: CheckedProgram): readonly SlowAccess[] {
  * @param hasChosen True if a choice precedes them.
  */
 function accessesOfPlainBranches(
+  program: CheckedProgram,
   section: Section,
   steps: readonly Step[],
   branch: number,
@@ -82,12 +83,14 @@ function accessesOfPlainBranches(
   const accesses: (Access & { readonly branch: number })[] = [];
   let isAfterChoice = hasChosen;
   for (const step of steps) {
-    if (isAfterChoice) accesses.push(...accessesOf(step).map((access) => ({ ...access, branch })));
+    if (isAfterChoice) accesses.push(...program.accessesOf(step).map((access) => ({ ...access, branch })));
     if (step.kind === 'either' && step.isFair) break;
     const first = branchesOf(section).first.get(step);
     for (const [position, block] of blocksOf(step).entries()) {
       const inner = first === undefined ? branch : first + position;
-      accesses.push(...accessesOfPlainBranches(section, block, inner, isAfterChoice || isChoice(step)));
+      accesses.push(
+        ...accessesOfPlainBranches(program, section, block, inner, isAfterChoice || isChoice(step)),
+      );
     }
     isAfterChoice ||= stepsWithin([step]).some(isChoice);
   }

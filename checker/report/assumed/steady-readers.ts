@@ -10,7 +10,7 @@
 import { hasBehaviour } from '../../../compiler/internals.ts';
 import type { ReadStep, Step, WriteStep } from '../../../compiler/internals.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
-import { accessesOf, allStepsOf } from './checked-program.ts';
+import { allStepsOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { endsSection } from './control-flow.ts';
 import { sectionInGrowingLoop } from './growing-loops.ts';
@@ -91,7 +91,8 @@ export class SteadyReaders {
   /** A `with` waits while its set is empty. */
   private mayWait(step: Step, declaration: number): boolean {
     if (step.kind === 'await' || step.kind === 'choose') return true;
-    return accessesOf(step)
+    return this.program
+      .accessesOf(step)
       .filter(({ isWrite }) => !isWrite)
       .flatMap((read) => this.program.targetsOf(read, declaration))
       .some(mayKeepWaiting);

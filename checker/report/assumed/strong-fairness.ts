@@ -13,7 +13,7 @@ import { partsOfPlan, partsOfPremises } from '../../model/plan/formula-plan.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
-import { accessesOf, placeTextOf } from './checked-program.ts';
+import { placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
 
 const remedy =
@@ -59,12 +59,14 @@ function awaitedBy(
 ): readonly ProgramParameter[] {
   const steps = stepsWithin(section.body);
   const hasGuard = steps.some(({ kind }) => kind === 'await' || kind === 'choose') || mayPoll(section);
-  return steps.flatMap(accessesOf).flatMap((access) =>
-    program.targetsOf(access, declaration).filter(({ model }) => {
-      const blocksByItself = model === undefined || model === 'Channel';
-      return blocksByItself || (hasGuard && !access.isWrite);
-    }),
-  );
+  return steps
+    .flatMap((step) => program.accessesOf(step))
+    .flatMap((access) =>
+      program.targetsOf(access, declaration).filter(({ model }) => {
+        const blocksByItself = model === undefined || model === 'Channel';
+        return blocksByItself || (hasGuard && !access.isWrite);
+      }),
+    );
 }
 
 /** A round of `while (lock # 0) { skip }` changes nothing, so it is no step for fairness, and waits as `await` does. */

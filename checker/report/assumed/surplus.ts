@@ -20,7 +20,7 @@ import { defaultMailboxBytes, defaultMailboxCapacity } from '../../../runtime/lo
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
-import { accessesOf, placeTextOf } from './checked-program.ts';
+import { placeTextOf } from './checked-program.ts';
 import type { Access, CheckedProgram } from './checked-program.ts';
 import { sectionInGrowingLoop } from './growing-loops.ts';
 import { foreignLoad } from './load-sources.ts';
@@ -75,7 +75,7 @@ export function loopsWithSurplus(program: CheckedProgram, kind: BufferKind): rea
     if (section === undefined || body === undefined) return [];
     const place = `${body.name}.${section.label} (${placeTextOf(section.span)})`;
     return stepsWithin(section.body)
-      .flatMap(accessesOf)
+      .flatMap((step) => program.accessesOf(step))
       .filter((access) => fills(access, kind))
       .flatMap((access) => program.targetsOf(access, declaration))
       .filter(({ model }) => model === kind)
@@ -89,7 +89,8 @@ export function loopsWithSurplus(program: CheckedProgram, kind: BufferKind): rea
  */
 function surplusOf(program: CheckedProgram, declaration: number, step: Step, kind: BufferKind): number {
   const isBuffer = ({ model }: ProgramParameter): boolean => model === kind;
-  const filling = accessesOf(step)
+  const filling = program
+    .accessesOf(step)
     .filter((access) => fills(access, kind))
     .filter((access) => program.targetsOf(access, declaration).some(isBuffer));
   if (step.kind !== 'read' && step.kind !== 'write') return filling.length;
