@@ -36,8 +36,8 @@ export class RestartBudget {
   /** Returns the result of `list`, or no states if those do not fit. */
   statesOf(restart: BoundEvent, list: () => readonly RestartState[]): readonly RestartState[] {
     const ofOthers = this.total - (this.lengths.get(restart) ?? 0);
-    const meter = (size: number): void => {
-      if (ofOthers + size > this.limit) throw TOO_MANY;
+    const meter = (size: number, combinations = 0): void => {
+      if (ofOthers + Math.max(size, combinations) > this.limit) throw TOO_MANY;
     };
     try {
       const states = withEnumerationMeter(meter, list);

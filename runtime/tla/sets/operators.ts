@@ -1,5 +1,5 @@
 import { findAsChecked, isInCheckedOrder } from '../checked-order.ts';
-import { noteEnumeration } from '../enumeration-meter.ts';
+import { noteCombinations, noteEnumeration } from '../enumeration-meter.ts';
 import { cutOut } from './cuts.ts';
 import { DeferredSet, areCostly, isCostly, isKnownEmpty } from './deferred-set.ts';
 import { EnumeratedSet, emptySet, makeSet, makeSetFrom } from './enumerated-set.ts';
@@ -352,7 +352,7 @@ export function setMapMany(sets: readonly Value[], body: (...xs: Value[]) => Val
 /** Calls visit with every combination of elements, the last set varying fastest. */
 function forEachCombination(sets: readonly Value[], visit: (xs: Value[]) => void, at?: Site): void {
   const arrays = sets.map((set) => elements(set, at));
-  noteEnumeration(arrays.reduce((product, { length }) => product * length, 1));
+  noteCombinations(arrays.reduce((product, { length }) => product * length, 1));
   const walk = (depth: number, chosen: Value[]): void => {
     const array = arrays[depth];
     if (array === undefined) visit(chosen);
