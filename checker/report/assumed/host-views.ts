@@ -6,9 +6,9 @@
  * An invariant that reads only outputs must hold in all such views. One that also reads other variables speaks of what has
  * been written, so it gets only the other orders. Callers are hosts too: one may have its answer before the output of
  * another process has arrived. A property of steps that reads only outputs must hold for each arrival of what one step
- * has written to one queue.
+ * has written to one queue. No claim is tested while only a part of that has arrived.
  *
- * The search is breadth-first, and ends after a fixed number of evaluations.
+ * The search is breadth-first, and ends after a fixed amount of work.
  */
 import { exceptPath, isTuple, makeTupleFrom, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
@@ -22,6 +22,8 @@ import { isFailureOfSpec } from '../../model/reduction/visibility.ts';
 
 const MOST_STATES = 1000;
 const MOST_VIEWS = 20_000;
+/** Claims often compare each pair of outputs. So with more outputs than this, a view counts as several. */
+const USUAL_OUTPUTS = 8;
 
 /** A slot of a variable that is mapped via OutputChannel. It holds a sequence after `arity` indices. */
 export interface Output {
@@ -165,9 +167,12 @@ class ViewSearch {
       const key = `${state.join()} ${pending.map((write) => writes.indexOf(write)).join()}`;
       if (seen.has(key) || this.viewsLeft <= 0) return undefined;
       seen.add(key);
-      this.viewsLeft -= 1;
+      this.viewsLeft -= Math.max(1, this.outputs.length / USUAL_OUTPUTS) ** 2;
       const heads = pending.filter((write) => write === pending.find(({ queue }) => queue === write.queue));
-      let broken = firstBroken(this.invariantsFor(pending), state) ?? this.brokenByArrival(view, heads);
+      const isBetweenSteps = heads.every(({ position }) => position === 0);
+      let broken = isBetweenSteps
+        ? (firstBroken(this.invariantsFor(pending), state) ?? this.brokenByArrival(view, heads))
+        : undefined;
       for (const next of heads)
         broken ??= deliver(
           changed(view, next, (items) => [...items, next.value]),
@@ -178,9 +183,9 @@ class ViewSearch {
     return deliver(unsent, writes);
   }
 
-  /** @param heads The next write of each queue. A view in which a part of a batch has arrived begins no step. */
+  /** @param heads The next write of each queue. */
   private brokenByArrival(view: readonly Value[], heads: readonly Write[]): string | undefined {
-    if (this.actions.length === 0 || heads.some(({ position }) => position > 0)) return undefined;
+    if (this.actions.length === 0) return undefined;
     const before = this.model.stateOf(view).slice();
     let broken: string | undefined;
     for (const head of heads) {

@@ -83,7 +83,7 @@ function conjunctNotes(program: CheckedProgram, answers: Answers, hasCaveat: boo
   const outputs = outputsOf(program).map(({ name }) => name);
   const claim = [...conjuncts.invariants, ...conjuncts.actions].find((one) => readsOnly(outputs, one));
   if (claim === undefined) return [];
-  const text = `Assumed: ${claim.name} needs no order between the writers of an output. The model has too many states to try all orders. ${remedy}`;
+  const text = `Assumed: ${claim.name} needs no order between the outputs of several processes. There are too many orders to try them all. ${remedy}`;
   return [note('scope', text)];
 }
 

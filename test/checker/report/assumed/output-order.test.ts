@@ -121,7 +121,7 @@ it.each([
   const given = claiming(claim, tla`Has(n) == \E i \in DOMAIN lines : lines[i] = n`);
   const algorithm = given.algorithm.replace('variables next', tla`variables any \in 1..1000, next`);
   expect(await notesOf('scope', { ...given, algorithm })).toEqual(
-    new Array(count).fill(expect.stringContaining('needs no order between the writers of an output')),
+    new Array(count).fill(expect.stringContaining('needs no order between the outputs of several processes')),
   );
 });
 
