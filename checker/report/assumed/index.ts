@@ -40,6 +40,7 @@ import { opaqueResultNotes } from './opaque-results.ts';
 import { openRequestNotes } from './open-requests.ts';
 import { openTransactionNotes } from './open-transactions.ts';
 import { doubledOutputNotes, outputOrderNotes } from './output-order.ts';
+import { passedVariableNotes } from './passed-variables.ts';
 import { powerNotes } from './powers.ts';
 import { raceNotes } from './races.ts';
 import { readerNotes } from './readers.ts';
@@ -76,6 +77,7 @@ const rules: readonly Rule[] = [
   deciderNotes,
   lateStartNotes,
   sharedTaskNotes,
+  passedVariableNotes,
   outputOrderNotes,
   doubledOutputNotes,
   errorTextNotes,

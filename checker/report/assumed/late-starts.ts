@@ -3,14 +3,14 @@
  * processes one after the other, and an initial value cannot wait for an input. So `variables seen = version` may see a
  * value that no initial state has, if another process writes `version`.
  */
-import { coreNodes, hasBehaviour, stepsWithin } from '../../../compiler/internals.ts';
+import { anyCore, coreNodes, hasBehaviour, stepsWithin } from '../../../compiler/internals.ts';
 import type { CoreArgument, ModelDeclaration, Step } from '../../../compiler/internals.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
-import { nodesBehind } from '../../model/plan/time-uses.ts';
 import { note, notesOfKind } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
+import { passedVariablesOf } from './passed-variables.ts';
 
 /** The macros whose reads change nothing but the time. `undefined` stands for a variable without one. */
 const hasNoEffect: readonly unknown[] = [undefined, 'Clock', 'SharedVariable', 'Persistent'];
@@ -56,7 +56,7 @@ export function initialClockReadsOf(program: CheckedProgram): readonly InitialCl
   if (program.parametersWith('Clock').length === 0) return [];
   const reads = initialReadsOf(program);
   const isRepeatable = (declaration: number): boolean =>
-    !getsValueOfVariable(program, declaration) &&
+    passedVariablesOf(program, declaration).length === 0 &&
     reads
       .filter(({ target }) => target.declaration === declaration)
       .every(({ target: { mapping } }) => mapping.isOwnMacro !== true && hasNoEffect.includes(mapping.macro));
@@ -84,18 +84,6 @@ function localsFromClocks(program: CheckedProgram, declaration: number): readonl
   return body.variables.flatMap(({ symbol }) =>
     found.has(symbol) ? (bySymbol.get(symbol)?.name ?? []) : [],
   );
-}
-
-/** True for `instance A(stock)`. The model would pass the later value of `stock`, but a host passes the first. */
-function getsValueOfVariable({ model: { spec } }: CheckedProgram, declaration: number): boolean {
-  const { body, instance } = spec.layout.declarations[declaration] as ModelDeclaration;
-  return body.params.some(({ ref }, position) => {
-    const argument = instance?.args[position];
-    if (ref || argument?.kind !== 'value') return false;
-    return nodesBehind(spec, [argument.value]).some(
-      (node) => node.kind === 'name' && node.symbol.kind === 'variable',
-    );
-  });
 }
 
 function initialReadsOf(program: CheckedProgram): readonly InitialRead[] {
@@ -148,24 +136,25 @@ function assumptionAbout(program: CheckedProgram, target: ProgramParameter): str
 /** True if a process reads the variable via a macro of the user's whose read assigns it, as one that hands out tickets does. */
 function hasChangingRead(program: CheckedProgram, { variable }: ProgramParameter): boolean {
   return program.parameters.some(
-    (one) => one.variable === variable && statementsOfOwnRead(program, one).includes('setMapped'),
+    (one) => one.variable === variable && ownReadOf(program, one).some(({ kind }) => kind === 'setMapped'),
   );
 }
 
 /** True for a macro of the user's whose read waits for a value and takes it away. A claim says itself what it stands for. */
 function isOwnQueue(program: CheckedProgram, argument: ProgramParameter): boolean {
-  const statements = statementsOfOwnRead(program, argument);
+  const steps = ownReadOf(program, argument);
+  // `with (message \in $variable)` waits while that set is empty.
+  const waits = (step: Step): boolean =>
+    step.kind === 'await' || (step.kind === 'choose' && anyCore(step.set, ({ kind }) => kind === 'special'));
   return (
-    argument.mapping.claim === undefined && statements.includes('await') && statements.includes('setMapped')
+    argument.mapping.claim === undefined &&
+    steps.some(waits) &&
+    steps.some(({ kind }) => kind === 'setMapped')
   );
 }
 
-/** The kinds of statement in the read of an argument's macro. None unless that macro is the user's. */
-function statementsOfOwnRead(
-  { model }: CheckedProgram,
-  { mapping }: ProgramParameter,
-): readonly Step['kind'][] {
+/** The statements in the read of an argument's macro. None unless that macro is the user's. */
+function ownReadOf({ model }: CheckedProgram, { mapping }: ProgramParameter): readonly Step[] {
   if (mapping.isOwnMacro !== true) return [];
-  const macro = model.spec.layout.mappingMacros.find(({ name }) => name === mapping.macro);
-  return stepsWithin(macro?.read ?? []).map(({ kind }) => kind);
+  return stepsWithin(model.spec.layout.mappingMacros.find(({ name }) => name === mapping.macro)?.read ?? []);
 }

@@ -86,3 +86,37 @@ describe.each([
     expect(report.result).toBe('ok');
   });
 });
+
+it('what one step writes to the output of its process arrives together', async () => {
+  const algorithm = tla`archetype A(ref out) { a: out := "header"; out := "body" }
+    process (P \in 1..2) == instance A(<<>>) mapping @1 via OutputChannel;`;
+  const units = tla`Whole == \A id \in 1..2 : out[id] \in {<<>>, <<"header", "body">>}`;
+  expect(await notesOf('output-order', { algorithm, units, config: 'INVARIANT Whole' })).toEqual([]);
+});
+
+describe('a global variable that an instance passes by value', () => {
+  const booting = (code: string, mapping: string): string =>
+    `archetype ABoot(ref disk, last) { boot: ${code} }
+     variables epoch = 0;
+     process (Boot = 1) == instance ABoot(ref epoch, epoch) ${mapping};`;
+  const notesWithSettings = async (algorithm: string, restarts?: number): Promise<readonly string[]> =>
+    notesOf('late-start', {
+      algorithm,
+      options: { ...(await withSettings('{}')), ...(restarts && { restarts }) },
+    });
+  const stored = booting('disk := last + 1', 'mapping epoch via Persistent');
+  const named = expect.stringContaining('Boot is passed the value that epoch has then');
+
+  it('is doubted with settings if a restart finds it changed, and named without', async () => {
+    expect(await notesWithSettings(stored, 1)).toEqual([named]);
+    expect(await notesOf('host', { algorithm: stored, options: { restarts: 1 } })).toContainEqual(named);
+  });
+
+  it('needs no note without restarts, if a crash resets it, or if nothing changes it', async () => {
+    expect(await notesWithSettings(stored)).toEqual([]);
+    expect(await notesWithSettings(booting('disk := last + 1', ''), 1)).toEqual([]);
+    expect(await notesWithSettings(booting('assert disk = last', 'mapping epoch via Persistent'), 1)).toEqual(
+      [],
+    );
+  });
+});

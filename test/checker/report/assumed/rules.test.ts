@@ -103,8 +103,11 @@ describe('an initial value that reads a variable', () => {
     expect(await notesOf('scope', given)).toContainEqual(named);
   });
 
-  it("is named behind a macro of the user's whose read waits for a value and takes it", async () => {
-    const given = viaOwnMacro('await $variable < 9; $variable := $variable + 1; yield 1;', 'skip');
+  it.each([
+    'await $variable < 9; $variable := $variable + 1; yield 1;',
+    tla`with (next \in ($variable + 1)..9) { $variable := next; yield next }`,
+  ])("is named behind a macro of the user's whose read waits for a value and takes it: %s", async (read) => {
+    const given = viaOwnMacro(read, 'skip');
     expect(await notesOf('late-start', await hosted(given))).toContainEqual(
       expect.stringContaining('A real read may have to wait'),
     );
