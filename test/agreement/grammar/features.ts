@@ -58,6 +58,8 @@ const rarePercentages = {
   listedResults: 3,
   /** A branch of a loop tests a phase that other branches change, and changes nothing if it comes at the wrong moment. */
   polls: 3,
+  /** The initial value of a procedure's local reads a resource, as a part of the calling step. */
+  procedureReads: 4,
 } as const;
 
 export type Feature = keyof typeof percentages | keyof typeof rarePercentages;
@@ -71,6 +73,7 @@ const needs: readonly (readonly [Feature, ...(readonly Feature[])[]])[] = [
   // Half of these get twins.
   ['foreignCounts', ['streams'], ['twins', 'streams']],
   ['listedResults', ['errands']],
+  ['procedureReads', ['procedures']],
 ];
 
 function someOf(shares: Readonly<Partial<Record<Feature, number>>>, draw: Draw): readonly Feature[] {

@@ -94,7 +94,11 @@ function addSections(draft: Draft, steps: number): void {
 function processFrom(draft: Draft, { id, sections }: DraftProcess): Process {
   return {
     id,
-    sections,
+    sections: sections.map((section) =>
+      section.isCalled === true && draft.uses('procedureReads')
+        ? { ...section, initial: initialRead(draft, id) }
+        : section,
+    ),
     life: draft.uses('durability') ? draft.pick(['durable', 'durable', 'instance']) : 'volatile',
     fairness: draft.has('strongFairness') ? 'fair+' : 'fair',
     hasTwin: id === 1 && draft.has('twins'),

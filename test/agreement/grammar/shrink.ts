@@ -61,7 +61,8 @@ function smallerProcesses(process: Process): readonly Process[] {
 
 function smallerSections(section: Section): readonly Section[] {
   return [
-    ...(section.isCalled ? [{ ...section, isCalled: false }] : []),
+    ...(section.isCalled ? [{ ...section, isCalled: false, initial: undefined }] : []),
+    ...(section.initial === undefined ? [] : [{ ...section, initial: undefined }]),
     ...smallerBlocks(section.body).map((body) => ({ ...section, body })),
   ];
 }

@@ -110,10 +110,12 @@ function archetypeLines(system: System, process: Process): readonly string[] {
     const { label, body, isCalled } = section;
     if (!isCalled) return `    ${label}: ${blockText(body)}`;
     const step = `${label}: ${blockText(body)}`.replaceAll(label, `${label}_body`);
-    const alone = { sections: [section] };
+    const copying = section.initial === undefined ? '' : `${label}_copy: a${id} := first; `;
+    const own = section.initial === undefined ? '' : ` variables first = ${section.initial};`;
+    const alone = { sections: [section], initial: copying };
     const locals = [`a${id}`, `b${id}`, ...others].filter((name) => mentions(alone, name));
     const header = `Do_${label}(${[...references(alone), ...locals.map((name) => `ref ${name}`)].join(', ')})`;
-    const procedure = `  procedure ${header} { ${step} ${label}_end: return; }`;
+    const procedure = `  procedure ${header}${own} { ${copying}${step} ${label}_end: return; }`;
     // A parameter would take the name of the local in formulas.
     procedures.push(procedure.replace(/\b[ab]\d\b/g, 'my_$&'));
     return `    ${label}: call ${header};`;

@@ -15,6 +15,8 @@ export interface Section {
   readonly body: Block;
   /** It is the body of a procedure, which gets all resources and locals by reference. */
   readonly isCalled?: boolean;
+  /** The initial value of that procedure's own local, which its body first copies to the local a. */
+  readonly initial?: string | undefined;
 }
 
 /** An archetype with its `instance` line. Number 1 has the locals a1 and b1, which are 0 or 1. */
@@ -121,7 +123,10 @@ export function processOf({ processes }: System, self: number): Process {
 export type Code = Pick<Process, 'sections' | 'initial'>;
 
 export function mentions({ sections, initial = '' }: Code, pattern: string): boolean {
-  const text = [initial, ...sections.map(({ body }) => blockText(body))].join(' ');
+  const text = [
+    initial,
+    ...sections.flatMap((section) => [section.initial ?? '', blockText(section.body)]),
+  ].join(' ');
   return new RegExp(`\\b${pattern}\\b`).test(text);
 }
 
