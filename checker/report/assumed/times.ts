@@ -2,7 +2,7 @@
 import type { Core } from '../../../compiler/internals.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { DataFlow, operandsOf, operatorOf } from './data-flow.ts';
+import { DataFlow, isComparison, operandsOf, operatorOf } from './data-flow.ts';
 
 /** @param options With `inAnyUnit`, a quotient such as `clock \div 1000` is a time too. */
 export function timesFrom(
@@ -49,11 +49,14 @@ export function variablesWithoutTimes(program: CheckedProgram): readonly string[
   return variablesExcept(program, (holder) => times.reaches(holder) || durations.reaches(holder));
 }
 
-/** Those of them whose values are in no way computed from a time. A time may still decide which statement sets them. */
+/** Those of them whose values are in no way computed from a time. A time may still decide which value they get. */
 export function variablesApartFromClocks(program: CheckedProgram): readonly string[] {
   const computed = new DataFlow(program, {
     resources: program.parametersWith('Clock'),
-    decide: (core, flow) => operandsOf(core).some((operand) => flow.carries(operand)) || undefined,
+    decide(core, flow) {
+      if (isComparison(core)) return false;
+      return operandsOf(core).some((operand) => flow.carries(operand)) || undefined;
+    },
   });
   return variablesExcept(program, (holder) => computed.reaches(holder));
 }

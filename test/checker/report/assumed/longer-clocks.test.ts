@@ -1,5 +1,7 @@
 /** A clock that ends limits the number of timeouts, and a real one does not. */
 import { describe, expect, it } from 'vitest';
+import { programFactsOf } from '../../../../checker/report/assumed/index.ts';
+import { modelOf } from '../../model/specs.ts';
 import { notesOf, reportOf, withSettings } from './specs.ts';
 import type { Case } from './specs.ts';
 
@@ -95,4 +97,13 @@ it.each([
   tla`\A i \in DOMAIN story : i < Len(story) => story[i] > 0`,
 ])('longer clocks raise no doubt about %s', async (invariant) => {
   expect(await doubtsOf(retrying({ invariants: [invariant] }))).toEqual([]);
+});
+
+it('the outcome of a comparison with a time is no time', () => {
+  const algorithm = tla`archetype A(ref clock) variables due = clock + 1, isLate = FALSE, misses = 0, waited = 0; {
+      look: with (now = clock) { isLate := now >= due; misses := IF now > due THEN 1 ELSE 0; waited := (now - due) * 2 } }
+    fair process (P = 1) == instance A(NewClock(2)) mapping @1 via Clock;`;
+  const spec = `---- MODULE Spec ----\nEXTENDS Resources\n(* --mpcal Spec { ${algorithm} } *)\n====`;
+  const model = modelOf({ spec, config: 'SPECIFICATION Spec' });
+  expect(programFactsOf(model)?.variablesApartFromClocks()).toEqual(['isLate', 'misses']);
 });
