@@ -115,12 +115,23 @@ class IdUses {
       return this.valuesOf(operands[0] as Core).some((one) => this.hasIdAsKey(one));
     if (node.kind === 'except')
       return (
-        node.updates.some(
-          ({ path: [key] }) => key?.kind === 'field' && key.name === 'id' && this.ids.carries(key),
-        ) && this.isFixedTable(node.base)
+        node.updates.some(({ path: [key] }) => key !== undefined && this.isSurelyId(key)) &&
+        this.isFixedTable(node.base)
       );
     if (node.kind !== 'functionApplication' || !node.args.some((one) => this.ids.carries(one))) return false;
     return this.valuesOf(node.function).some(isOnInterval);
+  }
+
+  /** `call.id`, or a name that a `with` binds to it. A variable may hold an id in one step, and a position in another. */
+  private isSurelyId(core: Core): boolean {
+    if (core.kind === 'field') return core.name === 'id' && this.ids.carries(core);
+    return this.program.steps.some(
+      (step) =>
+        step.kind === 'bind' &&
+        core.kind === 'name' &&
+        step.symbol === core.symbol &&
+        this.isSurelyId(step.value),
+    );
   }
 
   /**

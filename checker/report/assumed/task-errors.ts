@@ -189,9 +189,15 @@ function treatsEachSpecially(
 ): boolean {
   const { spec } = program.model;
   const { results, texts } = flowsFrom(program, task);
+  // `result \in Outcomes` tests for each error too. It may well have a right `else`, and released checks must still pass.
+  const hasFailure = (operands: readonly Core[]): boolean =>
+    (program.model.lowered.settings === undefined
+      ? operands
+      : nodesBehind(spec, operands).filter(isExpression)
+    ).some(isFailure);
   const compared = program.expressions.filter(isComparison).flatMap((node) => {
     const operands = operandsOf(node);
-    const isOfResult = operands.some((one) => results.carries(one)) && operands.some(isFailure);
+    const isOfResult = operands.some((one) => results.carries(one)) && hasFailure(operands);
     return isOfResult || operands.some((one) => texts.carries(one)) ? operands : [];
   });
   // The body of `Failed` does not count, because an invariant may pass every listed error to it.

@@ -124,3 +124,9 @@ describe('the id of a call as its reply', () => {
     expect(await notesOf('call-id', claiming(unique))).toEqual([]);
   });
 });
+
+it('the text shows an update of a fixed table by an id that a with has named', async () => {
+  const algorithm = tla`archetype A(ref api) variables c, seen = [id \in 1..2 |-> 0]; { a: c := api; with (id = c.id) { seen[id] := 1 } }
+    process (P = 1) == instance A(NewEndpoint({"get"}, 1)) mapping @1 via Endpoint;`;
+  expect(await notesOf('call-id', { algorithm })).toEqual([expect.stringContaining('Count the calls')]);
+});

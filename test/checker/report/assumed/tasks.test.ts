@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { notesOf, reportOf } from './specs.ts';
+import { notesOf, reportOf, withSettings } from './specs.ts';
 import type { Case } from './specs.ts';
 
 const tla = String.raw;
@@ -61,6 +61,14 @@ describe('a task that lists failures', () => {
     expect(await notesOf('task-error', calling(declined, use, units))).toEqual([
       expect.stringContaining('A.work fails only with "declined"'),
     ]);
+  });
+
+  it('is doubted with settings if the code tests for a named set of them', async () => {
+    const given = calling(declined, tla`n := IF r \in Outcomes THEN 0 ELSE 1`, `Outcomes == ${declined}`);
+    expect(await notesOf('task-error', { ...given, options: await withSettings('{}') })).toEqual([
+      expect.stringContaining('A.work fails only with "declined"'),
+    ]);
+    expect(await notesOf('task-error', given)).toEqual([]);
   });
 
   it.each([
