@@ -18,6 +18,7 @@ import { ExecutableModel } from './model/executable-model.ts';
 import type { BuiltModel } from './model/index.ts';
 import { withClocks } from './model/machine/clocks.ts';
 import { withResults } from './model/machine/parts-of-values.ts';
+import { claimsWithRealIds } from './real-id-claims.ts';
 import { programFactsOf } from './report/assumed/index.ts';
 import type { ProgramFacts } from './report/assumed/index.ts';
 import { note } from './report/notes.ts';
@@ -61,8 +62,7 @@ const realIds: RealStart = {
   changed: withRealIds,
   numbers: 'call ids',
   doubt: 'call-id',
-  doubtedAmong: (symptoms) =>
-    Promise.resolve(symptoms.find(({ kind }) => ['overflow', 'failure', 'lost-update'].includes(kind))),
+  doubtedAmong: (symptoms, facts) => Promise.resolve(doubtedWithRealIds(symptoms, facts)),
   assumption: 'calls have the ids 1, 2, 3 and so on. Real ids are large',
   remedy: 'Only store ids and compare them with each other',
 };
@@ -96,21 +96,29 @@ export async function realStartNotes(
   if (!allowsTrials(model)) return [uncheckedNote(starts)];
 
   const trialOf = (change: Change): Promise<Trial> => trialWith(change, model, first, options);
-  const trialFrom = ({ resource, changed }: Start): Promise<Trial> =>
-    trialOf({ slots: slots[resource], changed });
+  const changeOf = ({ resource, changed }: Start): Change => ({ slots: slots[resource], changed });
+  const trialFrom = (start: Start): Promise<Trial> => trialOf(changeOf(start));
   const notes: Note[] = [];
   const unchecked: RealStart[] = [];
   // Each gets its own search. With a real time, `if (clock < Noon)` would hide the code that fails with a real id.
   for (const start of starts) {
     const trial = await trialFrom(start);
-    const symptoms = [...trial.symptoms, ...(await lostUpdatesIn(trial, facts, trialOf))];
+    const ofClaims =
+      start === realIds
+        ? await claimsWithRealIds(changeOf(start), REAL_START, model, first.outcome, options)
+        : { symptoms: [], isEnough: true };
+    const symptoms = [
+      ...trial.symptoms,
+      ...(await lostUpdatesIn(trial, facts, trialOf)),
+      ...ofClaims.symptoms,
+    ];
     const doubted = await start.doubtedAmong(symptoms, facts, trialFrom);
     const symptom = doubted ?? symptoms[0];
     if (symptom !== undefined) {
       const text = `Assumed: ${start.assumption}, and then ${symptom.text}. ${start.remedy}`;
       const doubt = symptom.kind === 'costly-step' ? 'cut-short' : start.doubt;
       notes.push(note(doubted === undefined ? 'scope' : doubt, text));
-    } else if (!trial.isEnough) unchecked.push(start);
+    } else if (!trial.isEnough || !ofClaims.isEnough) unchecked.push(start);
   }
   return unchecked.length === 0 ? notes : [...notes, uncheckedNote(unchecked)];
 }
@@ -129,6 +137,17 @@ async function doubtedWithRealTimes(
   // A small number that stands for a real time would cause the fault in the first week too. 2147483647 does not.
   const early = await trialFrom(firstWeek);
   return early.symptoms.length === 0 ? fault : undefined;
+}
+
+/** A property may name a call by its id, and released checks of such specs must still pass. So a violation needs settings. */
+function doubtedWithRealIds(
+  symptoms: readonly Symptom[],
+  { hasSettings }: ProgramFacts,
+): Symptom | undefined {
+  return symptoms.find(
+    ({ kind }) =>
+      ['overflow', 'failure', 'lost-update'].includes(kind) || (kind === 'violation' && hasSettings),
+  );
 }
 
 function uncheckedNote(

@@ -19,7 +19,7 @@ import { checkSmallVariant, isSmall, variantOf } from './small-variants.ts';
 import { placeText } from './trace/index.ts';
 
 export interface Symptom {
-  /** A `violation` is a deadlock, or a temporal property that fails. */
+  /** A `violation` is a deadlock, or a claim that fails. */
   readonly kind: 'overflow' | 'failure' | 'violation' | 'lost-update' | 'long-loop' | 'costly-step';
   /** Such as `A.serve (shop.tla:4:5) fails`. */
   readonly text: string;

@@ -141,6 +141,7 @@ export function unchangedTestNotes(model: BuiltModel): readonly Note[] {
 
 /** The facts about a program that the searches past its model's bounds need. */
 export interface ProgramFacts {
+  readonly hasSettings: boolean;
   /** The slots of the variables that the program replaces with this resource. */
   slotsWith(resource: NonNullable<ProgramParameter['model']>): readonly number[];
   /** The same for mailboxes of either kind. */
@@ -175,6 +176,7 @@ export function programFactsOf(model: BuiltModel): ProgramFacts | undefined {
   ];
   const slotsWith: ProgramFacts['slotsWith'] = (resource) => slotsOf(program.parametersWith(resource));
   return {
+    hasSettings: program.model.lowered.settings !== undefined,
     slotsWith,
     mailboxSlots: () => [...slotsWith('TcpMailbox'), ...slotsWith('RelaxedMailbox')],
     slotsOfTasksWithErrors: () => slotsOf(tasksWithErrors(program)),

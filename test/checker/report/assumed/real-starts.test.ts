@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { notesOf, reportOf } from './specs.ts';
+import { notesOf, reportOf, withSettings } from './specs.ts';
 import type { Case } from './specs.ts';
 
 const tla = String.raw;
@@ -95,11 +95,41 @@ describe('a search with real ids', () => {
     expect(await reportOf(given)).toMatchObject({ result: 'ok', notes: [] });
   });
 
+  const claiming = async (code: string, claims: Case['options'], hasSettings = true): Promise<Case> => ({
+    ...serving(code),
+    options: { ...claims, ...(hasSettings && (await withSettings('{}'))) },
+  });
+  const limited = 'n := 100; b: table[1] := IF c.id <= n THEN 0 ELSE 1';
+
+  it.each([{ invariants: ['table[1] = 0'] }, { properties: ["[][table' = table]_vars"] }])(
+    'doubts with settings a claim that needs small ids, and names it without: %o',
+    async (claims) => {
+      expect(await symptomsOf(await claiming(limited, claims))).toEqual([
+        expect.stringMatching(/^call-id: .* does not hold$/),
+      ]);
+      expect(await symptomsOf(await claiming(limited, claims, false))).toEqual([
+        expect.stringMatching(/^scope: .* does not hold$/),
+      ]);
+    },
+  );
+
+  it('doubts with settings a step that waits for a small id', async () => {
+    const given = await claiming('n := 100; b: await c.id <= n', { properties: ['Termination'] });
+    expect(await symptomsOf(given)).toEqual(['call-id: the property Termination fails']);
+  });
+
+  it.each([
+    ['n := c.id', tla`n \in 0..1`],
+    ['table := c.id :> 1', tla`DOMAIN table \subseteq 1..2`],
+  ])("excuses a claim that only describes the model's ids: %s", async (code, invariant) => {
+    expect(await symptomsOf(await claiming(code, { invariants: [invariant] }))).toEqual([]);
+  });
+
   it('gets to a late step of a large model', async () => {
     expect(await symptomsOf(serving(`${wide} f: n := table[c.id]`))).toEqual(['call-id: A.f fails']);
   });
 
-  it('says so if it leaves out the liveness or the deadlocks of a large model, or cannot change the INIT', async () => {
+  it('says so if it leaves out the claims or the deadlocks of a large model, or cannot change the INIT', async () => {
     const ownStart = {
       units: tla`Start == \E first \in {0} : Init /\ n = first`,
       config: 'INIT Start NEXT Next',
@@ -107,6 +137,7 @@ describe('a search with real ids', () => {
     for (const given of [
       serving(wide, 'Termination'),
       { ...serving(wide), checksDeadlock: true },
+      { ...serving(wide), options: { invariants: ['n >= 0'] } },
       { ...serving('b: skip'), ...ownStart },
     ])
       expect((await reportOf(given)).notes).toContainEqual(
