@@ -370,7 +370,7 @@ function waitsInstead(
  * may be short, and released checks of such a spec must still pass.
  */
 function awaitsSuspicion(program: CheckedProgram, declaration: number, section: Section): boolean {
-  if (program.model.lowered.settings === undefined) return false;
+  if (!program.hasSettings) return false;
   const isAwaited = (read: ReadStep): boolean =>
     section.body.some(
       (step) =>

@@ -115,22 +115,26 @@ class IdUses {
       return this.valuesOf(operands[0] as Core).some((one) => this.hasIdAsKey(one));
     if (node.kind === 'except')
       return (
-        node.updates.some(({ path: [key] }) => key !== undefined && this.isSurelyId(key)) &&
+        node.updates.some(({ path: [key] }) => key !== undefined && this.isIdOfCall(key)) &&
         this.isFixedTable(node.base)
       );
     if (node.kind !== 'functionApplication' || !node.args.some((one) => this.ids.carries(one))) return false;
     return this.valuesOf(node.function).some(isOnInterval);
   }
 
-  /** `call.id`, or a name that a `with` binds to it. A variable may hold an id in one step, and a position in another. */
-  private isSurelyId(core: Core): boolean {
+  /**
+   * `call.id`, or a name that a `with` binds to it. A variable may hold an id in one step, and a position in another.
+   * The field `id` of another message may be no call's, so a `with` counts only with settings.
+   */
+  private isIdOfCall(core: Core): boolean {
     if (core.kind === 'field') return core.name === 'id' && this.ids.carries(core);
+    if (!this.program.hasSettings) return false;
     return this.program.steps.some(
       (step) =>
         step.kind === 'bind' &&
         core.kind === 'name' &&
         step.symbol === core.symbol &&
-        this.isSurelyId(step.value),
+        this.isIdOfCall(step.value),
     );
   }
 

@@ -64,6 +64,11 @@ export class CheckedProgram {
     this.model = model;
   }
 
+  /** No release had settings. So a new rule that may be wrong about a right spec is a doubt only with them. */
+  get hasSettings(): boolean {
+    return this.model.lowered.settings !== undefined;
+  }
+
   /** The `ref` arguments of all instances that run, with the resources that a node or its host binds to them. */
   get parameters(): readonly ProgramParameter[] {
     const { spec, lowered } = this.model;

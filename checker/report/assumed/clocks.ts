@@ -41,7 +41,7 @@ export function clockSkewNotes(program: CheckedProgram): readonly Note[] {
       return [note('clock-skew', assumption('several act at a fixed time', fixed, remedy))];
 
     // Each node may well be given times of its own, and released checks of such specs must still pass.
-    const kind = program.model.lowered.settings === undefined ? 'scope' : 'clock-skew';
+    const kind = program.hasSettings ? 'clock-skew' : 'scope';
     const given = placeOnSeveralNodes(program, own, givenTimeTest(program, stamps));
     if (given === undefined) return [];
     return [note(kind, assumption('several act at a time that they are given', given, remedy))];

@@ -41,7 +41,7 @@ export function existingFileNotes(program: CheckedProgram): readonly Note[] {
           `Assumed: ${files.variable.name} has ${paths.join(', ')} at the start. A node creates no such file, so put it into its directory`,
         ];
   });
-  const kind = program.model.lowered.settings === undefined ? 'host' : 'initial-file';
+  const kind = program.hasSettings ? 'initial-file' : 'host';
   return [...new Set(texts)].map((text) => note(kind, text));
 }
 

@@ -23,7 +23,7 @@ import { isFailureOfSpec } from '../../model/reduction/visibility.ts';
 const MOST_STATES = 1000;
 const MOST_VIEWS = 20_000;
 /** Claims often compare each pair of outputs. So with more outputs than this, a view counts as several. */
-const USUAL_OUTPUTS = 8;
+const USUAL_OUTPUTS = 16;
 
 /** A slot of a variable that is mapped via OutputChannel. It holds a sequence after `arity` indices. */
 export interface Output {

@@ -176,7 +176,7 @@ export function programFactsOf(model: BuiltModel): ProgramFacts | undefined {
   ];
   const slotsWith: ProgramFacts['slotsWith'] = (resource) => slotsOf(program.parametersWith(resource));
   return {
-    hasSettings: program.model.lowered.settings !== undefined,
+    hasSettings: program.hasSettings,
     slotsWith,
     mailboxSlots: () => [...slotsWith('TcpMailbox'), ...slotsWith('RelaxedMailbox')],
     slotsOfTasksWithErrors: () => slotsOf(tasksWithErrors(program)),

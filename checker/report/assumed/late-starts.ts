@@ -10,7 +10,7 @@ import { note, notesOfKind } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { passedVariablesOf } from './passed-variables.ts';
+import { getsValueOfVariable } from './passed-variables.ts';
 
 /** The macros whose reads change nothing but the time. `undefined` stands for a variable without one. */
 const hasNoEffect: readonly unknown[] = [undefined, 'Clock', 'SharedVariable', 'Persistent'];
@@ -45,7 +45,7 @@ export function lateStartNotes(program: CheckedProgram): readonly Note[] {
   const reads = initialReadsOf(program);
   // Without settings, nothing says that a program binds a macro of the user's.
   const isUnbound = ({ target }: InitialRead): boolean =>
-    target.mapping.isOwnMacro === true && program.model.lowered.settings === undefined;
+    target.mapping.isOwnMacro === true && !program.hasSettings;
   return [
     ...notesOfKind('late-start', textsOf(reads.filter((read) => !isUnbound(read)))),
     ...notesOfKind('scope', textsOf(reads.filter(isUnbound))),
@@ -56,7 +56,7 @@ export function initialClockReadsOf(program: CheckedProgram): readonly InitialCl
   if (program.parametersWith('Clock').length === 0) return [];
   const reads = initialReadsOf(program);
   const isRepeatable = (declaration: number): boolean =>
-    passedVariablesOf(program, declaration).length === 0 &&
+    !getsValueOfVariable(program, declaration) &&
     reads
       .filter(({ target }) => target.declaration === declaration)
       .every(({ target: { mapping } }) => mapping.isOwnMacro !== true && hasNoEffect.includes(mapping.macro));

@@ -8,7 +8,7 @@ import type { CheckedProgram } from './checked-program.ts';
 
 export function obstacleNotes(program: CheckedProgram): readonly Note[] {
   // With settings, program-report.ts names all parameters that lack a resource.
-  if (program.model.lowered.settings !== undefined || program.builtInMacros.length === 0) return [];
+  if (program.hasSettings || program.builtInMacros.length === 0) return [];
   const parameters = program.parameters
     .filter(
       ({ mapping }) => mapping.macro !== undefined && mapping.uses !== '' && mapping.obstacle !== undefined,

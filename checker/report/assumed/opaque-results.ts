@@ -11,7 +11,7 @@ import type { Note } from '../notes.ts';
 import type { CheckedProgram } from './checked-program.ts';
 
 export function opaqueResultNotes(program: CheckedProgram): readonly Note[] {
-  if (program.model.lowered.settings === undefined) return [];
+  if (!program.hasSettings) return [];
   const untyped = program.parametersWith('Task').filter(({ reads }) => reads === undefined);
   if (untyped.length === 0) return [];
   const markers = markersOf(program);

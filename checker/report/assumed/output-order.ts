@@ -75,7 +75,7 @@ function brokenText(program: CheckedProgram, claim: string): string {
 function conjunctNotes(program: CheckedProgram, answers: Answers, hasCaveat: boolean): readonly Note[] {
   const conjuncts = hostConjunctsOf(program, answers.variables);
   const { broken, isComplete } = viewsOf(program, answers, conjuncts);
-  const kind = program.model.lowered.settings === undefined ? 'scope' : 'output-order';
+  const kind = program.hasSettings ? 'output-order' : 'scope';
   if (broken !== undefined) return [note(kind, brokenText(program, `a conjunct of ${broken}`))];
   if (isComplete || hasCaveat) return [];
 
@@ -112,7 +112,7 @@ function lateOrderNotes(program: CheckedProgram): readonly Note[] {
   if (program.parametersWith('Clock').length === 0) return [];
   return ordersReadBy(program, observersOf(program, true)).map((text) =>
     note(
-      program.model.lowered.settings === undefined ? 'scope' : 'output-order',
+      program.hasSettings ? 'output-order' : 'scope',
       `${text}. It holds in all other orders too, but was tried only up to the end of the clock. ${remedy}`,
     ),
   );
@@ -187,8 +187,9 @@ function answersOf(program: CheckedProgram, all: readonly ProgramParameter[]): A
 
 function viewsOf(program: CheckedProgram, answers: Answers, claims: Claims): ViewResult {
   const { model } = program;
-  if (claims.invariants.length + claims.actions.length === 0) return { broken: undefined, isComplete: true };
-  const outputs = outputsOf(program);
+  const all = [...claims.invariants, ...claims.actions];
+  if (all.length === 0) return { broken: undefined, isComplete: true };
+  const outputs = outputsOf(program).filter(({ name }) => all.some(({ reads }) => reads?.has(name) ?? true));
   return (
     outsideSearch(model, () => searchHostViews(model, outputs, answers, claims)) ?? {
       broken: undefined,

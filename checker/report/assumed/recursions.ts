@@ -22,7 +22,7 @@ import type { CheckedProgram } from './checked-program.ts';
 
 export function recursionNotes(program: CheckedProgram): readonly Note[] {
   // Only settings tell of a program whose constants and inputs are not the model's.
-  if (program.model.lowered.settings === undefined) return [];
+  if (!program.hasSettings) return [];
   const callees = nestedCallsIn(program);
   const recursive = [...callees.keys()].filter(
     (definition) => !isOfLibrary(definition.body.span.source) && reachesItself(definition, callees),

@@ -191,10 +191,7 @@ function treatsEachSpecially(
   const { results, texts } = flowsFrom(program, task);
   // `result \in Outcomes` tests for each error too. It may well have a right `else`, and released checks must still pass.
   const hasFailure = (operands: readonly Core[]): boolean =>
-    (program.model.lowered.settings === undefined
-      ? operands
-      : nodesBehind(spec, operands).filter(isExpression)
-    ).some(isFailure);
+    (program.hasSettings ? nodesBehind(spec, operands).filter(isExpression) : operands).some(isFailure);
   const compared = program.expressions.filter(isComparison).flatMap((node) => {
     const operands = operandsOf(node);
     const isOfResult = operands.some((one) => results.carries(one)) && hasFailure(operands);

@@ -85,7 +85,7 @@ export function wideInputNotes(program: CheckedProgram): readonly Note[] {
       .flatMap((step) => (step.kind === 'if' ? flow.passedIn(step.condition) : []))
       .map(({ input }) => input),
   ]);
-  const isRun = program.model.lowered.settings !== undefined;
+  const isRun = program.hasSettings;
   // Each place in an input gets one note, for its most certain misfit.
   const notes = new Map<string, Note>();
   const isClear = ({ input, isCertain }: Misfit): boolean => isCertain && !examined.has(input);

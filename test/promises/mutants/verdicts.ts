@@ -654,7 +654,7 @@ export const verdictMutants: readonly CodeMutant[] = [
     name: 'initial-file-undoubted',
     promise: 'An ok says if the model starts with a file that run does not create.',
     file: 'checker/report/assumed/file-paths.ts',
-    edit: ["? 'host' : 'initial-file'", "? 'host' : 'host'"],
+    edit: ["? 'initial-file' : 'host'", "? 'host' : 'host'"],
     caughtBy: [['checker/report/assumed/files.test.ts', 'is doubted with settings, since run creates none']],
   },
   {

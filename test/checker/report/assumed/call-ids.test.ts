@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { notesOf } from './specs.ts';
+import { notesOf, withSettings } from './specs.ts';
 import type { Case } from './specs.ts';
 
 const tla = String.raw;
@@ -125,8 +125,10 @@ describe('the id of a call as its reply', () => {
   });
 });
 
-it('the text shows an update of a fixed table by an id that a with has named', async () => {
+it('the text shows an update of a fixed table by an id that a with has named, if there are settings', async () => {
   const algorithm = tla`archetype A(ref api) variables c, seen = [id \in 1..2 |-> 0]; { a: c := api; with (id = c.id) { seen[id] := 1 } }
     process (P = 1) == instance A(NewEndpoint({"get"}, 1)) mapping @1 via Endpoint;`;
-  expect(await notesOf('call-id', { algorithm })).toEqual([expect.stringContaining('Count the calls')]);
+  const fromText = expect.stringContaining('Count the calls');
+  expect(await notesOf('call-id', { algorithm, options: await withSettings('{}') })).toEqual([fromText]);
+  expect(await notesOf('call-id', { algorithm })).not.toContainEqual(fromText);
 });

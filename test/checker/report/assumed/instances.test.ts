@@ -112,6 +112,18 @@ describe('a global variable that an instance passes by value', () => {
     expect(await notesOf('host', { algorithm: stored, options: { restarts: 1 } })).toContainEqual(named);
   });
 
+  it.each([
+    ['DOMAIN table', 'mapping table[_] via Persistent', 0],
+    ['table[self]', 'mapping table[_] via Persistent', 1],
+    ['table[self]', '', 0],
+    ['table[3 - self]', '', 1],
+  ])('is judged by the part in %s %s', async (argument, mapping, count) => {
+    const algorithm = tla`archetype A(ref own[_], first) { a: own[self] := 1 }
+      variables table = [id \in 1..2 |-> 0];
+      process (P \in 1..2) == instance A(ref table[_], ${argument}) ${mapping};`;
+    expect(await notesWithSettings(algorithm, 1)).toHaveLength(count);
+  });
+
   it('needs no note without restarts, if a crash resets it, or if nothing changes it', async () => {
     expect(await notesWithSettings(stored)).toEqual([]);
     expect(await notesWithSettings(booting('disk := last + 1', ''), 1)).toEqual([]);
@@ -119,4 +131,13 @@ describe('a global variable that an instance passes by value', () => {
       [],
     );
   });
+});
+
+it('outputs that no claim reads do not keep the search of orders from its end', async () => {
+  const algorithm = tla`archetype A(ref log, ref lines, ref turn) {
+      a: await turn = self; log := self; if (self <= 2) { lines := self }; turn := turn + 1 }
+    variables all = <<>>, next = 1;
+    process (P \in 1..20) == instance A(<<>>, ref all, ref next) mapping @1 via OutputChannel mapping @2 via OutputChannel;`;
+  const options = { invariants: ['Len(all) = 2 => all[1] # all[2]'] };
+  expect(await notesOf('output-order', { algorithm, options })).toEqual([]);
 });
