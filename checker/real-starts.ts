@@ -118,7 +118,8 @@ export async function realStartNotes(
       const text = `Assumed: ${start.assumption}, and then ${symptom.text}. ${start.remedy}`;
       const doubt = symptom.kind === 'costly-step' ? 'cut-short' : start.doubt;
       notes.push(note(doubted === undefined ? 'scope' : doubt, text));
-    } else if (!trial.isEnough || !ofClaims.isEnough) unchecked.push(start);
+    } else if (!trial.isEnough || (!ofClaims.isEnough && facts.comparesIdsWithOthers()))
+      unchecked.push(start);
   }
   return unchecked.length === 0 ? notes : [...notes, uncheckedNote(unchecked)];
 }

@@ -32,6 +32,12 @@ export function callIdNotes(program: CheckedProgram): readonly Note[] {
   return [note('call-id', text)];
 }
 
+/** True if a step compares an id with a value that is none, as in `call.id <= limit`. A real id may then give another result. */
+export function comparesIdsWithOthers(program: CheckedProgram): boolean {
+  const uses = new IdUses(program, program.parametersWith('Endpoint'));
+  return program.expressions.some((node) => uses.comparesIdWithOther(node));
+}
+
 function orderNotes(
   program: CheckedProgram,
   endpoints: readonly ProgramParameter[],
@@ -99,6 +105,10 @@ class IdUses {
   ordersIds(node: CoreArgument): boolean {
     const isExtreme = ['Min', 'Max'].includes(operatorOf(node) ?? '');
     return (isOrdering(node) || isExtreme) && operandsOf(node).every((operand) => this.ids.carries(operand));
+  }
+
+  comparesIdWithOther(node: CoreArgument): boolean {
+    return isComparison(node) && operandsOf(node).filter((operand) => this.ids.carries(operand)).length === 1;
   }
 
   choosesId(node: CoreArgument): boolean {

@@ -14,7 +14,7 @@ import { absentProcessNotes } from './absent-processes.ts';
 import { answerIdNotes } from './answer-ids.ts';
 import { backlogNotes } from './backlogs.ts';
 import { byteLimitNotes } from './byte-limits.ts';
-import { callIdNotes } from './call-ids.ts';
+import { callIdNotes, comparesIdsWithOthers } from './call-ids.ts';
 import { CheckedProgram, placeTextOf } from './checked-program.ts';
 import { catchUpNotes } from './catching-up.ts';
 import { claimedCrdtNotes } from './claimed-crdts.ts';
@@ -151,6 +151,8 @@ export interface ProgramFacts {
   /** See task-errors.ts. */
   unlistedErrorsInCode(): readonly string[];
   cutsErrors(): boolean;
+  /** See call-ids.ts. */
+  comparesIdsWithOthers(): boolean;
   /** The places of the archetypes' updates, such as `table[key] := 1` and `[table EXCEPT ![key] = 1]`. */
   placesOfUpdates(): readonly string[];
   /** True if an archetype or one of its procedures has an `assert`. */
@@ -182,6 +184,7 @@ export function programFactsOf(model: BuiltModel): ProgramFacts | undefined {
     slotsOfTasksWithErrors: () => slotsOf(tasksWithErrors(program)),
     unlistedErrorsInCode: () => unlistedErrorsInCode(program),
     cutsErrors: () => cutsErrors(program),
+    comparesIdsWithOthers: () => comparesIdsWithOthers(program),
     placesOfUpdates: () =>
       [...program.steps, ...program.expressions].flatMap((node) =>
         node.kind === 'write' || node.kind === 'except' ? [placeTextOf(node.span)] : [],

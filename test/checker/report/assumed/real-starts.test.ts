@@ -137,12 +137,16 @@ describe('a search with real ids', () => {
     for (const given of [
       serving(wide, 'Termination'),
       { ...serving(wide), checksDeadlock: true },
-      { ...serving(wide), options: { invariants: ['n >= 0'] } },
+      { ...serving(`${wide} f: if (c.id <= table[1]) { n := 0 }`), options: { invariants: ['n >= 0'] } },
       { ...serving('b: skip'), ...ownStart },
     ])
       expect((await reportOf(given)).notes).toContainEqual(
         expect.stringContaining("the model's small call ids"),
       );
+  });
+
+  it('needs no note on the invariants of a large model that compares no id with another value', async () => {
+    expect((await reportOf({ ...serving(wide), options: { invariants: ['n >= 0'] } })).notes).toEqual([]);
   });
 
   it('finds a property that needs an update of a table', async () => {
