@@ -76,13 +76,22 @@ it('the log of three versions under a kill, a pause and rollbacks is a behaviour
       end(String(await callers[version - 1]?.add(recordedId).then(() => 'answered', failed)), version);
     }
   };
-  const strike = async (child: ChildProcess, member: number, signal: NodeJS.Signals, version: number) => {
+  // The spec's callers learn at once that a session has ended. A real one may still ask that member a moment later, and is then
+  // in doubt. So the span of the end includes the next call.
+  const strike = async (
+    child: ChildProcess,
+    member: number,
+    signal: NodeJS.Signals,
+    during: number,
+    after: number,
+  ) => {
     const end = span(log);
     const { length } = await sharesIn(database);
     child.kill(signal);
     end('pause', member);
-    await call(version);
+    await call(during);
     await eventually(() => sharesIn(database)).toHaveLength(length - 1);
+    await call(after);
     end('end', member);
   };
 
@@ -91,16 +100,14 @@ it('the log of three versions under a kill, a pause and rollbacks is a behaviour
   await call(1);
   const second = await launch(place, 200);
   await call(2, 1);
-  await strike(second, 200, 'SIGKILL', 1);
-  await call(1);
+  await strike(second, 200, 'SIGKILL', 1, 1);
   await launch(place, 210);
   await call(2);
   const third = await launch(place, 300);
   await call(3, 2, 1);
   first.kill('SIGTERM');
   await once(first, 'exit');
-  await strike(third, 300, 'SIGSTOP', 3);
-  await call(2);
+  await strike(third, 300, 'SIGSTOP', 3, 2);
   third.kill('SIGCONT');
   await call(3);
 
