@@ -54,5 +54,5 @@ export {
 export type { Replace } from './map-core.ts';
 export { mapSpec } from './map-spec.ts';
 export { usesOldValue, withOldValueNamed } from './old-value.ts';
-export { freshCopy, specialised, substituted } from './substitution.ts';
+export { appliedTo, freshCopy, specialised, substituted } from './substitution.ts';
 export { withValuesOnDemand } from './on-demand.ts';

@@ -34,7 +34,11 @@ export function substituted(body: Core, params: readonly object[], given: readon
 }
 
 /** Applies an operator that was passed as an argument. */
-function appliedTo(operator: CoreArgument, args: readonly CoreArgument[], { span }: Core): Core {
+export function appliedTo(
+  operator: CoreArgument,
+  args: readonly CoreArgument[],
+  { span }: CoreArgument,
+): Core {
   if (operator.kind === 'lambda') return substituted(operator.body, operator.params, args);
   if (operator.kind !== 'operatorReference') return operator;
   if (typeof operator.operator !== 'string')

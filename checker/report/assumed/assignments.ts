@@ -1,9 +1,17 @@
 /** Lists which variable, parameter or bound name may get the value of which expression, anywhere in a program. */
-import { boundSymbols, isExpression, patternSymbols } from '../../../compiler/internals.ts';
-import type { Core, CoreArgument, CoreDefinition, Step } from '../../../compiler/internals.ts';
+import { boundSymbols, definitionUsedBy, isExpression, patternSymbols } from '../../../compiler/internals.ts';
+import type {
+  Core,
+  CoreArgument,
+  CoreBound,
+  CoreDefinition,
+  CoreFunctionDefinition,
+  Step,
+} from '../../../compiler/internals.ts';
 import type { CheckedProgram } from './checked-program.ts';
+import { PassedOperators } from './passed-operators.ts';
 
-/** A symbol, a temporary, a variable of the model, or the name of a field. */
+/** A symbol, a temporary, a variable of the model, the name of a field, or an application that calls a passed operator. */
 export type Holder = object | string;
 
 /** With `'element'`, the target gets an element of the value, as in `with (x \in S)`. */
@@ -21,6 +29,7 @@ export function assignmentsOf(program: CheckedProgram): Assignments {
 export class Assignments {
   /** Those of the archetypes, of the formulas, and of the definitions that they use. */
   readonly all: readonly Assignment[];
+  readonly passedOperators: PassedOperators;
   private readonly program: CheckedProgram;
   /** For each `ref` parameter, the variables that it may stand for. */
   private readonly variables = new Map<object, Holder[]>();
@@ -31,16 +40,27 @@ export class Assignments {
       for (const symbol of program.symbolsOf(argument))
         this.variables.set(symbol, [...(this.variables.get(symbol) ?? []), argument.variable]);
     const definitions = new Map(program.definitions.map((one) => [one.symbol as object, one]));
+    const nodes = [...program.expressions, ...program.formulas];
+    this.passedOperators = new PassedOperators(nodes, definitions);
     this.all = [
       ...program.initialLocals,
       ...program.steps.flatMap((step) => this.assignedBy(step)),
-      ...[...program.expressions, ...program.formulas].flatMap((node) => assignedIn(node, definitions)),
+      ...nodes.flatMap((node) => assignedIn(node, definitions)),
+      ...nodes.flatMap((node) => this.assignedByCallsIn(node)),
     ];
   }
 
   /** The holders that a write to a `ref` parameter changes. In a procedure, it may also stand for a local of the caller. */
   behind(parameter: object): readonly Holder[] {
     return [parameter, ...(this.variables.get(parameter) ?? [])];
+  }
+
+  private assignedByCallsIn(node: CoreArgument): readonly Assignment[] {
+    const { calls, results } = this.passedOperators.callsIn(node);
+    return [
+      ...calls.flatMap(({ parameters }) => parameters),
+      ...results.map((one): Assignment => [node, one]),
+    ];
   }
 
   private assignedBy(step: Step): readonly Assignment[] {
@@ -95,16 +115,36 @@ function assignedIn(
   definitions: ReadonlyMap<object, CoreDefinition>,
 ): readonly Assignment[] {
   if (node.kind === 'record' || node.kind === 'except') return fieldsSetBy(node);
-  if ('bounds' in node)
-    return node.bounds.flatMap((bound) =>
-      boundSymbols([bound]).map((name): Assignment => [name, bound.set, 'element']),
-    );
+  if ('bounds' in node) return assignedByBounds(node.bounds);
   if ('pattern' in node) return patternSymbols(node.pattern).map((name) => [name, node.set, 'element']);
+  if (node.kind === 'functionApplication') {
+    const used = definitionUsedBy(node.function);
+    const applied = used && definitions.get(used);
+    return applied?.kind === 'function' ? assignedByKey(applied, node.args) : [];
+  }
   const definition = node.kind === 'apply' ? definitions.get(node.operator) : undefined;
-  if (node.kind !== 'apply' || definition?.kind !== 'operator') return [];
+  if (node.kind !== 'apply' || definition === undefined) return [];
+  if (definition.kind === 'function') {
+    const { symbol, bounds, body, span } = definition;
+    return [...assignedByBounds(bounds), [symbol, { kind: 'function', bounds, body, span }]];
+  }
   const parameters = definition.params.flatMap((parameter, position): Assignment[] => {
     const argument = node.args[position];
     return argument !== undefined && isExpression(argument) ? [[parameter, argument]] : [];
   });
   return [...parameters, [definition.symbol, definition.body]];
+}
+
+function assignedByBounds(bounds: readonly CoreBound[]): readonly Assignment[] {
+  return bounds.flatMap((bound) =>
+    boundSymbols([bound]).map((name): Assignment => [name, bound.set, 'element']),
+  );
+}
+
+/** With `Later[t \in Nat] == t + 1`, the application `Later[clock]` gives `t` a time. */
+function assignedByKey({ bounds }: CoreFunctionDefinition, args: readonly Core[]): readonly Assignment[] {
+  const names = boundSymbols(bounds);
+  if (names.length === args.length) return names.map((name, position) => [name, args[position] as Core]);
+  // Some key is a tuple, and each of its elements has a name.
+  return names.flatMap((name) => args.map((key): Assignment => [name, key, 'element']));
 }

@@ -76,7 +76,7 @@ export class DataFlow {
       default: {
         const used = definitionUsedBy(core);
         return used === undefined
-          ? partsOfResult(core).some((part) => this.carries(part))
+          ? this.holders.has(core) || partsOfResult(core).some((part) => this.carries(part))
           : this.holders.has(used);
       }
     }

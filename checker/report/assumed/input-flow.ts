@@ -12,8 +12,9 @@ import {
   isExpression,
   isMailbox,
   modelTraits,
+  operatorUsedBy,
 } from '../../../compiler/internals.ts';
-import type { Core, CoreArgument, CoreDefinition, SpecType, WriteStep } from '../../../compiler/internals.ts';
+import type { Core, CoreDefinition, SpecType, WriteStep } from '../../../compiler/internals.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { receiversOf, writesOf } from './addressees.ts';
 import { assignmentsOf } from './assignments.ts';
@@ -24,21 +25,26 @@ import { landingsOf, partsIn, refusalOf, toKey } from './input-parts.ts';
 import type { Tags } from './input-parts.ts';
 import { PassedSet, at, below, passedThrough, stepTo, updated } from './passed-inputs.ts';
 import type { Input, Passed } from './passed-inputs.ts';
+import type { KnownOperators, PassedOperator } from './passed-operators.ts';
+
+interface Argument {
+  readonly passed: readonly Passed[];
+  /** Set if the argument is a string, which may become a tag. */
+  readonly text: string | undefined;
+}
 
 /** The surroundings of an expression, mostly the application of the operator in whose body it is. */
 interface Scope {
-  /** What each parameter has. `text` is set if its argument is a string, which may become a tag. */
-  readonly args: ReadonlyMap<
-    object,
-    { readonly passed: readonly Passed[]; readonly text: string | undefined }
-  >;
+  /** What each parameter has. */
+  readonly args: ReadonlyMap<object, Argument>;
+  readonly operators: KnownOperators;
   /** The number of such applications around it, itself included. */
   readonly depth: number;
   /** What the `@` of the innermost EXCEPT has. */
   readonly old?: readonly Passed[];
 }
 
-const outermost: Scope = { args: new Map(), depth: 0 };
+const outermost: Scope = { args: new Map(), operators: new Map(), depth: 0 };
 /** An operator that lies deeper inside others gets one result for all its calls. */
 const deepestCall = 3;
 
@@ -134,8 +140,10 @@ export class InputFlow {
         if (used !== undefined) return this.resultOf(core, used, scope);
         const operator = operatorOf(core);
         if (operator === undefined) return partsOfResult(core).flatMap(passedIn);
-        if (core.kind === 'apply' && isFold(operator)) return this.resultOfFold(core, scope);
-        return passedThrough(operator, operandsOf(core), passedIn);
+        return [
+          ...this.resultOfIndirectCalls(core, scope),
+          ...passedThrough(operator, operandsOf(core), passedIn),
+        ];
       }
     }
   }
@@ -150,34 +158,35 @@ export class InputFlow {
     if (application.kind !== 'apply' || definition?.kind !== 'operator') return ofAllCalls;
     // A definition in a LET also sees the parameters around it.
     const args = new Map(outer.args);
+    const operators = new Map(outer.operators);
     for (const [position, parameter] of definition.params.entries()) {
       const argument = application.args[position];
-      if (argument !== undefined && isExpression(argument))
-        args.set(parameter, { passed: this.passedIn(argument, outer), text: textOf(argument, outer) });
+      if (argument === undefined) continue;
+      if (isExpression(argument)) args.set(parameter, this.argumentOf(argument, outer));
+      else operators.set(parameter, operatorBehind(argument, outer));
     }
-    return new PassedSet(this.passedIn(definition.body, { args, depth: outer.depth + 1 })).toArray();
+    return new PassedSet(
+      this.passedIn(definition.body, { args, operators, depth: outer.depth + 1 }),
+    ).toArray();
   }
 
-  /**
-   * The folds differ in the order of their arguments. So each parameter of the folded operator gets each operand and its
-   * elements. That is too much for a doubt, but a fold also counts as an examination of its operands.
-   */
-  private resultOfFold({ args: all }: Core & { kind: 'apply' }, outer: Scope): readonly Passed[] {
-    const operands = all.filter(isExpression).flatMap((operand) => this.passedIn(operand, outer));
-    const given = { passed: [...operands, ...at({}, operands)], text: undefined };
-    const results = all.flatMap((argument) => {
-      const folded = argument.kind === 'lambda' ? argument : this.definitionPassedAs(argument);
-      if (folded === undefined || outer.depth === deepestCall) return [];
-      const args = new Map([...outer.args, ...folded.params.map((one) => [one, given] as const)]);
-      return this.passedIn(folded.body, { args, depth: outer.depth + 1 });
-    });
-    return new PassedSet(results).toArray();
+  /** The result of a fold, or of `F(x)` in the body of `Apply(F(_), x)`. Any other application gives nothing here. */
+  private resultOfIndirectCalls(application: Core, outer: Scope): readonly Passed[] {
+    if (outer.depth === deepestCall) return this.heldBy(application);
+    const { calls, results } = assignmentsOf(this.program).passedOperators.callsIn(
+      application,
+      outer.operators,
+    );
+    if (results.length === 0) return [];
+    const args = new Map(outer.args);
+    const inner = { ...outer, args, depth: outer.depth + 1 };
+    for (const [parameter, value] of calls.flatMap(({ parameters }) => parameters))
+      args.set(parameter, this.argumentOf(value, inner));
+    return new PassedSet(results.flatMap((result) => this.passedIn(result, inner))).toArray();
   }
 
-  private definitionPassedAs(argument: CoreArgument): (CoreDefinition & { kind: 'operator' }) | undefined {
-    const symbol = argument.kind === 'operatorReference' ? definitionUsedBy(argument) : undefined;
-    const definition = symbol && this.definitions.get(symbol);
-    return definition?.kind === 'operator' ? definition : undefined;
+  private argumentOf(value: Core, scope: Scope): Argument {
+    return { passed: this.passedIn(value, scope), text: textOf(value, scope) };
   }
 
   private readFrom(parameter: object): readonly Passed[] {
@@ -206,8 +215,10 @@ export class InputFlow {
   }
 }
 
-function isFold(operator: string): boolean {
-  return operator.includes('Fold') || operator === 'ReduceSet';
+/** An argument may be a parameter that passes its operator on. */
+function operatorBehind(argument: PassedOperator, { operators }: Scope): PassedOperator {
+  const used = operatorUsedBy(argument);
+  return (used && operators.get(used)) ?? argument;
 }
 
 function textOf(core: Core, { args }: Scope): string | undefined {

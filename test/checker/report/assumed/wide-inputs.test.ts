@@ -27,9 +27,11 @@ async function notesOn(
     noteDetails,
   } = await reportOf({
     constants: 'Most',
-    modules: 'SequencesExt',
+    modules: 'SequencesExt, Functions, BagsExt',
     config: 'CONSTANT Most = 5',
-    algorithm: `define { Boxed(v) == [n |-> v]  IsSmall(v) == v < 5  Second(a, b) == b }
+    algorithm: `define { Boxed(v) == [n |-> v]  IsSmall(v) == v < 5  Second(a, b) == b
+        Apply(F(_), v) == F(v)  Apply2(F(_, _), a, b) == F(a, b)  HandOn(G(_), v) == Apply(G, v)
+        Folded(F(_, _), s) == FoldLeft(F, 1, s) }
       \\* @reads AFront.api: Calls(${request[0]})
       archetype AFront(ref api, ref net[_], ref files[_]) variables c, kept = <<>>; {
         take: c := api;
@@ -109,6 +111,17 @@ it.each<Relay & { refused: string }>([
     send: 'net[2] := [a \\in {c.request}, b \\in {1} |-> 1]',
     message: '[(Nat \\ {0}) \\X Nat -> Nat]',
   },
+  { refused: '0', request: number, send: 'net[2] := Apply(Boxed, c.request)', message: '[n: 1..9]' },
+  { refused: '0', request: number, send: 'net[2] := HandOn(Boxed, c.request)', message: '[n: 1..9]' },
+  { refused: '0', request: number, send: 'net[2] := Apply(LAMBDA one : one.request, c)', message: '1..9' },
+  { refused: '0', request: number, send: 'net[2] := Apply(LAMBDA one : c.request, 1)', message: '1..9' },
+  { refused: '0', request: number, send: 'net[2] := Apply(Head, <<c.request>>)', message: '1..9' },
+  {
+    refused: '0',
+    request: number,
+    send: 'net[2] := Apply2(\\cup, {1}, {c.request})',
+    message: 'SUBSET (1..9)',
+  },
   { refused: '-1', request: ['Int', '1'], message: 'Nat' },
   { refused: '9', request: ['1..9', '1'], message: '1..8' },
   { refused: 'any string', request: ['STRING', '"a"'], message: '{"a", "b"}' },
@@ -164,6 +177,13 @@ it.each<Relay>([
     send: 'kept := c.request; grow: kept := [left |-> kept, right |-> kept]; net[2] := 1',
     message: '1..3',
   },
+  {
+    request: number,
+    send: 'kept := Apply(LAMBDA one : one, c.request); net[2] := Apply(LAMBDA one : 1, c.request)',
+    message: '1..3',
+  },
+  { request: number, send: 'net[2] := FoldSeq(Second, 1, <<c.request>>)', message: '1..3' },
+  { request: number, send: 'net[2] := Apply2(Second, c.request, 1)', message: '1..3' },
   { request: ['1..100', '1'], message: '1..100' },
   { request: ['1..Most', '1'], message: '1..Most' },
   { request: ['Nat \\ {0}', '1'], message: 'Nat \\ {0}' },
@@ -221,6 +241,13 @@ describe('the note is no doubt', () => {
     'net[2] := Max({c.request, 1})',
     'net[2] := FoldSeq(LAMBDA one, all : one, 1, <<c.request>>)',
     'net[2] := FoldLeft(Second, 1, <<c.request>>)',
+    'net[2] := Folded(Second, <<c.request>>)',
+    'net[2] := LET same[n \\in Nat] == n IN same[c.request]',
+    'net[2] := FoldBag(Second, 1, c.request :> 1)',
+    'net[2] := Head(FoldLeft(Append, <<>>, <<c.request>>))',
+    'net[2] := Pointwise(<<1>>, <<c.request>>, Second)[1]',
+    'if (Apply(IsSmall, c.request)) { net[2] := c.request }',
+    'if (Apply2(<, c.request, 5)) { net[2] := c.request }',
     'kept := c.request; clamp: kept := kept % 5; net[2] := kept',
   ])('if the code examines the value: %s', async (send) => {
     expect(await notesOn({ request: number, send, message: '0..4' })).toEqual([

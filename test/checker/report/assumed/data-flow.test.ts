@@ -1,0 +1,84 @@
+// The rules share one flow of data. These tests follow a time through it, to a message that gives `clock-skew`.
+import { expect, it } from 'vitest';
+import { notesOf } from './specs.ts';
+
+const tla = String.raw;
+
+function doubtsOnSending(message: string): Promise<readonly string[]> {
+  return notesOf('clock-skew', {
+    modules: 'SequencesExt, FiniteSetsExt, Functions',
+    algorithm: tla`define {
+        Later(t) == t + 1  First(a, b) == a  Second(a, b) == b
+        Apply(F(_), v) == F(v)  Apply2(F(_, _), a, b) == F(a, b)  HandOn(G(_), v) == Apply(G, v)
+        Folded(F(_, _), s) == FoldLeft(F, 0, s)
+        Postponed[t \in Nat] == t + 1
+        Even[t \in Nat] == IF t % 2 = 0 THEN t ELSE Even[t + 1]
+        AnyOf(S) == CHOOSE one \in S : TRUE
+      }
+      archetype A(ref net[_], ref clock) variables now; { a: now := clock; net[3 - self] := ${message} }
+      variables network = NewMailboxes(1..2), time = NewClock(1);
+      process (P \in 1..2) == instance A(ref network[_], ref time) mapping @1[_] via TcpMailbox mapping @2 via Clock;`,
+  });
+}
+
+it.each([
+  'Apply(Later, now)',
+  'HandOn(Later, now)',
+  'Apply(LAMBDA t : t + 1, now)',
+  'Apply(LAMBDA t : now, 1)',
+  'Apply(Head, <<now>>)',
+  'Apply2(+, now, 1)',
+  'Folded(Second, <<now>>)',
+  'FoldSeq(First, 0, <<now>>)',
+  'FoldSeq(Second, now, <<1>>)',
+  'FoldSet(First, 0, {now})',
+  'FoldFunction(First, 0, <<now>>)',
+  'FoldFunctionOnSet(First, 0, <<now>>, {1})',
+  'FoldLeft(Second, 0, <<now>>)',
+  'FoldLeft(Append, <<>>, <<now>>)',
+  'FoldRight(First, <<now>>, 0)',
+  'ReduceSet(First, {now}, 0)',
+  'FoldLeftDomain(First, now, <<1>>)',
+  'FoldRightDomain(Second, <<1>>, now)',
+  'MapThenFoldSet(First, 0, Later, AnyOf, {now})',
+  'Pointwise(<<1>>, <<now>>, Second)',
+  tla`LET later[n \in 0..1] == IF n = 0 THEN now ELSE later[n - 1] + 1 IN later[1]`,
+  tla`LET later[t \in Nat] == t + 1 IN later[now]`,
+  tla`LET even[t \in Nat] == IF t % 2 = 0 THEN t ELSE even[t + 1] IN even[now]`,
+  'Postponed[now]',
+  'Even[now]',
+  tla`LET later[t \in {now}] == t + 1 IN later`,
+  tla`LET later[<<t, n>> \in Nat \X Nat] == t + n IN later[<<now, 1>>]`,
+])('a time is followed through %s', async (message) => {
+  expect(await doubtsOnSending(message)).toEqual([expect.stringContaining('same time from time')]);
+});
+
+it.each([
+  'Apply(LAMBDA t : 1, now)',
+  'Apply(Len, <<now>>)',
+  'Apply2(First, 1, now)',
+  'Apply2(-, now, now)',
+  'FoldSeq(LAMBDA t, count : count + 1, 0, <<now>>)',
+  'FoldLeft(LAMBDA count, t : count + 1, 0, <<now>>)',
+  'FoldRight(Second, <<now>>, 0)',
+  'FoldLeftDomain(Second, 0, <<now>>)',
+  'MapThenFoldSet(First, 0, LAMBDA t : 1, AnyOf, {now})',
+  'Pointwise(<<1>>, <<now>>, First)',
+  tla`LET second[t, n \in Nat] == n IN second[now, 1]`,
+  'SelectInSeq(<<now>>, LAMBDA t : t = now)',
+])('%s is no time', async (message) => {
+  expect(await doubtsOnSending(message)).toEqual([]);
+});
+
+it.each([['SelectSeq(<<clock>>, LAMBDA t : t >= 1) # <<>>'], ['Quantify({clock}, LAMBDA t : t >= 1) = 1']])(
+  'a test gets the elements that it selects: %s',
+  async (guard) => {
+    const notes = await notesOf('clock-skew', {
+      modules: 'FiniteSetsExt',
+      algorithm: tla`archetype A(ref clock) { a: await ${guard} }
+      variables time = NewClock(1);
+      process (P \in 1..2) == instance A(ref time) mapping @1 via Clock;`,
+    });
+    expect(notes).toEqual([expect.stringContaining('at a fixed time')]);
+  },
+);
