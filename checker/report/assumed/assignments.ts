@@ -8,10 +8,10 @@ import type {
   CoreFunctionDefinition,
   Step,
 } from '../../../compiler/internals.ts';
+import { builtInCallsOf } from './built-in-calls.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { PassedOperators } from './passed-operators.ts';
 
-/** A symbol, a temporary, a variable of the model, the name of a field, or an application that calls a passed operator. */
+/** A symbol, a temporary, a variable of the model, the name of a field, or an application that passes an operator. */
 export type Holder = object | string;
 
 /** With `'element'`, the target gets an element of the value, as in `with (x \in S)`. */
@@ -29,7 +29,6 @@ export function assignmentsOf(program: CheckedProgram): Assignments {
 export class Assignments {
   /** Those of the archetypes, of the formulas, and of the definitions that they use. */
   readonly all: readonly Assignment[];
-  readonly passedOperators: PassedOperators;
   private readonly program: CheckedProgram;
   /** For each `ref` parameter, the variables that it may stand for. */
   private readonly variables = new Map<object, Holder[]>();
@@ -41,12 +40,11 @@ export class Assignments {
         this.variables.set(symbol, [...(this.variables.get(symbol) ?? []), argument.variable]);
     const definitions = new Map(program.definitions.map((one) => [one.symbol as object, one]));
     const nodes = [...program.expressions, ...program.formulas];
-    this.passedOperators = new PassedOperators(nodes, definitions);
     this.all = [
       ...program.initialLocals,
       ...program.steps.flatMap((step) => this.assignedBy(step)),
       ...nodes.flatMap((node) => assignedIn(node, definitions)),
-      ...nodes.flatMap((node) => this.assignedByCallsIn(node)),
+      ...nodes.flatMap((node) => this.assignedByPassedOperators(node, definitions)),
     ];
   }
 
@@ -55,12 +53,15 @@ export class Assignments {
     return [parameter, ...(this.variables.get(parameter) ?? [])];
   }
 
-  private assignedByCallsIn(node: CoreArgument): readonly Assignment[] {
-    const { calls, results } = this.passedOperators.callsIn(node);
-    return [
-      ...calls.flatMap(({ parameters }) => parameters),
-      ...results.map((one): Assignment => [node, one]),
-    ];
+  /** An application that passes an operator is the holder of its own result. */
+  private assignedByPassedOperators(
+    node: CoreArgument,
+    definitions: ReadonlyMap<object, CoreDefinition>,
+  ): readonly Assignment[] {
+    const unfolded = this.program.unfoldings.of(node);
+    if (unfolded !== undefined) return [[node, unfolded]];
+    const { parameters, results } = builtInCallsOf(node, definitions);
+    return [...parameters, ...results.map((result): Assignment => [node, result])];
   }
 
   private assignedBy(step: Step): readonly Assignment[] {

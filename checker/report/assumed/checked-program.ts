@@ -31,13 +31,13 @@ import { bodyOf } from '../../model/plan/plan.ts';
 import { isLeftOut, programParameters, withAnyResource } from '../../model/plan/program-plan.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { replacedValues } from '../../model/plan/replaced-values.ts';
-import { nodesBehind } from '../../model/plan/time-uses.ts';
 import { placeOf, placeText, stepName } from '../../trace/index.ts';
 import { inSilence } from '../outside-search.ts';
 import { firstStates } from './first-states.ts';
 import type { Vertex } from './first-states.ts';
 import { queuesOf } from './stranded-messages.ts';
 import type { Queue } from './stranded-messages.ts';
+import { Unfoldings } from './unfoldings.ts';
 
 /** A read or a write of a `ref` parameter, in an archetype or in a procedure. */
 export interface Access {
@@ -50,6 +50,7 @@ type Argument = Pick<ProgramParameter, 'variable' | 'declaration'>;
 
 export class CheckedProgram {
   readonly model: ExecutableModel;
+  readonly unfoldings: Unfoldings;
   private knownParameters: readonly ProgramParameter[] | undefined;
   private initialValues: readonly Value[] | undefined;
   private knownSteps: readonly Step[] | undefined;
@@ -62,6 +63,7 @@ export class CheckedProgram {
 
   constructor(model: ExecutableModel) {
     this.model = model;
+    this.unfoldings = new Unfoldings(model.spec);
   }
 
   /** No release had settings. So a new rule that may be wrong about a right spec is a doubt only with them. */
@@ -107,7 +109,7 @@ export class CheckedProgram {
 
   /** All parts of the expressions in those statements and initial values, and in the definitions that they use. */
   get expressions(): readonly CoreArgument[] {
-    this.knownExpressions ??= nodesBehind(this.model.spec, [
+    this.knownExpressions ??= this.unfoldings.nodesBehind([
       ...this.initialLocals.map(([, value]) => value),
       ...this.steps.flatMap(stepExpressions),
     ]);
@@ -120,7 +122,7 @@ export class CheckedProgram {
     const claims = spec.bound.added.filter((_, position) =>
       ['invariant', 'property'].includes(lowered.roles[position]?.role ?? ''),
     );
-    this.knownFormulas ??= nodesBehind(spec, claims.map(bodyOf));
+    this.knownFormulas ??= this.unfoldings.nodesBehind(claims.map(bodyOf));
     return this.knownFormulas;
   }
 

@@ -38,6 +38,30 @@ const keeping: readonly unknown[] = [
   'Min',
   'Max',
   'Range',
+  'Cons',
+  'Snoc',
+  'Interleave',
+  'SymDiff',
+];
+/** That of these consists only of parts of the first operand. */
+const keepingFirst: readonly unknown[] = [
+  'Last',
+  'Front',
+  'Reverse',
+  'ToSet',
+  'SetToSeq',
+  'SortSeq',
+  'SetToSortSeq',
+  'FlattenSet',
+  'FlattenSeq',
+  'ChooseUnique',
+  'Remove',
+  'RemoveAt',
+  'RemoveFirst',
+  'RemoveFirstMatch',
+  'Restrict',
+  'RestrictDomain',
+  'RestrictValues',
 ];
 
 export class DataFlow {
@@ -60,6 +84,7 @@ export class DataFlow {
   }
 
   carries(core: Core): boolean {
+    if (this.program.unfoldings.of(core) !== undefined) return this.holders.has(core);
     const decided = this.origin.decide?.(core, this);
     if (decided !== undefined) return decided;
     switch (core.kind) {
@@ -146,6 +171,9 @@ export function partsOfResult(core: Core): readonly Core[] {
     default: {
       const operator = operatorOf(core);
       if (operator === ':>') return operandsOf(core).slice(1);
+      if (operator === 'InsertAt' || operator === 'ReplaceAt')
+        return operandsOf(core).filter((_, position) => position !== 1);
+      if (keepingFirst.includes(operator)) return operandsOf(core).slice(0, 1);
       return keeping.includes(operator) ? operandsOf(core) : [];
     }
   }

@@ -12,20 +12,19 @@ import {
   isExpression,
   isMailbox,
   modelTraits,
-  operatorUsedBy,
 } from '../../../compiler/internals.ts';
 import type { Core, CoreDefinition, SpecType, WriteStep } from '../../../compiler/internals.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { receiversOf, writesOf } from './addressees.ts';
 import { assignmentsOf } from './assignments.ts';
 import type { Holder } from './assignments.ts';
+import { builtInCallsOf } from './built-in-calls.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { operandsOf, operatorOf, partsOfResult } from './data-flow.ts';
 import { landingsOf, partsIn, refusalOf, toKey } from './input-parts.ts';
 import type { Tags } from './input-parts.ts';
 import { PassedSet, at, below, passedThrough, stepTo, updated } from './passed-inputs.ts';
 import type { Input, Passed } from './passed-inputs.ts';
-import type { KnownOperators, PassedOperator } from './passed-operators.ts';
 
 interface Argument {
   readonly passed: readonly Passed[];
@@ -37,14 +36,13 @@ interface Argument {
 interface Scope {
   /** What each parameter has. */
   readonly args: ReadonlyMap<object, Argument>;
-  readonly operators: KnownOperators;
   /** The number of such applications around it, itself included. */
   readonly depth: number;
   /** What the `@` of the innermost EXCEPT has. */
   readonly old?: readonly Passed[];
 }
 
-const outermost: Scope = { args: new Map(), operators: new Map(), depth: 0 };
+const outermost: Scope = { args: new Map(), depth: 0 };
 /** An operator that lies deeper inside others gets one result for all its calls. */
 const deepestCall = 3;
 
@@ -136,12 +134,14 @@ export class InputFlow {
       case 'atSign':
         return scope.old ?? [];
       default: {
+        const unfolded = this.program.unfoldings.of(core);
+        if (unfolded !== undefined) return this.resultOfUnfolded(core, unfolded, scope);
         const used = definitionUsedBy(core);
         if (used !== undefined) return this.resultOf(core, used, scope);
         const operator = operatorOf(core);
         if (operator === undefined) return partsOfResult(core).flatMap(passedIn);
         return [
-          ...this.resultOfIndirectCalls(core, scope),
+          ...this.resultOfPassedOperators(core, scope),
           ...passedThrough(operator, operandsOf(core), passedIn),
         ];
       }
@@ -158,31 +158,28 @@ export class InputFlow {
     if (application.kind !== 'apply' || definition?.kind !== 'operator') return ofAllCalls;
     // A definition in a LET also sees the parameters around it.
     const args = new Map(outer.args);
-    const operators = new Map(outer.operators);
     for (const [position, parameter] of definition.params.entries()) {
       const argument = application.args[position];
-      if (argument === undefined) continue;
-      if (isExpression(argument)) args.set(parameter, this.argumentOf(argument, outer));
-      else operators.set(parameter, operatorBehind(argument, outer));
+      if (argument !== undefined && isExpression(argument))
+        args.set(parameter, this.argumentOf(argument, outer));
     }
-    return new PassedSet(
-      this.passedIn(definition.body, { args, operators, depth: outer.depth + 1 }),
-    ).toArray();
+    return new PassedSet(this.passedIn(definition.body, { args, depth: outer.depth + 1 })).toArray();
   }
 
-  /** The result of a fold, or of `F(x)` in the body of `Apply(F(_), x)`. Any other application gives nothing here. */
-  private resultOfIndirectCalls(application: Core, outer: Scope): readonly Passed[] {
-    if (outer.depth === deepestCall) return this.heldBy(application);
-    const { calls, results } = assignmentsOf(this.program).passedOperators.callsIn(
-      application,
-      outer.operators,
-    );
+  /** The result of a fold or of `Pointwise`. Any other built-in operator gives nothing here. */
+  private resultOfPassedOperators(application: Core, outer: Scope): readonly Passed[] {
+    const { parameters, results } = builtInCallsOf(application, this.definitions);
     if (results.length === 0) return [];
+    if (outer.depth === deepestCall) return this.heldBy(application);
     const args = new Map(outer.args);
     const inner = { ...outer, args, depth: outer.depth + 1 };
-    for (const [parameter, value] of calls.flatMap(({ parameters }) => parameters))
-      args.set(parameter, this.argumentOf(value, inner));
+    for (const [parameter, value] of parameters) args.set(parameter, this.argumentOf(value, inner));
     return new PassedSet(results.flatMap((result) => this.passedIn(result, inner))).toArray();
+  }
+
+  private resultOfUnfolded(application: Core, unfolded: Core, outer: Scope): readonly Passed[] {
+    if (outer.depth === deepestCall) return this.heldBy(application);
+    return new PassedSet(this.passedIn(unfolded, { ...outer, depth: outer.depth + 1 })).toArray();
   }
 
   private argumentOf(value: Core, scope: Scope): Argument {
@@ -213,12 +210,6 @@ export class InputFlow {
     this.held.set(holder, known);
     for (const one of passed) this.hasGrown = known.add(one) || this.hasGrown;
   }
-}
-
-/** An argument may be a parameter that passes its operator on. */
-function operatorBehind(argument: PassedOperator, { operators }: Scope): PassedOperator {
-  const used = operatorUsedBy(argument);
-  return (used && operators.get(used)) ?? argument;
 }
 
 function textOf(core: Core, { args }: Scope): string | undefined {

@@ -30,7 +30,7 @@ export function recursionNotes(program: CheckedProgram): readonly Note[] {
   if (recursive.length === 0) return [];
   const names = recursive.map(({ symbol }) => `${symbol.name} (${placeTextOf(symbol.definition.span)})`);
   const text =
-    `Assumed: the recursion of ${names.join(', ')} stays shallow. A program's stack holds a few thousand calls. ` +
+    `Assumed: the recursion of ${[...new Set(names)].join(', ')} stays shallow. A program's stack holds a few thousand calls. ` +
     'For data that keep growing, use a fold such as FoldLeft';
   return [note('scope', text)];
 }

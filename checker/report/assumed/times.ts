@@ -10,14 +10,19 @@ export function timesFrom(
   clocks: readonly ProgramParameter[],
   { inAnyUnit = false } = {},
 ): DataFlow {
+  const isSumOrQuotientOfTime = (core: Core, flow: DataFlow): boolean | undefined => {
+    const operator = operatorOf(core);
+    if (inAnyUnit && operator === '\\div') return flow.carries(operandsOf(core)[0] as Core);
+    return operator === '+' ? operandsOf(core).some((operand) => flow.carries(operand)) : undefined;
+  };
+  // A flow takes nothing back. So it must know that `start` holds a time before it first meets `clock - start`.
+  const withoutDifferences = new DataFlow(program, { resources: clocks, decide: isSumOrQuotientOfTime });
   return new DataFlow(program, {
     resources: clocks,
     decide(core, flow) {
-      const operator = operatorOf(core);
-      if (inAnyUnit && operator === '\\div') return flow.carries(operandsOf(core)[0] as Core);
-      if (operator !== '+' && operator !== '-') return undefined;
-      const times = operandsOf(core).filter((operand) => flow.carries(operand));
-      return operator === '+' ? times.length > 0 : times.length === 1;
+      if (operatorOf(core) !== '-') return isSumOrQuotientOfTime(core, flow);
+      const times = operandsOf(core).filter((one) => withoutDifferences.carries(one) || flow.carries(one));
+      return times.length === 1;
     },
   });
 }

@@ -17,7 +17,6 @@ import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { receiversOf, writesOf } from './addressees.ts';
-import { assignmentsOf } from './assignments.ts';
 import { placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { isComparison, operandsOf, operatorOf } from './data-flow.ts';
@@ -81,9 +80,7 @@ export function wideInputNotes(program: CheckedProgram): readonly Note[] {
     program.definitions.filter(({ body }) => !isOfLibrary(body.span.source)).map(({ symbol }) => symbol),
   );
   const examined = new Set([
-    ...program.expressions
-      .flatMap((node) => meaningsOf(program, node))
-      .flatMap((node) => inputsExaminedBy(node, flow, ownOperators)),
+    ...program.expressions.flatMap((node) => inputsExaminedBy(node, flow, ownOperators)),
     ...program.steps
       .flatMap((step) => (step.kind === 'if' ? flow.passedIn(step.condition) : []))
       .map(({ input }) => input),
@@ -159,12 +156,6 @@ function demandOf(program: CheckedProgram, target: ProgramParameter, write: Writ
 
 function isCounter(crdt: Value): boolean {
   return crdt instanceof TlaRecord && crdt.get('type') === 'counter';
-}
-
-/** `F(x)` stands for a call of each operator that is passed for the parameter `F`. Any other expression stands for itself. */
-function meaningsOf(program: CheckedProgram, node: CoreArgument): readonly CoreArgument[] {
-  const isOfParameter = node.kind === 'apply' && node.operator.kind === 'parameter';
-  return isOfParameter ? assignmentsOf(program).passedOperators.callsIn(node).results : [node];
 }
 
 /** The inputs that an expression compares or computes with. The spec's own operators count by their bodies. */

@@ -1,5 +1,5 @@
 // The rules share one flow of data. These tests follow a time through it, to a message that gives `clock-skew`.
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { notesOf } from './specs.ts';
 
 const tla = String.raw;
@@ -13,6 +13,8 @@ function doubtsOnSending(message: string): Promise<readonly string[]> {
         Folded(F(_, _), s) == FoldLeft(F, 0, s)
         Postponed[t \in Nat] == t + 1
         Even[t \in Nat] == IF t % 2 = 0 THEN t ELSE Even[t + 1]
+        Map(F(_), s) == [i \in DOMAIN s |-> F(s[i])]
+        Larger(a, b) == IF a > b THEN a ELSE b  Age(a, b) == a - b
         AnyOf(S) == CHOOSE one \in S : TRUE
       }
       archetype A(ref net[_], ref clock) variables now; { a: now := clock; net[3 - self] := ${message} }
@@ -46,6 +48,11 @@ it.each([
   tla`LET later[t \in Nat] == t + 1 IN later[now]`,
   tla`LET even[t \in Nat] == IF t % 2 = 0 THEN t ELSE even[t + 1] IN even[now]`,
   'Postponed[now]',
+  'Map(Later, Map(LAMBDA t : t, <<now>>))',
+  'Last(<<now>>)',
+  'Cons(now, <<>>)',
+  'SortSeq(<<now>>, <)',
+  'InsertAt(<<>>, 1, now)',
   'Even[now]',
   tla`LET later[t \in {now}] == t + 1 IN later`,
   tla`LET later[<<t, n>> \in Nat \X Nat] == t + n IN later[<<now, 1>>]`,
@@ -64,6 +71,12 @@ it.each([
   'FoldLeftDomain(Second, 0, <<now>>)',
   'MapThenFoldSet(First, 0, LAMBDA t : 1, AnyOf, {now})',
   'Pointwise(<<1>>, <<now>>, First)',
+  'Remove(<<1>>, now)',
+  'IF Map(LAMBDA t : t, <<now>>) = <<now>> THEN Map(LAMBDA n : n + 1, <<1>>) ELSE <<>>',
+  'Map(LAMBDA t : Age(now, t), <<now>>)',
+  'Map(LAMBDA t : Larger(0, now - t), <<now>>)',
+  'FoldSeq(LAMBDA t, most : Larger(most, now - t), 0, <<now>>)',
+  tla`{now - t : t \in {now}}`,
   tla`LET second[t, n \in Nat] == n IN second[now, 1]`,
   'SelectInSeq(<<now>>, LAMBDA t : t = now)',
 ])('%s is no time', async (message) => {
@@ -82,3 +95,26 @@ it.each([['SelectSeq(<<clock>>, LAMBDA t : t >= 1) # <<>>'], ['Quantify({clock},
     expect(notes).toEqual([expect.stringContaining('at a fixed time')]);
   },
 );
+
+describe('two applications of one helper stay apart', () => {
+  const doubtsOn = (code: string): Promise<readonly string[]> =>
+    notesOf('call-id', {
+      algorithm: tla`define { Map(F(_), s) == [i \in DOMAIN s |-> F(s[i])]  Filter(P(_), S) == {x \in S : P(x)} }
+        archetype A(ref api) variables c, kept; { take: c := api; answer: ${code} }
+        process (P = 1) == instance A(NewEndpoint({1, 3}, 1)) mapping @1 via Endpoint;`,
+    });
+
+  it('so no id reaches the test of the other', async () => {
+    const code = (tested: string): string => `kept := Filter(LAMBDA id : id # c.id, {c.id});
+      api := [id |-> c.id, reply |-> Filter(LAMBDA n : n > 2, {${tested}})]`;
+    expect(await doubtsOn(code('c.request'))).toEqual([]);
+    expect(await doubtsOn(code('c.id'))).toHaveLength(1);
+  });
+
+  it('so a counted id does not pass for that of a call', async () => {
+    const code = (ids: string): string => `kept := Map(LAMBDA one : one.request, <<c>>);
+      api := [id |-> ${ids}[1], reply |-> kept[1]]`;
+    expect(await doubtsOn(code('Map(LAMBDA one : one.id, <<c>>)'))).toEqual([]);
+    expect(await doubtsOn(code('Map(LAMBDA n : n + 1, <<0>>)'))).toHaveLength(1);
+  });
+});
