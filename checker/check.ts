@@ -10,6 +10,7 @@ import { fewerCallNotes } from './fewer-calls.ts';
 import { endsWithin, startSampler } from './host.ts';
 import { largerMailboxNotes } from './larger-mailboxes.ts';
 import { lateClockNotes } from './late-start-trial.ts';
+import { livePeerNotes } from './live-peers.ts';
 import { longerClockNotes } from './longer-clocks.ts';
 import { ExpressionProblem, Phase, ProfiledModel, newProfileMemory } from './model/index.ts';
 import type { Model } from './model/index.ts';
@@ -154,6 +155,8 @@ async function checked(prepared: PreparedModel, options: CheckOptions, threads: 
     reached === undefined
       ? []
       : await longerClockNotes(model, outcome, [...reached.notes, ...ofProgram], exploring);
+  const ofLivePeers =
+    reached === undefined ? [] : await livePeerNotes(model, outcome, reached.notes, exploring);
   const report = {
     ...reportOf(model, shortest, outcome, expressions),
     unreached: reached?.unreached,
@@ -165,6 +168,7 @@ async function checked(prepared: PreparedModel, options: CheckOptions, threads: 
       ...limited.notes,
       ...(reached?.notes ?? []),
       ...ofLongerClocks,
+      ...ofLivePeers,
       ...ofProgram,
       ...(hasPassed(shown) ? [...propertyNotes(model), ...archetypeNotes(model)] : []),
       ...counterexampleNotes(model, shortest, figures),

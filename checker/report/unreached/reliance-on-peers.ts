@@ -3,14 +3,15 @@
  * call that another has read from their shared endpoint. Or it waits to suspect an unfair peer, which may stay alive.
  */
 import type { Value } from '../../../runtime/tla/index.ts';
-import { exceptPath, fieldOf, isFunctionLike, sameValue } from '../../../runtime/tla/index.ts';
+import { fieldOf, isFunctionLike, sameValue } from '../../../runtime/tla/index.ts';
 import { DID_NOT_RUN } from '../../model/branches.ts';
 import type { ExecutableModel } from '../../model/executable-model.ts';
 import type { ModelStep, State } from '../../model/index.ts';
 import { sameState } from '../../model/index.ts';
 import { elementsOf, servedBy } from '../../model/machine/callers.ts';
-import { MappedReference } from '../../model/machine/reference.ts';
 import { referencesOf } from '../../model/machine/references.ts';
+import { UnfairPeers } from '../../model/unfair-peers.ts';
+import type { Mapped } from '../../model/unfair-peers.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import type { Bound } from './bounds.ts';
@@ -21,45 +22,34 @@ import { stepText, stepsOfArchetypes } from './scout.ts';
 const MOST_SEARCHES = 24;
 const MOST_STATES_OF_SEARCH = 300;
 
-interface Mapped {
-  readonly process: number;
-  readonly slot: number;
-  readonly arity: number;
-}
-
 export class RelianceOnPeers implements Lookout {
   readonly bounds: readonly Bound[];
   private readonly model: ExecutableModel;
   /** The endpoints that several processes read, and the detectors of fair processes beside unfair ones. */
   private readonly endpoints: readonly Mapped[];
   private readonly detectors: readonly Mapped[];
-  private readonly unfair: readonly Value[];
+  private readonly peers: UnfairPeers;
   private searches = 0;
   private answer: string | undefined;
   private suspicion: string | undefined;
 
   constructor(model: ExecutableModel) {
     const { layout, population, program, waiting } = model.parts;
-    const endpoints: Mapped[] = [];
-    const detectors: Mapped[] = [];
-    const unfair: Value[] = [];
-    population.places.forEach((place, process) => {
-      const { fairness, body } = layout.declarations[place.declaration] ?? {};
+    const endpoints = population.places.flatMap((place, process) => {
       const { references } = referencesOf(place, layout, program);
-      for (const { reference, parameter } of servedBy({ ...place, references }, layout))
-        endpoints.push({ process, slot: reference.slot, arity: parameter.arity });
-      if (fairness === 'unfair') return void unfair.push(place.self ?? false);
-      for (const [at, reference] of references.entries())
-        if (reference instanceof MappedReference && reference.builtIn === 'FailureDetector')
-          detectors.push({ process, slot: reference.slot, arity: body?.params[at]?.arity ?? 0 });
+      return servedBy({ ...place, references }, layout).map(({ reference, parameter }) => ({
+        process,
+        slot: reference.slot,
+        arity: parameter.arity,
+      }));
     });
     this.model = model;
     this.bounds = boundsOf(model).filter(({ kind }) => kind === 'constraint');
     this.endpoints = endpoints.filter((one) =>
       endpoints.some((other) => other !== one && other.slot === one.slot),
     );
-    this.detectors = waiting.checksProgress && unfair.length > 0 ? detectors : [];
-    this.unfair = unfair;
+    this.peers = new UnfairPeers(model);
+    this.detectors = waiting.checksProgress ? this.peers.detectors : [];
   }
 
   get isSatisfied(): boolean {
@@ -107,12 +97,7 @@ export class RelianceOnPeers implements Lookout {
     const { model } = this;
     const own = this.detectors.filter(({ process }) => process === model.steps[step]?.process);
     if (own.length === 0 || this.searches >= MOST_SEARCHES) return false;
-    const values = model.valuesOf(state).slice();
-    for (const { slot, arity } of own)
-      for (const [indices] of elementsOf(values[slot] as Value, arity))
-        if (this.unfair.some((id) => sameValue(id, indices.at(-1) ?? false)))
-          values[slot] = exceptPath(values[slot] as Value, indices, () => 'accurate');
-    const start = model.stateOf(values);
+    const start = model.stateOf(this.peers.withRightDetectors(model.valuesOf(state), own));
     const states = new Map([[start.join(), start]]);
     let hasRun = false as boolean;
     for (const from of states.values()) {
