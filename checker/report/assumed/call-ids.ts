@@ -111,8 +111,23 @@ class IdUses {
     return isComparison(node) && operandsOf(node).filter((operand) => this.ids.carries(operand)).length === 1;
   }
 
+  /** True if the expression takes ids, or the calls that have them, in the order of their values. */
   choosesId(node: CoreArgument): boolean {
-    return node.kind === 'choose' && (this.ids.carries(node) || this.calls.carries(node));
+    const hasIds = (core: Core): boolean => this.ids.carries(core) || this.calls.carries(core);
+    if (node.kind === 'choose') return hasIds(node);
+    if (node.kind !== 'apply' || node.operator.kind !== 'standard') return false;
+    const [first, second] = operandsOf(node) as readonly [Core, Core];
+    switch (node.operator.name) {
+      case 'SetToSeq':
+      case 'ReduceSet':
+        return hasIds(first);
+      case 'FoldSet':
+        return hasIds(second);
+      case 'FoldFunction':
+        return this.ids.carriesInKey(second);
+      default:
+        return false;
+    }
   }
 
   takesIdAsNumber(node: CoreArgument): boolean {

@@ -4,13 +4,18 @@
  *
  * A set, a sequence or a function *carries* such a value if one of its elements does. The fields of records are told apart by name, so after
  * `m := [until |-> clock, count |-> 1]`, each `x.until` carries a time, and no `x.count` does.
+ *
+ * The flow also knows where in a collection the value is. `<<clock, 1>>[2]` carries no time, and neither does `clock :> 1`,
+ * but the `DOMAIN` of that table does.
  */
 import { coreChildren, definitionUsedBy, isExpression } from '../../../compiler/internals.ts';
-import type { Core, CoreArgument } from '../../../compiler/internals.ts';
+import type { Core, CoreArgument, CoreFunctionApplication } from '../../../compiler/internals.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { assignmentsOf, fieldsSetBy } from './assignments.ts';
 import type { Assignments, Holder } from './assignments.ts';
 import type { CheckedProgram } from './checked-program.ts';
+import { at, below, keysOfFunction, passedThrough, stepTo } from './paths.ts';
+import type { Placed } from './paths.ts';
 
 export interface Origin {
   /** The arguments whose reads give such a value. */
@@ -19,53 +24,15 @@ export interface Origin {
   readonly decide?: (core: Core, flow: DataFlow) => boolean | undefined;
 }
 
-/** The result of these operators consists of parts of their operands. */
-const keeping: readonly unknown[] = [
-  'Head',
-  'Tail',
-  'Append',
-  'SubSeq',
-  'SelectSeq',
-  '\\o',
-  ':>',
-  '@@',
-  '\\cup',
-  '\\union',
-  '\\cap',
-  '\\intersect',
-  '\\',
-  'UNION',
-  'Min',
-  'Max',
-  'Range',
-  'Cons',
-  'Snoc',
-  'Interleave',
-  'SymDiff',
-];
-/** That of these consists only of parts of the first operand. */
-const keepingFirst: readonly unknown[] = [
-  'Last',
-  'Front',
-  'Reverse',
-  'ToSet',
-  'SetToSeq',
-  'SortSeq',
-  'SetToSortSeq',
-  'FlattenSet',
-  'FlattenSeq',
-  'ChooseUnique',
-  'Remove',
-  'RemoveAt',
-  'RemoveFirst',
-  'RemoveFirstMatch',
-  'Restrict',
-  'RestrictDomain',
-  'RestrictValues',
-];
+const nowhere: readonly Placed[] = [];
+/** A path stands for its place and for all below it. So the empty one says nothing about where the value is. */
+const anywhere: readonly Placed[] = [{ path: [] }];
+/** `tree := <<tree, tree>>` would give ever longer paths. */
+const longestPath = 3;
 
 export class DataFlow {
-  private readonly holders: Set<Holder>;
+  /** The places of each holder, by the JSON of their paths. */
+  private readonly held = new Map<Holder, Map<string, Placed>>();
   private readonly program: CheckedProgram;
   private readonly origin: Origin;
   /** Follows the records that have such a value in a field. It is built at its first use. */
@@ -75,41 +42,29 @@ export class DataFlow {
   constructor(program: CheckedProgram, origin: Origin) {
     this.program = program;
     this.origin = origin;
-    this.holders = new Set(origin.resources?.map(({ variable }) => variable));
     this.assignments = assignmentsOf(program);
-    for (let known = -1; known < this.holders.size;) {
-      known = this.holders.size;
-      for (const [target, value] of this.assignments.all) if (this.carries(value)) this.holders.add(target);
-    }
-  }
-
-  carries(core: Core): boolean {
-    if (this.program.unfoldings.of(core) !== undefined) return this.holders.has(core);
-    const decided = this.origin.decide?.(core, this);
-    if (decided !== undefined) return decided;
-    switch (core.kind) {
-      case 'name':
-        return this.holders.has(core.symbol);
-      case 'temporary':
-        return this.holders.has(core.temporary);
-      case 'nestedRead':
-        return this.assignments.behind(core.parameter).some((holder) => this.holders.has(holder));
-      case 'field':
-        return this.holders.has(core.name);
-      case 'functionApplication':
-        return this.carries(core.function) || this.carriesAsField(core);
-      default: {
-        const used = definitionUsedBy(core);
-        return used === undefined
-          ? this.holders.has(core) || partsOfResult(core).some((part) => this.carries(part))
-          : this.holders.has(used);
+    for (const { variable } of origin.resources ?? []) this.add(variable, anywhere);
+    for (let hasGrown = true; hasGrown;) {
+      hasGrown = false;
+      for (const [target, value, part] of this.assignments.all) {
+        const places = part === 'element' ? at({}, this.insidesOf(value)) : this.placesIn(value);
+        hasGrown = this.add(target, places) || hasGrown;
       }
     }
   }
 
+  carries(core: Core): boolean {
+    return this.placesIn(core).some(isOutsideKeys);
+  }
+
+  /** True if the value is a table, or has one inside, with a key that carries such a value. */
+  carriesInKey(core: Core): boolean {
+    return !this.placesIn(core).every(isOutsideKeys);
+  }
+
   /** True if some statement may give it such a value. */
   reaches(holder: Holder): boolean {
-    return this.holders.has(holder);
+    return this.heldBy(holder).some(isOutsideKeys);
   }
 
   /** True if the value is a record, or has one inside, with a field that carries such a value. */
@@ -132,22 +87,103 @@ export class DataFlow {
     return this.records.carries(core);
   }
 
+  private placesIn(core: Core): readonly Placed[] {
+    if (this.program.unfoldings.of(core) !== undefined) return this.heldBy(core);
+    const decided = this.origin.decide?.(core, this);
+    if (decided !== undefined) return decided ? anywhere : nowhere;
+    const placesIn = (part: Core): readonly Placed[] => this.placesIn(part);
+    const insidesOf = (part: Core): readonly Placed[] => this.insidesOf(part);
+    switch (core.kind) {
+      case 'name':
+        return this.heldBy(core.symbol);
+      case 'temporary':
+        return this.heldBy(core.temporary);
+      case 'nestedRead':
+        return this.assignments.behind(core.parameter).flatMap((holder) => this.heldBy(holder));
+      case 'field':
+        return this.heldBy(core.name);
+      case 'tuple':
+        return core.elements.flatMap((element, position) =>
+          below([{ key: position + 1 }], placesIn(element)),
+        );
+      case 'set':
+      case 'setMap':
+        return below([{}], partsOfResult(core).flatMap(placesIn));
+      case 'function':
+        return [...below([{}], placesIn(core.body)), ...keysOfFunction(core, insidesOf)];
+      case 'choose':
+        return at({}, insidesOf(core.set));
+      case 'functionApplication':
+        return [...at(stepTo(core.args), insidesOf(core.function)), ...this.placesAsField(core)];
+      case 'except': {
+        // The holder of a field is its name.
+        const ofElements = core.updates.filter(({ path }) => path.at(-1)?.kind !== 'string');
+        const updated = ofElements.flatMap(({ path, value }) =>
+          below(
+            path.map((index) => stepTo([index])),
+            placesIn(value),
+          ),
+        );
+        return [...placesIn(core.base), ...updated];
+      }
+      default: {
+        const used = definitionUsedBy(core);
+        if (used !== undefined) return this.heldBy(used);
+        const operator = operatorOf(core);
+        if (operator === undefined) return partsOfResult(core).flatMap(placesIn);
+        return [...this.heldBy(core), ...distinct(passedThrough(operator, operandsOf(core), insidesOf))];
+      }
+    }
+  }
+
+  /** The same places, spelt out far enough that an operator can take an element of an element. */
+  private insidesOf(core: Core): readonly Placed[] {
+    return this.placesIn(core).flatMap(({ path }) => {
+      if (path.length === 0) return [{ path }, { path: [{}] }, { path: [{}, {}] }];
+      return path.length === 1 ? [{ path }, { path: [...path, {}] }] : { path };
+    });
+  }
+
   /** `call["id"]` means the same as `call.id`. */
-  private carriesAsField({
-    function: record,
-    args,
-    span,
-  }: Extract<Core, { kind: 'functionApplication' }>): boolean {
+  private placesAsField({ function: record, args, span }: CoreFunctionApplication): readonly Placed[] {
     const [key, ...others] = args;
-    if (key?.kind !== 'string' || others.length > 0) return false;
-    return this.carries({ kind: 'field', record, name: key.value, span });
+    if (key?.kind !== 'string' || others.length > 0) return nowhere;
+    return this.placesIn({ kind: 'field', record, name: key.value, span });
+  }
+
+  private heldBy(holder: Holder): readonly Placed[] {
+    const known = this.held.get(holder);
+    return known === undefined ? nowhere : [...known.values()];
+  }
+
+  /** Returns true if one of the places is new. */
+  private add(holder: Holder, places: readonly Placed[]): boolean {
+    if (places.length === 0) return false;
+    const known = this.held.get(holder) ?? new Map<string, Placed>();
+    this.held.set(holder, known);
+    const { size } = known;
+    for (const place of places) {
+      const shortened = { path: place.path.slice(0, longestPath) };
+      // A key that lies too deep must not pass for an element.
+      if (isOutsideKeys(shortened) !== isOutsideKeys(place)) continue;
+      const isCovered = known.has('[]') && isOutsideKeys(place);
+      if (!isCovered) known.set(JSON.stringify(shortened.path), shortened);
+    }
+    return known.size > size;
   }
 }
 
-/** The operands from which an expression takes its result, or the elements of that. */
+function isOutsideKeys({ path }: Placed): boolean {
+  return path.every(({ isToKey }) => isToKey !== true);
+}
+
+function distinct(places: readonly Placed[]): readonly Placed[] {
+  return [...new Map(places.map((place) => [JSON.stringify(place.path), place])).values()];
+}
+
+/** The elements of a set that is written out or mapped, or the operands of which another expression has one or a subset. */
 export function partsOfResult(core: Core): readonly Core[] {
   switch (core.kind) {
-    case 'tuple':
     case 'set':
       return core.elements;
     case 'if':
@@ -155,27 +191,12 @@ export function partsOfResult(core: Core): readonly Core[] {
     case 'case':
       return [...core.arms.map(({ value }) => value), ...(core.other === undefined ? [] : [core.other])];
     case 'let':
-    case 'function':
     case 'setMap':
       return [core.body];
-    case 'choose':
     case 'setFilter':
       return [core.set];
-    case 'functionApplication':
-      return [core.function];
-    case 'except':
-      return [
-        core.base,
-        ...core.updates.flatMap(({ path, value }) => (path.at(-1)?.kind === 'string' ? [] : [value])),
-      ];
-    default: {
-      const operator = operatorOf(core);
-      if (operator === ':>') return operandsOf(core).slice(1);
-      if (operator === 'InsertAt' || operator === 'ReplaceAt')
-        return operandsOf(core).filter((_, position) => position !== 1);
-      if (keepingFirst.includes(operator)) return operandsOf(core).slice(0, 1);
-      return keeping.includes(operator) ? operandsOf(core) : [];
-    }
+    default:
+      return [];
   }
 }
 

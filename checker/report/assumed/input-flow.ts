@@ -4,7 +4,7 @@
  *     c := api;  order := [count |-> c.request.n]
  *
  * `order` has the part `request.n` of `api` at the path `count`. Like data-flow.ts, it ignores the order of statements. But
- * it keeps the whole path, so two records may each have a field `count` of their own.
+ * a path names its fields too, so two records may each have a field `count` of their own.
  */
 import {
   definitionUsedBy,
@@ -21,10 +21,11 @@ import type { Holder } from './assignments.ts';
 import { builtInCallsOf } from './built-in-calls.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { operandsOf, operatorOf, partsOfResult } from './data-flow.ts';
-import { landingsOf, partsIn, refusalOf, toKey } from './input-parts.ts';
-import type { Tags } from './input-parts.ts';
-import { PassedSet, at, below, passedThrough, stepTo, updated } from './passed-inputs.ts';
+import { landingsOf, partsIn, refusalOf } from './input-parts.ts';
+import { PassedSet } from './passed-inputs.ts';
 import type { Input, Passed } from './passed-inputs.ts';
+import { at, below, keysOfFunction, passedThrough, stepTo, updated } from './paths.ts';
+import type { Tags } from './paths.ts';
 
 interface Argument {
   readonly passed: readonly Passed[];
@@ -111,14 +112,8 @@ export class InputFlow {
       case 'set':
       case 'setMap':
         return below([{}], partsOfResult(core).flatMap(passedIn));
-      case 'function': {
-        const domains = core.bounds.flatMap(({ patterns, set }) => patterns.map(() => set));
-        // With several bound names, each key is a tuple.
-        const keys = domains.flatMap((domain, position) =>
-          below(domains.length > 1 ? [{ key: position + 1 }] : [], at({}, passedIn(domain))),
-        );
-        return [...below([{}], passedIn(core.body)), ...below([toKey], keys)];
-      }
+      case 'function':
+        return [...below([{}], passedIn(core.body)), ...keysOfFunction(core, passedIn)];
       case 'field':
         return at({ key: core.name }, passedIn(core.record));
       case 'functionApplication':

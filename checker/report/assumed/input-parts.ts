@@ -7,23 +7,8 @@
 import { alternativesOf, isInfinite } from '../../../compiler/internals.ts';
 import type { Literal, SpecType } from '../../../compiler/internals.ts';
 import { operandsOf, operatorOf } from './data-flow.ts';
-
-/** The fields of a record that tell its kind, such as `op` in `[op: {"put"}, key: STRING]`, each with its possible values. */
-export type Tags = readonly (readonly [name: string, values: readonly Literal[]])[];
-
-/** One step into a value. */
-export interface PathStep {
-  /** The name of a field, or a position in a tuple. Undefined stands for any element of a set, a sequence or a table. */
-  readonly key?: string | number;
-  /** Those of the field's record. */
-  readonly tags?: Tags;
-  /** True for the step from a table to any of its keys. */
-  readonly isToKey?: boolean;
-}
-
-export const toKey: PathStep = { isToKey: true };
-
-export type Path = readonly PathStep[];
+import { toKey } from './paths.ts';
+import type { Path, PathStep, Tags } from './paths.ts';
 
 /** A place in a type at which a value has a number, a string or a Boolean. */
 export interface Part {

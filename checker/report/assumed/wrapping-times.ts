@@ -7,11 +7,12 @@
  * So does `Minute(clock) >= last + 1`. The same test in an `if`, in an `either` or beside `\/`, may be the spec's way to
  * notice the wrap. So only the conjuncts of an `await` count.
  */
-import { anyCore, conjunctsOf, stepsWithin } from '../../../compiler/internals.ts';
+import { anyCore, conjunctsOf, isExpression, stepsWithin } from '../../../compiler/internals.ts';
 import type { Core, CoreArgument } from '../../../compiler/internals.ts';
 import { constantOf, nodesBehind } from '../../model/plan/time-uses.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
+import { fieldsSetBy } from './assignments.ts';
 import { placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { DataFlow, isComparison, isOrdering, operandsOf, operatorOf } from './data-flow.ts';
@@ -45,13 +46,12 @@ export function wrappingTimeNotes(program: CheckedProgram): readonly Note[] {
     const hasTime = terms.some((term) => !compared.includes(term) && times.carries(term.core));
     if (compared.length !== 2 || hasTime) return false;
     return compared.some(({ core: operand, sign }) => {
-      if (operand.kind !== 'name' || !onlyFollowsRemainder(operand.symbol, core, remainders, program))
-        return false;
+      if (!onlyFollowsRemainder(operand, core, remainders, program)) return false;
       // `Minute(clock) >= last` holds again in the next round. It does not if the wait or an assignment adds to `last`.
       const isStrict = operatorOf(core) === '<' || operatorOf(core) === '>';
       const awaited = compared.find((term) => term.core !== operand) as Term;
       const leadOver = (value: Core): number => (sign < 0 ? leadOf(awaited.core, value, program) : 0);
-      return valuesOf(operand.symbol, program)
+      return valuesOf(operand, program)
         .map((value) => offsetOf([...terms, ...termsOf(value, sign)], remainders, program) + leadOver(value))
         .some((offset) => offset < 0 || (isStrict && offset === 0));
     });
@@ -79,14 +79,15 @@ function leadOf(one: Core, other: Core, { model: { spec } }: CheckedProgram): nu
   return typeof divisor === 'number' && typeof otherDivisor === 'number' ? divisor - otherDivisor : 0;
 }
 
-/** True if the steps set a local, but only to a plain remainder, and compare it only in the wait. Anything else may handle the wrap. */
+/** True if the steps set a local or a part of one, but only to a plain remainder, and compare it only in the wait. Anything else may handle the wrap. */
 function onlyFollowsRemainder(
-  local: object,
+  stored: Core,
   wait: Core,
   remainders: DataFlow,
   program: CheckedProgram,
 ): boolean {
-  const values = valuesOf(local, program);
+  const local = localOf(stored);
+  const values = valuesOf(stored, program);
   const isPlain = (value: Core): boolean =>
     remainders.carries(value) && !nodesBehind(program.model.spec, [value]).some(isComparison);
   const testsLocal = (node: CoreArgument): boolean =>
@@ -98,6 +99,26 @@ function onlyFollowsRemainder(
   );
 }
 
-function valuesOf(local: object, program: CheckedProgram): readonly Core[] {
-  return program.steps.flatMap((step) => (step.kind === 'set' && step.target === local ? [step.value] : []));
+/** The name in `last`, `last.minute` or `last[job]`. */
+function localOf(stored: Core): object | undefined {
+  if (stored.kind === 'field') return localOf(stored.record);
+  if (stored.kind === 'functionApplication') return localOf(stored.function);
+  return stored.kind === 'name' ? stored.symbol : undefined;
+}
+
+/** What the steps put into such a place. */
+function valuesOf(stored: Core, program: CheckedProgram): readonly Core[] {
+  const local = localOf(stored);
+  const wholes = program.steps.flatMap((step) =>
+    step.kind === 'set' && step.target === local ? [step.value] : [],
+  );
+  if (stored.kind === 'name') return wholes;
+  if (stored.kind !== 'field') return wholes.flatMap(newElementsOf);
+  const fields = nodesBehind(program.model.spec, wholes).filter(isExpression).flatMap(fieldsSetBy);
+  return fields.flatMap(([name, value]) => (name === stored.name ? [value] : []));
+}
+
+function newElementsOf(table: Core): readonly Core[] {
+  if (table.kind === 'except') return table.updates.map(({ value }) => value);
+  return [table.kind === 'function' ? table.body : table];
 }

@@ -1,12 +1,13 @@
-// The rules share one flow of data. These tests follow a time through it, to a message that gives `clock-skew`.
+// The rules share one flow of data. These tests follow times and the ids of calls through it.
 import { describe, expect, it } from 'vitest';
-import { notesOf } from './specs.ts';
+import { notesOf, withSettings } from './specs.ts';
+import type { Case } from './specs.ts';
 
 const tla = String.raw;
 
 function doubtsOnSending(message: string): Promise<readonly string[]> {
   return notesOf('clock-skew', {
-    modules: 'SequencesExt, FiniteSetsExt, Functions',
+    modules: 'SequencesExt, FiniteSetsExt, Functions, BagsExt',
     algorithm: tla`define {
         Later(t) == t + 1  First(a, b) == a  Second(a, b) == b
         Apply(F(_), v) == F(v)  Apply2(F(_, _), a, b) == F(a, b)  HandOn(G(_), v) == Apply(G, v)
@@ -50,6 +51,17 @@ it.each([
   'Postponed[now]',
   'Map(Later, Map(LAMBDA t : t, <<now>>))',
   'Last(<<now>>)',
+  '<<now, 1>>[1]',
+  '<<now, 1>>[self]',
+  'Head(Append(<<>>, <<1, now>>))[2]',
+  'Tail(<<1, now>>)[1]',
+  '[<<1, 1>> EXCEPT ![2] = now][2]',
+  '<<<<<<<<1, now>>>>>>>>[1][1][1][2]',
+  'Head(Head(Map(LAMBDA t : <<t>>, <<now>>)))',
+  'Min(DOMAIN ((now :> "job") @@ <<>>))',
+  tla`Min(DOMAIN [t \in {now} |-> "job"])`,
+  tla`UNION {{now} \cap {now}}`,
+  'FoldBag(Larger, 0, now :> 1)',
   'Cons(now, <<>>)',
   'SortSeq(<<now>>, <)',
   'InsertAt(<<>>, 1, now)',
@@ -72,6 +84,10 @@ it.each([
   'MapThenFoldSet(First, 0, LAMBDA t : 1, AnyOf, {now})',
   'Pointwise(<<1>>, <<now>>, First)',
   'Remove(<<1>>, now)',
+  '<<now, 1>>[2]',
+  'Head(Append(<<>>, <<now, 1>>))[2]',
+  '(now :> "job")[now]',
+  'DOMAIN ("job" :> now)',
   'IF Map(LAMBDA t : t, <<now>>) = <<now>> THEN Map(LAMBDA n : n + 1, <<1>>) ELSE <<>>',
   'Map(LAMBDA t : Age(now, t), <<now>>)',
   'Map(LAMBDA t : Larger(0, now - t), <<now>>)',
@@ -116,5 +132,40 @@ describe('two applications of one helper stay apart', () => {
       api := [id |-> ${ids}[1], reply |-> kept[1]]`;
     expect(await doubtsOn(code('Map(LAMBDA one : one.id, <<c>>)'))).toEqual([]);
     expect(await doubtsOn(code('Map(LAMBDA n : n + 1, <<0>>)'))).toHaveLength(1);
+  });
+});
+
+describe('the ids of calls', () => {
+  const keeping = (entry: string, reply: string): Case => ({
+    modules: 'FiniteSetsExt, SequencesExt, Functions',
+    algorithm: tla`archetype A(ref api) variables log = <<>>; {
+        serve: while (TRUE) with (c = api) { log := ${entry}; api := [id |-> c.id, reply |-> ${reply}] }
+      }
+      process (P = 1) == instance A(NewEndpoint({1, 2}, 2)) mapping @1 via Endpoint;`,
+  });
+  const inTable = '(c.id :> c.request) @@ log';
+  const durable = (): ReturnType<typeof withSettings> => withSettings('archetypes: { A: { durable: true } }');
+
+  it('are not the other element of a pair', async () => {
+    const inPairs = 'Append(log, <<c.id, c.request>>)';
+    expect(await notesOf('call-id', keeping(inPairs, 'Head(log)[2] + 1'))).toEqual([]);
+    expect(await notesOf('call-id', keeping(inPairs, 'Head(log)[1] + 1'))).toHaveLength(1);
+  });
+
+  it.each(['log[Max(DOMAIN log)]', tla`log[CHOOSE i \in DOMAIN log : \A j \in DOMAIN log : j <= i]`])(
+    'are followed as the keys of a table: %s',
+    async (latest) => {
+      const notes = await notesOf('call-id', { ...keeping(inTable, latest), options: await durable() });
+      expect(notes).toEqual([expect.stringContaining('a later call has a larger id')]);
+    },
+  );
+
+  it.each([
+    'FoldFunction(LAMBDA one, all : one, 0, log)',
+    'log[FoldSet(LAMBDA one, all : one, 0, DOMAIN log)]',
+    'log[Last(SetToSeq(DOMAIN log))]',
+  ])('get a note if they give the order of %s', async (latest) => {
+    const notes = await notesOf('scope', { ...keeping(inTable, latest), options: await durable() });
+    expect(notes).toContainEqual(expect.stringContaining('a later call has a larger id'));
   });
 });
