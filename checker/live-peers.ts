@@ -42,11 +42,17 @@ export async function livePeerNotes(
   const starts = inSilence(model, () => initialValuesOf(copy));
   const watched = [...new Set(starts.flatMap((values) => peers.watchedIn(values)))];
   if (watched.length === 0) return [];
+  // A peer may hand its work to another process of the program, which must keep running too.
+  const { layout, population } = copy.parts;
+  const running = population.places.flatMap(({ declaration }, process) => {
+    const { instance, fairness } = layout.declarations[declaration] ?? {};
+    return watched.includes(process) || (instance !== undefined && fairness === 'unfair') ? [process] : [];
+  });
   const variant = withChanges(copy, {
     initialStates: (visit) => {
       for (const values of starts) visit(copy.stateOf(peers.withRightDetectors(values)));
     },
-    fairness: [...copy.fairness, ...watched.map((process) => weakFairnessOf(copy, process))],
+    fairness: [...copy.fairness, ...running.map((process) => weakFairnessOf(copy, process))],
     checksDeadlock: false,
   });
   const checked = isContinuation ? undefined : await checkSmallVariant(variant, first, options);
@@ -55,11 +61,11 @@ export async function livePeerNotes(
 
   // No release had settings, and a released check must keep its verdict.
   const hasSettings = model.lowered.settings !== undefined;
-  const assumption = 'Assumed: a failure detector comes to suspect each unfair process';
-  const remedy = 'Make those processes fair to check that';
+  const assumption = 'Assumed: a failure detector comes to suspect an unfair peer';
+  const remedy = 'Make all processes of the program fair to check that';
   if (result !== 'property')
     return [note('scope', `${assumption}. Liveness was not checked with peers that stay alive. ${remedy}`)];
-  const text = `${assumption}. If they stay alive, the property ${violated} is violated. ${remedy}`;
+  const text = `${assumption}. If the peers stay alive, the property ${violated} is violated. ${remedy}`;
   return [note(hasSettings ? 'suspicion' : 'host', text)];
 }
 

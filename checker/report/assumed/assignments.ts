@@ -1,21 +1,27 @@
 /** Lists which variable, parameter or bound name may get the value of which expression, anywhere in a program. */
-import { boundSymbols, definitionUsedBy, isExpression, patternSymbols } from '../../../compiler/internals.ts';
+import { boundSymbols, definitionUsedBy, isExpression, isPatternTuple } from '../../../compiler/internals.ts';
 import type {
   Core,
   CoreArgument,
   CoreBound,
   CoreDefinition,
   CoreFunctionDefinition,
+  CoreNestedRead,
+  CorePattern,
   Step,
 } from '../../../compiler/internals.ts';
+import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { builtInCallsOf } from './built-in-calls.ts';
 import type { CheckedProgram } from './checked-program.ts';
+import type { Path } from './paths.ts';
 
-/** A symbol, a temporary, a variable of the model, the name of a field, or an application that passes an operator. */
+/** A symbol, a temporary, a variable of the model, the name of a field, or an application that passes an operator or is unfolded. */
 export type Holder = object | string;
 
-/** With `'element'`, the target gets an element of the value, as in `with (x \in S)`. */
-type Assignment = readonly [target: Holder, value: Core, part?: 'element'];
+/** With a path, the target gets that part of the value. For `with (x \in S)` it leads to any element. */
+type Assignment = readonly [target: Holder, value: Core, part?: Path];
+
+const anyElement: Path = [{}];
 
 const knownAssignments = new WeakMap<CheckedProgram, Assignments>();
 
@@ -32,19 +38,24 @@ export class Assignments {
   private readonly program: CheckedProgram;
   /** For each `ref` parameter, the variables that it may stand for. */
   private readonly variables = new Map<object, Holder[]>();
+  /** The variables whose reads may have another shape than their writes. */
+  private readonly reshaped: ReadonlySet<Holder>;
 
   constructor(program: CheckedProgram) {
     this.program = program;
     for (const argument of program.parameters)
       for (const symbol of program.symbolsOf(argument))
         this.variables.set(symbol, [...(this.variables.get(symbol) ?? []), argument.variable]);
+    this.reshaped = new Set(
+      program.parameters.filter((one) => mayReshape(one, program.parameters)).map(({ variable }) => variable),
+    );
     const definitions = new Map(program.definitions.map((one) => [one.symbol as object, one]));
     const nodes = [...program.expressions, ...program.formulas];
     this.all = [
       ...program.initialLocals,
       ...program.steps.flatMap((step) => this.assignedBy(step)),
       ...nodes.flatMap((node) => assignedIn(node, definitions)),
-      ...nodes.flatMap((node) => this.assignedByPassedOperators(node, definitions)),
+      ...nodes.flatMap((node) => this.assignedByApplication(node, definitions)),
     ];
   }
 
@@ -53,8 +64,14 @@ export class Assignments {
     return [parameter, ...(this.variables.get(parameter) ?? [])];
   }
 
-  /** An application that passes an operator is the holder of its own result. */
-  private assignedByPassedOperators(
+  /** True if a read of the `ref` parameter has each value where a write has put it. A local that is read by index does not. */
+  keepsShape(parameter: CoreNestedRead['parameter']): boolean {
+    const variables = this.variables.get(parameter);
+    return variables === undefined ? parameter.arity === 0 : !variables.some((one) => this.reshaped.has(one));
+  }
+
+  /** An application that is unfolded, or that passes an operator to a built-in one, is the holder of its own result. */
+  private assignedByApplication(
     node: CoreArgument,
     definitions: ReadonlyMap<object, CoreDefinition>,
   ): readonly Assignment[] {
@@ -78,7 +95,7 @@ export class Assignments {
       case 'bind':
         return [[step.symbol, step.value]];
       case 'choose':
-        return [[step.symbol, step.set, 'element']];
+        return [[step.symbol, step.set, anyElement]];
       case 'call': {
         const { procedures } = this.program.model.spec.layout;
         const params = procedures.find(({ name }) => name === step.procedure)?.params ?? [];
@@ -100,6 +117,15 @@ export class Assignments {
   }
 }
 
+/** A macro of the spec may store a value anywhere, and a CRDT collects them. `table[1] := x` is no write of a whole `table`. */
+function mayReshape(
+  { variable, parameter, mapping, model }: ProgramParameter,
+  all: readonly ProgramParameter[],
+): boolean {
+  if (mapping.isOwnMacro === true || mapping.claim !== undefined || model === 'Crdt') return true;
+  return all.some((other) => other.variable === variable && other.parameter.arity !== parameter.arity);
+}
+
 /** The fields of a new record, or those that an EXCEPT changes. */
 export function fieldsSetBy(core: Core): readonly (readonly [name: string, value: Core])[] {
   if (core.kind === 'record') return core.fields.map(({ name, value }) => [name, value]);
@@ -117,7 +143,7 @@ function assignedIn(
 ): readonly Assignment[] {
   if (node.kind === 'record' || node.kind === 'except') return fieldsSetBy(node);
   if ('bounds' in node) return assignedByBounds(node.bounds);
-  if ('pattern' in node) return patternSymbols(node.pattern).map((name) => [name, node.set, 'element']);
+  if ('pattern' in node) return assignedByPattern(node.pattern, node.set);
   if (node.kind === 'functionApplication') {
     const used = definitionUsedBy(node.function);
     const applied = used && definitions.get(used);
@@ -137,9 +163,14 @@ function assignedIn(
 }
 
 function assignedByBounds(bounds: readonly CoreBound[]): readonly Assignment[] {
-  return bounds.flatMap((bound) =>
-    boundSymbols([bound]).map((name): Assignment => [name, bound.set, 'element']),
+  return bounds.flatMap(({ patterns, set }) =>
+    patterns.flatMap((pattern) => assignedByPattern(pattern, set)),
   );
+}
+
+function assignedByPattern(pattern: CorePattern, set: Core): readonly Assignment[] {
+  if (!isPatternTuple(pattern)) return [[pattern, set, anyElement]];
+  return pattern.map((name, position) => [name, set, [...anyElement, { key: position + 1 }]]);
 }
 
 /** With `Later[t \in Nat] == t + 1`, the application `Later[clock]` gives `t` a time. */
@@ -147,5 +178,5 @@ function assignedByKey({ bounds }: CoreFunctionDefinition, args: readonly Core[]
   const names = boundSymbols(bounds);
   if (names.length === args.length) return names.map((name, position) => [name, args[position] as Core]);
   // Some key is a tuple, and each of its elements has a name.
-  return names.flatMap((name) => args.map((key): Assignment => [name, key, 'element']));
+  return names.flatMap((name) => args.map((key): Assignment => [name, key, anyElement]));
 }

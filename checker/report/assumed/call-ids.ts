@@ -24,9 +24,10 @@ export function callIdNotes(program: CheckedProgram): readonly Note[] {
   const uses = new IdUses(program, endpoints);
   // A formula such as `current \in 0..MaxCalls` only describes the model, unless callers see the ids in their replies.
   const repliesWithId = program.expressions.some((node) => uses.isReplyWithId(node));
+  const isClaimOnIds = (node: CoreArgument): boolean =>
+    repliesWithId ? uses.takesIdAsNumber(node) && !boundsKeys(node, program) : comparesReplyWithId(node);
   const use =
-    program.expressions.find((node) => uses.takesIdAsNumber(node)) ??
-    program.formulas.find((node) => (repliesWithId ? uses.takesIdAsNumber(node) : comparesReplyWithId(node)));
+    program.expressions.find((node) => uses.takesIdAsNumber(node)) ?? program.formulas.find(isClaimOnIds);
   if (use === undefined) return orderNotes(program, endpoints, uses, repliesWithId);
   const text = `Assumed: calls have the ids 1, 2, 3 and so on (${placeTextOf(use.span)}). Real ids are large and have gaps. Count the calls in a variable of your own, and use Cardinality(DOMAIN f) for a function on ids`;
   return [note('call-id', text)];
@@ -224,6 +225,15 @@ function comparesReplyWithId(node: CoreArgument): boolean {
   const fields = isComparison(node) ? operandsOf(node).filter((operand) => operand.kind === 'field') : [];
   const records = new Set(fields.map(({ record }) => (record.kind === 'name' ? record.symbol : record)));
   return records.size === 1 && ['id', 'reply'].every((name) => fields.some((field) => field.name === name));
+}
+
+/** True for the test in `\A id \in DOMAIN open : id \in 1..MaxCalls`, which is the type of a table and no claim on a reply. */
+function boundsKeys(node: CoreArgument, { formulas }: CheckedProgram): boolean {
+  if (!isComparison(node)) return false;
+  const keys: readonly object[] = formulas
+    .flatMap((one) => (one.kind === 'quantifier' ? one.bounds : []))
+    .flatMap(({ patterns, set }) => (operatorOf(set) === 'DOMAIN' ? patterns : []));
+  return operandsOf(node).some((operand) => operand.kind === 'name' && keys.includes(operand.symbol));
 }
 
 /** A sequence, or a function such as `[i \in 1..n |-> 0]`. */

@@ -2,7 +2,7 @@
 import { anyCore, hasBehaviour, stepExpressions } from '../../../compiler/internals.ts';
 import type { Core, CoreArgument, LoweredArchetype, Span, Step } from '../../../compiler/internals.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
-import { constantOf, nodesBehind } from '../../model/plan/time-uses.ts';
+import { constantOf } from '../../model/plan/time-uses.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { allStepsOf, initialExpressionsOf, placeTextOf } from './checked-program.ts';
@@ -14,7 +14,6 @@ import { timesFrom } from './times.ts';
 
 const divisions: readonly unknown[] = ['\\div', '%'];
 const arithmetic: readonly unknown[] = ['+', '-', '*', '\\div', '..'];
-const keepingStamps: readonly unknown[] = ['+', '*', ':>'];
 /** Times this, a time of this century exceeds the largest integer, 2^53. */
 const overflowingFactor = 5000;
 
@@ -53,15 +52,15 @@ function nodesWith({ model }: CheckedProgram, processes: readonly number[]): num
   return (model.placement?.nodes ?? []).filter((node) => node.some((one) => processes.includes(one))).length;
 }
 
-/** Finds the values that tell a time: in any unit, rounded as in `(clock \div 60) * 60`, or as a key as in `clock :> entry`. */
+/** Finds the values that tell a time: in any unit, or rounded as in `(clock \div 60) * 60`. */
 function stampsFrom(program: CheckedProgram, clocks: readonly ProgramParameter[]): DataFlow {
   const times = timesFrom(program, clocks, { inAnyUnit: true });
   return new DataFlow(program, {
+    resources: clocks,
     decide(core, stamps) {
-      if (times.carries(core)) return true;
-      // The result at a key is not that key.
-      if (core.kind === 'functionApplication') return false;
-      if (!keepingStamps.includes(operatorOf(core))) return undefined;
+      const operator = operatorOf(core);
+      if (operator === '-' || operator === '\\div') return times.carries(core);
+      if (operator !== '+' && operator !== '*') return undefined;
       return operandsOf(core).some((operand) => stamps.carries(operand));
     },
   });
@@ -79,7 +78,8 @@ function sendingOfTime(program: CheckedProgram, times: DataFlow): Span | undefin
         .filter((step) => step.kind === 'write')
         .filter((step) => crossesNodes(step, declaration)),
     )
-    .find(({ value }) => times.carries(value) || times.carriesInField(value))?.span;
+    .find(({ value }) => times.carries(value) || times.carriesInKey(value) || times.carriesInField(value))
+    ?.span;
 }
 
 type ExpressionTest = (node: CoreArgument) => boolean;
@@ -94,7 +94,7 @@ function placeOnSeveralNodes(
     const expressions = program
       .bodiesOf(declaration)
       .flatMap((body) => [...allStepsOf(body).flatMap(stepExpressions), ...initialExpressionsOf(body)]);
-    const use = nodesBehind(program.model.spec, expressions).find(isWanted);
+    const use = program.unfoldings.nodesBehind(expressions).find(isWanted);
     return use === undefined ? [] : [{ declaration, span: use.span }];
   });
   const processes = uses.flatMap(({ declaration }) => program.processesOf(declaration));

@@ -9,13 +9,13 @@
  * but the `DOMAIN` of that table does.
  */
 import { coreChildren, definitionUsedBy, isExpression } from '../../../compiler/internals.ts';
-import type { Core, CoreArgument, CoreFunctionApplication } from '../../../compiler/internals.ts';
+import type { Core, CoreArgument, CoreExcept, CoreFunctionApplication } from '../../../compiler/internals.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { assignmentsOf, fieldsSetBy } from './assignments.ts';
 import type { Assignments, Holder } from './assignments.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { at, below, keysOfFunction, passedThrough, stepTo } from './paths.ts';
-import type { Placed } from './paths.ts';
+import type { Path, Placed } from './paths.ts';
 
 export interface Origin {
   /** The arguments whose reads give such a value. */
@@ -38,6 +38,8 @@ export class DataFlow {
   /** Follows the records that have such a value in a field. It is built at its first use. */
   private records: DataFlow | undefined;
   private readonly assignments: Assignments;
+  /** What `@` has, while the flow is inside an EXCEPT. */
+  private old = nowhere;
 
   constructor(program: CheckedProgram, origin: Origin) {
     this.program = program;
@@ -46,9 +48,8 @@ export class DataFlow {
     for (const { variable } of origin.resources ?? []) this.add(variable, anywhere);
     for (let hasGrown = true; hasGrown;) {
       hasGrown = false;
-      for (const [target, value, part] of this.assignments.all) {
-        const places = part === 'element' ? at({}, this.insidesOf(value)) : this.placesIn(value);
-        hasGrown = this.add(target, places) || hasGrown;
+      for (const [target, value, part = []] of this.assignments.all) {
+        hasGrown = this.add(target, partAt(part, this.placesIn(value))) || hasGrown;
       }
     }
   }
@@ -67,7 +68,7 @@ export class DataFlow {
     return this.heldBy(holder).some(isOutsideKeys);
   }
 
-  /** True if the value is a record, or has one inside, with a field that carries such a value. */
+  /** True if the value is a record, or has one inside, with a field that has such a value, if only as a key. */
   carriesInField(core: Core): boolean {
     const { program } = this;
     // A read of an endpoint or a task does not give back the record that was written to it.
@@ -80,7 +81,8 @@ export class DataFlow {
         )
           return false;
         return (
-          fieldsSetBy(one).some(([, value]) => this.carries(value) || records.carries(value)) || undefined
+          fieldsSetBy(one).some(([, value]) => this.placesIn(value).length > 0 || records.carries(value)) ||
+          undefined
         );
       },
     });
@@ -92,14 +94,17 @@ export class DataFlow {
     const decided = this.origin.decide?.(core, this);
     if (decided !== undefined) return decided ? anywhere : nowhere;
     const placesIn = (part: Core): readonly Placed[] => this.placesIn(part);
-    const insidesOf = (part: Core): readonly Placed[] => this.insidesOf(part);
+    const insidesOf = (part: Core): readonly Placed[] => withInsides(placesIn(part));
     switch (core.kind) {
       case 'name':
         return this.heldBy(core.symbol);
       case 'temporary':
         return this.heldBy(core.temporary);
-      case 'nestedRead':
-        return this.assignments.behind(core.parameter).flatMap((holder) => this.heldBy(holder));
+      case 'nestedRead': {
+        const places = this.assignments.behind(core.parameter).flatMap((holder) => this.heldBy(holder));
+        const isUnsure = places.some(isOutsideKeys) && !this.assignments.keepsShape(core.parameter);
+        return isUnsure ? [...places, ...anywhere] : places;
+      }
       case 'field':
         return this.heldBy(core.name);
       case 'tuple':
@@ -115,17 +120,10 @@ export class DataFlow {
         return at({}, insidesOf(core.set));
       case 'functionApplication':
         return [...at(stepTo(core.args), insidesOf(core.function)), ...this.placesAsField(core)];
-      case 'except': {
-        // The holder of a field is its name.
-        const ofElements = core.updates.filter(({ path }) => path.at(-1)?.kind !== 'string');
-        const updated = ofElements.flatMap(({ path, value }) =>
-          below(
-            path.map((index) => stepTo([index])),
-            placesIn(value),
-          ),
-        );
-        return [...placesIn(core.base), ...updated];
-      }
+      case 'except':
+        return this.placesAfter(core);
+      case 'atSign':
+        return this.old;
       default: {
         const used = definitionUsedBy(core);
         if (used !== undefined) return this.heldBy(used);
@@ -136,12 +134,18 @@ export class DataFlow {
     }
   }
 
-  /** The same places, spelt out far enough that an operator can take an element of an element. */
-  private insidesOf(core: Core): readonly Placed[] {
-    return this.placesIn(core).flatMap(({ path }) => {
-      if (path.length === 0) return [{ path }, { path: [{}] }, { path: [{}, {}] }];
-      return path.length === 1 ? [{ path }, { path: [...path, {}] }] : { path };
+  private placesAfter({ base, updates }: CoreExcept): readonly Placed[] {
+    const before = this.placesIn(base);
+    // The holder of a field is its name.
+    const ofElements = updates.filter(({ path }) => path.at(-1)?.kind !== 'string');
+    const outerOld = this.old;
+    const added = ofElements.flatMap(({ path, value }) => {
+      const place = path.map((index) => stepTo([index]));
+      this.old = partAt(place, before);
+      return below(place, this.placesIn(value));
     });
+    this.old = outerOld;
+    return [...before, ...added];
   }
 
   /** `call["id"]` means the same as `call.id`. */
@@ -171,6 +175,21 @@ export class DataFlow {
     }
     return known.size > size;
   }
+}
+
+/**
+ * `at` and `passedThrough` take a path for an exact place, and would find nothing in `Head(queue)` if the value is anywhere
+ * in `queue`. So this adds the elements below short paths, down to the element of an element.
+ */
+function withInsides(places: readonly Placed[]): readonly Placed[] {
+  return places.flatMap(({ path }) => {
+    if (path.length === 0) return [{ path }, { path: [{}] }, { path: [{}, {}] }];
+    return path.length === 1 ? [{ path }, { path: [...path, {}] }] : { path };
+  });
+}
+
+function partAt(path: Path, places: readonly Placed[]): readonly Placed[] {
+  return path.reduce((outer, step) => at(step, withInsides(outer)), places);
 }
 
 function isOutsideKeys({ path }: Placed): boolean {

@@ -79,8 +79,11 @@ export class InputFlow {
     const deliveries = deliveriesIn(program);
     while (this.hasGrown) {
       this.hasGrown = false;
-      for (const [target, value, part] of assignments)
-        this.add(target, part === 'element' ? at({}, this.passedIn(value)) : this.passedIn(value));
+      for (const [target, value, part = []] of assignments)
+        this.add(
+          target,
+          part.reduce((passed, step) => at(step, passed), this.passedIn(value)),
+        );
       for (const [receiver, { value }] of deliveries)
         this.add(
           receiver,

@@ -15,7 +15,7 @@ export function timesFrom(
     if (inAnyUnit && operator === '\\div') return flow.carries(operandsOf(core)[0] as Core);
     return operator === '+' ? operandsOf(core).some((operand) => flow.carries(operand)) : undefined;
   };
-  // A flow takes nothing back. So it must know that `start` holds a time before it first meets `clock - start`.
+  // A variable that has got a time once keeps it. So the flow must know that `start` holds a time before it first meets `clock - start`.
   const withoutDifferences = new DataFlow(program, { resources: clocks, decide: isSumOrQuotientOfTime });
   return new DataFlow(program, {
     resources: clocks,

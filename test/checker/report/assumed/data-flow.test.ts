@@ -16,6 +16,9 @@ function doubtsOnSending(message: string): Promise<readonly string[]> {
         Even[t \in Nat] == IF t % 2 = 0 THEN t ELSE Even[t + 1]
         Map(F(_), s) == [i \in DOMAIN s |-> F(s[i])]
         Larger(a, b) == IF a > b THEN a ELSE b  Age(a, b) == a - b
+        RECURSIVE Fold(_, _, _)
+        Fold(F(_, _), base, s) == IF s = <<>> THEN base ELSE F(Head(s), Fold(F, base, Tail(s)))
+        Without(f, k) == [x \in DOMAIN f \ {k} |-> f[x]]
         AnyOf(S) == CHOOSE one \in S : TRUE
       }
       archetype A(ref net[_], ref clock) variables now; { a: now := clock; net[3 - self] := ${message} }
@@ -51,6 +54,12 @@ it.each([
   'Postponed[now]',
   'Map(Later, Map(LAMBDA t : t, <<now>>))',
   'Last(<<now>>)',
+  '[<<<<1, now>>>> EXCEPT ![1] = Tail(@)][1][1]',
+  '[due |-> now :> "job"]',
+  tla`<<(now \div 2) * 2>>[1]`,
+  'Fold(First, 0, <<now>>)',
+  'DOMAIN Without(now :> 1, 9)',
+  tla`{pair[1] : <<n, pair>> \in {<<1, <<now, 2>>>>}}`,
   '<<now, 1>>[1]',
   '<<now, 1>>[self]',
   'Head(Append(<<>>, <<1, now>>))[2]',
@@ -84,6 +93,9 @@ it.each([
   'MapThenFoldSet(First, 0, LAMBDA t : 1, AnyOf, {now})',
   'Pointwise(<<1>>, <<now>>, First)',
   'Remove(<<1>>, now)',
+  'Fold(LAMBDA t, count : count + 1, 0, <<now>>)',
+  'IF Without(now :> 1, now) = <<>> THEN DOMAIN Without(1 :> 1, 2) ELSE {}',
+  tla`{n : <<t, n>> \in {<<now, 1>>}}`,
   '<<now, 1>>[2]',
   'Head(Append(<<>>, <<now, 1>>))[2]',
   '(now :> "job")[now]',
@@ -99,18 +111,20 @@ it.each([
   expect(await doubtsOnSending(message)).toEqual([]);
 });
 
-it.each([['SelectSeq(<<clock>>, LAMBDA t : t >= 1) # <<>>'], ['Quantify({clock}, LAMBDA t : t >= 1) = 1']])(
-  'a test gets the elements that it selects: %s',
-  async (guard) => {
-    const notes = await notesOf('clock-skew', {
-      modules: 'FiniteSetsExt',
-      algorithm: tla`archetype A(ref clock) { a: await ${guard} }
+it.each([
+  'SelectSeq(<<clock>>, LAMBDA t : t >= 1) # <<>>',
+  'Quantify({clock}, LAMBDA t : t >= 1) = 1',
+  'Some(LAMBDA t : t >= 1, {clock})',
+])('a test gets the elements that it selects: %s', async (guard) => {
+  const notes = await notesOf('clock-skew', {
+    modules: 'FiniteSetsExt',
+    algorithm: tla`define { Some(P(_), S) == \E x \in S : P(x) }
+      archetype A(ref clock) { a: await ${guard} }
       variables time = NewClock(1);
       process (P \in 1..2) == instance A(ref time) mapping @1 via Clock;`,
-    });
-    expect(notes).toEqual([expect.stringContaining('at a fixed time')]);
-  },
-);
+  });
+  expect(notes).toEqual([expect.stringContaining('at a fixed time')]);
+});
 
 describe('two applications of one helper stay apart', () => {
   const doubtsOn = (code: string): Promise<readonly string[]> =>
@@ -146,6 +160,18 @@ describe('the ids of calls', () => {
   const inTable = '(c.id :> c.request) @@ log';
   const durable = (): ReturnType<typeof withSettings> => withSettings('archetypes: { A: { durable: true } }');
 
+  it('may be bounded by the type of a table', async () => {
+    const claiming = (formula: string): Case => ({
+      ...keeping(inTable, 'c.id'),
+      units: `Claim == ${formula}`,
+      config: 'INVARIANT Claim',
+    });
+    expect(await notesOf('call-id', claiming(tla`\A id \in DOMAIN log : id \in 1..2 /\ id <= 2`))).toEqual(
+      [],
+    );
+    expect(await notesOf('call-id', claiming(tla`\A id \in DOMAIN log : id % 3 # 0`))).toHaveLength(1);
+  });
+
   it('are not the other element of a pair', async () => {
     const inPairs = 'Append(log, <<c.id, c.request>>)';
     expect(await notesOf('call-id', keeping(inPairs, 'Head(log)[2] + 1'))).toEqual([]);
@@ -169,3 +195,28 @@ describe('the ids of calls', () => {
     expect(notes).toContainEqual(expect.stringContaining('a later call has a larger id'));
   });
 });
+
+it.each([
+  { writer: 'ref table[_]', mapping: '', write: 'table[1] := <<"job", clock>>', read: 'table[1][2]' },
+  {
+    writer: 'ref table',
+    mapping: 'mapping @1 via Boxing',
+    write: 'table := <<"job", clock>>',
+    read: 'table[1][2]',
+  },
+])(
+  'a time is followed if its variable is read in another shape: $write',
+  async ({ writer, mapping, write, read }) => {
+    const notes = await notesOf('clock-skew', {
+      algorithm: tla`mapping macro Boxing { read { yield $variable } write { yield <<$value>> } }
+      archetype AWriter(${writer}, ref clock) { w: ${write} }
+      archetype AReader(ref table, ref net[_]) { r: net[3] := ${read} }
+      archetype ASink(ref net[_], ref clock) { s: await clock >= net[self] }
+      variables network = NewMailboxes({3}), time = NewClock(1), shared = <<<<"none", 0>>>>;
+      process (W = 1) == instance AWriter(${writer.replace('table', 'shared')}, ref time) ${mapping} mapping @2 via Clock;
+      process (R = 2) == instance AReader(ref shared, ref network[_]) mapping @2[_] via TcpMailbox;
+      process (S = 3) == instance ASink(ref network[_], ref time) mapping @1[_] via TcpMailbox mapping @2 via Clock;`,
+    });
+    expect(notes).toEqual([expect.stringContaining('one sends it to another')]);
+  },
+);

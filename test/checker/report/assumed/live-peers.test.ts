@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { reportOf, withSettings } from './specs.ts';
+import { notesOf, reportOf, withSettings } from './specs.ts';
 
 interface Watch {
   /** The watcher's last statement. It has sent a ping, which the peer answers. */
@@ -35,7 +35,7 @@ const suspicionOr = (onAnswer: string): string =>
 
 it('a loop that only a suspicion ends is doubted', async () => {
   expect(await notesOn({ wait: suspicionOr('goto send') })).toEqual([
-    expect.stringMatching(/^suspicion: .* If they stay alive, the property Ends is violated/),
+    expect.stringMatching(/^suspicion: .* If the peers stay alive, the property Ends is violated/),
   ]);
 });
 
@@ -60,4 +60,20 @@ it('the verdict says if the model is too large for that search', async () => {
   expect(await notesOn({ wait: suspicionOr('skip'), work })).toEqual([
     expect.stringMatching(/^scope: .* Liveness was not checked with peers that stay alive/),
   ]);
+});
+
+it('the process that answers for a peer keeps running too', async () => {
+  const notes = await notesOf('suspicion', {
+    algorithm: `archetype ARelay(ref net[_], next) { serve: while (TRUE) { net[next] := net[self] } }
+      archetype AWatcher(ref net[_], ref fd[_]) { send: net["peer"] := "ping"; wait:\n${suspicionOr('skip')} }
+      variables network = NewMailboxes({"watcher", "peer", "worker"});
+      process (Peer = "peer") == instance ARelay(ref network[_], "worker") mapping @1[_] via TcpMailbox;
+      process (Worker = "worker") == instance ARelay(ref network[_], "watcher") mapping @1[_] via TcpMailbox;
+      fair process (Watcher = "watcher") == instance AWatcher(ref network[_], NewFailureDetector({"peer"}))
+        mapping @1[_] via TcpMailbox mapping @2[_] via FailureDetector;`,
+    units: 'Ends == <>(pc["watcher"] = "Done")',
+    config: 'PROPERTY Ends',
+    options: await withSettings('{}'),
+  });
+  expect(notes).toEqual([]);
 });
