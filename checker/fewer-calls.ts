@@ -21,7 +21,7 @@ import { note } from './report/notes.ts';
 import type { Note } from './report/notes.ts';
 import { effectOf, inSilence } from './report/outside-search.ts';
 import type { SearchOutcome } from './search/index.ts';
-import { checkSmallVariant, initialValuesOf, splitPropertiesOf, variantOf } from './small-variants.ts';
+import { checkSmallVariant, initialValuesOf, livenessCopyOf, splitPropertiesOf } from './small-variants.ts';
 
 /** All searches together generate about this many states. Even a search of few states takes milliseconds. */
 const MOST_STATES = 5000;
@@ -75,9 +75,7 @@ async function withFewerCalls(
   first: SearchOutcome,
   options: ExploreOptions,
 ): Promise<Result> {
-  const merging = variantOf(model, (unchanged, visit) => unchanged.initialStates(visit));
-  // A search with a SYMMETRY may leave liveness undecided.
-  const copy = (merging.withoutSymmetry() ?? merging) as ExecutableModel;
+  const copy = livenessCopyOf(model);
   const limits = inSilence(model, () => CallLimits.of(initialValuesOf(copy), slots));
   if (limits === undefined) return untried;
   let conjuncts = splitPropertiesOf(copy);

@@ -17,7 +17,7 @@ import { note } from './report/notes.ts';
 import type { Note } from './report/notes.ts';
 import { effectOf, inSilence } from './report/outside-search.ts';
 import type { SearchOutcome } from './search/index.ts';
-import { checkSmallVariant, initialValuesOf, variantOf } from './small-variants.ts';
+import { checkSmallVariant, initialValuesOf, livenessCopyOf } from './small-variants.ts';
 
 /**
  * @param first The outcome of the search that has found no violation.
@@ -36,9 +36,7 @@ export async function livePeerNotes(
   const peers = new UnfairPeers(model);
   if (peers.detectors.length === 0) return [];
 
-  const merging = variantOf(model, (unchanged, visit) => unchanged.initialStates(visit));
-  // A search with a SYMMETRY may leave liveness undecided.
-  const copy = (merging.withoutSymmetry() ?? merging) as ExecutableModel;
+  const copy = livenessCopyOf(model);
   const starts = inSilence(model, () => initialValuesOf(copy));
   const watched = [...new Set(starts.flatMap((values) => peers.watchedIn(values)))];
   if (watched.length === 0) return [];

@@ -37,6 +37,12 @@ export function variantOf(
   });
 }
 
+/** Such a copy with the model's own initial states. It has no SYMMETRY, since a search with one may leave liveness undecided. */
+export function livenessCopyOf(model: ExecutableModel): ExecutableModel {
+  const merging = variantOf(model, (unchanged, visit) => unchanged.initialStates(visit));
+  return (merging.withoutSymmetry() ?? merging) as ExecutableModel;
+}
+
 export function initialValuesOf(model: ExecutableModel): readonly SlotValues[] {
   const starts: SlotValues[] = [];
   model.initialStates((state) => starts.push(model.valuesOf(state).slice()));

@@ -7,7 +7,7 @@
 import { appliedTo, definitionUsedBy } from '../../../compiler/internals.ts';
 import type { Core, CoreArgument, CoreDefinition } from '../../../compiler/internals.ts';
 
-/** What one application of a built-in operator calls. */
+/** The calls that a built-in operator makes in one application. */
 export interface BuiltInCalls {
   /** The parameters of the called operators, each with its argument. */
   readonly parameters: readonly (readonly [parameter: object, value: Core])[];

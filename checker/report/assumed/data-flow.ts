@@ -38,7 +38,7 @@ export class DataFlow {
   /** Follows the records that have such a value in a field. It is built at its first use. */
   private records: DataFlow | undefined;
   private readonly assignments: Assignments;
-  /** What `@` has, while the flow is inside an EXCEPT. */
+  /** The places inside the old value `@`, while the flow evaluates an update of an EXCEPT. */
   private old = nowhere;
 
   constructor(program: CheckedProgram, origin: Origin) {

@@ -35,7 +35,7 @@ interface Argument {
 
 /** The surroundings of an expression, mostly the application of the operator in whose body it is. */
 interface Scope {
-  /** What each parameter has. */
+  /** The argument of each parameter. */
   readonly args: ReadonlyMap<object, Argument>;
   /** The number of such applications around it, itself included. */
   readonly depth: number;
