@@ -115,6 +115,8 @@ export class Host {
       directory: planned.directory,
       strict: true,
       listen: addresses.address,
+      // The manual asks a node without an address and a directory for a name, or its lives count as separate senders.
+      ...(this.client !== undefined && planned.directory === undefined && { hub: { name: planned.name } }),
       peers: (id) => wiring.addressesOf(id)?.address,
     });
     this.openMilliseconds = cluster.world.nowMilliseconds;
