@@ -5,7 +5,7 @@
  * An id may travel in any container, also as a key. So the rule takes all that is computed from a call for a possible id,
  * apart from its request. It doubts only an answer whose id has nothing to do with the calls of its endpoint.
  */
-import { coreChildren, definitionUsedBy, isExpression, substituted } from '../../../compiler/internals.ts';
+import { coreChildren, isExpression, substituted } from '../../../compiler/internals.ts';
 import type { Core, CoreArgument } from '../../../compiler/internals.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { note } from '../notes.ts';
@@ -64,7 +64,7 @@ function flowOfCalls(
 
 /** The field `id` of an answer, also in `Answer(id, reply)`. The whole answer if it has another form. */
 function idOf(program: CheckedProgram, answer: Core): Core {
-  const definition = program.definitions.find(({ symbol }) => symbol === definitionUsedBy(answer));
+  const definition = program.definitionUsedBy(answer);
   const record =
     answer.kind === 'apply' && definition?.kind === 'operator'
       ? substituted(definition.body, definition.params, answer.args)

@@ -49,13 +49,12 @@ export class Assignments {
     this.reshaped = new Set(
       program.parameters.filter((one) => mayReshape(one, program.parameters)).map(({ variable }) => variable),
     );
-    const definitions = new Map(program.definitions.map((one) => [one.symbol as object, one]));
     const nodes = [...program.expressions, ...program.formulas];
     this.all = [
       ...program.initialLocals,
       ...program.steps.flatMap((step) => this.assignedBy(step)),
-      ...nodes.flatMap((node) => assignedIn(node, definitions)),
-      ...nodes.flatMap((node) => this.assignedByApplication(node, definitions)),
+      ...nodes.flatMap((node) => assignedIn(node, program.definitions)),
+      ...nodes.flatMap((node) => this.assignedByApplication(node)),
     ];
   }
 
@@ -71,13 +70,10 @@ export class Assignments {
   }
 
   /** An application that is unfolded, or that passes an operator to a built-in one, is the holder of its own result. */
-  private assignedByApplication(
-    node: CoreArgument,
-    definitions: ReadonlyMap<object, CoreDefinition>,
-  ): readonly Assignment[] {
+  private assignedByApplication(node: CoreArgument): readonly Assignment[] {
     const unfolded = this.program.unfoldings.of(node);
     if (unfolded !== undefined) return [[node, unfolded]];
-    const { parameters, results } = builtInCallsOf(node, definitions);
+    const { parameters, results } = builtInCallsOf(node, this.program.definitions);
     return [...parameters, ...results.map((result): Assignment => [node, result])];
   }
 

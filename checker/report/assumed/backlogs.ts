@@ -142,6 +142,7 @@ function obstacleOf(program: CheckedProgram, routes: MessageRoutes, burst: Burst
     replyTo(routes, sender, relays) ??
     (isCircle ? `its reader still sends at ${labelOf(bursts[0] ?? burst)}` : undefined) ??
     lastingBacklogAmong(program, [burst, ...relays]) ??
+    unreadChannelAmong(program, routes, relays) ??
     readerWithoutLoop(program, readers, burst)
   );
 }
@@ -290,6 +291,20 @@ function sendsItselfTwice({ section, send }: SendingLoop): boolean {
 
 function lastingBacklogAmong(program: CheckedProgram, loops: readonly SendingLoop[]): string | undefined {
   return loops.map((loop) => lastingBacklog(program, loop)).find((text) => text !== undefined);
+}
+
+/**
+ * Describes a relay that blocks for ever once it has filled a channel. The model's constants may be too small to show that.
+ * This counts only with settings, because a released program may read the channel in its host.
+ */
+function unreadChannelAmong(
+  program: CheckedProgram,
+  routes: MessageRoutes,
+  relays: readonly SendingLoop[],
+): string | undefined {
+  if (!program.hasSettings) return undefined;
+  const relay = relays.find((one) => one.sender.model === 'Channel' && routes.readersOf(one).length === 0);
+  return relay && `${labelOf(relay)} fills ${relay.sender.variable.name}, which no archetype reads`;
 }
 
 /** Describes a mailbox whose reader stops before the sender does. */

@@ -3,6 +3,8 @@
  *
  *     SelectSeq(deadlines, LAMBDA due : due > clock)      calls the LAMBDA with each deadline
  *     FoldSeq(Later, 0, deadlines)                        calls `Later`, and has its result or 0
+ *
+ * A built-in sum such as `SumSet(ids)` counts as a fold that calls `+`.
  */
 import { appliedTo, definitionUsedBy } from '../../../compiler/internals.ts';
 import type { Core, CoreArgument, CoreDefinition } from '../../../compiler/internals.ts';
@@ -61,6 +63,17 @@ const selectingOrSorting: readonly string[] = [
   'RestrictValues',
 ];
 
+/** These add or multiply the elements of their first argument, or the keys of a bag. */
+const sums: ReadonlyMap<string, { readonly operator: '+' | '*'; readonly isOverKeys?: true }> = new Map([
+  ['SumSet', { operator: '+' }],
+  ['SumSeq', { operator: '+' }],
+  ['SumFunction', { operator: '+' }],
+  ['SumFunctionOnSet', { operator: '+' }],
+  ['SumBag', { operator: '+', isOverKeys: true }],
+  ['ProductSet', { operator: '*' }],
+  ['ProductBag', { operator: '*', isOverKeys: true }],
+] as const);
+
 const noCalls: BuiltInCalls = { parameters: [], results: [] };
 
 /**
@@ -86,6 +99,18 @@ export function builtInCallsOf(node: CoreArgument, definitions: Definitions): Bu
     const step = call(0, [mapping.result, node]);
     return { parameters: [...mapping.parameters, ...step.parameters], results: [operand(1), step.result] };
   }
+  const sum = sums.get(name);
+  if (sum !== undefined) {
+    const element = (sum.isOverKeys ? anyKeyOf : anyElementOf)(operand(0));
+    return { parameters: [], results: [stepOfSum(node, sum.operator, element)] };
+  }
+  if (name === 'MapThenSumSet') {
+    const { parameters, result } = call(0, [anyElementOf(operand(1))]);
+    return { parameters, results: [stepOfSum(node, '+', result)] };
+  }
+  if (name === 'BagOfAll') return { parameters: call(0, [anyKeyOf(operand(1))]).parameters, results: [] };
+  if (name === 'RestrictDomain')
+    return { parameters: call(1, [anyKeyOf(operand(0))]).parameters, results: [] };
   if (name === 'Pointwise') {
     const { parameters, result } = call(2, [anyElementOf(operand(0)), anyElementOf(operand(1))]);
     return { parameters, results: [{ kind: 'set', elements: [result], span: node.span }] };
@@ -103,6 +128,11 @@ function callOf(operator: CoreArgument, args: readonly Core[], definitions: Defi
     return { parameters: [], result: appliedTo(operator, args, operator) };
   const parameters = called.params.map((parameter, position) => [parameter, args[position] as Core] as const);
   return { parameters, result: called.body };
+}
+
+/** `term + term` or `term * term`, at the place of the whole sum. */
+function stepOfSum(sum: Extract<Core, { kind: 'apply' }>, name: '+' | '*', term: Core): Core {
+  return { ...sum, operator: { ...sum.operator, name }, args: [term, term] };
 }
 
 /** A `CHOOSE` without a name or a condition. The flows of data treat the elements of a set, a sequence and a function alike. */

@@ -12,10 +12,11 @@ import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { placeTextOf } from './checked-program.ts';
 import { fieldsSetBy } from './assignments.ts';
+import { builtInCallsOf } from './built-in-calls.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { DataFlow, isComparison, isOrdering, operandsOf, operatorOf } from './data-flow.ts';
 
-const arithmetic: readonly unknown[] = ['+', '-', '*', '..', '%', '\\div'];
+const arithmetic: readonly unknown[] = ['+', '-', '-.', '*', '^', '..', '%', '\\div'];
 const ofSequences: readonly unknown[] = ['Len', 'Head', 'Tail', 'Append', 'SubSeq', 'SelectSeq', '\\o'];
 
 export function callIdNotes(program: CheckedProgram): readonly Note[] {
@@ -136,6 +137,9 @@ class IdUses {
     const others = operands.filter((operand) => !this.ids.carries(operand));
     const hasId = others.length < operands.length;
     if (arithmetic.includes(operatorOf(node))) return hasId;
+    // `FoldSet(+, 0, ids)` and `SumSet(ids)` have no application of `+` in their text.
+    const { results } = builtInCallsOf(node, this.program.definitions);
+    if (results.length > 0) return results.some((result) => this.takesIdAsNumber(result));
     if (isComparison(node)) return hasId && others.some((one) => this.isCount(one));
     if (ofSequences.includes(operatorOf(node)))
       return this.valuesOf(operands[0] as Core).some((one) => this.hasIdAsKey(one));

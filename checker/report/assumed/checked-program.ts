@@ -1,6 +1,7 @@
 /** The facts about a spec's archetypes that several rules need. */
 import {
   coreNodes,
+  definitionUsedBy,
   hasBehaviour,
   isOfLibrary,
   stepExpressions,
@@ -57,6 +58,7 @@ export class CheckedProgram {
   private knownExpressions: readonly CoreArgument[] | undefined;
   private knownFormulas: readonly CoreArgument[] | undefined;
   private fairProcesses: ReadonlySet<number | undefined> | undefined;
+  private knownDefinitions: ReadonlyMap<object, CoreDefinition> | undefined;
   private readonly searches = new Map<string, readonly Vertex[]>();
   private readonly queues = new Map<number, readonly Queue[]>();
   private readonly symbols = new Map<ProgramParameter, ReadonlySet<object>>();
@@ -151,10 +153,20 @@ export class CheckedProgram {
     return this.fairProcesses.has(process);
   }
 
-  /** The definitions of the module, and those in a LET among `expressions`. */
-  get definitions(): readonly CoreDefinition[] {
-    const local = this.expressions.flatMap((node) => (node.kind === 'let' ? node.definitions : []));
-    return [...this.model.spec.bound.spec.operators.map(({ definition }) => definition), ...local];
+  /** By their symbols, the definitions of the module, and those in a LET among `expressions`. */
+  get definitions(): ReadonlyMap<object, CoreDefinition> {
+    if (this.knownDefinitions === undefined) {
+      const ofModule = this.model.spec.bound.spec.operators.map(({ definition }) => definition);
+      const local = this.expressions.flatMap((node) => (node.kind === 'let' ? node.definitions : []));
+      this.knownDefinitions = new Map([...ofModule, ...local].map((one) => [one.symbol, one]));
+    }
+    return this.knownDefinitions;
+  }
+
+  /** The one of them that an expression names or applies. */
+  definitionUsedBy(node: CoreArgument): CoreDefinition | undefined {
+    const symbol = definitionUsedBy(node);
+    return symbol && this.definitions.get(symbol);
   }
 
   /** The arguments that get this resource. Binding those of a large spec takes time, so it looks for the macro first. */

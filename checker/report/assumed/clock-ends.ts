@@ -5,7 +5,7 @@
  * This rule finds the comparisons of a time with a constant beyond the clock's end. unreached/late-failures.ts looks for the
  * delays that are computed, or that only exceed the end together.
  */
-import { definitionUsedBy, isExpression } from '../../../compiler/internals.ts';
+import { isExpression } from '../../../compiler/internals.ts';
 import type { Core, CoreArgument } from '../../../compiler/internals.ts';
 import { asClock } from '../../model/machine/clocks.ts';
 import { constantOf, nodesBehind } from '../../model/plan/time-uses.ts';
@@ -52,7 +52,7 @@ function timeOfChange(
   const hasTime = (core: Core): boolean => {
     if (times.carries(core)) return true;
     if (core.kind === 'let') return hasTime(core.body);
-    const definition = program.definitions.find(({ symbol }) => symbol === definitionUsedBy(core));
+    const definition = program.definitionUsedBy(core);
     if (definition?.kind === 'operator')
       return isSum(definition.body) && operandsOf(definition.body).some((part) => times.carries(part));
     return isSum(core) && operandsOf(core).some(hasTime);

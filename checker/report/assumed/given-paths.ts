@@ -66,8 +66,8 @@ function givenTextsIn(program: CheckedProgram, isIgnored: TypeTest): DataFlow {
     (one) => typesWithText(typesOfReads(one), isIgnored).length > 0,
   );
   const isTextField = textFieldTest(typesWithText(resources.flatMap(typesOfReads), isIgnored));
-  const ownDefinitions = new Map<unknown, CoreDefinition>(
-    program.definitions.filter(({ body }) => !isOfLibrary(body.span.source)).map((one) => [one.symbol, one]),
+  const ownDefinitions = new Map(
+    [...program.definitions].filter(([, { body }]) => !isOfLibrary(body.span.source)),
   );
   const flowWith = (hasGivenKeys: boolean): DataFlow =>
     new DataFlow(program, {

@@ -73,7 +73,7 @@ export class InputFlow {
   constructor(program: CheckedProgram, inputs: readonly Input[]) {
     this.program = program;
     this.inputs = inputs;
-    this.definitions = new Map(program.definitions.map((one) => [one.symbol, one]));
+    this.definitions = program.definitions;
     // The name of a field is no holder here, because the paths tell where a value is.
     const assignments = assignmentsOf(program).all.filter(([target]) => typeof target !== 'string');
     const deliveries = deliveriesIn(program);

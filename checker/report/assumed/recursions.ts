@@ -39,7 +39,7 @@ type Callees = ReadonlyMap<CoreDefinition, readonly CoreDefinition[]>;
 
 /** For each definition that the archetypes use, those that it calls on the stack. */
 function nestedCallsIn(program: CheckedProgram): Callees {
-  const definitions = new Map(program.definitions.map((one) => [one.symbol, one]));
+  const { definitions } = program;
   const calledIn = (nodes: readonly CoreArgument[]): readonly CoreDefinition[] =>
     nodes.flatMap((node) => {
       const symbol = definitionUsedBy(node);

@@ -77,7 +77,9 @@ export function wideInputNotes(program: CheckedProgram): readonly Note[] {
   if (misfits.length === 0) return [];
 
   const ownOperators = new Set(
-    program.definitions.filter(({ body }) => !isOfLibrary(body.span.source)).map(({ symbol }) => symbol),
+    [...program.definitions.values()]
+      .filter(({ body }) => !isOfLibrary(body.span.source))
+      .map(({ symbol }) => symbol),
   );
   const examined = new Set([
     ...program.expressions.flatMap((node) => inputsExaminedBy(node, flow, ownOperators)),

@@ -5,7 +5,7 @@
  *     await Minute(clock) > last; last := Minute(clock)
  *
  * So does `Minute(clock) >= last + 1`. The same test in an `if`, in an `either` or beside `\/`, may be the spec's way to
- * notice the wrap. So only the conjuncts of an `await` count.
+ * notice the wrap. So only the conjuncts of an `await` give a doubt. Any other test of which remainder is larger gets a note.
  */
 import { anyCore, conjunctsOf, isExpression, stepsWithin } from '../../../compiler/internals.ts';
 import type { Core, CoreArgument } from '../../../compiler/internals.ts';
@@ -23,15 +23,28 @@ import { timesFrom } from './times.ts';
 export function wrappingTimeNotes(program: CheckedProgram): readonly Note[] {
   const clocks = program.parametersWith('Clock');
   if (clocks.length === 0) return [];
-  const inBranches = new Set(stepsWithin(program.steps.filter(({ kind }) => kind === 'either')));
-  const waits = program.steps
-    .filter((step) => !inBranches.has(step))
-    .flatMap((step) => (step.kind === 'await' ? conjunctsOf(step.condition) : []))
-    .filter(isOrdering);
-  if (waits.length === 0) return [];
-
+  if (!program.expressions.some((node) => operatorOf(node) === '%')) return [];
   const times = timesFrom(program, clocks, { inAnyUnit: true });
-  const remainders = new DataFlow(program, {
+  const remainders = remaindersOf(times, program);
+  const tests = program.expressions
+    .filter(isExpression)
+    .filter((core) => ordersRemainders(core, times, remainders));
+
+  const wait = conditionsOfWaits(program).find(
+    (core) => tests.includes(core) && missesWrap(core, remainders, program),
+  );
+  if (wait !== undefined) {
+    const text = `Assumed: a remainder of the time gets past a stored one (${placeTextOf(wait.span)}). A real one starts again at 0, so it never passes its last value. Compare the times without %, or wait until the two differ`;
+    return [note('short-clock', text)];
+  }
+  const [test] = tests;
+  if (test === undefined) return [];
+  const text = `Assumed: the test at ${placeTextOf(test.span)} still works when a remainder of the time starts again at 0. Check with a small divisor, and a clock that runs past it`;
+  return [note('scope', text)];
+}
+
+function remaindersOf(times: DataFlow, program: CheckedProgram): DataFlow {
+  return new DataFlow(program, {
     decide(core, flow) {
       if (operatorOf(core) === '%') return times.carries(operandsOf(core)[0] as Core);
       if (!isSum(core)) return undefined;
@@ -40,25 +53,38 @@ export function wrappingTimeNotes(program: CheckedProgram): readonly Note[] {
       return terms.some((term) => flow.carries(term)) && !terms.some((term) => times.carries(term));
     },
   });
-  const wait = waits.find((core) => {
-    const terms = termsOfComparison(core);
-    const compared = terms.filter((term) => remainders.carries(term.core));
-    const hasTime = terms.some((term) => !compared.includes(term) && times.carries(term.core));
-    if (compared.length !== 2 || hasTime) return false;
-    return compared.some(({ core: operand, sign }) => {
-      if (!onlyFollowsRemainder(operand, core, remainders, program)) return false;
-      // `Minute(clock) >= last` holds again in the next round. It does not if the wait or an assignment adds to `last`.
-      const isStrict = operatorOf(core) === '<' || operatorOf(core) === '>';
-      const awaited = compared.find((term) => term.core !== operand) as Term;
-      const leadOver = (value: Core): number => (sign < 0 ? leadOf(awaited.core, value, program) : 0);
-      return valuesOf(operand, program)
-        .map((value) => offsetOf([...terms, ...termsOf(value, sign)], remainders, program) + leadOver(value))
-        .some((offset) => offset < 0 || (isStrict && offset === 0));
-    });
+}
+
+/** True for a test of which of two remainders is larger, whatever it adds to them. */
+function ordersRemainders(core: Core, times: DataFlow, remainders: DataFlow): boolean {
+  if (!isOrdering(core)) return false;
+  const terms = termsOfComparison(core);
+  const others = terms.filter((term) => !remainders.carries(term.core));
+  return terms.length - others.length === 2 && !others.some((term) => times.carries(term.core));
+}
+
+/** The conjuncts of the `await`s that no `either` can avoid. */
+function conditionsOfWaits({ steps }: CheckedProgram): readonly Core[] {
+  const inBranches = new Set(stepsWithin(steps.filter(({ kind }) => kind === 'either')));
+  return steps
+    .filter((step) => !inBranches.has(step))
+    .flatMap((step) => (step.kind === 'await' ? conjunctsOf(step.condition) : []));
+}
+
+/** True if the wait needs a remainder to get past a stored one, which may be the last of its round. */
+function missesWrap(core: Core, remainders: DataFlow, program: CheckedProgram): boolean {
+  const terms = termsOfComparison(core);
+  const compared = terms.filter((term) => remainders.carries(term.core));
+  return compared.some(({ core: operand, sign }) => {
+    if (!onlyFollowsRemainder(operand, core, remainders, program)) return false;
+    // `Minute(clock) >= last` holds again in the next round. It does not if the wait or an assignment adds to `last`.
+    const isStrict = operatorOf(core) === '<' || operatorOf(core) === '>';
+    const awaited = compared.find((term) => term.core !== operand) as Term;
+    const leadOver = (value: Core): number => (sign < 0 ? leadOf(awaited.core, value, program) : 0);
+    return valuesOf(operand, program)
+      .map((value) => offsetOf([...terms, ...termsOf(value, sign)], remainders, program) + leadOver(value))
+      .some((offset) => offset < 0 || (isStrict && offset === 0));
   });
-  if (wait === undefined) return [];
-  const text = `Assumed: a remainder of the time gets past a stored one (${placeTextOf(wait.span)}). A real one starts again at 0, so it never passes its last value. Compare the times without %, or wait until the two differ`;
-  return [note('short-clock', text)];
 }
 
 /** The sum of the terms that are no remainders. One whose value is not known counts as 1. */

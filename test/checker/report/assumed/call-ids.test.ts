@@ -26,6 +26,36 @@ describe('the ids of calls', () => {
     ]);
   });
 
+  const summing = (sum: string): Case => ({
+    ...serving(`n := ${sum}`),
+    modules: 'FiniteSetsExt, SequencesExt, Functions, Bags, BagsExt',
+  });
+
+  it.each([
+    'SumSet({c.id})',
+    'ProductSet({c.id})',
+    'SumSeq(<<c.id>>)',
+    'SumFunction("a" :> c.id)',
+    'SumBag(c.id :> 1)',
+    'MapThenSumSet(LAMBDA one : one.id, {c})',
+    'FoldSet(+, 0, {c.id})',
+    'RestrictDomain(c.id :> 1, LAMBDA key : key < 2)',
+    '-c.id',
+  ])('are doubted as numbers in the built-in %s', async (sum) => {
+    expect(await notesOf('call-id', summing(sum))).toEqual([
+      expect.stringContaining('calls have the ids 1, 2'),
+    ]);
+  });
+
+  it.each([
+    'SumSet({c.request.id})',
+    'SumFunction(c.id :> 1)',
+    'MapThenSumSet(LAMBDA key : 1, {c.id})',
+    'FoldSet(LAMBDA key, count : count + 1, 0, {c.id})',
+  ])('are no terms of %s', async (sum) => {
+    expect(await notesOf('call-id', summing(sum))).toEqual([]);
+  });
+
   it('grow only within one life of one endpoint', async () => {
     const given = serving('if (c.id > id) { id := c.id }');
     const twoServers = { algorithm: given.algorithm.replace('P = 1', tla`P \in 1..2`) };

@@ -524,6 +524,24 @@ describe('a reader that stops', () => {
     expect(notes).toEqual(Array.from({ length: count }, () => expect.stringContaining('has no loop')));
   });
 
+  it('is doubted with settings if it passes the messages on to a channel that nobody reads', async () => {
+    const algorithm = reading('look: while (m < 3) { m := net[self]; found := m };')
+      .algorithm.replace('Find(ref net[_])', 'Find(ref net[_], ref found)')
+      .replace('variables network =', 'variables results = NewChannel(3), network =')
+      .replace('Find(ref network[_])', 'Find(ref network[_], ref results) mapping @2 via Channel');
+    const options = { properties: ['<>(sent = 3)'] };
+    const withOwn = { ...options, ...(await withSettings('{}')) };
+    expect(await notesOf('backlog', { algorithm, options })).toEqual([]);
+    expect(await notesOf('backlog', { algorithm, options: withOwn })).toEqual([
+      expect.stringContaining('Find.look fills results, which no archetype reads'),
+    ]);
+
+    const reader = 'archetype Show(ref found) variables n = 0; { show: while (TRUE) { n := found } }';
+    const instance = 'fair process (R = 3) == instance Show(ref results) mapping @1 via Channel;';
+    const whole = `${reader} ${algorithm} ${instance}`;
+    expect(await notesOf('backlog', { algorithm: whole, options: withOwn })).toEqual([]);
+  });
+
   it('may leave a message from after the loop unread', async () => {
     const ending = 'done: net[2] := 0';
     expect(await notesOf('backlog', reading(upTo(3), undefined, ending))).toEqual([]);

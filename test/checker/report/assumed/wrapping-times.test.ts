@@ -1,13 +1,14 @@
 import { describe, expect, it } from 'vitest';
+import type { NoteKind } from '../../../../checker/index.ts';
 import { notesOf } from './specs.ts';
 
 const tla = String.raw;
 
-async function notesOnWraps(step: string): Promise<readonly string[]> {
+async function notesOnWraps(step: string, kind: NoteKind = 'short-clock'): Promise<readonly string[]> {
   const algorithm = tla`define { Minute(t) == t % 60 }
     archetype A(ref clock) variables last = Minute(clock), since = clock; { tick: ${step}; last := Minute(clock) }
     process (P = 1) == instance A(NewClock(2)) mapping @1 via Clock;`;
-  return (await notesOf('short-clock', { algorithm })).filter((text) => text.includes('remainder'));
+  return (await notesOf(kind, { algorithm })).filter((text) => text.includes('remainder'));
 }
 
 describe('a wait for a remainder of the time', () => {
@@ -50,4 +51,23 @@ describe('a wait for a remainder of the time', () => {
   ])('needs no such note for %s', async (step) => {
     expect(await notesOnWraps(step)).toEqual([]);
   });
+});
+
+describe('any other test of which remainder is larger', () => {
+  it.each([
+    'if (Minute(clock) <= last) { await FALSE }',
+    tla`since := {[due |-> Minute(clock) + 1]}; more: with (job \in {one \in since : one.due <= Minute(clock)}) { skip }`,
+    tla`since := {Minute(clock) + 1}; more: await \E due \in since : due <= Minute(clock)`,
+  ])('is named: %s', async (step) => {
+    expect(await notesOnWraps(step, 'scope')).toEqual([
+      expect.stringMatching(/the test at Spec.tla:5:\d+ still works/),
+    ]);
+  });
+
+  it.each(['await Minute(clock) # last', 'await Minute(clock) > 1', 'await Minute(clock) > last'])(
+    'is not found in %s, or has the doubt',
+    async (step) => {
+      expect(await notesOnWraps(step, 'scope')).toEqual([]);
+    },
+  );
 });
