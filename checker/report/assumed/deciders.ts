@@ -3,6 +3,7 @@ import { deciderModels, endsPath, twoDecidersRemedy } from '../../../compiler/in
 import type { Section, Step } from '../../../compiler/internals.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
+import { activationsOf } from './activations.ts';
 import { placeTextOf } from './checked-program.ts';
 import type { Access, CheckedProgram } from './checked-program.ts';
 
@@ -10,17 +11,14 @@ export function deciderNotes(program: CheckedProgram): readonly Note[] {
   const deciders = deciderModels.flatMap((model) => program.parametersWith(model));
   const texts = new Set<string>();
   for (const declaration of new Set(deciders.map((one) => one.declaration))) {
-    const namesOf = (access: Access): readonly string[] =>
-      program
-        .targetsOf(access, declaration)
-        .flatMap((target) => (deciders.includes(target) ? [target.variable.name] : []));
-    for (const { name, sections } of program.bodiesOf(declaration))
-      for (const section of sections) {
-        const conflict = firstConflict(program, section, namesOf);
+    const own = deciders.filter((one) => one.declaration === declaration);
+    for (const { body, targets } of activationsOf(program, declaration, own))
+      for (const section of body.sections) {
+        const conflict = firstConflict(program, section, ({ symbol }) => targets.get(symbol)?.variable.name);
         if (conflict === undefined) continue;
         const { first, second, span } = conflict;
         texts.add(
-          `Cannot run: ${name}.${section.label} uses the replicated variables ${first} and ${second} in one step (${placeTextOf(span)}), and a node refuses that. ${twoDecidersRemedy}`,
+          `Cannot run: ${body.name}.${section.label} uses the replicated variables ${first} and ${second} in one step (${placeTextOf(span)}), and a node refuses that. ${twoDecidersRemedy}`,
         );
       }
   }
@@ -36,31 +34,27 @@ interface Conflict extends Pick<Access, 'span'> {
 function firstConflict(
   program: CheckedProgram,
   section: Section,
-  namesOf: (access: Access) => readonly string[],
+  nameOf: (access: Access) => string | undefined,
 ): Conflict | undefined {
   let conflict: Conflict | undefined;
-  const compare = (earlier: Access, later: Access): void => {
-    // One parameter of a procedure stands for one variable in each call.
-    if (earlier.symbol === later.symbol) return;
-    for (const first of namesOf(earlier))
-      for (const second of namesOf(later))
-        if (first !== second) conflict ??= { first, second, span: later.span };
-  };
-  /** Returns the accesses on the paths that go on after the steps. */
-  const visit = (steps: readonly Step[], before: readonly Access[]): readonly Access[] => {
-    let accesses = before;
+  /** Returns the names of the variables on the paths that go on after the steps. */
+  const visit = (steps: readonly Step[], before: readonly string[]): readonly string[] => {
+    let used = before;
     for (const step of steps) {
-      for (const access of program.accessesOf(step).filter((one) => namesOf(one).length > 0)) {
-        for (const earlier of accesses) compare(earlier, access);
-        accesses = [...accesses, access];
+      for (const access of program.accessesOf(step)) {
+        const second = nameOf(access);
+        if (second === undefined) continue;
+        const first = used.find((name) => name !== second);
+        if (first !== undefined) conflict ??= { first, second, span: access.span };
+        used = [...used, second];
       }
-      if (step.kind === 'bind' || step.kind === 'choose') accesses = visit(step.body, accesses);
+      if (step.kind === 'bind' || step.kind === 'choose') used = visit(step.body, used);
       if (step.kind === 'if' || step.kind === 'either') {
         const branches = step.kind === 'if' ? [step.then, step.else] : step.branches;
-        accesses = [...new Set(branches.flatMap((branch) => visit(branch, accesses)))];
+        used = [...new Set(branches.flatMap((branch) => visit(branch, used)))];
       }
     }
-    return endsPath(steps) ? [] : accesses;
+    return endsPath(steps) ? [] : used;
   };
   visit(section.body, []);
   return conflict;

@@ -11,15 +11,18 @@ describe('two replicated variables', () => {
       process (P = 1) == instance A(ref stock, ref sold) mapping stock via Replicated ${second};`,
   });
   const set = 'procedure Set(ref x) { set: x := 1; return; }';
+  const move = 'procedure Move(ref x, ref y) { m: y := x; return; }';
+  const pass = 'procedure Pass(ref u, ref v) { p: call Move(ref u, ref v); return; }';
 
   it.each<[string, Case]>([
     ['one after the other', using('a: from := 0; to := 1;')],
     ['in a test and its branch', using('a: if (from > 0) { to := 1 };')],
     ['in one branch and after it', using('a: either { from := 0 } or { skip }; to := 1;')],
     ['inside an expression', using(tla`a: await \E n \in {0, 1} : from = n /\ to = 0;`)],
+    ['in a procedure', using('a: call Move(ref from, ref to);', move)],
     [
-      'in a procedure',
-      using('a: call Move(ref from, ref to);', 'procedure Move(ref x, ref y) { m: y := x; return; }'),
+      'in the second call',
+      using('a: call Pass(ref from, ref from); b: call Pass(ref from, ref to);', `${move} ${pass}`),
     ],
     ['by a claim', { ...using('a: to := from;', '', ''), options: claimingSold }],
   ])('are named if a step uses them %s', async (_, given) => {
@@ -32,6 +35,19 @@ describe('two replicated variables', () => {
     ['in two steps', using('a: from := 0; b: to := 1;')],
     ['in two branches', using('a: either { from := from - 1 } or { to := 1 };')],
     ['in two calls of a procedure', using('a: call Set(ref from); b: call Set(ref to);', set)],
+    [
+      'for both parameters in turn',
+      using('a: call Move(ref from, ref from); b: call Move(ref to, ref to);', move),
+    ],
+    [
+      'through a copy in a local',
+      {
+        algorithm: using(
+          'a: call Move(ref from, ref copy); b: call Move(ref copy, ref to);',
+          move,
+        ).algorithm.replace('ref to) {', 'ref to) variables copy = 0; {'),
+      },
+    ],
     ['beside a stored one', using('a: to := from;', '', 'mapping sold via Persistent')],
   ])('may be used %s', async (_, given) => {
     expect(await notesOf('two-deciders', given)).toEqual([]);
