@@ -17,7 +17,7 @@ export type ResourceBehaviour =
   | 'waitsForDelivery'
   /** A read takes a new input, and waits if there is none. */
   | 'takesInput'
-  /** Other processes only add to what it offers, or have no effect on it. So an enabled step stays enabled. */
+  /** Writes of other processes only add to what it offers, or have no effect on it. So they disable no step. */
   | 'keepsOffers'
   /** Another node can read what is written to it. */
   | 'crossesNodes'

@@ -2,13 +2,15 @@
  * Strong fairness, as in `fair+`, promises a step to a process that is enabled only now and then. The runtime gives only weak
  * fairness: a process that waits for a lock may find it taken each time that it looks.
  *
- * The two are the same for a step that stays enabled until it is taken, such as the read of a mailbox. So the rule looks
+ * The two are the same for a step that stays enabled until it is taken, such as the read of one's own mailbox. So the rule looks
  * for a step that can wait for something which others, or the time, can take away again. checker/weak-fairness.ts
  * then drops the note if no property needs it.
  */
 import { blocksOf, hasBehaviour, stepsWithin } from '../../../compiler/internals.ts';
 import type { Section, Step } from '../../../compiler/internals.ts';
+import { sameValue } from '../../../runtime/tla/index.ts';
 import type { ModelStep } from '../../model/index.ts';
+import type { Resource } from '../../model/machine/placement.ts';
 import { partsOfPlan, partsOfPremises } from '../../model/plan/formula-plan.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { note } from '../notes.ts';
@@ -44,9 +46,9 @@ function textOfStep(program: CheckedProgram, step: ModelStep): string | undefine
   const declaration = population.places[step.process]?.declaration;
   const section = sections.find((one) => one.section.span === step.span)?.section;
   if (declaration === undefined || section === undefined || step.isOfArchetype !== true) return undefined;
-  const contested = awaitedBy(program, section, declaration).find((one) =>
-    canBeTakenAway(program, one, step.process),
-  );
+  const contested =
+    awaitedBy(program, section, declaration).find((one) => canBeTakenAway(program, one, step.process)) ??
+    program.readBy(section.body, declaration).find((one) => hasRivalReader(program, one, step.process));
   if (contested === undefined) return undefined;
   return `Assumed: ${step.owner}.${step.label} (${placeTextOf(step.span)}) gets its turn, although ${contested.variable.name} may let it pass only now and then.`;
 }
@@ -92,6 +94,26 @@ function canBeTakenAway(program: CheckedProgram, argument: ProgramParameter, pro
   if (model === 'Channel')
     return others.some((other) => [...other.mapping.uses].some((use) => mapping.uses.includes(use)));
   return others.some((other) => model === undefined || other.mapping.uses.includes('w'));
+}
+
+/** True if a read waits for a message, a call or a result that another process may take first, as in a pool of workers. */
+function hasRivalReader({ model }: CheckedProgram, argument: ProgramParameter, process: number): boolean {
+  const { mapping, variable } = argument;
+  if (!hasBehaviour(argument.model, 'waitsForDelivery')) return false;
+  if (mapping.variable === undefined || mapping.isOwnElement === true) return false;
+  const readers = (model.placement?.resources ?? []).filter(
+    ({ parameter }) =>
+      parameter.variable === variable &&
+      parameter.mapping.uses.includes('r') &&
+      hasBehaviour(parameter.model, 'consumes'),
+  );
+  const own = readers.filter((reader) => reader.process === process);
+  return readers.some((rival) => rival.process !== process && own.some((one) => mayOverlap(one, rival)));
+}
+
+function mayOverlap({ indices: some }: Resource, { indices: others }: Resource): boolean {
+  if (some === undefined || others === undefined) return true;
+  return some.some((index) => others.some((other) => sameValue(index, other)));
 }
 
 /** `SF_vars(A)` for an action that is not simply a set of labels. We cannot tell which steps it needs. */

@@ -237,6 +237,20 @@ describe('strong fairness', () => {
     },
   );
 
+  it('is doubted for two readers of one mailbox', async () => {
+    const algorithm = tla`archetype Boss(ref jobs[_]) { give: while (TRUE) { jobs[0] := 1 } }
+      archetype Worker(ref jobs[_]) variables job = 0; { take: job := jobs[0]; work: job := 0; goto take; }
+      variables pool = NewBoundedMailboxes({0}, 1);
+      fair process (B = 3) == instance Boss(ref pool[_]) mapping @1[_] via TcpMailbox;
+      fair+ process (W \in 1..2) == instance Worker(ref pool[_]) mapping @1[_] via TcpMailbox;`;
+    const eachWorks = { properties: ['[]<>(pc[1] = "work")'] };
+    const someWorks = { properties: [tla`[]<>(\E id \in 1..2 : pc[id] = "work")`] };
+    expect(await notesOf('strong-fairness', { algorithm, options: eachWorks })).toEqual([
+      expect.stringContaining('although pool may let it pass only now and then'),
+    ]);
+    expect(await notesOf('strong-fairness', { algorithm, options: someWorks })).toEqual([]);
+  });
+
   it('is doubted in a spec with a variable beside the algorithm', async () => {
     const units = tla`VARIABLE g
       Both == Spec /\ g = 0 /\ [][Next /\ g' = 1 - g]_<<vars, g>>`;
