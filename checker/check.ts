@@ -41,7 +41,7 @@ import type { Checkpoint, SearchOutcome, StateGraph } from './search/index.ts';
 import { slowBranchNotes } from './slow-branches.ts';
 import type { TraceExpression } from './trace/index.ts';
 import { translationNotes } from './translation.ts';
-import { withUnlistedErrors } from './unlisted-errors.ts';
+import { unlistedErrorNotes } from './unlisted-errors.ts';
 import { withoutNeedlessStrongFairness } from './weak-fairness.ts';
 
 /** The result of `checkModel`. */
@@ -197,15 +197,15 @@ async function notesOnProgram(
   if (outcome.verdict.kind !== 'ok') return notes;
   const judged = unreduced ?? { model, outcome };
   const hasRace = notes.some(({ kind }) => kind === 'race');
-  const ofTrials = [
+  return [
     ...notes,
     ...(hasRace ? [] : await endlessTimeNotes(judged.model, judged.outcome, options)),
     ...(await slowBranchNotes(judged.model, judged.outcome, options)),
     ...(await largerMailboxNotes(model, outcome, options)),
     ...(await fewerCallNotes(model, outcome, options)),
     ...(await realStartNotes(model, exploration, notes, options)),
+    ...(await unlistedErrorNotes(model, exploration, notes, options)),
   ];
-  return withUnlistedErrors(model, exploration, ofTrials, options);
 }
 
 function exploreOptions(prepared: PreparedModel, options: CheckOptions, threads: number): ExploreOptions {

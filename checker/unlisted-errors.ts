@@ -13,7 +13,6 @@ import type { Exploration, ExploreOptions } from './explore.ts';
 import { ExecutableModel } from './model/executable-model.ts';
 import type { BuiltModel } from './model/index.ts';
 import { programFactsOf } from './report/assumed/index.ts';
-import type { ProgramFacts } from './report/assumed/index.ts';
 import { note } from './report/notes.ts';
 import type { Note } from './report/notes.ts';
 import { allowsTrials, lostUpdatesIn, trialWith } from './start-trials.ts';
@@ -35,36 +34,20 @@ const uncheckedText =
   'Assumed: the listed errors of each task stand for all others. The spec could not be checked in full with a further one';
 
 /**
- * Adds the findings of these searches to the notes. Without settings, it also drops the doubt about code that tests for each
- * listed error, if they cover the whole model and find nothing. That code then has a right `else`.
  * @param first The search that has found no violation.
- * @param known The notes so far. If another of them doubts the errors already, no search is needed.
+ * @param known The notes so far. If one of them doubts the errors already, no search is needed.
  */
-export async function withUnlistedErrors(
+export async function unlistedErrorNotes(
   model: BuiltModel,
   first: Exploration,
   known: readonly Note[],
   options: ExploreOptions,
 ): Promise<readonly Note[]> {
-  const facts = programFactsOf(model);
-  if (facts === undefined || !(model instanceof ExecutableModel)) return known;
-  const refutable = facts.hasSettings ? [] : facts.testedErrorNotes().map(({ text }) => text);
-  const others = known.filter(({ text }) => !refutable.includes(text));
-  if (others.some(({ kind }) => kind === 'task-error')) return known;
-  const findings = await findingsWithUnlistedErrors(model, facts, first, options);
-  if (findings.length === 0) return others;
-  return refutable.length > 0 ? known : [...known, ...findings];
-}
-
-async function findingsWithUnlistedErrors(
-  model: ExecutableModel & BuiltModel,
-  facts: ProgramFacts,
-  first: Exploration,
-  options: ExploreOptions,
-): Promise<readonly Note[]> {
   const { isContinuation = false } = model;
+  const facts = programFactsOf(model);
+  if (facts === undefined || !(model instanceof ExecutableModel)) return [];
   const slots = facts.slotsOfTasksWithErrors();
-  if (slots.length === 0) return [];
+  if (slots.length === 0 || known.some(({ kind }) => kind === 'task-error')) return [];
   if (isContinuation || !allowsTrials(model)) return [note('scope', uncheckedText)];
 
   const trialOf = (change: Change): Promise<Trial> => trialWith(change, model, first, options);

@@ -62,7 +62,6 @@ import {
   cutsErrors,
   errorTextNotes,
   tasksWithErrors,
-  testedErrorNotes,
   unlistedErrorsInCode,
 } from './task-errors.ts';
 import { dividesTime, spansAllTimes, variablesApartFromClocks, variablesWithoutTimes } from './times.ts';
@@ -81,7 +80,6 @@ const rules: readonly Rule[] = [
   passedVariableNotes,
   outputOrderNotes,
   doubledOutputNotes,
-  testedErrorNotes,
   errorTextNotes,
   collectedErrorNotes,
   untypedInputNotes,
@@ -153,7 +151,6 @@ export interface ProgramFacts {
   /** See task-errors.ts. */
   unlistedErrorsInCode(): readonly string[];
   cutsErrors(): boolean;
-  testedErrorNotes(): readonly Note[];
   /** See call-ids.ts. */
   comparesIdsWithOthers(): boolean;
   /** The places of the archetypes' updates, such as `table[key] := 1` and `[table EXCEPT ![key] = 1]`. */
@@ -186,7 +183,6 @@ export function programFactsOf(model: BuiltModel): ProgramFacts | undefined {
     mailboxSlots: () => [...slotsWith('TcpMailbox'), ...slotsWith('RelaxedMailbox')],
     slotsOfTasksWithErrors: () => slotsOf(tasksWithErrors(program)),
     unlistedErrorsInCode: () => unlistedErrorsInCode(program),
-    testedErrorNotes: () => testedErrorNotes(program),
     cutsErrors: () => cutsErrors(program),
     comparesIdsWithOthers: () => comparesIdsWithOthers(program),
     placesOfUpdates: () =>

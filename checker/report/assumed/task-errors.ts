@@ -23,27 +23,22 @@ import type { Note } from '../notes.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { DataFlow, isComparison, operandsOf, operatorOf } from './data-flow.ts';
 
-/** The doubts about code that tests for each listed error. checker/unlisted-errors.ts may then show them to be needless. */
-export function testedErrorNotes(program: CheckedProgram): readonly Note[] {
-  const texts = new Set<string>();
-  for (const [task, errors] of listedErrors(program)) {
-    if (errors.length === 0 || examinedCodeAmong(errors, program, task) !== undefined) continue;
-    if (!treatsEachSpecially(program, task, errors)) continue;
-    texts.add(
-      `Assumed: ${task.name} fails only with ${errors.map((error) => toTlaString(error)).join(' or ')}, which the code tests for. Its function may throw any error. Add Failed("other") to the results of the task`,
-    );
-  }
-  return [...texts].map((text) => note('task-error', text));
-}
-
-/** The doubts about a task whose model has no error of the real kind. */
 export function errorTextNotes(program: CheckedProgram): readonly Note[] {
   const texts = new Set<string>();
-  for (const [task, errors] of listedErrors(program)) {
-    const coded = examinedCodeAmong(errors, program, task);
-    if (coded === undefined) continue;
+  for (const [task, results] of listedResults(program)) {
+    const errors = [...new Set(results.flatMap((result) => fieldIn(result, 'error') ?? []))];
+    const coded = errors.find(
+      (error) => ['number', 'boolean'].includes(typeof error) || isFunctionLike(error),
+    );
+    if (coded !== undefined && examinesError(program, task)) {
+      texts.add(
+        `Assumed: ${task.name} can fail with ${toTlaString(coded)}. A real error is always a string. Let the function return other data, and list them as Ok(...)`,
+      );
+      continue;
+    }
+    if (errors.length === 0 || !treatsEachSpecially(program, task, errors)) continue;
     texts.add(
-      `Assumed: ${task.name} can fail with ${toTlaString(coded)}. A real error is always a string. Let the function return other data, and list them as Ok(...)`,
+      `Assumed: ${task.name} fails only with ${errors.map((error) => toTlaString(error)).join(' or ')}, which the code tests for. Its function may throw any error. Add Failed("other") to the results of the task`,
     );
   }
   for (const task of program.parametersWith('Task'))
@@ -52,16 +47,6 @@ export function errorTextNotes(program: CheckedProgram): readonly Note[] {
         `Assumed: ${task.name} never fails, since its macro has no failure. Its function may throw. Let the macro also yield Failed("other")`,
       );
   return [...texts].map((text) => note('task-error', text));
-}
-
-/** An error that is no string, such as 503, if the code examines the task's errors. */
-function examinedCodeAmong(
-  errors: readonly Value[],
-  program: CheckedProgram,
-  task: ProgramParameter,
-): Value | undefined {
-  const coded = errors.find((error) => ['number', 'boolean'].includes(typeof error) || isFunctionLike(error));
-  return coded !== undefined && examinesError(program, task) ? coded : undefined;
 }
 
 /** True if the user's macro for a claimed task, or the initial value of its variable, can build a failure. */
@@ -161,13 +146,6 @@ function listedResults(program: CheckedProgram): ReadonlyMap<ProgramParameter, r
       return listed !== undefined && isSet(listed) ? elements(listed) : [];
     });
   return new Map(tasks.map((task) => [task, resultsOf(task)]));
-}
-
-function listedErrors(program: CheckedProgram): readonly (readonly [ProgramParameter, readonly Value[]])[] {
-  return [...listedResults(program)].map(([task, results]) => [
-    task,
-    [...new Set(results.flatMap((result) => fieldIn(result, 'error') ?? []))],
-  ]);
 }
 
 /** Follows the results of a task, and the errors in them. */

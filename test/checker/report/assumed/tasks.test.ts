@@ -63,29 +63,6 @@ describe('a task that lists failures', () => {
     ]);
   });
 
-  describe('and code that tests for each, but has a right ELSE', () => {
-    const given = calling(declined, tla`n := IF r.ok THEN 0 ELSE IF r.error = "declined" THEN 1 ELSE 2`);
-    const doubt = [expect.stringContaining('A.work fails only with "declined"')];
-
-    it('needs no note, since the search with a further error passes', async () => {
-      expect(await notesOf('task-error', given)).toEqual([]);
-    });
-
-    it('is doubted if a claim fails in that ELSE', async () => {
-      expect(await notesOf('task-error', { ...given, options: { invariants: ['n < 2'] } })).toEqual(doubt);
-    });
-
-    it('is doubted if that search cannot cover the model', async () => {
-      const counter = 'process (Q = 2) variables k = 0; { count: while (k < 2000) { k := k + 1 } }';
-      const large = { algorithm: `${given.algorithm} ${counter}`, checksDeadlock: true };
-      expect(await notesOf('task-error', large)).toEqual(doubt);
-    });
-
-    it('is doubted with settings', async () => {
-      expect(await notesOf('task-error', { ...given, options: await withSettings('{}') })).toEqual(doubt);
-    });
-  });
-
   it('is doubted with settings if the code tests for a named set of them', async () => {
     const given = calling(declined, tla`n := IF r \in Outcomes THEN 0 ELSE 1`, `Outcomes == ${declined}`);
     expect(await notesOf('task-error', { ...given, options: await withSettings('{}') })).toEqual([
