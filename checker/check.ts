@@ -190,12 +190,12 @@ async function notesOnProgram(
   const { outcome, unreduced, isReduced = false } = exploration;
   const { depth, generated } = outcome.statistics;
   const assumed = assumedNotes(model, { depth, generated, isReduced });
+  const judged = unreduced ?? { model, outcome };
   const notes = [
-    ...(await withoutNeedlessStrongFairness(assumed, model, outcome, options)),
+    ...(await withoutNeedlessStrongFairness(assumed, judged.model, judged.outcome, options)),
     ...(await lateClockNotes(model, exploration, options)),
   ];
   if (outcome.verdict.kind !== 'ok') return notes;
-  const judged = unreduced ?? { model, outcome };
   const hasRace = notes.some(({ kind }) => kind === 'race');
   return [
     ...notes,

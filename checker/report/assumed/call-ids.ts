@@ -16,7 +16,7 @@ import { builtInCallsOf } from './built-in-calls.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { DataFlow, isComparison, isOrdering, operandsOf, operatorOf } from './data-flow.ts';
 
-const arithmetic: readonly unknown[] = ['+', '-', '-.', '*', '^', '..', '%', '\\div'];
+const arithmetic: readonly unknown[] = ['+', '-', '*', '^', '..', '%', '\\div'];
 const ofSequences: readonly unknown[] = ['Len', 'Head', 'Tail', 'Append', 'SubSeq', 'SelectSeq', '\\o'];
 
 export function callIdNotes(program: CheckedProgram): readonly Note[] {
@@ -136,10 +136,9 @@ class IdUses {
     const operands = operandsOf(node);
     const others = operands.filter((operand) => !this.ids.carries(operand));
     const hasId = others.length < operands.length;
-    if (arithmetic.includes(operatorOf(node))) return hasId;
     // `FoldSet(+, 0, ids)` and `SumSet(ids)` have no application of `+` in their text.
     const { results } = builtInCallsOf(node, this.program.definitions);
-    if (results.length > 0) return results.some((result) => this.takesIdAsNumber(result));
+    if ([node, ...results].some((one) => this.computesWithId(one))) return true;
     if (isComparison(node)) return hasId && others.some((one) => this.isCount(one));
     if (ofSequences.includes(operatorOf(node)))
       return this.valuesOf(operands[0] as Core).some((one) => this.hasIdAsKey(one));
@@ -150,6 +149,11 @@ class IdUses {
       );
     if (node.kind !== 'functionApplication' || !node.args.some((one) => this.ids.carries(one))) return false;
     return this.valuesOf(node.function).some(isOnInterval);
+  }
+
+  private computesWithId(node: CoreArgument): boolean {
+    const isArithmetic = arithmetic.includes(operatorOf(node)) || operatorOf(node) === '-.';
+    return isArithmetic && operandsOf(node).some((operand) => this.ids.carries(operand));
   }
 
   /**
@@ -233,7 +237,7 @@ function comparesReplyWithId(node: CoreArgument): boolean {
 
 /** True for the test in `\A id \in DOMAIN open : id \in 1..MaxCalls`, which is the type of a table and no claim on a reply. */
 function boundsKeys(node: CoreArgument, { formulas }: CheckedProgram): boolean {
-  if (!isComparison(node)) return false;
+  if (operatorOf(node) !== '\\in' && !isOrdering(node)) return false;
   const keys: readonly object[] = formulas
     .flatMap((one) => (one.kind === 'quantifier' ? one.bounds : []))
     .flatMap(({ patterns, set }) => (operatorOf(set) === 'DOMAIN' ? patterns : []));

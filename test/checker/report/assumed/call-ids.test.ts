@@ -56,6 +56,16 @@ describe('the ids of calls', () => {
     expect(await notesOf('call-id', summing(sum))).toEqual([]);
   });
 
+  it('may be compared with -1, which stands for no call', async () => {
+    expect(await notesOf('call-id', serving('id := -1; d: await c.id # id'))).toEqual([]);
+  });
+
+  it('are not sought for ever in a fold that calls itself', async () => {
+    const count =
+      'LET RECURSIVE Count(_, _) Count(tree, sum) == FoldSeq(Count, sum + 1, tree) IN Count(<<<<>>>>, 0)';
+    expect(await notesOf('call-id', summing(count))).toEqual([]);
+  });
+
   it('grow only within one life of one endpoint', async () => {
     const given = serving('if (c.id > id) { id := c.id }');
     const twoServers = { algorithm: given.algorithm.replace('P = 1', tla`P \in 1..2`) };

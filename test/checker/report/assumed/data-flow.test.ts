@@ -170,6 +170,7 @@ describe('the ids of calls', () => {
       [],
     );
     expect(await notesOf('call-id', claiming(tla`\A id \in DOMAIN log : id % 3 # 0`))).toHaveLength(1);
+    expect(await notesOf('call-id', claiming(tla`\A id \in DOMAIN log : id = 1 \/ id = 2`))).toHaveLength(1);
   });
 
   it('are not the other element of a pair', async () => {

@@ -249,6 +249,18 @@ describe('strong fairness', () => {
       expect.stringContaining('although pool may let it pass only now and then'),
     ]);
     expect(await notesOf('strong-fairness', { algorithm, options: someWorks })).toEqual([]);
+
+    const assuming = { units: tla`Live == Spec /\ []<>(pc[3] = "give")`, config: 'SPECIFICATION Live' };
+    expect(await notesOf('strong-fairness', { algorithm, ...assuming, options: eachWorks })).toHaveLength(1);
+    expect(await notesOf('strong-fairness', { algorithm, ...assuming, options: someWorks })).toEqual([]);
+
+    const symmetric = {
+      algorithm: algorithm.replace('1..2', 'Ids'),
+      constants: 'Ids',
+      units: tla`Swaps == Permutations(Ids)  Some == []<>(\E id \in Ids : pc[id] = "work")`,
+      config: 'CONSTANT Ids = {a, b} SYMMETRY Swaps PROPERTY Some',
+    };
+    expect(await notesOf('strong-fairness', symmetric)).toEqual([]);
   });
 
   it('is doubted in a spec with a variable beside the algorithm', async () => {
