@@ -6,24 +6,15 @@
  */
 import { withEnumerationMeter } from '../../../runtime/tla/enumeration-meter.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
-import {
-  TlaAssertionError,
-  TlaEvaluationError,
-  TlaRecord,
-  asTuple,
-  elements,
-  except,
-  fieldOf,
-  isFunctionLike,
-} from '../../../runtime/tla/index.ts';
-import { entriesOf } from '../../../runtime/tla/leaves.ts';
+import { TlaAssertionError, TlaEvaluationError, sameValue } from '../../../runtime/tla/index.ts';
 import { EnumeratedSet } from '../../../runtime/tla/sets/enumerated-set.ts';
-import { truthOf } from '../../claim-conjuncts.ts';
+import { conjunctsByClaim, truthOf } from '../../claim-conjuncts.ts';
 import type { Claim } from '../../claim-conjuncts.ts';
 import type { ExecutableModel } from '../../model/executable-model.ts';
-import type { State, StepFailure } from '../../model/index.ts';
+import type { SlotValues, State, StepFailure } from '../../model/index.ts';
 import { needsStep } from '../../model/model.ts';
 import { asClock } from '../../model/machine/clocks.ts';
+import { withCapacitiesOf, withoutSurplus } from '../../model/machine/mailboxes.ts';
 import { withParts, withResults } from '../../model/machine/parts-of-values.ts';
 import { claimsAboutCounts } from '../../model/plan/mailbox-claims.ts';
 import { claimsAboutEnd, constantsOfSteps } from '../../model/plan/time-uses.ts';
@@ -56,6 +47,7 @@ export class LateFailures implements Lookout {
   private readonly model: ExecutableModel;
   private readonly claimsOnStates: readonly Check[];
   private readonly claimsOnSteps: readonly Check[];
+  private readonly conjunctsOf: ReturnType<typeof conjunctsByClaim>;
   private elementsLeft = MOST_ELEMENTS_FOR_STEPS;
   /** The names of the invariants and properties that mention the end of a clock. */
   private readonly claimsAboutEnd: ReadonlySet<string>;
@@ -73,6 +65,7 @@ export class LateFailures implements Lookout {
     this.model = model;
     this.claimsOnStates = always;
     this.claimsOnSteps = actions.map((action) => ({ ...action, kind: 'property' }));
+    this.conjunctsOf = conjunctsByClaim(model);
     this.claimsAboutEnd = claimsAboutEnd(model.spec, model.lowered.roles);
     this.claimsAboutCounts = claimsAboutCounts(model.spec, model.lowered.roles);
     const all = boundsOf(model, (end, _, random) => end + 2 * this.largest * 4 ** random.below(3));
@@ -204,24 +197,39 @@ export class LateFailures implements Lookout {
    */
   private judgedInFull(check: Check, states: readonly State[], passed: Position['passed']): Judgement {
     if (passed.every(({ name }) => check.reads?.has(name ?? '') === false)) return 'doubted';
-    const restored = states.map((state) => this.withFirstCapacities(state));
-    const small = restored.map(({ state }) => state);
+    const restored = states.map((state) =>
+      this.withEachMailboxes(this.model.valuesOf(state), (value, slot) =>
+        withCapacitiesOf(this.initial[slot] as Value, value),
+      ),
+    );
+    const small = restored.map((values) => this.model.stateOf(values).slice());
     if (truthOf(check.holds.bind(check), small) === true) return 'harmless';
-    const isAboutBound =
-      this.claimsAboutCounts.has(check.name) && restored.some(({ isOverfull }) => isOverfull);
-    return isAboutBound || this.sparesStep(states) ? 'named' : 'doubted';
+    if (this.sparesStep(states)) return 'named';
+    return this.claimsAboutCounts.has(check.name) && this.failsForSurplus(check, restored)
+      ? 'named'
+      : 'doubted';
   }
 
-  /** The state with the capacities of the model. `isOverfull` is true if a mailbox holds more than that. */
-  private withFirstCapacities(state: State): { readonly state: State; readonly isOverfull: boolean } {
-    const values = this.model.valuesOf(state).slice();
-    let isOverfull = false;
-    const onOverfull = (): void => {
-      isOverfull = true;
-    };
-    for (const slot of this.bounds.flatMap(({ slots }) => [...(slots ?? [])]))
-      values[slot] = withCapacitiesOf(this.initial[slot] as Value, values[slot] as Value, onOverfull);
-    return { state: this.model.stateOf(values).slice(), isOverfull };
+  /**
+   * True if a mailbox holds more than its capacity, and that may be why the claim fails. A claim such as
+   * `UnreadCount(box) > 0 => ~stopped` also fails without the surplus. Only a check with settings tries that, because
+   * released checks must still pass, and `sent = got + UnreadCount(box)` can hide in one conjunct with a bound.
+   */
+  private failsForSurplus({ name }: Check, states: readonly SlotValues[]): boolean {
+    const fitting = states.map((values) => this.withEachMailboxes(values, withoutSurplus));
+    const isSame = (values: SlotValues, position: number): boolean =>
+      values.every((value, slot) => sameValue(value, states[position]?.[slot] as Value));
+    if (fitting.every(isSame)) return false;
+    if (this.model.lowered.settings === undefined) return true;
+    return !this.conjunctsOf(name, states.length).some(
+      ({ holds }) => truthOf(holds, states) === false && truthOf(holds, fitting) === false,
+    );
+  }
+
+  /** Changes each variable that has bounded mailboxes. */
+  private withEachMailboxes(values: SlotValues, change: (value: Value, slot: number) => Value): SlotValues {
+    const bounded = new Set(this.bounds.flatMap(({ slots }) => [...(slots ?? [])]));
+    return values.map((value, slot) => (bounded.has(slot) ? change(value, slot) : value));
   }
 
   /**
@@ -284,21 +292,6 @@ function passedLate(bound: Bound): Bound {
     widened: (values, initial, random) =>
       random.below(4) === 0 ? (bound.widened?.(values, initial, random) ?? values) : values,
   };
-}
-
-/** Gives each mailbox of a variable the capacity that it has in `initial`. Calls `onOverfull` if one holds more than that. */
-function withCapacitiesOf(initial: Value, mailboxes: Value, onOverfull: () => void): Value {
-  if (!isFunctionLike(initial) || !isFunctionLike(mailboxes)) return mailboxes;
-  const capacity = initial instanceof TlaRecord ? initial.get('capacity') : undefined;
-  if (typeof capacity === 'number') {
-    const queues = elements(fieldOf(mailboxes, 'unread'));
-    if (queues.some((queue) => asTuple(fieldOf(queue, 'messages')).size > capacity)) onOverfull();
-    return except(mailboxes, 'capacity', capacity);
-  }
-  let whole: Value = mailboxes;
-  for (const [key, part] of entriesOf(mailboxes))
-    whole = except(whole, key, withCapacitiesOf(initial.get(key) ?? false, part, onOverfull));
-  return whole;
 }
 
 /** A set such as `1..1000000` is left as it is. */

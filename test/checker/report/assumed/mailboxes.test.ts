@@ -741,6 +741,17 @@ describe('the capacity of a mailbox', () => {
     },
   );
 
+  it.each([
+    [tla`UnreadCount(network[2]) > 0 => sent - got < 4`, 1],
+    [tla`UnreadCount(network[2]) <= 2`, 0],
+    [tla`UnreadCount(network[2]) <= 2 /\ sent = got + UnreadCount(network[2])`, 0],
+  ])('is doubted with settings if a claim also fails without the surplus: %s', async (invariant, count) => {
+    const given = claiming(invariant);
+    const options = { ...given.options, ...(await withSettings('{}')) };
+    expect(await notesOf('small-mailbox', { ...given, options })).toHaveLength(count);
+    expect(await notesOf('small-mailbox', given)).toEqual([]);
+  });
+
   it('is not named for a count that holds beyond it', async () => {
     expect(await notesOf('scope', claiming('sent = got + UnreadCount(network[2])'))).toEqual([]);
   });
