@@ -3,6 +3,7 @@ import { capacitiesOf, changesMemory, isInBytes, replacedValues } from '../model
 import type { BuiltModel, Placement } from '../model/index.ts';
 import type { ProgramParameter } from '../model/plan/program-plan.ts';
 import type { ProgramSettings } from '../config/index.ts';
+import { programFactsOf } from './assumed/index.ts';
 import { claimedCrashCaveats } from './claimed-crashes.ts';
 import { notesOfKind, withNotes } from './notes.ts';
 import { hasPassed } from './report.ts';
@@ -187,10 +188,11 @@ function ofSettings(model: BuiltModel, settings: ProgramSettings, placement: Pla
 }
 
 /** What the model takes for granted of the host and of its machine. No setting can ensure it, so one note has it all. */
-function ofSurroundings({ crashes }: BuiltModel, { parameters }: Placement): readonly string[] {
+function ofSurroundings(model: BuiltModel, { parameters }: Placement): readonly string[] {
+  const { crashes } = model;
   const used = parameters.filter(({ mapping }) => mapping.uses !== '');
-  const has = (resource: ProgramParameter['model']): boolean => used.some(({ model }) => model === resource);
-  const inputs = used.filter(({ model }) => model === 'Endpoint' || model === 'InputChannel');
+  const has = (resource: ProgramParameter['model']): boolean => used.some((one) => one.model === resource);
+  const inputs = used.filter((one) => one.model === 'Endpoint' || one.model === 'InputChannel');
   const hasRestarts = crashes !== undefined && crashes.plan.request.most > 0;
   const assumptions = [
     ...(has('Endpoint') ? ['that no caller gives up'] : []),
@@ -202,6 +204,11 @@ function ofSurroundings({ crashes }: BuiltModel, { parameters }: Placement): rea
       inputs.map(({ name }) => name),
       (names) =>
         `The check gave ${names} only the inputs that the model lists. A run may get others, fewer, more, or a load that never ends.`,
+    ),
+    ...sentence(
+      programFactsOf(model)?.smallMailboxes() ?? [],
+      (names) =>
+        `The check covered in full only the model's capacity of ${names}. A real mailbox holds more.`,
     ),
     ...(assumptions.length > 0 ? [`The check assumed ${assumptions.join(', and ')}.`] : []),
   ];

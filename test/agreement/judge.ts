@@ -40,6 +40,8 @@ const symptoms = {
 
 const noFailure: Question = { claims: 'CHECK_DEADLOCK FALSE' };
 
+const usualSlack = 4;
+
 /** An invariant, and a property of steps that says the same. Each needs its own excuse. */
 const always = (predicate: string): readonly Question[] => [
   { claims: 'INVARIANT Always CHECK_DEADLOCK FALSE', definitions: `Always == ${predicate}` },
@@ -95,7 +97,7 @@ export class Judge implements RunJudge {
     this.ends += 1;
     for (const mailbox of logs.unreadMailboxes(this.system))
       trial.ending.facts.add(`(UnreadCount(${mailbox}) > 0)`, 'TRUE');
-    return this.confirmed([
+    const suspicions = [
       ...this.breachOfClaim(trial),
       ...(objection === undefined
         ? []
@@ -105,11 +107,18 @@ export class Judge implements RunJudge {
             question,
           }))),
       ...this.strangeEnd(trial),
-    ]);
+    ];
+    return this.confirmed(suspicions, Math.max(usualSlack, logs.mostUnread(this.system)));
   }
 
-  /** The first suspicion that no check excuses. */
-  private async confirmed(suspicions: readonly Suspicion[]): Promise<Difference | undefined> {
+  /**
+   * The first suspicion that no check excuses.
+   * @param slack The room that the run may have used beyond the capacities of the model.
+   */
+  private async confirmed(
+    suspicions: readonly Suspicion[],
+    slack = usualSlack,
+  ): Promise<Difference | undefined> {
     const { model, system } = this;
     if (model.extent !== 'whole') return undefined;
     const hasClock = system.variables.some(({ kind }) => kind === 'Clock');
@@ -121,7 +130,7 @@ export class Judge implements RunJudge {
         excuseOf(await model.check(asked), symptoms[kind]) === undefined;
       if (!(await passes(question))) continue;
       // A run may have had more unread messages than the model allows, so its own model has wider mailboxes.
-      if (hasBound && !(await passes(widened(question, { Slack: 4 })))) continue;
+      if (hasBound && !(await passes(widened(question, { Slack: slack })))) continue;
       const needsTime = hasClock && (await model.check(widened(question, { Overtime: 4 })))?.trace;
       const claim = `This check passes: ${question.claims} ${question.definitions ?? ''}`;
       return { kind: needsTime ? 'short clock' : kind, text: `${text}\n${claim}` };

@@ -60,6 +60,11 @@ export class RunLogs {
     return this.trial.ending.kind === 'busy' && [...counts.values()].some((count) => count > largeBacklog);
   }
 
+  /** The most messages that the run has left in one TCP mailbox. */
+  mostUnread({ variables }: System): number {
+    return Math.max(0, ...this.unreadCounts(variables).values());
+  }
+
   /** For each TCP mailbox of these variables, its writes less its reads. */
   private unreadCounts(variables: System['variables']): ReadonlyMap<string, number> {
     const counts = new Map<string, number>();

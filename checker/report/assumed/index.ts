@@ -54,6 +54,7 @@ import { sharedInputNotes } from './shared-input.ts';
 import { sharedMailboxNotes } from './shared-mailboxes.ts';
 import { slowAccessesOf } from './slow-accesses.ts';
 import type { SlowAccess } from './slow-accesses.ts';
+import { smallMailboxesOf } from './small-mailboxes.ts';
 import { steadyLoadNotes } from './steady-load.ts';
 import { strongFairnessNotes } from './strong-fairness.ts';
 import {
@@ -163,6 +164,8 @@ export interface ProgramFacts {
   initialClockReads(): readonly InitialClockRead[];
   /** See slow-accesses.ts. */
   slowAccesses(): readonly SlowAccess[];
+  /** See small-mailboxes.ts. */
+  smallMailboxes(): readonly string[];
   /** See times.ts. */
   dividesTime(): boolean;
   spansAllTimes(): boolean;
@@ -193,6 +196,7 @@ export function programFactsOf(model: BuiltModel): ProgramFacts | undefined {
     unreadVariables: () => unreadVariablesOf(program),
     initialClockReads: () => initialClockReadsOf(program),
     slowAccesses: () => slowAccessesOf(program),
+    smallMailboxes: () => smallMailboxesOf(program),
     dividesTime: () => dividesTime(program),
     spansAllTimes: () => spansAllTimes(program),
     variablesWithoutTimes: () => variablesWithoutTimes(program),

@@ -1,0 +1,18 @@
+/** `NewBoundedMailboxes` cuts off the runs in which a sender gets far ahead. Only a short random search tries those. */
+import { isMailbox } from '../../../compiler/internals.ts';
+import { defaultMailboxCapacity } from '../../../runtime/load-limits.ts';
+import { smallestCapacityOf } from '../../model/plan/capacities.ts';
+import type { CheckedProgram } from './checked-program.ts';
+
+/** The names of the variables whose mailboxes hold less in the model than in the program of the settings. */
+export function smallMailboxesOf(program: CheckedProgram): readonly string[] {
+  const { settings } = program.model.lowered;
+  if (settings === undefined) return [];
+  const users = program.parameters.filter(({ model }) => isMailbox(model));
+  const small = users.filter((user) => {
+    const sharers = users.filter(({ variable }) => variable === user.variable);
+    const room = smallestCapacityOf(sharers, settings, 'receiveChanSize', defaultMailboxCapacity);
+    return (program.boundOfMailboxes(user) ?? Infinity) < room;
+  });
+  return [...new Set(small.map(({ variable }) => variable.name))];
+}
