@@ -16,7 +16,8 @@ import type { CheckedProgram } from './checked-program.ts';
 import { mostStranded } from './first-states.ts';
 
 export function heldCallNotes(program: CheckedProgram): readonly Note[] {
-  if (!program.model.parts.waiting.checksProgress) return [];
+  // A hang breaks no invariant. But settings stand for `run`, which fails at its limit.
+  if (!program.model.parts.waiting.checksProgress && !program.hasSettings) return [];
   // The state of a user's own macro may have any form.
   const endpoints = program.parametersWith('Endpoint').filter(({ mapping }) => mapping.claim === undefined);
   const holding = endpoints.filter((one) => program.slotsOf(one).some((slot) => holdsCalls(program, slot)));

@@ -372,6 +372,11 @@ describe('calls that stay open', () => {
     ]);
   });
 
+  it('are named in any check with settings, because run fails at its limit', async () => {
+    const options = { invariants: ['Len(waiting) <= 3'], ...(await withSettings('{}')) };
+    expect(await heldNotesOf(serving('isOpen', options))).toHaveLength(1);
+  });
+
   it('need no note if they are answered anyway, or if no liveness is checked', async () => {
     expect(await heldNotesOf(serving('TRUE', liveness))).toEqual([]);
     expect(await heldNotesOf(serving('isOpen', { invariants: ['Len(waiting) <= 3'] }))).toEqual([]);
