@@ -95,8 +95,9 @@ function seeDependencies(
     const isUsedLater = (part: number): boolean => position < (beforeUse.get(part)?.[process] ?? 0);
     if (partsPassedOnBy(event).some(isUsedLater)) see(event);
     if (!isSeen(event)) continue;
-    // Without a common variable, the logs do not show what has passed between the two.
-    for (const cause of causes) if (!shareVariable(event, cause)) see(cause);
+    // Without a common variable, the logs do not show what has passed between the two. But an aborted attempt passes
+    // nothing on. It is a cause only because it has used a nested archetype before, and its log omits a refused access.
+    for (const cause of causes) if (!cause.logged.isAborted && !shareVariable(event, cause)) see(cause);
     if (logged.isAborted) continue;
     for (const { part } of shared.filter(({ isSend }) => isSend !== true)) {
       const known = beforeUse.get(part);

@@ -202,6 +202,25 @@ EXTENDS Naturals, Resources
     },
   );
 
+  it('is right if its cause is only an aborted attempt after that step', () => {
+    const saver = saves('a', 'write mark = 1; read level = 0');
+    const clock = { 'ASaver(1)@a': 2 };
+    const aborted = {
+      label: 'ASaver.save',
+      choices: [],
+      accesses: [],
+      next: null,
+      unconfirmed: true,
+      clock,
+      end: 2,
+    };
+    const show = {
+      of: 'AShow(3)@a',
+      lines: ['show -> Done: read level = 0; write screen = 0 | ASaver(1)@a:2'],
+    };
+    expect(resultOf({ ...saver, lines: [...saver.lines, aborted] }, show)).toBe('conforms');
+  });
+
   it('is wrong if that step has written it', () => {
     expect(resultOf(saves('a', 'write level = 1'), shows('level', 1, 'ASaver(1)'))).toBe('differs');
   });
