@@ -19,7 +19,7 @@
 import type { History } from '../logs/history.ts';
 import type { TimelineEvent } from '../logs/timeline.ts';
 import type { BoundLogs } from '../binding/bind-logs.ts';
-import type { BoundEvent } from '../binding/bound-event.ts';
+import type { BoundEvent, SharedAccess } from '../binding/bound-event.ts';
 
 /**
  * The last of `writes` that nobody has seen, oldest first. `stored` has the slots on disk, whose writes are not
@@ -79,10 +79,11 @@ export function unseenWrites(
 /** Passes each event to `see` on which a seen event depends. `crashed` has causes first. */
 function seeDependencies(
   crashed: readonly BoundEvent[],
-  { events, parts }: BoundLogs,
+  bound: BoundLogs,
   isSeen: (event: BoundEvent) => boolean,
   see: (event: TimelineEvent) => void,
 ): void {
+  const { events, parts } = bound;
   /** By part and process, the number of events that precede a seen use of the part. */
   const beforeUse = new Map<number, number[]>();
   const slotsOf = ({ process, position }: TimelineEvent): readonly number[] =>
@@ -95,9 +96,9 @@ function seeDependencies(
     const isUsedLater = (part: number): boolean => position < (beforeUse.get(part)?.[process] ?? 0);
     if (partsPassedOnBy(event).some(isUsedLater)) see(event);
     if (!isSeen(event)) continue;
-    // Without a common variable, the logs do not show what has passed between the two. But an aborted attempt passes
-    // nothing on. It is a cause only because it has used a nested archetype before, and its log omits a refused access.
-    for (const cause of causes) if (!cause.logged.isAborted && !shareVariable(event, cause)) see(cause);
+    // Without a common variable, the logs do not show what has passed between the two.
+    for (const cause of causes.flatMap((one) => stepBehind(one, bound) ?? []))
+      if (!shareVariable(event, cause)) see(cause);
     if (logged.isAborted) continue;
     for (const { part } of shared.filter(({ isSend }) => isSend !== true)) {
       const known = beforeUse.get(part);
@@ -107,6 +108,27 @@ function seeDependencies(
       );
     }
   }
+}
+
+/**
+ * The committed step that a cause stands for. A clock names the latest attempt that has used a nested archetype, but an aborted
+ * one passes nothing on. It only hides the last step of its process that has used such a resource.
+ */
+function stepBehind(cause: TimelineEvent, { events, lives }: BoundLogs): TimelineEvent | undefined {
+  const { process, position, logged } = cause;
+  if (!logged.isAborted) return cause;
+  const resources = lives.get(process)?.find(({ context }) => context === logged.context)?.start?.resources;
+  // Older programs do not log their resources.
+  const mayBeNested = ({ variable }: SharedAccess): boolean =>
+    resources
+      ?.get(variable.slice(variable.indexOf('.') + 1))
+      ?.some(({ kind }) => kind === 'NestedArchetype') ?? true;
+  for (let before = position - 1; before >= 0; before -= 1) {
+    const earlier = events[process]?.[before];
+    if (earlier?.logged.context !== logged.context) break;
+    if (!earlier.logged.isAborted && earlier.shared.some(mayBeNested)) return earlier;
+  }
+  return undefined;
 }
 
 /** The parts through which a later event may depend on this one. */

@@ -202,9 +202,13 @@ EXTENDS Naturals, Resources
     },
   );
 
-  it('is right if its cause is only an aborted attempt after that step', () => {
-    const saver = saves('a', 'write mark = 1; read level = 0');
-    const clock = { 'ASaver(1)@a': 2 };
+  it.each([
+    ['LocalSharedVariable', 'conforms'],
+    ['NestedArchetype', 'differs'],
+  ])('is judged by that step if an aborted attempt hides its use of a %s', (kind, result) => {
+    const { of, header, lines } = saves('a', 'write level = 1');
+    const resources = { disk: [{ kind: 'Persistent' }], level: [{ kind }] };
+    const clock = { [of]: 2 };
     const aborted = {
       label: 'ASaver.save',
       choices: [],
@@ -214,11 +218,12 @@ EXTENDS Naturals, Resources
       clock,
       end: 2,
     };
+    const saver = { of, header: { ...header, resources }, lines: [...lines, aborted] };
     const show = {
       of: 'AShow(3)@a',
-      lines: ['show -> Done: read level = 0; write screen = 0 | ASaver(1)@a:2'],
+      lines: ['show -> Done: read mark = 0; write screen = 0 | ASaver(1)@a:2'],
     };
-    expect(resultOf({ ...saver, lines: [...saver.lines, aborted] }, show)).toBe('conforms');
+    expect(resultOf(saver, show)).toBe(result);
   });
 
   it('is wrong if that step has written it', () => {
