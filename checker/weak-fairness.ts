@@ -4,7 +4,6 @@
  */
 import { checkOnGraph } from './explore.ts';
 import type { ExploreOptions } from './explore.ts';
-import { leavesOf } from './model/formula.ts';
 import { withChanges } from './model/index.ts';
 import type { Model } from './model/index.ts';
 import type { Note } from './report/notes.ts';
@@ -18,9 +17,9 @@ export async function withoutNeedlessStrongFairness(
   options: ExploreOptions,
 ): Promise<readonly Note[]> {
   const others = notes.filter(({ kind }) => kind !== 'strong-fairness');
-  if (others.length === notes.length || outcome.graph === undefined) return notes;
-  // Another formula of the specification may be strong fairness too if it has an action, and cannot be weakened here.
-  if (leavesOf(model.assumedFormulas, 'action').length > 0) return notes;
+  // Other formulas of the specification may have strong fairness too, and cannot be weakened here.
+  if (others.length === notes.length || outcome.graph === undefined || model.assumedFormulas.length > 0)
+    return notes;
   const fairness = model.fairness.map((one) => ({
     ...one,
     strong: one.strong && [...one.steps].every((step) => model.steps[step]?.isOfArchetype !== true),

@@ -208,7 +208,7 @@ function ofSurroundings(model: BuiltModel, { parameters }: Placement): readonly 
     ...sentence(
       programFactsOf(model)?.smallMailboxes() ?? [],
       (names) =>
-        `The check covered in full only the model's capacity of ${names}. A real mailbox holds more.`,
+        `The check gave ${names} less room than a real mailbox has, so a real sender can get further ahead.`,
     ),
     ...(assumptions.length > 0 ? [`The check assumed ${assumptions.join(', and ')}.`] : []),
   ];

@@ -152,8 +152,9 @@ class IdUses {
   }
 
   private computesWithId(node: CoreArgument): boolean {
-    const isArithmetic = arithmetic.includes(operatorOf(node)) || operatorOf(node) === '-.';
-    return isArithmetic && operandsOf(node).some((operand) => this.ids.carries(operand));
+    return (
+      arithmetic.includes(operatorOf(node)) && operandsOf(node).some((operand) => this.ids.carries(operand))
+    );
   }
 
   /**

@@ -220,6 +220,12 @@ export class CheckedProgram {
 
   /** The largest capacity among the model's mailboxes in an argument's variable. Undefined if one of them has none. */
   boundOfMailboxes(argument: Argument): number | undefined {
+    const bounds = this.boundsOfMailboxes(argument);
+    return bounds.length === 0 || bounds.includes(Infinity) ? undefined : Math.max(...bounds);
+  }
+
+  /** The capacity of each of them, which may be Infinity. */
+  boundsOfMailboxes(argument: Argument): readonly number[] {
     const bounds: number[] = [];
     for (const value of this.initialValuesOf(argument))
       withMailboxes(value, (mailbox) => {
@@ -227,7 +233,7 @@ export class CheckedProgram {
         bounds.push(typeof capacity === 'number' && capacity > 0 ? capacity : Infinity);
         return mailbox;
       });
-    return bounds.length === 0 || bounds.includes(Infinity) ? undefined : Math.max(...bounds);
+    return bounds;
   }
 
   /** See first-states.ts. The rules share a search, unless a VIEW makes it depend on their variable of interest. */

@@ -12,7 +12,7 @@ export function smallMailboxesOf(program: CheckedProgram): readonly string[] {
   const small = users.filter((user) => {
     const sharers = users.filter(({ variable }) => variable === user.variable);
     const room = smallestCapacityOf(sharers, settings, 'receiveChanSize', defaultMailboxCapacity);
-    return (program.boundOfMailboxes(user) ?? Infinity) < room;
+    return program.boundsOfMailboxes(user).some((bound) => bound < room);
   });
   return [...new Set(small.map(({ variable }) => variable.name))];
 }

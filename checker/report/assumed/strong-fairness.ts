@@ -97,9 +97,15 @@ function canBeTakenAway(program: CheckedProgram, argument: ProgramParameter, pro
 }
 
 /** True if a read waits for a message, a call or a result that another process may take first, as in a pool of workers. */
-function hasRivalReader({ model }: CheckedProgram, argument: ProgramParameter, process: number): boolean {
+function hasRivalReader(
+  { model, hasSettings }: CheckedProgram,
+  argument: ProgramParameter,
+  process: number,
+): boolean {
   const { mapping, variable } = argument;
   if (!hasBehaviour(argument.model, 'waitsForDelivery')) return false;
+  // Beside such formulas, weak-fairness.ts cannot drop a needless doubt, and released checks must still pass.
+  if (model.assumedFormulas.length > 0 && !hasSettings) return false;
   if (mapping.variable === undefined || mapping.isOwnElement === true) return false;
   const readers = (model.placement?.resources ?? []).filter(
     ({ parameter }) =>

@@ -211,9 +211,9 @@ export class LateFailures implements Lookout {
   }
 
   /**
-   * True if a mailbox holds more than its capacity, and that may be why the claim fails. A claim such as
-   * `UnreadCount(box) > 0 => ~stopped` also fails without the surplus. Only a check with settings tries that, because
-   * released checks must still pass, and `sent = got + UnreadCount(box)` can hide in one conjunct with a bound.
+   * True if a mailbox holds more than its capacity, and that may be why the claim fails. It is not why if a conjunct still
+   * fails without the surplus, as `UnreadCount(box) > 0 => ~stopped` does. That test can be wrong, because dropping messages
+   * also breaks `sent = got + UnreadCount(box)`. So only a check with settings makes it.
    */
   private failsForSurplus({ name }: Check, states: readonly SlotValues[]): boolean {
     const fitting = states.map((values) => this.withEachMailboxes(values, withoutSurplus));

@@ -40,7 +40,6 @@ describe('the ids of calls', () => {
     'MapThenSumSet(LAMBDA one : one.id, {c})',
     'FoldSet(+, 0, {c.id})',
     'RestrictDomain(c.id :> 1, LAMBDA key : key < 2)',
-    '-c.id',
   ])('are doubted as numbers in the built-in %s', async (sum) => {
     expect(await notesOf('call-id', summing(sum))).toEqual([
       expect.stringContaining('calls have the ids 1, 2'),

@@ -756,12 +756,11 @@ describe('the capacity of a mailbox', () => {
     ['NewBoundedMailboxes({2}, 2)', 1],
     ['NewBoundedMailboxes({2}, 1024)', 0],
     ['NewMailboxes({2})', 0],
+    ['NewBoundedMailboxes({2}, 2) @@ NewMailboxes({1})', 1],
   ])('is part of a verdict with settings, unless it is the real one: %s', async (mailboxes, count) => {
     const algorithm = claiming('TRUE').algorithm.replace('NewBoundedMailboxes({2}, 2)', mailboxes);
     const notes = await notesOf('host', { algorithm, options: await withSettings('{}') });
-    expect(
-      notes.filter((text) => text.includes("in full only the model's capacity of network")),
-    ).toHaveLength(count);
+    expect(notes.filter((text) => text.includes('gave network less room'))).toHaveLength(count);
   });
 
   it('is not named for a count that holds beyond it', async () => {

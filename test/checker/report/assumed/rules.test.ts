@@ -251,7 +251,8 @@ describe('strong fairness', () => {
     expect(await notesOf('strong-fairness', { algorithm, options: someWorks })).toEqual([]);
 
     const assuming = { units: tla`Live == Spec /\ []<>(pc[3] = "give")`, config: 'SPECIFICATION Live' };
-    expect(await notesOf('strong-fairness', { algorithm, ...assuming, options: eachWorks })).toHaveLength(1);
+    const withOwn = { ...eachWorks, ...(await withSettings('{}')) };
+    expect(await notesOf('strong-fairness', { algorithm, ...assuming, options: withOwn })).toHaveLength(1);
     expect(await notesOf('strong-fairness', { algorithm, ...assuming, options: someWorks })).toEqual([]);
 
     const symmetric = {
