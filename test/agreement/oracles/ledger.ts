@@ -1,6 +1,7 @@
 /** The accesses of a run to one variable, according to its logs. */
 import type { LoggedValue } from '../../../checker/conformance/logs/log.ts';
 import { epochMilliseconds } from '../../../simulation/clocks.ts';
+import { isMailbox } from '../grammar/kinds.ts';
 import type { Variable } from '../grammar/system.ts';
 import type { RunLogs } from '../logs.ts';
 import type { Host } from '../running/host.ts';
@@ -25,10 +26,12 @@ export class Ledger {
   readonly reads: readonly Entry[];
   readonly writes: readonly Entry[];
 
-  constructor(trial: Trial, variable: Variable, { steps }: RunLogs) {
+  constructor(trial: Trial, variable: Variable, { steps, files }: RunLogs) {
+    // The initial value of a local may take a message too.
+    const starts = isMailbox(variable) ? files.flatMap((file) => file.starts) : [];
     this.trial = trial;
     this.variable = variable;
-    this.entries = steps
+    this.entries = [...starts.flatMap(({ initial }) => initial ?? []), ...steps]
       .flatMap(({ context, accesses, time }) =>
         accesses
           .filter((access) => access.variable.endsWith(`.${variable.name}`))

@@ -1,6 +1,5 @@
 /** Compares the writes to mailboxes with the reads. Validation accepts a message that never arrives. */
 import { loggedText } from '../../../checker/conformance/logs/log.ts';
-import { mentions, processOf } from '../grammar/system.ts';
 import type { System } from '../grammar/system.ts';
 import type { Host } from '../running/host.ts';
 import { mostLeadMilliseconds } from '../running/pace.ts';
@@ -57,10 +56,7 @@ export function missingMessageIn(ledger: Ledger): Complaint | undefined {
     const length = examination.lengths.get(mailbox);
     if (length === undefined || length > (hasDefaultBuffers(system) ? fewMessages : 0)) continue;
     const unread = unreadBy(reader, ledger);
-    // A log has no event for the read in an initial value.
-    const { initial } = processOf(system, reader);
-    const unloggedReads = Number(mentions({ sections: [], initial }, ledger.variable.name));
-    if (unread.length > length + unloggedReads) {
+    if (unread.length > length) {
       const { self, milliseconds } = unread[0] as Entry;
       const text = `${mailbox} holds ${length} messages, but ${unread.length} are due. Process ${self} sent the first at ${Math.round(milliseconds)} ms.`;
       return { kind: 'undelivered', text };
