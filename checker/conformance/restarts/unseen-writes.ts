@@ -31,13 +31,11 @@ export function unseenWrites(
   bound: BoundLogs,
   stored: ReadonlySet<number>,
 ): readonly BoundEvent[] {
-  const { timeline, events, lives, parts } = bound;
+  const { timeline, events, parts } = bound;
   // A rerun ends only one life. Any other restart ends all lives of the scheduler.
   const key = restart.isRerun ? 'life' : 'boot';
   const crashed = writes.at(-1)?.logged.context[key];
   const hasCrashed = ({ logged }: TimelineEvent): boolean => logged.context[key] === crashed;
-  const historyOf = ({ process, logged }: BoundEvent): History | undefined =>
-    lives.get(process)?.find(({ context }) => context === logged.context);
   /** By process, the number of its events that have been seen. */
   const seen = events.map(() => 0);
   const see = ({ process, position }: TimelineEvent): void => {
@@ -52,7 +50,7 @@ export function unseenWrites(
       for (const cause of causes) if (hasCrashed(cause)) see(cause);
       continue;
     }
-    const history = historyOf(event);
+    const history = historyOf(event, bound);
     const hasOutput = shared.some(({ isOutput, part }) => isOutput && !stored.has(parts.slotOf(part)));
     if (
       history?.events[history.released - 1] === logged ||
@@ -65,7 +63,7 @@ export function unseenWrites(
   for (const event of ended) see(event);
   // A step that stores nothing does not wait for the disk, so it says nothing about the writes of other archetypes.
   const isStored = (event: BoundEvent): boolean =>
-    historyOf(event)?.start?.isDurable === true ||
+    historyOf(event, bound)?.start?.isDurable === true ||
     event.touched.some(({ part, isWritten }) => isWritten && stored.has(parts.slotOf(part)));
   // The last write that must be on disk: one from before the crashed life, a stored one that was seen, or a restart.
   const lastSafe = writes.findLastIndex(
@@ -114,21 +112,25 @@ function seeDependencies(
  * The committed step that a cause stands for. A clock names the latest attempt that has used a nested archetype, but an aborted
  * one passes nothing on. It only hides the last step of its process that has used such a resource.
  */
-function stepBehind(cause: TimelineEvent, { events, lives }: BoundLogs): TimelineEvent | undefined {
+function stepBehind(cause: TimelineEvent, bound: BoundLogs): TimelineEvent | undefined {
   const { process, position, logged } = cause;
   if (!logged.isAborted) return cause;
-  const resources = lives.get(process)?.find(({ context }) => context === logged.context)?.start?.resources;
+  const resources = historyOf(cause, bound)?.start?.resources;
   // Older programs do not log their resources.
   const mayBeNested = ({ variable }: SharedAccess): boolean =>
     resources
       ?.get(variable.slice(variable.indexOf('.') + 1))
       ?.some(({ kind }) => kind === 'NestedArchetype') ?? true;
   for (let before = position - 1; before >= 0; before -= 1) {
-    const earlier = events[process]?.[before];
+    const earlier = bound.events[process]?.[before];
     if (earlier?.logged.context !== logged.context) break;
     if (!earlier.logged.isAborted && earlier.shared.some(mayBeNested)) return earlier;
   }
   return undefined;
+}
+
+function historyOf({ process, logged }: TimelineEvent, { lives }: BoundLogs): History | undefined {
+  return lives.get(process)?.find(({ context }) => context === logged.context);
 }
 
 /** The parts through which a later event may depend on this one. */

@@ -163,7 +163,12 @@ export class CheckedProgram {
     return this.knownDefinitions;
   }
 
-  /** The one of them that an expression names or applies. */
+  /** Those of them that come from no module of the library. */
+  get ownDefinitions(): ReadonlyMap<unknown, CoreDefinition> {
+    return new Map([...this.definitions].filter(([, { body }]) => !isOfLibrary(body.span.source)));
+  }
+
+  /** The one of `definitions` that an expression names or applies. */
   definitionUsedBy(node: CoreArgument): CoreDefinition | undefined {
     const symbol = definitionUsedBy(node);
     return symbol && this.definitions.get(symbol);

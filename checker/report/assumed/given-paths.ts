@@ -7,7 +7,7 @@
  * A host may test each text. But settings say that the program is `run`, which passes on whatever fits the type. So with
  * settings, the note doubts the verdict, unless the type lists the texts.
  */
-import { coreNodes, definitionUsedBy, isOfLibrary, typesWithText } from '../../../compiler/internals.ts';
+import { coreNodes, definitionUsedBy, typesWithText } from '../../../compiler/internals.ts';
 import type { Core, CoreArgument, CoreDefinition, SpecType, Step } from '../../../compiler/internals.ts';
 import type { ProgramSettings } from '../../config/index.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
@@ -66,9 +66,7 @@ function givenTextsIn(program: CheckedProgram, isIgnored: TypeTest): DataFlow {
     (one) => typesWithText(typesOfReads(one), isIgnored).length > 0,
   );
   const isTextField = textFieldTest(typesWithText(resources.flatMap(typesOfReads), isIgnored));
-  const ownDefinitions = new Map(
-    [...program.definitions].filter(([, { body }]) => !isOfLibrary(body.span.source)),
-  );
+  const { ownDefinitions } = program;
   const flowWith = (hasGivenKeys: boolean): DataFlow =>
     new DataFlow(program, {
       resources,

@@ -13,7 +13,7 @@ import {
   isMailbox,
   modelTraits,
 } from '../../../compiler/internals.ts';
-import type { Core, CoreDefinition, SpecType, WriteStep } from '../../../compiler/internals.ts';
+import type { Core, SpecType, WriteStep } from '../../../compiler/internals.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { receiversOf, writesOf } from './addressees.ts';
 import { assignmentsOf } from './assignments.ts';
@@ -65,7 +65,6 @@ export function inField(name: string | undefined, type: SpecType): SpecType {
 export class InputFlow {
   private readonly program: CheckedProgram;
   private readonly inputs: readonly Input[];
-  private readonly definitions: ReadonlyMap<object, CoreDefinition>;
   /** The holder of a mailbox's messages is the argument that reads them. */
   private readonly held = new Map<Holder, PassedSet>();
   private hasGrown = true;
@@ -73,7 +72,6 @@ export class InputFlow {
   constructor(program: CheckedProgram, inputs: readonly Input[]) {
     this.program = program;
     this.inputs = inputs;
-    this.definitions = program.definitions;
     // The name of a field is no holder here, because the paths tell where a value is.
     const assignments = assignmentsOf(program).all.filter(([target]) => typeof target !== 'string');
     const deliveries = deliveriesIn(program);
@@ -149,7 +147,7 @@ export class InputFlow {
   /** `Message(1)` passes nothing on, even if `Message(c.request)` stands elsewhere. */
   private resultOf(application: Core, operator: object, outer: Scope): readonly Passed[] {
     const ofAllCalls = this.heldBy(operator);
-    const definition = this.definitions.get(operator);
+    const definition = this.program.definitions.get(operator);
     // An argument with `@` is the only one that the result for all calls may lack.
     const passesNothing = ofAllCalls.length === 0 && (outer.old ?? []).length === 0;
     if (passesNothing || outer.depth === deepestCall) return ofAllCalls;
@@ -166,7 +164,7 @@ export class InputFlow {
 
   /** The result of a fold or of `Pointwise`. Any other built-in operator gives nothing here. */
   private resultOfPassedOperators(application: Core, outer: Scope): readonly Passed[] {
-    const { parameters, results } = builtInCallsOf(application, this.definitions);
+    const { parameters, results } = builtInCallsOf(application, this.program.definitions);
     if (results.length === 0) return [];
     if (outer.depth === deepestCall) return this.heldBy(application);
     const args = new Map(outer.args);

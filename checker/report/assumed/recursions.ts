@@ -9,7 +9,6 @@
 import {
   coreNodes,
   definitionChildren,
-  definitionUsedBy,
   isOfLibrary,
   loopingCallsOf,
   Strictness,
@@ -39,12 +38,8 @@ type Callees = ReadonlyMap<CoreDefinition, readonly CoreDefinition[]>;
 
 /** For each definition that the archetypes use, those that it calls on the stack. */
 function nestedCallsIn(program: CheckedProgram): Callees {
-  const { definitions } = program;
   const calledIn = (nodes: readonly CoreArgument[]): readonly CoreDefinition[] =>
-    nodes.flatMap((node) => {
-      const symbol = definitionUsedBy(node);
-      return (symbol && definitions.get(symbol)) ?? [];
-    });
+    nodes.flatMap((node) => program.definitionUsedBy(node) ?? []);
   const used = new Map(calledIn(program.expressions).map((one) => [one.symbol, one]));
   const strictness = new Strictness(used, program.expressions);
   const ofModule = new Set(program.model.spec.bound.spec.operators.map(({ definition }) => definition));

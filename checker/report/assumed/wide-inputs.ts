@@ -9,7 +9,7 @@
  * A host may test each input, and so may the spec. So the note doubts the verdict only if settings say that the program is
  * `run`, and if no expression examines that part of the input.
  */
-import { definitionUsedBy, isMailbox, isOfLibrary, modelTraits } from '../../../compiler/internals.ts';
+import { definitionUsedBy, isMailbox, modelTraits } from '../../../compiler/internals.ts';
 import type { Core, CoreArgument, SpecType, WriteStep } from '../../../compiler/internals.ts';
 import { TlaRecord } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
@@ -76,11 +76,7 @@ export function wideInputNotes(program: CheckedProgram): readonly Note[] {
   );
   if (misfits.length === 0) return [];
 
-  const ownOperators = new Set(
-    [...program.definitions.values()]
-      .filter(({ body }) => !isOfLibrary(body.span.source))
-      .map(({ symbol }) => symbol),
-  );
+  const ownOperators = new Set(program.ownDefinitions.keys());
   const examined = new Set([
     ...program.expressions.flatMap((node) => inputsExaminedBy(node, flow, ownOperators)),
     ...program.steps

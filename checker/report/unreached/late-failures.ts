@@ -47,6 +47,7 @@ export class LateFailures implements Lookout {
   private readonly model: ExecutableModel;
   private readonly claimsOnStates: readonly Check[];
   private readonly claimsOnSteps: readonly Check[];
+  private readonly boundedSlots: ReadonlySet<number>;
   private readonly conjunctsOf: ReturnType<typeof conjunctsByClaim>;
   private elementsLeft = MOST_ELEMENTS_FOR_STEPS;
   /** The names of the invariants and properties that mention the end of a clock. */
@@ -70,6 +71,7 @@ export class LateFailures implements Lookout {
     this.claimsAboutCounts = claimsAboutCounts(model.spec, model.lowered.roles);
     const all = boundsOf(model, (end, _, random) => end + 2 * this.largest * 4 ** random.below(3));
     this.bounds = all.filter((bound) => bound.kind === 'constraint' || isLifted(bound));
+    this.boundedSlots = new Set(this.bounds.flatMap(({ slots }) => [...(slots ?? [])]));
   }
 
   get isSatisfied(): boolean {
@@ -228,8 +230,7 @@ export class LateFailures implements Lookout {
 
   /** Changes each variable that has bounded mailboxes. */
   private withEachMailboxes(values: SlotValues, change: (value: Value, slot: number) => Value): SlotValues {
-    const bounded = new Set(this.bounds.flatMap(({ slots }) => [...(slots ?? [])]));
-    return values.map((value, slot) => (bounded.has(slot) ? change(value, slot) : value));
+    return values.map((value, slot) => (this.boundedSlots.has(slot) ? change(value, slot) : value));
   }
 
   /**
