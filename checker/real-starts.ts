@@ -11,14 +11,14 @@
  * Only some findings doubt the verdict. A constant such as `Noon = 2` may stand for a real time, and a property may name a call
  * by its id. Such a spec is right, although this search fails.
  */
-import { TlaRecord, except } from '../runtime/tla/index.ts';
+import { except } from '../runtime/tla/index.ts';
 import type { Value } from '../runtime/tla/index.ts';
 import type { Exploration, ExploreOptions } from './explore.ts';
 import { ExecutableModel } from './model/executable-model.ts';
 import type { BuiltModel } from './model/index.ts';
 import { withClocks } from './model/machine/clocks.ts';
-import { withResults } from './model/machine/parts-of-values.ts';
 import { claimsWithRealIds } from './real-id-claims.ts';
+import { separateIdsIn, sharedIdsIn } from './real-ids.ts';
 import { programFactsOf } from './report/assumed/index.ts';
 import type { ProgramFacts } from './report/assumed/index.ts';
 import { note } from './report/notes.ts';
@@ -33,8 +33,11 @@ const WEEK = 7 * 24 * 60 * 60 * 1000;
 /** Changes the initial value of each variable that stands for this kind of resource. */
 interface Start {
   readonly resource: 'Clock' | 'Endpoint';
-  readonly changed: (value: Value) => Value;
+  readonly changeOf: (slots: readonly number[]) => Change;
 }
+
+/** What a search from this start finds. */
+type Search = (start: Start) => Promise<Trial>;
 
 /** A kind of number that is small in the model, and large in the program. */
 interface RealStart extends Start {
@@ -48,7 +51,7 @@ interface RealStart extends Start {
 
 const realTimes: RealStart = {
   resource: 'Clock',
-  changed: (value) => withLaterClocks(value, REAL_START),
+  changeOf: laterClocks(REAL_START),
   numbers: 'times',
   doubt: 'short-clock',
   doubtedAmong: doubtedWithRealTimes,
@@ -59,19 +62,21 @@ const realTimes: RealStart = {
 
 const realIds: RealStart = {
   resource: 'Endpoint',
-  changed: withRealIds,
+  changeOf: separateIdsIn,
   numbers: 'call ids',
   doubt: 'call-id',
-  doubtedAmong: (symptoms, facts) => Promise.resolve(doubtedWithRealIds(symptoms, facts)),
-  assumption: 'calls have the ids 1, 2, 3 and so on. Real ids are large',
-  remedy: 'Only store ids and compare them with each other',
+  doubtedAmong: doubtedWithRealIds,
+  assumption: 'calls have the ids 1, 2, 3 and so on. Real ids are large and differ between endpoints',
+  remedy: 'Only store ids, compare them with each other, and answer each at its own endpoint',
 };
 
 /** A time beyond the numbers of a model, but before 2^31. It has the same weekday and hour as the real start. */
 const firstWeek: Start = {
   resource: 'Clock',
-  changed: (value) => withLaterClocks(value, REAL_START % WEEK),
+  changeOf: laterClocks(REAL_START % WEEK),
 };
+
+const sharedIds: Start = { resource: 'Endpoint', changeOf: sharedIdsIn };
 
 /**
  * @param first The search that has found no violation.
@@ -96,30 +101,30 @@ export async function realStartNotes(
   if (!allowsTrials(model)) return [uncheckedNote(starts)];
 
   const trialOf = (change: Change): Promise<Trial> => trialWith(change, model, first, options);
-  const changeOf = ({ resource, changed }: Start): Change => ({ slots: slots[resource], changed });
-  const trialFrom = (start: Start): Promise<Trial> => trialOf(changeOf(start));
+  const searchFrom: Search = async ({ resource, changeOf }) => {
+    const change = changeOf(slots[resource]);
+    const trial = await trialOf(change);
+    if (resource !== 'Endpoint') return trial;
+    const ofClaims = await claimsWithRealIds(change, model, first.outcome, options);
+    return {
+      ...trial,
+      symptoms: [...trial.symptoms, ...ofClaims.symptoms],
+      isEnough: trial.isEnough && (ofClaims.isEnough || !facts.comparesIdsWithOthers()),
+    };
+  };
   const notes: Note[] = [];
   const unchecked: RealStart[] = [];
   // Each gets its own search. With a real time, `if (clock < Noon)` would hide the code that fails with a real id.
   for (const start of starts) {
-    const trial = await trialFrom(start);
-    const ofClaims =
-      start === realIds
-        ? await claimsWithRealIds(changeOf(start), REAL_START, model, first.outcome, options)
-        : { symptoms: [], isEnough: true };
-    const symptoms = [
-      ...trial.symptoms,
-      ...(await lostUpdatesIn(trial, facts, trialOf)),
-      ...ofClaims.symptoms,
-    ];
-    const doubted = await start.doubtedAmong(symptoms, facts, trialFrom);
+    const trial = await searchFrom(start);
+    const symptoms = [...trial.symptoms, ...(await lostUpdatesIn(trial, facts, trialOf))];
+    const doubted = await start.doubtedAmong(symptoms, facts, searchFrom);
     const symptom = doubted ?? symptoms[0];
     if (symptom !== undefined) {
       const text = `Assumed: ${start.assumption}, and then ${symptom.text}. ${start.remedy}`;
       const doubt = symptom.kind === 'costly-step' ? 'cut-short' : start.doubt;
       notes.push(note(doubted === undefined ? 'scope' : doubt, text));
-    } else if (!trial.isEnough || (!ofClaims.isEnough && facts.comparesIdsWithOthers()))
-      unchecked.push(start);
+    } else if (!trial.isEnough) unchecked.push(start);
   }
   return unchecked.length === 0 ? notes : [...notes, uncheckedNote(unchecked)];
 }
@@ -127,7 +132,7 @@ export async function realStartNotes(
 async function doubtedWithRealTimes(
   symptoms: readonly Symptom[],
   facts: ProgramFacts,
-  trialFrom: (start: Start) => Promise<Trial>,
+  searchFrom: Search,
 ): Promise<Symptom | undefined> {
   const certain = symptoms.find(
     ({ kind }) => kind === 'overflow' || (kind === 'costly-step' && facts.spansAllTimes()),
@@ -136,19 +141,22 @@ async function doubtedWithRealTimes(
   const fault = symptoms.find(({ kind }) => kind === 'failure' || kind === 'violation');
   if (fault === undefined) return undefined;
   // A small number that stands for a real time would cause the fault in the first week too. 2147483647 does not.
-  const early = await trialFrom(firstWeek);
+  const early = await searchFrom(firstWeek);
   return early.symptoms.length === 0 ? fault : undefined;
 }
 
-/** A property may name a call by its id, and released checks of such specs must still pass. So a violation needs settings. */
-function doubtedWithRealIds(
+async function doubtedWithRealIds(
   symptoms: readonly Symptom[],
   { hasSettings }: ProgramFacts,
-): Symptom | undefined {
-  return symptoms.find(
-    ({ kind }) =>
-      ['overflow', 'failure', 'lost-update'].includes(kind) || (kind === 'violation' && hasSettings),
-  );
+  searchFrom: Search,
+): Promise<Symptom | undefined> {
+  const certain = symptoms.find(({ kind }) => ['overflow', 'failure', 'lost-update'].includes(kind));
+  if (certain !== undefined) return certain;
+  const violation = symptoms.find(({ kind }) => kind === 'violation');
+  if (violation === undefined || hasSettings) return violation;
+  // A property may name a call by its id, and released checks of such specs must still pass. It fails with shared ids too.
+  const shared = await searchFrom(sharedIds);
+  return shared.symptoms.length === 0 ? violation : undefined;
 }
 
 function uncheckedNote(
@@ -159,15 +167,8 @@ function uncheckedNote(
   return note('scope', `Assumed: nothing depends on the model's small ${numbers}. ${reason}`);
 }
 
-function withLaterClocks(value: Value, delay: number): Value {
-  return withClocks(value, (clock, { now, end }) =>
-    except(except(clock, 'now', now + delay), 'end', end + delay),
-  );
-}
-
-/** The value may be a map of endpoints. */
-function withRealIds(value: Value): Value {
-  const isEndpoint =
-    value instanceof TlaRecord && value.get('calls') !== undefined && value.get('next') === 1;
-  return isEndpoint ? except(value, 'next', REAL_START) : withResults(value, withRealIds);
+function laterClocks(delay: number): Start['changeOf'] {
+  const changed = (value: Value): Value =>
+    withClocks(value, (clock, { now, end }) => except(except(clock, 'now', now + delay), 'end', end + delay));
+  return (slots) => ({ slots, changed });
 }

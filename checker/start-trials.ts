@@ -36,7 +36,7 @@ export interface Trial {
 /** The initial values in which a trial differs from the first search. */
 export interface Change {
   readonly slots: readonly number[];
-  readonly changed: (value: Value) => Value;
+  readonly changed: (value: Value, slot: number) => Value;
 }
 
 const noChange: Change = { slots: [], changed: (value) => value };
@@ -57,7 +57,8 @@ export async function trialWith(
   options: ExploreOptions,
 ): Promise<Trial> {
   const warnedAt = new Set<string>();
-  const replace = (value: Value, slot: number): Value => (slots.includes(slot) ? changed(value) : value);
+  const replace = (value: Value, slot: number): Value =>
+    slots.includes(slot) ? changed(value, slot) : value;
   const newVariant = (): ExecutableModel =>
     notingWarnings(
       variantOf(model, (copy, visit) => copy.initialStatesWith(replace, visit)),

@@ -65,6 +65,8 @@ class IdUses {
   private readonly endpoints: readonly ProgramParameter[];
   private readonly calls: DataFlow;
   private readonly ids: DataFlow;
+  /** The ids that count as an index. Without settings, the field `id` of a record that may hold `self` is none. */
+  private readonly indices: DataFlow;
   /** The results of arithmetic, such as a counter. */
   private readonly counts: DataFlow;
 
@@ -82,6 +84,8 @@ class IdUses {
       decide: (core) => hasId(core) || undefined,
     });
     this.ids = idsIn(program, withIds);
+    // One mailbox may carry both calls and `[id |-> self]`. Then `up[m.id]` may be right, and released checks must still pass.
+    this.indices = program.hasSettings ? this.ids : idsIn(program, withIds, recordsWithSelf(program));
     this.counts = new DataFlow(program, {
       decide: (core) => (core.kind === 'field' ? false : arithmetic.includes(operatorOf(core)) || undefined),
     });
@@ -147,7 +151,8 @@ class IdUses {
         node.updates.some(({ path: [key] }) => key !== undefined && this.isIdOfCall(key)) &&
         this.isFixedTable(node.base)
       );
-    if (node.kind !== 'functionApplication' || !node.args.some((one) => this.ids.carries(one))) return false;
+    if (node.kind !== 'functionApplication' || !node.args.some((one) => this.indices.carries(one)))
+      return false;
     return this.valuesOf(node.function).some(isOnInterval);
   }
 
@@ -162,7 +167,7 @@ class IdUses {
    * The field `id` of another message may be no call's, so a `with` counts only with settings.
    */
   private isIdOfCall(core: Core): boolean {
-    if (core.kind === 'field') return core.name === 'id' && this.ids.carries(core);
+    if (core.kind === 'field') return core.name === 'id' && this.indices.carries(core);
     if (!this.program.hasSettings) return false;
     return this.program.steps.some(
       (step) =>
@@ -222,10 +227,20 @@ class IdUses {
 }
 
 /** Follows the field `id` of some records. A request may have such a field too, so that name alone says nothing. */
-function idsIn(program: CheckedProgram, records: DataFlow): DataFlow {
+function idsIn(program: CheckedProgram, records: DataFlow, excepted?: DataFlow): DataFlow {
   return new DataFlow(program, {
     decide: (core) =>
-      core.kind === 'field' && core.name === 'id' ? records.carries(core.record) : undefined,
+      core.kind === 'field' && core.name === 'id'
+        ? records.carries(core.record) && excepted?.carries(core.record) !== true
+        : undefined,
+  });
+}
+
+/** Follows the records whose field `id` is that of a process, as in `[type |-> "heartbeat", id |-> self]`. */
+function recordsWithSelf(program: CheckedProgram): DataFlow {
+  const isSelf = (core: Core): boolean => core.kind === 'name' && core.symbol.kind === 'self';
+  return new DataFlow(program, {
+    decide: (core) => fieldsSetBy(core).some(([name, value]) => name === 'id' && isSelf(value)) || undefined,
   });
 }
 

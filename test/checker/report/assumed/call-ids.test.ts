@@ -36,7 +36,11 @@ describe('the ids of calls', () => {
     'ProductSet({c.id})',
     'SumSeq(<<c.id>>)',
     'SumFunction("a" :> c.id)',
+    'SumFunctionOnSet("a" :> c.id, {"a"})',
     'SumBag(c.id :> 1)',
+    'ProductBag(c.id :> 1)',
+    'BagOfAll(LAMBDA key : key + 1, c.id :> 1)',
+    'c.id ^ 1',
     'MapThenSumSet(LAMBDA one : one.id, {c})',
     'FoldSet(+, 0, {c.id})',
     'RestrictDomain(c.id :> 1, LAMBDA key : key < 2)',
@@ -53,6 +57,32 @@ describe('the ids of calls', () => {
     'FoldSet(LAMBDA key, count : count + 1, 0, {c.id})',
   ])('are no terms of %s', async (sum) => {
     expect(await notesOf('call-id', summing(sum))).toEqual([]);
+  });
+
+  describe('beside the ids of processes in one mailbox', () => {
+    const relaying = (onCall: string): Case => ({
+      algorithm: tla`archetype A(ref api, ref net[_]) variables m, up = [i \in 1..2 |-> FALSE]; {
+          a: net[self] := [type |-> "beat", id |-> self];
+          b: with (c = api) { net[self] := [type |-> "call", id |-> c.id] };
+          d: m := net[self];
+          if (m.type = "beat") { up[m.id] := TRUE; goto d } else { ${onCall} }
+        }
+        variables boxes = NewMailboxes({1});
+        process (P = 1) == instance A(NewEndpoint({"get"}, 1), ref boxes[_]) mapping @1 via Endpoint mapping @2[_] via TcpMailbox;`,
+    });
+    const right = relaying('api := [id |-> m.id, reply |-> 1]');
+
+    it('are doubted as an index only with settings', async () => {
+      expect(await notesOf('call-id', right)).toEqual([]);
+      expect(await notesOf('call-id', { ...right, options: await withSettings('{}') })).toHaveLength(1);
+    });
+
+    it.each(['up[m.id] := FALSE', 'await m.id <= 10'])(
+      'are doubted without settings too in %s',
+      async (code) => {
+        expect(await notesOf('call-id', relaying(code))).toHaveLength(1);
+      },
+    );
   });
 
   it('may be compared with -1, which stands for no call', async () => {

@@ -186,6 +186,60 @@ describe('a search with real ids', () => {
   });
 });
 
+describe('a search with the real ids of two endpoints', () => {
+  const one = 'NewEndpoint({"get"}, 1)';
+  const layouts = [
+    {
+      params: 'ref first, ref second',
+      variables: `left = ${one}, right = ${one}`,
+      instance: 'A(ref left, ref right) mapping @1 via Endpoint mapping @2 via Endpoint',
+      names: ['first', 'second', 'right'],
+    },
+    {
+      params: 'ref api[_]',
+      variables: tla`apis = [i \in 1..2 |-> ${one}]`,
+      instance: 'A(ref apis[_]) mapping @1[_] via Endpoint',
+      names: ['api[1]', 'api[2]', 'apis[2]'],
+    },
+  ] as const;
+
+  describe.each(layouts)('$params', ({ params, variables, instance, names: [first, second, modelled] }) => {
+    const serving = (code: string, options: Case['options']): Case => ({
+      algorithm: tla`archetype A(${params}) variables id = 0, table = <<>>; {
+          a: with (c = ${first}) { id := c.id };
+          b: with (c = ${second}) { ${code} }
+        }
+        variables ${variables};
+        fair process (P = 1) == instance ${instance};`,
+      options,
+    });
+    const answered = `Cardinality(AnsweredCalls(${modelled})) = 1`;
+
+    it.each([{ invariants: [`pc[1] = "Done" => ${answered}`] }, { properties: [`<>(${answered})`] }])(
+      'doubts an answer at the wrong endpoint: %o',
+      async (claims) => {
+        const wrong = `${second} := [id |-> id, reply |-> 1]; id := c.id`;
+        expect(await notesOf('call-id', serving(wrong, claims))).toHaveLength(1);
+        const right = `id := c.id; ${second} := [id |-> id, reply |-> 1]`;
+        expect(await notesOf('call-id', serving(right, claims))).toEqual([]);
+      },
+    );
+
+    it('does not doubt, without settings, a claim that names a call by its id', async () => {
+      const claims = { properties: [tla`<>(\E c \in AnsweredCalls(${modelled}) : c.id = 1)`] };
+      const given = serving(`${second} := [id |-> c.id, reply |-> 1]`, claims);
+      expect(await symptomsOf(given)).toEqual([expect.stringMatching(/^scope: /)]);
+    });
+
+    it.each([
+      ['id := c.id', tla`id \in 0..1`],
+      ['table := id :> 1 @@ c.id :> 1', tla`DOMAIN table \subseteq 1..2`],
+    ])("excuses a claim that only describes the model's ids: %s", async (code, invariant) => {
+      expect(await symptomsOf(serving(code, { invariants: [invariant] }))).toEqual([]);
+    });
+  });
+});
+
 describe('a spec with a clock and an endpoint', () => {
   const serving = (code: string): Case => ({
     algorithm: tla`define { Ids == 1..2 }
