@@ -6,6 +6,7 @@
  * might explain the stuck event. So a `Judgement` adds the violations, and becomes `undecided` if there is any reason
  * to doubt the search.
  */
+import { Random } from '../model/index.ts';
 import type { SlotValues } from '../model/internals.ts';
 import { brokenInvariant } from './broken-invariant.ts';
 import type { Invariants } from './invariants.ts';
@@ -20,6 +21,7 @@ import { impossibleStart, lateReadsIn, lateStartNotes } from './report/late-star
 import { forgottenStart, lostStartNotes, lostStartsIn } from './report/lost-starts.ts';
 import {
   assumedStepsNote,
+  drawNote,
   limitNote,
   manyLossesNote,
   parameterNotes,
@@ -61,13 +63,29 @@ interface Setting {
   readonly hasLoggedIds: boolean;
 }
 
+/** Logs do not record random draws. So a search that has made its own proves nothing if it fails. */
+function searchNotingDraws(
+  spec: LoggedSpec,
+  logs: readonly Log[],
+  options: ValidationOptions,
+): { readonly explanation: Explanation; readonly hasDrawn: boolean } {
+  let hasDrawn = false;
+  const source = new Random(0);
+  const random = (): number => {
+    hasDrawn = true;
+    return source.fraction();
+  };
+  const explanation = spec.compiled.context.with({ random }, () => explanationOf(spec, logs, options));
+  return { explanation, hasDrawn };
+}
+
 /** Searches for a behaviour that explains the logs, and judges it. Throws LogProblem. */
 export function judgementOf(
   spec: LoggedSpec,
   logs: readonly Log[],
   { options, invariants, warnings, hasLoggedIds }: Setting,
 ): Judgement {
-  const explanation = explanationOf(spec, logs, options);
+  const { explanation, hasDrawn } = searchNotingDraws(spec, logs, options);
   const { replayer, bound, restarts, initial, judged, limit } = explanation;
   const { result, moves, start, blamed, gaveUpAssuming = false } = explanation;
   const unsafe =
@@ -91,6 +109,7 @@ export function judgementOf(
     undecided: [exceededAt === undefined ? limitNote(limit) : manyLossesNote(exceededAt, mostOutcomes)],
     differs: [
       ...resumptionNotes(explanation),
+      ...(hasDrawn ? [drawNote] : []),
       ...(mayNeedUnjudged || (isTruncated && blamed.size > 0) ? [truncationNote] : []),
       ...(senders.length > 0
         ? [`The stuck event may have read a message from ${senders.join(' or ')}. Add the missing logs.`]

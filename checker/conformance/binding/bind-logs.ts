@@ -271,6 +271,8 @@ class Binder {
     const slotInDoubt = this.lastEvents.has(logged) ? proposed : undefined;
     // The reads of an unconfirmed attempt may be stale, so they prove nothing.
     const isIgnored = logged.isUnconfirmed === true && slotInDoubt === undefined;
+    // But such a line may be the only one that has a long value in full.
+    if (isIgnored) for (const { access } of sorted.shared) if (access.kind === 'read') this.inFull(access);
     const shared = (isIgnored ? [] : sorted.shared).map(
       ({ access, target: { slot, names, isChangedByReads, isOutput = false, macro } }): SharedAccess => {
         const { kind, indices, isMessage, replica } = access;

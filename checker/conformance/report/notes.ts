@@ -234,6 +234,9 @@ export function manyLossesNote({ logged }: BoundEvent, limit: number): string {
   );
 }
 
+export const drawNote =
+  "A step draws at random, as RandomElement does, and validation cannot repeat the program's draws. Choose with `with (x \\in S)`, or read the value from a resource.";
+
 export const partialNote =
   'Only a part of the run was judged. Add the missing logs, or pass --partial to accept that.';
 

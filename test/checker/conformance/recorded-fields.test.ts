@@ -62,6 +62,17 @@ describe('a recording', () => {
     expect(() => resultOf(again)).toThrow('only a digest of the input');
   });
 
+  it('may have a long input in full only in the line of its proposal', () => {
+    const accesses = [['read', 'A.source', [], '"new"']];
+    const proposal = { ...event, accesses, next: null, unconfirmed: true, proposes: 'A.x' };
+    const copied = [
+      ['read', 'A.source', [], digestOf('new')],
+      ['write', 'A.x', [], '"new"'],
+    ];
+    const lines = [proposal, { ...event, clock: { 'A(1)@a': 2 }, choices: [1], accesses: copied }, end];
+    expect(judged([first(...lines)], { inputs: ['A.source'] }).result).toBe('conforms');
+  });
+
   it('leaves a proposal in doubt only if a crash follows it', () => {
     const proposal = { ...event, next: null, unconfirmed: true, proposes: 'A.x' };
     const resultsAfter = (...lines: object[]): string[] =>

@@ -213,3 +213,24 @@ EXTENDS TLC
     expect(conformanceText(put('b'))).toMatch(/pass --input\s+AStore\.keys/);
   });
 });
+
+it('has no verdict on a run that may differ only by a random draw', () => {
+  const rolling = (value: string): ConformanceReport => {
+    const dice = specOf(
+      'dice',
+      `---- MODULE dice ----
+      EXTENDS Naturals, TLC
+      (* --mpcal dice {
+        archetype ADie(ref out) { roll: out := ${value} }
+        process (Die = 1) == instance ADie(0);
+      } *)
+      ====`,
+      '',
+    );
+    return validateRun(dice, recordings([{ of: 'ADie(1)@d', lines: ['roll -> Done: write out = 0', end] }]));
+  };
+  expect(rolling('IF self = 2 THEN RandomElement(1..6) ELSE 6').result).toBe('differs');
+  const report = rolling('RandomElement(1..6)');
+  expect(report.result).toBe('undecided');
+  expect(conformanceText(report)).toContain('A step draws at random');
+});

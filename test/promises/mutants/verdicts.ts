@@ -500,8 +500,15 @@ export const verdictMutants: readonly CodeMutant[] = [
     name: 'ids-stay-small',
     promise: 'An ok says if a step fails with the id of a real call.',
     file: 'checker/real-starts.ts',
-    edit: ['changed: withRealIds', 'changed: (value) => value'],
+    edit: ['changeOf: separateIdsIn', 'changeOf: (slots) => ({ slots, changed: (value) => value })'],
     caughtBy: [['checker/report/assumed/real-starts.test.ts', 'doubts a step that fails']],
+  },
+  {
+    name: 'endpoints-share-ids',
+    promise: 'An ok says if a claim needs two endpoints to have the same ids.',
+    file: 'checker/real-starts.ts',
+    edit: ['changeOf: separateIdsIn', 'changeOf: sharedIdsIn'],
+    caughtBy: [['checker/report/assumed/real-starts.test.ts', 'doubts an answer at the wrong endpoint: %o']],
   },
   {
     name: 'doubt-passes',
