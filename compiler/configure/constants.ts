@@ -147,7 +147,7 @@ class ConstantBinder<V> {
         this.error(
           span,
           'defaultInitValue can only be the model value of the same name.',
-          'Write defaultInitValue = defaultInitValue, or remove the line.',
+          'Write defaultInitValue = defaultInitValue, or remove the line. With --translation, check takes any value.',
         );
     } else if (target === undefined) {
       const isStrict = this.options.isStrict?.(name.span) ?? false;

@@ -34,6 +34,12 @@ it.each<[string, string, string | RegExp]>([
   ['prints functions as tuples and records', '1 :> ("a" :> 2)', '<<[a |-> 2]>>'],
   ['keeps a large filter lazy', raw`2 \in <<{n \in 1..65537 : 1 \div (n - 1) = 1}>>[1]`, /^TRUE/u],
   ['enumerates a small filter', raw`2 \in <<{n \in 1..65536 : 1 \div (n - 1) = 1}>>[1]`, 'error'],
+  [
+    'tests membership in a type that cannot be listed',
+    raw`LET Type == [v : 0..1] \cup [v : {"none"}] IN [v |-> 1] \in <<Type>>[1]`,
+    /^TRUE/u,
+  ],
+  ['cannot list that type', raw`{r.v : r \in [v : 0..1] \cup [v : {"none"}]}`, 'error'],
   ['evaluates unused arguments of built-in operators', 'ReplaceAll(<<>>, 1, Head(<<>>))', 'error'],
   ['does not inspect a union with the empty set', raw`{} \cup 1`, /^1\n/u],
   ['returns TRUE for TLCDefer', 'TLCDefer(1)', /^TRUE/u],
@@ -85,6 +91,11 @@ it.each<[string, string, string | RegExp, string?]>([
     'lets an initial set depend on self',
     pluscal(raw`process (P \in 1..2) variable v \in {y \in 1..2 : y # self}; { a: assert v # self }`),
     ok,
+  ],
+  [
+    'lets an initial set depend on a local, and says what pcal.trans does',
+    pluscal(raw`process (P \in 1..2) variables most = self, v \in 1..most; { a: assert v <= self }`),
+    /^exit 0[^]*one process's set/u,
   ],
   ['rejects self in a single ordinary process', pluscal('process (P = 7) { a: assert self = 7 }'), 'MP209'],
   [

@@ -1,6 +1,6 @@
 /**
  * In plain PlusCal, all processes of a set choose a local from the same set. `variable v \in S` becomes `v \in [P ->
- * S]`, where `self` is not in scope.
+ * S]`, where `self` is not in scope. If S reads another local, the translation takes that local of one arbitrary process.
  */
 import { warningAt } from '../../diagnostics/index.ts';
 import { nodesIn } from '../../syntax/index.ts';
@@ -13,32 +13,27 @@ export const initialSetsSuitAll: Rule = (analysis) => {
   return algorithm.processes
     .filter(({ relation }) => relation === '\\in')
     .flatMap((process) =>
-      process.variables
-        .filter(
-          (variable) => variable.initial?.relation === '\\in' && dependsOnSelf(variable, process, analysis),
-        )
-        .map(({ name, span }) =>
-          warningAt(
-            'MP908',
-            span,
-            `The initial set of ${name.text} differs between the processes of ${process.name.text}, which SANY rejects.`,
-            {
-              hint: 'Use the same set for all processes, or choose the value in the first step.',
-            },
-          ),
-        ),
+      process.variables.flatMap((variable) => {
+        const trouble =
+          variable.initial?.relation === '\\in' ? troubleOf(variable, process, analysis) : undefined;
+        if (trouble === undefined) return [];
+        const message = `The initial set of ${variable.name.text} differs between the processes of ${process.name.text}, ${trouble}.`;
+        const hint = 'Use the same set for all processes, or choose the value in the first step.';
+        return [warningAt('MP908', variable.span, message, { hint })];
+      }),
     );
 };
 
-/** True if a variable's initial set depends on `self` or on another local. */
-function dependsOnSelf(
+/** What goes wrong in the translation, if a variable's initial set depends on `self` or on another local. */
+function troubleOf(
   { initial }: StateVariable,
   { variables }: ProcessDefinition,
   { spec, symbolOf }: Analysis,
-): boolean {
+): string | undefined {
   const locals = new Set(variables.map(({ name }) => spec.bindings.declarations.get(name)));
-  return nodesIn(initial?.value).some((node) => {
-    const symbol = symbolOf(node);
-    return symbol?.kind === 'self' || (symbol !== undefined && locals.has(symbol));
-  });
+  const symbols = nodesIn(initial?.value).flatMap((node) => symbolOf(node) ?? []);
+  if (symbols.some(({ kind }) => kind === 'self')) return 'which SANY rejects';
+  return symbols.some((symbol) => locals.has(symbol))
+    ? "but pcal.trans gives them all one process's set"
+    : undefined;
 }

@@ -32,6 +32,10 @@ function hashChange(key: Value, old: Value, value: Value, lane: Lane): number {
   return (hashPair(keyHash, hashInLane(value, lane)) - hashPair(keyHash, hashInLane(old, lane))) | 0;
 }
 
+function hashOfPair(key: Value, value: Value, lane: Lane): number {
+  return hashPair(hashInLane(key, lane), hashInLane(value, lane));
+}
+
 function hasTupleDomain(tree: TreeNode): boolean {
   return tree.keys[0] === 1 && treeAt(tree, 'keys', tree.size - 1) === tree.size;
 }
@@ -163,9 +167,12 @@ export class TlaFunction extends TlaFunctionLike {
     const route = this.#routeTo(key);
     checkComparable(this.tree, key, at, route);
     const tree = insertKey(this.tree, key, value, route);
-    return hasTupleDomain(tree)
-      ? TlaTuple.of(listTree(tree, 'items'))
-      : new TlaFunction(tree.size, null, null, tree);
+    if (hasTupleDomain(tree)) return TlaTuple.of(listTree(tree, 'items'));
+    const result = new TlaFunction(tree.size, null, null, tree);
+    // A table that grows by one key in each step must not be hashed anew each time.
+    if (this.lane0 !== 0) result.lane0 = (this.lane0 + hashOfPair(key, value, 0)) | 0;
+    if (this.lane1 !== 0) result.lane1 = (this.lane1 + hashOfPair(key, value, 1)) | 0;
+    return result;
   }
 
   /** The function without a key of its domain, in its canonical class. */
@@ -213,7 +220,7 @@ export class TlaFunction extends TlaFunctionLike {
       const keys = this.keys();
       const values = this.values();
       for (let i = 0; i < keys.length; i++) {
-        h = (h + hashPair(hashInLane(keys[i] as Value, lane), hashInLane(values[i] as Value, lane))) | 0;
+        h = (h + hashOfPair(keys[i] as Value, values[i] as Value, lane)) | 0;
       }
       if (lane === 0) this.lane0 = h;
       else this.lane1 = h;

@@ -1,9 +1,9 @@
 import { findAsChecked, isInCheckedOrder } from '../checked-order.ts';
 import { noteCombinations, noteEnumeration } from '../enumeration-meter.ts';
 import { cutOut } from './cuts.ts';
-import { DeferredSet, areCostly, isCostly, isKnownEmpty } from './deferred-set.ts';
+import { ComposedSet, DeferredSet, areCostly, isCostly, isKnownEmpty } from './deferred-set.ts';
 import { EnumeratedSet, emptySet, makeSet, makeSetFrom } from './enumerated-set.ts';
-import { fail } from '../errors.ts';
+import { TlaEvaluationError, fail } from '../errors.ts';
 import { CombinedSet, FilteredSet } from './infinite-sets.ts';
 import { IntervalSet } from './interval.ts';
 import { functionSetOf, productOf, recordSetOf, sequenceSetOf } from './lazy-sets.ts';
@@ -91,7 +91,21 @@ export function unionOfSets(a: Value, b: Value, at?: Site, onDemand = false): Tl
   if (isKnownEmpty(t) || s === t) return s;
   if (isKnownEmpty(s)) return t;
   if (isInfinite(s) || isInfinite(t)) return new CombinedSet('\\cup', s, t);
-  if (!onDemand && !isCostly(s) && !isCostly(t)) return merged(s, t, at);
+  if (onDemand || isCostly(s) || isCostly(t)) return deferredUnion(s, t, at);
+  return s instanceof ComposedSet || t instanceof ComposedSet ? unionOfTypes(s, t, at) : merged(s, t, at);
+}
+
+/** A type such as `[v : 0..1] \cup [v : {"none"}]` has elements that cannot be compared. A membership test still works. */
+function unionOfTypes(s: TlaSet, t: TlaSet, at?: Site): TlaSet {
+  try {
+    return merged(s, t, at);
+  } catch (error) {
+    if (error instanceof TlaEvaluationError && error.code === 'incomparable') return deferredUnion(s, t, at);
+    throw error;
+  }
+}
+
+function deferredUnion(s: TlaSet, t: TlaSet, at?: Site): TlaSet {
   return new DeferredSet({
     combines: ['\\cup', s, t],
     has: (x, place) => s.has(x, place) || t.has(x, place),

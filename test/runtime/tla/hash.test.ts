@@ -12,7 +12,9 @@ import {
   makeFunctionFromEntries,
   makeRecordFromObject,
   makeTupleFrom,
+  mergeFunctions,
   secondHashOf,
+  singletonFunction,
   tail,
 } from '../../../runtime/tla/index.ts';
 import { anyValue } from './values.ts';
@@ -42,6 +44,18 @@ describe('both hashes', () => {
         let f = base;
         hashes(f);
         for (const [key, value] of updates) f = except(f, keys[key % keys.length] as Value, value);
+        expect(hashes(f)).toEqual(hashes(rebuilt(f)));
+      }),
+      parameters,
+    );
+  });
+
+  it('stay correct when a table gains keys', () => {
+    fc.assert(
+      fc.property(fc.array(fc.tuple(fc.integer(), anyValue), { maxLength: 6 }), (pairs) => {
+        let f = makeFunction(interval(-40, 40), (x) => x);
+        hashes(f);
+        for (const [key, value] of pairs) f = mergeFunctions(f, singletonFunction(key, value));
         expect(hashes(f)).toEqual(hashes(rebuilt(f)));
       }),
       parameters,

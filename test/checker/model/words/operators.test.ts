@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { BAILOUT } from '../../../../checker/model/words/bailout.ts';
 import * as functions from '../../../../checker/model/words/functions.ts';
 import type { Heap } from '../../../../checker/model/words/heap.ts';
 import { canonical, packLazily } from '../../../../checker/model/words/lazy.ts';
@@ -16,7 +17,7 @@ function attempt<T>(evaluate: () => T): T | undefined {
   try {
     return evaluate();
   } catch (error) {
-    if (error instanceof tla.TlaEvaluationError) return undefined;
+    if (error instanceof tla.TlaEvaluationError || error === BAILOUT) return undefined;
     throw error;
   }
 }
@@ -85,7 +86,9 @@ describe.each([256, 1])('operators on words, with boxes above %i items', (larges
       for (const [a, left] of operands(0))
         for (const [b, right] of rights) {
           const found = attempt(() => onWords(heap, left, right));
-          const word = typeof found === 'boolean' ? pack(heap, found) : found && canonical(heap, found);
+          // A union of unlike types fails only once it is listed.
+          const word =
+            typeof found === 'boolean' ? pack(heap, found) : found && attempt(() => canonical(heap, found));
           if (word !== attempt(() => pack(heap, onValues(a, b))))
             differences.push(`${tla.toTlaString(a)} and ${tla.toTlaString(b)}: ${String(word)}`);
         }
