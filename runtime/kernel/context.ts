@@ -263,6 +263,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
       frame,
       label,
       refParams,
+      parkedOn: this.parkedOn,
       blockedMilliseconds: now - this.blockedSinceMilliseconds,
     });
   }

@@ -66,6 +66,8 @@ describe('a node', () => {
         b: if (For = "deadline") { await clock >= due }
            else if (For = "poll") { poll: await Head(<<clock>>) >= due }
            else if (For = "timer") { await timer }
+           else if (For = "late timer") { either with (n \\in 1..1000) { await x = n } or { await timer } }
+           else if (For = "late deadline") { either with (n \\in 1..1000) { await x = n } or { await clock >= due } }
            else if (For = "task") { await work.ok }
            else if (For = "input") { await in = 1 }
            else if (For = "variable") { await x = 1 }
@@ -81,9 +83,12 @@ describe('a node', () => {
     const work = (_input: unknown, signal: AbortSignal): Promise<unknown> =>
       new Promise((resolve) => signal.addEventListener('abort', () => resolve(1)));
     const params = { work, timer: '60min', ...own };
-    const deployment = await plan(waiter, {
-      settings: { constants: { For: thing }, archetypes: { A: { params } } },
-    });
+    return (await running(waiter, { constants: { For: thing }, archetypes: { A: { params } } })).activity();
+  }
+
+  /** A node whose archetype has run until it waits. */
+  async function running(module: typeof waiter, settings: object): Promise<LaunchedNode> {
+    const deployment = await plan(module, { settings });
     // A node warns of a section that polls.
     const stderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
     onTestFinished(() => stderr.mockRestore());
@@ -92,7 +97,7 @@ describe('a node', () => {
     void node.run();
     onTestFinished(() => node.halt().then(() => node.close()));
     await settle();
-    return node.activity();
+    return node;
   }
 
   it('is active while an archetype sleeps until a deadline', async () => {
@@ -108,6 +113,8 @@ describe('a node', () => {
     ['a clock that it polls', 'poll', {}, Infinity],
     ['a running task', 'task', {}, Infinity],
     ['a timer', 'timer', {}, 3_600_000],
+    ['a timer behind 1,000 other choices', 'late timer', {}, 3_600_000],
+    ['a deadline behind them', 'late deadline', {}, Infinity],
     ['a timer inside a procedure', 'procedure', {}, 3_600_000],
     ['stdin', 'input', {}, 0],
     ["a stream of the user's", 'input', { in: silentStream }, Infinity],
@@ -120,6 +127,23 @@ describe('a node', () => {
 
   it("ignores a stream of the user's that its archetype does not wait for", async () => {
     expect((await activityWhileWaiting('timer', { in: silentStream })).patienceMilliseconds).toBe(3_600_000);
+  });
+
+  it('counts it as progress if a blocked step starts a timer of a map', async () => {
+    const pausing = moduleOf(
+      specOf(
+        `archetype A(ref work, ref pause[_]) { a: work := 1; b: await work.ok; await pause["mail"] }
+        process (P = 1) == instance A(NewTask({Ok(1)}), [name \\in {"mail"} |-> NewTimer])
+          mapping @1 via Task mapping @2[_] via Timer;`,
+      ),
+    );
+    let finish = (): void => undefined;
+    const work = (): Promise<void> => new Promise((resolve) => (finish = resolve));
+    const node = await running(pausing, { archetypes: { A: { params: { work, pause: '60min' } } } });
+    const before = (await node.activity()).progress;
+    finish();
+    await settle();
+    expect(await node.activity()).toMatchObject({ progress: before + 1, patienceMilliseconds: 3_600_000 });
   });
 
   it('waits for nothing once its archetype has finished', async () => {

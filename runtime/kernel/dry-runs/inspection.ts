@@ -5,7 +5,7 @@
  * the innermost resources, such as one mailbox, and noting their names at every access would slow down all sections. So
  * inspection runs the blocked section again as a dry run, notes the names then, and aborts each attempt.
  *
- * It tries a limited number of choices, so the list may be incomplete for a large `with`.
+ * It tries a limited number of choices. For the others of a large `with`, it names only the parameters, without indices.
  */
 import { fromValue, toTlaString } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
@@ -21,6 +21,7 @@ import type {
   MPCalJumpTable,
 } from '../archetype.ts';
 import { Decider } from '../contract/decider.ts';
+import { partsOf } from '../ending/owned-resources.ts';
 import { resourceBehind } from '../recording/named-resource.ts';
 import type { Waiter } from '../contract/bookkeeping.ts';
 import type { Attempt, Resource } from '../resource.ts';
@@ -72,13 +73,14 @@ interface ContextState {
   readonly frame: Frame;
   readonly label: number;
   readonly refParams: ReadonlyMap<string, Resource>;
+  readonly parkedOn: readonly Resource[];
   /** The time since the section first blocked, or NaN. */
   readonly blockedMilliseconds: number;
 }
 
 export function inspectionOf(
   context: ArchetypeInterface & Attempt & Waiter & { readonly archetype: MPCalArchetype },
-  { phase, frame, label, refParams, blockedMilliseconds }: ContextState,
+  { phase, frame, label, refParams, parkedOn, blockedMilliseconds }: ContextState,
 ): Inspection {
   const { archetype, self } = context;
   const sections = archetype.jumpTable;
@@ -93,7 +95,7 @@ export function inspectionOf(
     status: isBlocked || deciders.length > 0 ? 'waiting' : otherwise,
     ...inspectFrame(top, sections),
     ...(isBlocked
-      ? awaitedBy(context, sections[label] as MPCalCriticalSection, top, phase)
+      ? awaitedBy(context, sections[label] as MPCalCriticalSection, top, { phase, parkedOn })
       : { waitsFor: deciders.map(([name]) => name) }),
     waitingMilliseconds: Math.round(blockedMilliseconds) || 0,
     callers: callers.map((caller, at) => inspectFrame(caller, sections, stack[at]?.frame)),
@@ -136,13 +138,17 @@ function awaitedBy(
   context: ArchetypeInterface & Waiter,
   section: MPCalCriticalSection,
   top: Activation,
-  phase: Phase,
+  { phase, parkedOn }: Pick<ContextState, 'phase' | 'parkedOn'>,
 ): Pick<Inspection, 'waitsFor' | 'blockedWrites' | 'deadline' | 'polls'> {
   const probe = new Probe(context, top);
   probe.chooser.beginEvaluation(0);
   for (let attempts = 1; ; attempts += 1) {
     probe.attempt(section);
-    if (attempts === mostAttempts || !probe.chooser.advance()) break;
+    if (!probe.chooser.advance()) break;
+    if (attempts === mostAttempts) {
+      probe.noteUntried(parkedOn);
+      break;
+    }
   }
   const accesses = {
     waitsFor: [...probe.accesses],
@@ -182,6 +188,18 @@ class Probe extends DryRun {
       if (resource.deadlineOf !== undefined) this.clocks.add(resource);
     }
     this.touched.clear();
+  }
+
+  /** Adds what the choices that were not tried wait for. The context has tried them all, and parked on these resources. */
+  noteUntried(parkedOn: readonly Resource[]): void {
+    const { routine, frame } = this.top;
+    const awaited = new Set(parkedOn);
+    const named = new Set([...this.accesses].map((access) => access.split('[')[0]));
+    for (const name of routine.references.filter((each) => !named.has(each))) {
+      const resource = resourceBehind(referencesIn(frame)[routine.fieldOf(name)] as Resource);
+      if (partsOf(resource).some((part) => awaited.has(part))) this.accesses.add(name);
+    }
+    for (const resource of parkedOn) if (resource.deadlineOf !== undefined) this.clocks.add(resource);
   }
 
   readPath(reference: Resource, indices: readonly Value[]): Value | undefined {

@@ -32,7 +32,7 @@ import type { RunningProcess } from './running-process.ts';
 
 /** One node's answer to a poll. */
 export interface Activity {
-  /** It grows with each commit, message and connection. */
+  /** It grows with each commit, message, connection and timer. */
   readonly progress: number;
   /** The longest silence after which the node may still act by itself. Infinity while it is busy. */
   readonly patienceMilliseconds: number;
@@ -72,6 +72,7 @@ export function activityOn(
   let patience = dialFailures + reconnects > 0 ? networkMilliseconds : 0;
   let isBusy = isPrinting || (node.store?.writingMilliseconds ?? 0) > 0;
   let unreadInputs = 0;
+  let timers = 0;
   for (const { title, context, references, resources } of processes) {
     const {
       status,
@@ -100,7 +101,10 @@ export function activityOn(
       if (reference.plan?.model === 'TcpMailbox')
         for (const access of blockedWrites.filter(isOfThisParameter))
           congested.push(`${place}: ${title} cannot send, because the buffer of ${access} is full.`);
-      isBusy ||= partsOf(resource).some(isWorking);
+      const parts = partsOf(resource);
+      isBusy ||= parts.some(isWorking);
+      // A timer in a map starts at its first use, even in an attempt that blocks. The wait must then begin again.
+      if (hasDuration(mapping)) timers += parts.length;
       if (stream === 'input' && resource instanceof InputChannel) unreadInputs += resource.length;
       const isReplica = resource instanceof Crdt || resource instanceof ReplicatedVariable;
       if (isReplica && reference.plan !== undefined && mapping.variable !== undefined)
@@ -110,7 +114,7 @@ export function activityOn(
     }
   }
   return {
-    progress: commits + messagesIn + messagesOut + connectionsAccepted + connectionsOpened,
+    progress: commits + messagesIn + messagesOut + connectionsAccepted + connectionsOpened + timers,
     patienceMilliseconds: isBusy ? Infinity : patience,
     balance: messagesOut - messagesIn,
     undelivered: node.hub.undelivered,
