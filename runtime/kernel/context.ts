@@ -188,7 +188,8 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     this.audit = new Audit(archetype, this, settings, this.scheduler);
     const home = settings.durableState;
     this.keeper =
-      home && new StateKeeper(home, archetype, this, { refParams: this.refParams, frame: this.frame });
+      home &&
+      new StateKeeper(home, archetype, this, { refParams: this.refParams, frame: this.frame, scope: this });
     this.owned = new OwnedResources([...settings.refParams.values(), ...(home ? [home.variable] : [])]);
   }
 

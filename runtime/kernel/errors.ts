@@ -4,7 +4,7 @@
  * A host must be able to tell failures apart without reading their text. So each class has a `code` that never changes,
  * and docs/reference/errors.md lists them. JavaScript can throw any value, so the helpers assume nothing about it.
  */
-import { toTlaString } from '../tla/index.ts';
+import { TlaEvaluationError, isTuple, toTlaString } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import { isStackOverflow } from '../tla/value.ts';
 
@@ -137,8 +137,14 @@ export class ArchetypeError extends Error {
   }
 }
 
-/** The engine's own message on a full stack says nothing about the spec. */
+/** The remedy for a failure that programs meet, but checks do not. The engine's message on a full stack gives none. */
 function adviceOn(cause: unknown): string {
+  if (
+    cause instanceof TlaEvaluationError &&
+    cause.code === 'not-a-set' &&
+    cause.values.slice(-1).some(isTuple)
+  )
+    return '\n  If that value comes from your host, pass new Set([...]). An array is a sequence.';
   if (!isStackOverflow(cause)) return '';
   return '. A recursive operator, or a nested value, has thousands of levels. Use a fold such as FoldLeft or tail recursion, and keep a history in a sequence.';
 }

@@ -100,7 +100,7 @@ function initialReadsOf(program: CheckedProgram): readonly InitialRead[] {
   return reads;
 }
 
-/** A durable process marks its task as interrupted when it resumes. Another may have started that task again by then. */
+/** A durable process marks a task as interrupted when it resumes, if its own stored state lists that task as under way. */
 export function sharedTaskNotes(program: CheckedProgram): readonly Note[] {
   const { crashes, spec } = program.model;
   const isDurable = ({ declaration }: ProgramParameter): boolean =>
@@ -109,7 +109,7 @@ export function sharedTaskNotes(program: CheckedProgram): readonly Note[] {
     .parametersWith('Task')
     .find((one) => isDurable(one) && program.usersOf(one).length > 1);
   if (shared === undefined) return [];
-  const text = `Assumed: the processes that share the task ${shared.variable.name} resume at the same moment. Real ones resume one after the other, so the first may start the task before another learns that its call was interrupted. Give each process a task of its own`;
+  const text = `Assumed: the processes that share the task ${shared.variable.name} all know after a restart whether it was under way. Real ones store that apart, and resume one after the other. So the result of an interrupted call may be missing, late or repeated. Give each process a task of its own`;
   return [note('late-start', text)];
 }
 

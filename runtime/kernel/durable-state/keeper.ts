@@ -15,6 +15,7 @@
  */
 import {
   emptyTuple,
+  except,
   makeRecordFromObject,
   makeTupleFrom,
   recordMaker,
@@ -70,6 +71,8 @@ interface Bindings {
   readonly refParams: ReadonlyMap<string, Resource>;
   /** The archetype's frame, with the host's value parameters. */
   readonly frame: Frame;
+  /** The context, unless the state is only examined. */
+  readonly scope?: CommitScope & Attempt;
 }
 
 /** Creates the reference to a variable of a frame. `owner` names its archetype or procedure. */
@@ -123,7 +126,7 @@ export function resumerOf(
 
 /** Adds an archetype's label, variables and call stack to each section's durable changes, and restores them. */
 export class StateKeeper {
-  readonly variable: Resource;
+  readonly variable: StateHome['variable'];
   readonly instance: StateHome['instance'];
   private readonly routines: Routines;
   private readonly sections: MPCalJumpTable;
@@ -180,6 +183,8 @@ export class StateKeeper {
     this.self = iface.self;
     this.version = version;
     this.tasks = resumer.tasks;
+    const { scope } = bindings;
+    this.tasks.owner = scope && { scope, onTakenByOther: (names) => this.saveTasks(names, scope) };
     this.types = resumer.types;
     this.spec = archetype.module.digest ?? '';
     this.returnPoints = resumer.returnPoints;
@@ -335,6 +340,17 @@ export class StateKeeper {
       stamp === undefined ? stateRecord(fields) : stampedRecord([...fields, stamp]),
     );
     void this.variable.commit(scope);
+  }
+
+  /**
+   * Replaces the stored list of tasks, in the batch of another context's step. A restart would otherwise interrupt a call
+   * that has long ended. A context that has ended must not write, because a later one may have its place in the store.
+   */
+  private saveTasks(tasks: Value, own: CommitScope & Attempt): void {
+    if (own.currentLabel === undefined) return;
+    this.variable.write(noAttempt, except(this.variable.value, 'tasks', tasks));
+    void this.variable.commit(own);
+    this.saved &&= { ...this.saved, tasks };
   }
 
   /**

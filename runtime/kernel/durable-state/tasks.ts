@@ -14,7 +14,7 @@ import type { Schema } from '../../schema/index.ts';
 import { emptyTuple, parseTlaValue, toTlaString } from '../../tla/index.ts';
 import type { TlaTuple, Value } from '../../tla/index.ts';
 import { Resource } from '../resource.ts';
-import type { Attempt } from '../resource.ts';
+import type { Attempt, CommitScope } from '../resource.ts';
 
 /** A resource whose work outlasts a step. An archetype that resumes must learn that the work was cut off. */
 export abstract class Interruptible extends Resource {
@@ -27,10 +27,10 @@ export abstract class Interruptible extends Resource {
    */
   abstract interrupt(): void;
   /**
-   * Kernel only: calls `listener` once, in the commit that takes the result. Without this, each commit asks
-   * `isUnderWay`.
+   * Kernel only: calls `listener` once, in the commit that takes the result, with the scope of that commit. Without this,
+   * each commit asks `isUnderWay`.
    */
-  onceTaken?(listener: () => void): void;
+  onceTaken?(listener: (taker: CommitScope) => void): void;
 }
 
 /** Matches the brackets in a name, and its strings, so that a bracket inside a string is skipped. */
@@ -40,7 +40,14 @@ const tokens = /"(?:[^"\\]|\\.)*"|[[\]]/g;
 interface RunningTask {
   /** Its index in `order` and in `names`. */
   position: number;
-  readonly onTaken: () => void;
+  readonly onTaken: (taker: CommitScope) => void;
+}
+
+/** The context whose stored state has the list. */
+export interface TaskOwner {
+  readonly scope: CommitScope;
+  /** Called when another context, which shares a task, has taken its result. `names` is the list without that task. */
+  onTakenByOther(names: TlaTuple): void;
 }
 
 /** The tasks of one context. */
@@ -64,6 +71,9 @@ export class Tasks {
   private names: TlaTuple = emptyTuple;
   private readonly order: RunningTask[] = [];
   private readonly listed = new Map<Interruptible, RunningTask>();
+
+  /** Undefined in a dry run, which stores nothing. */
+  owner: TaskOwner | undefined = undefined;
 
   constructor(parameters: ReadonlyMap<string, Resource>, self: Value) {
     this.parameters = parameters;
@@ -93,7 +103,6 @@ export class Tasks {
     if (bound.size === 0 && elements.size === 0) return this.names;
     for (const [task, name] of elements) {
       const listed = this.update(task, name);
-      if (listed !== undefined) task.onceTaken?.(listed.onTaken);
       if (listed === undefined || task.onceTaken !== undefined) elements.delete(task);
     }
     for (const [task, name] of bound) this.update(task, name);
@@ -106,7 +115,9 @@ export class Tasks {
     const known = this.listed.get(task);
     if (task.isUnderWay === (known !== undefined)) return known;
     if (known === undefined) {
-      const added = { position: order.length, onTaken: (): void => void this.elements.set(task, name) };
+      const onTaken = (taker: CommitScope): void => this.noteTaken(task, name, taker);
+      const added = { position: order.length, onTaken };
+      task.onceTaken?.(onTaken);
       this.listed.set(task, added);
       order.push(added);
       this.names = names.append(name);
@@ -122,6 +133,15 @@ export class Tasks {
     return undefined;
   }
 
+  private noteTaken(task: Interruptible, name: string, taker: CommitScope): void {
+    // The step that takes the result may start the task again.
+    if (task.isUnderWay) task.onceTaken?.((this.listed.get(task) as RunningTask).onTaken);
+    else {
+      this.update(task, name);
+      if (taker !== this.owner?.scope) this.owner?.onTakenByOther(this.names);
+    }
+  }
+
   /** Tells a task of the stored state that a restart has cut off its work. */
   interrupt(name: string): void {
     const task = this.named(name);
@@ -129,6 +149,7 @@ export class Tasks {
     task.interrupt();
     // Another process that shares the task may have resumed first, and wait for this result.
     task.wake();
+    this.update(task, name);
     this.elements.set(task, name);
   }
 

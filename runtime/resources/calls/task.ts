@@ -107,7 +107,7 @@ export class Task<Input = Plain, Output = Plain> extends Interruptible {
   private running: Call | undefined = undefined;
   private isTaken = false;
   private written: { readonly input: Input } | undefined = undefined;
-  private takenListeners: Set<() => void> | undefined = undefined;
+  private takenListeners: Set<(taker: CommitScope) => void> | undefined = undefined;
   private closed = false;
   /** An archetype that ends does not abandon its last call. */
   private readonly outlet: Outlet = {
@@ -162,7 +162,7 @@ export class Task<Input = Plain, Output = Plain> extends Interruptible {
     this.result = failureRecord([false, 'interrupted']);
   }
 
-  override onceTaken(listener: () => void): void {
+  override onceTaken(listener: (taker: CommitScope) => void): void {
     (this.takenListeners ??= new Set()).add(listener);
   }
 
@@ -172,8 +172,9 @@ export class Task<Input = Plain, Output = Plain> extends Interruptible {
     if (isTaken) this.result = undefined;
     if (isTaken || written !== undefined) this.isBusy = written !== undefined;
     if (isTaken) {
-      this.takenListeners?.forEach((listener) => listener());
+      const listeners = this.takenListeners;
       this.takenListeners = undefined;
+      listeners?.forEach((listener) => listener(scope));
       this.announce();
     }
     if (written === undefined) return;

@@ -255,10 +255,19 @@ export const kernelMutants: readonly CodeMutant[] = [
     caughtBy: [['runtime/kernel/evaluation/chooser.test.ts', 'keeps %s apart']],
   },
   {
+    name: 'taken-task-stays-stored',
+    promise: 'A running archetype forgets a shared task whose result another has taken.',
+    file: 'runtime/kernel/durable-state/tasks.ts',
+    edit: ['this.owner?.onTakenByOther(this.names)', 'void this.names'],
+    caughtBy: [
+      ['runtime/node/resuming.test.ts', 'is not interrupted by %s, once another has taken its result'],
+    ],
+  },
+  {
     name: 'interrupted-element-forgotten',
     promise: 'A task whose result was not read counts as interrupted.',
     file: 'runtime/kernel/durable-state/tasks.ts',
-    edit: ['task.wake();\n    this.elements.set(task, name);', 'task.wake();'],
+    edit: ['task.wake();\n    this.update(task, name);\n    this.elements.set(task, name);', 'task.wake();'],
     caughtBy: [
       [
         'runtime/node/guarantees.test.ts',

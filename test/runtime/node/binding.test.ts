@@ -4,9 +4,11 @@ import { describe, expect, it, vi } from 'vitest';
 import * as rt from '../../../runtime/index.ts';
 import { typescriptOf } from '../../compiler/emit/harness.ts';
 import { typeErrorsOf } from '../../compiler/emit/type-check.ts';
+import { loadCompiled } from '../../specs/compiled-spec.ts';
 import { eventually } from '../../waiting.ts';
 import { project, textOf } from '../assumptions/specs.ts';
 import { testNode } from './fixtures.ts';
+import type { Factory } from './fixtures.ts';
 
 const strictNode = (options: rt.NodeOptions<rt.Plain> = {}) =>
   testNode({ self: 1, listen: '127.0.0.1:0', storage: rt.newMemoryStorage(), strict: true, ...options });
@@ -436,4 +438,17 @@ it('a node warns if a given name has the data of another kind of resource', asyn
   expect(await warningsOf('Replicated', { name: 'v' }, storage.crash())).toEqual([
     expect.stringContaining('does not read those data'),
   ]);
+});
+
+it('a step that fails on an array in place of a set says how to pass a set', async () => {
+  const { newA } = (await loadCompiled(
+    'members',
+    String.raw`---- MODULE members ----
+    CONSTANT Members
+    (* --mpcal members { archetype A() { l: assert \A one \in Members : one # self } } *)
+    ====`,
+  )) as { newA: Factory };
+  const node = await testNode({ self: 3 });
+  const bindings = { params: {}, constants: { Members: [1, 2] } };
+  await expect(node.run(newA, bindings)).rejects.toThrow('pass new Set([...])');
 });

@@ -34,6 +34,41 @@ async function life(
   return { results, disk: storage.crash() };
 }
 
+describe('a task that durable archetypes share', () => {
+  const text = String.raw`---- MODULE desks ----
+    (* --mpcal desks {
+      archetype AStart(ref work) { start: work := 1; idle: await FALSE }
+      archetype AStartEach(ref work[_]) { start: work[1] := 1; idle: await FALSE }
+      archetype ABystander(ref work, ref go) { ping: await go; idle: await FALSE }
+      archetype ATake(ref work, ref out) { take: while (TRUE) { out := work } }
+    } *)
+    ====`;
+
+  it.each([
+    ['the one that started it', 'newAStart'],
+    ['the one that started it in a map', 'newAStartEach'],
+    ['one that took a step meanwhile', 'newABystander'],
+  ])('is not interrupted by %s, once another has taken its result', async (_, name) => {
+    const desks = (await loadCompiled('desks', text)) as Record<string, Factory>;
+    const results: rt.Plain[] = [];
+    let storage = rt.newMemoryStorage();
+    for (let life = 0; life < 2; life += 1) {
+      const node = await testNode({ storage });
+      const work = rt.newTask(() => 7);
+      const run = async (factory: string, params: object): Promise<void> => {
+        void node.run(desks[factory] as Factory, { durable: { name: factory }, params });
+        await settle();
+      };
+      if (name === 'newAStartEach') await run(name, { work: rt.newHashMap([[1, work]]) });
+      else await run('newAStart', { work });
+      if (name === 'newABystander') await run(name, { work, go: rt.newLocalSharedVariable(true) });
+      await run('newATake', { work, out: outputTo(results) });
+      storage = storage.crash();
+    }
+    expect(results).toEqual([{ ok: true, value: 7 }]);
+  });
+});
+
 describe('a task that a crash cut off', () => {
   const growing = (): object => ({ work: rt.newIncrementalMap(() => rt.newIncrementalMap(endless)) });
   const fixed = (...keys: number[]): object => ({
