@@ -62,12 +62,21 @@ class StatementsResource<T> extends Resource {
         'statements need an archetype whose state is in their storage. Use node.instances, or node.run with durable: true.',
       );
     try {
-      const plain = this.schema.fromValue(value, 'the value for the statements');
-      const work: HostWork = (transaction) => this.run(transaction, plain);
-      this.written.push(Object.assign(work, { author: attempt }));
+      this.written.push(Object.assign(this.workFor(value), { author: attempt }));
     } catch (cause) {
       throw new ResourceError('RESOURCE_BAD_VALUE', reasonOf(cause), { cause });
     }
     return true;
+  }
+
+  /** Throws if the value has the wrong type. `run` may change its argument, so each repetition gets a new one. */
+  private workFor(value: Value): HostWork {
+    const converted = (): T => this.schema.fromValue(value, 'the value for the statements');
+    let unused: T | undefined = converted();
+    return (transaction) => {
+      const plain = unused ?? converted();
+      unused = undefined;
+      return this.run(transaction, plain);
+    };
   }
 }

@@ -90,6 +90,17 @@ it('a transaction has the gate to itself after a deadlock', async () => {
   expect(modes).toEqual(['ShareLock', 'ExclusiveLock']);
 });
 
+it('a function that runs again gets its value as the spec wrote it', async () => {
+  const counts: number[] = [];
+  const { ask } = await openShop(() => async (sql, booking) => {
+    counts.push(booking.count);
+    Object.assign(booking, { count: 0 });
+    if (counts.length === 1) await sql.query(raising('deadlock_detected'));
+  });
+  await ask('a0', 'book');
+  expect(counts).toEqual([1, 1]);
+});
+
 it('locked rows of our own table hold up only their instances', async () => {
   const { database, accounts, bookAll, ask, sold, warnings } = await openShop(selling, {
     timeoutMilliseconds: 60_000,
