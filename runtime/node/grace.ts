@@ -43,8 +43,14 @@ export function graceOf(options: CloseOptions | undefined, environment: Environm
  * Resolves once the contexts have taken the results of all their calls, or after `milliseconds`. From now on, their
  * sections block where they would start a call, so the caller must stop them afterwards. Other contexts go on, even
  * if they share a map of tasks with these.
+ * @param afterwards Starts a further wait for the rest of the period.
  */
-export function drain(contexts: Iterable<MPCalContext>, clock: Clock, milliseconds: number): Promise<void> {
+export function drain(
+  contexts: Iterable<MPCalContext>,
+  clock: Clock,
+  milliseconds: number,
+  afterwards?: () => Promise<unknown>,
+): Promise<void> {
   const graceByContext = new Map<object | undefined, ContextGrace>();
   const bound = new Set<Resource>();
   for (const context of contexts) {
@@ -56,11 +62,19 @@ export function drain(contexts: Iterable<MPCalContext>, clock: Clock, millisecon
   for (const part of [...bound].flatMap(partsOf))
     if (part instanceof Task) graceByContext.get(part.caller)?.calls.add(part);
   const busy = [...graceByContext.values()].filter((grace) => grace.begin());
-  if (busy.length === 0) return Promise.resolve();
-  const timer = setLongTimer(clock, milliseconds, () => {
-    for (const grace of busy) grace.end();
+  if (busy.length === 0 && afterwards === undefined) return Promise.resolve();
+  return new Promise((resolve) => {
+    const timer = setLongTimer(clock, milliseconds, () => {
+      for (const grace of busy) grace.end();
+      resolve();
+    });
+    void Promise.all(busy.map(({ ended }) => ended))
+      .then(afterwards)
+      .then(() => {
+        timer.cancel();
+        resolve();
+      });
   });
-  return Promise.all(busy.map(({ ended }) => ended)).then(() => timer.cancel());
 }
 
 /**

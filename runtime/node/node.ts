@@ -501,8 +501,11 @@ export class SystemNode<Self = Plain> {
       this.closing ??= this.shutDown();
       return this.closing;
     }
-    for (const instances of this.allInstances.values()) instances?.hold();
-    this.gracefulClosing ??= drain(this.allContexts(), this.environment.clock, grace).then(() =>
+    const named = [...this.allInstances.values()].filter((instances) => instances !== undefined);
+    for (const instances of named) instances.hold();
+    // An instance has no `run` that a host could await for its outputs.
+    const outputs = (): Promise<unknown> => Promise.all(named.map((one) => one.whenOutputsAreConsumed()));
+    this.gracefulClosing ??= drain(this.allContexts(), this.environment.clock, grace, outputs).then(() =>
       this.close(),
     );
     return this.gracefulClosing;

@@ -44,6 +44,8 @@ export type ResourceErrorCode =
   | 'TIMER_NOT_DURABLE'
   /** A warning: a section waits for a clock, but cannot sleep until a deadline. */
   | 'WAIT_POLLS'
+  /** A warning: an instance has moved before its consumer had taken all outputs. */
+  | 'INSTANCE_OUTPUTS_LATE'
   /** A warning: a resource keeps idle instances in memory. */
   | 'INSTANCE_STAYS'
   /** No instance has the id. */

@@ -328,6 +328,11 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
     this.share.hold();
   }
 
+  /** Node only: resolves once the consumers have finished the outputs so far. */
+  whenOutputsAreConsumed(): Promise<void> {
+    return this.share.whenOutputsAreConsumed();
+  }
+
   /** Node only: ends all stays and gives up the share. With `failure`, `closed` and all requests reject with it. */
   close(failure?: Error): Promise<void> {
     const closure = failure ?? closedError('node');
@@ -355,7 +360,7 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
       try {
         if (this.table.owns(id)) return await this.share.perform(id, request, signal);
         const reply = await this.table.forward(id, encodeRequest(request), signal, runsSpec(request));
-        if (reply !== undefined) return decodeReply(request, reply, this.program);
+        if (reply !== undefined) return decodeReply(request, reply, this.name, this.program);
       } catch (error) {
         // A `wait` changes nothing, so it can be repeated even if it is in doubt.
         const mayRepeat =

@@ -8,6 +8,7 @@
  * Processes of different releases exchange these messages, so their fields must not change. The table carries the
  * bytes.
  */
+import { reasonOf } from '../../kernel/errors.ts';
 import { ResourceError } from '../../resources/errors.ts';
 import { decodeValue, encodeValue, fieldOf, makeRecordFromObject } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
@@ -84,11 +85,18 @@ export function encodeFailure(error: unknown): Uint8Array {
 }
 
 /** Returns the result of a forwarded request, or throws the error that its owner has sent. */
-export function decodeReply(request: Request, bytes: Uint8Array, program: Program): unknown {
+export function decodeReply(request: Request, bytes: Uint8Array, name: string, program: Program): unknown {
   const [header, body] = splitHeader(bytes);
   const { result, error, isConverted } = header as ReplyHeader;
   if (error !== undefined) throw decodeError(error);
   if (request.op === 'wait') return { ...decodeRow(body), isConverted } satisfies WaitResult;
   if (request.op !== 'call') return result;
-  return program.typesOf(request.endpoint, request.self).replies.fromValue(decodeValue(body), 'the reply');
+  const { replies } = program.typesOf(request.endpoint, request.self);
+  try {
+    return replies.fromValue(decodeValue(body), 'the reply');
+  } catch (cause) {
+    // The owner may have another version or other constants. A TlaValueError would say that the call has had no effect.
+    const why = `its reply does not fit the type in this process (${reasonOf(cause)})`;
+    throw inDoubt(name, String(request.self), why, { cause });
+  }
 }

@@ -155,6 +155,12 @@ export class Share {
     const isGone = (id: string): boolean => !this.table.owns(id);
     for (const id of this.waiters.ids.filter(isGone)) this.waiters.reject(id, () => new Moved());
     await this.endStays(isGone, isLost ? 0 : handOverMilliseconds);
+    this.stayManager.warnOfLateOutputs(isGone);
+  }
+
+  /** See `StayManager.whenOutputsAreConsumed`. */
+  whenOutputsAreConsumed(): Promise<void> {
+    return this.stayManager.whenOutputsAreConsumed(() => true);
   }
 
   /** Instances that enter memory from now on start no task. */
@@ -173,14 +179,16 @@ export class Share {
   }
 
   /**
-   * Ends the stays of the ids that are gone, after a grace period for their tasks, and waits for the actions on those
+   * Ends the stays of the ids that are gone, after a grace period for their tasks and outputs, and waits for the actions on those
    * ids.
    */
   private async endStays(isGone: (id: string) => boolean, graceMilliseconds: number): Promise<void> {
     const { stayManager, mutex, options } = this;
     const stays = [...stayManager.stays].flatMap(([id, stay]) => (isGone(id) ? [stay] : []));
     const contexts = stays.map(({ context }) => context);
-    if (graceMilliseconds > 0) await drain(contexts, options.scheduler.environment.clock, graceMilliseconds);
+    const outputs = (): Promise<void> => stayManager.whenOutputsAreConsumed(isGone);
+    if (graceMilliseconds > 0)
+      await drain(contexts, options.scheduler.environment.clock, graceMilliseconds, outputs);
     await Promise.all(stays.map((stay) => stayManager.leave(stay, undefined, this.closure)));
     await mutex.drained(isGone);
     for (const id of stayManager.postponed) if (isGone(id)) stayManager.postponed.delete(id);

@@ -26,6 +26,7 @@ import type { ClockResource } from '../../resources/index.ts';
 import { fieldOf } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { drain } from '../grace.ts';
+import { Backlogs, whenConsumed } from './backlogs.ts';
 import { CrashLoopDetector } from './crashes/detector.ts';
 import type { SuspectTracker } from './crashes/tracker.ts';
 import type { Program } from './program.ts';
@@ -67,7 +68,7 @@ const mostIdle = 256;
 
 export const stopped: Lifecycle = { ...running, status: 'stopped', time: undefined };
 
-type Problem = 'newer' | 'other program' | 'unfit spec';
+type Problem = 'newer' | 'other program' | 'unfit spec' | 'late outputs';
 
 export class StayManager implements RecordServices, StayServices {
   /** By id. A stay is listed until its changes are settled and its resources closed, so also while it is `leaving`. */
@@ -90,6 +91,7 @@ export class StayManager implements RecordServices, StayServices {
   /** The idle stays, with the time at which each became idle, oldest first. One may have become busy again since. */
   private readonly idleSince = new Map<Stay, number>();
   private readonly alarm: Alarm;
+  private readonly backlogs = new Backlogs();
   /** The problems that were reported. Thousands of instances may share one. */
   private readonly reported = new Set<Problem>();
 
@@ -157,6 +159,7 @@ export class StayManager implements RecordServices, StayServices {
   /** Starts a new instance. Rejects, and stores nothing, if its bindings or its initial values fail. */
   async start(record: InstanceRecord, self: InstanceId, input: Record<string, Value>): Promise<void> {
     const stay = new Stay(self, input, record, this);
+    this.backlogs.forget(record.id);
     const run = this.run(stay);
     // A resource may take its time to vote on the reads of the initial values.
     if (record.lifecycle === undefined && stay.context.currentLabel !== undefined)
@@ -250,6 +253,25 @@ export class StayManager implements RecordServices, StayServices {
     return stay.leaving;
   }
 
+  /** Resolves once the consumers have finished all that these instances have output so far. Never rejects. */
+  async whenOutputsAreConsumed(isMeant: (id: string) => boolean): Promise<void> {
+    const ofStays = [...this.stays]
+      .filter(([id]) => isMeant(id))
+      .map(([, stay]) =>
+        stay.record.synced().then(() => whenConsumed([...stay.ownOutputs().values()].flat())),
+      );
+    const earlier = this.backlogs.ids.filter(isMeant).map((id) => this.backlogs.whenOver(id));
+    await Promise.allSettled([...ofStays, ...earlier]);
+  }
+
+  /** Another process cannot wait for the outputs that are left here. Dropping them would lose what a host has relied on. */
+  warnOfLateOutputs(hasMoved: (id: string) => boolean): void {
+    const id = this.backlogs.ids.find(hasMoved);
+    if (id === undefined) return;
+    const message = `${this.titleOf(id)} has moved to another process, while a consumer here still has outputs to take. Its later outputs may overtake those. If their order matters, number them, or use a task or statements.`;
+    this.warnOnce('late outputs', new ResourceError('INSTANCE_OUTPUTS_LATE', message));
+  }
+
   private obstacleOf(id: string, cause: unknown): ResourceError {
     const message = `it cannot run ${this.titleOf(id)}: ${reasonOf(cause)}`;
     return new ResourceError('INSTANCE_VERSION', message, { cause });
@@ -316,12 +338,20 @@ export class StayManager implements RecordServices, StayServices {
     this.postponed.delete(stay.record.id);
     this.stays.set(stay.record.id, stay);
     if (this.isDraining) void drain([stay.context], this.scheduler.environment.clock, 0);
+    this.backlogs.noteStart(stay);
     const run = stay.context.run();
     void run.then(
       () => this.leave(stay),
-      (error: unknown) => this.leave(stay, errorOf(error)),
+      (error: unknown) => this.leaveAfterFailure(stay, errorOf(error)),
     );
     return run;
+  }
+
+  /** A consumer can fail after its instance has left. That loses outputs, so the host must still hear of it. */
+  private leaveAfterFailure(stay: Stay, error: Error): Promise<void> {
+    if (stay.leaving !== undefined && hasCode(error.cause, 'RESOURCE_CONSUMER_FAILED'))
+      this.scheduler.environment.warn?.(error);
+    return this.leave(stay, error);
   }
 
   /** Ends the stays that have been idle for too long or are too many, and sets the alarm for the next. */
@@ -361,6 +391,7 @@ export class StayManager implements RecordServices, StayServices {
       if (error.cause instanceof InstanceFault) lifecycle = await this.parkStored(id, self, error.cause);
     }
     if (stay.hasCalls) stay.rejectCalls(...this.errorsOfCalls(id, lifecycle, error, closed));
+    this.backlogs.noteEnd(stay);
     await stay.close().catch((problem: unknown) => this.scheduler.environment.warn?.(errorOf(problem)));
     this.stays.delete(id);
     if (lifecycle?.status !== 'running') this.postponed.delete(id);

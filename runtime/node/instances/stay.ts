@@ -127,6 +127,31 @@ export class Stay implements Supervisor {
     return false;
   }
 
+  /** The output channels that belong to this stay, by their parameter. */
+  ownOutputs(): ReadonlyMap<string, readonly OutputChannel[]> {
+    const outputs = new Map<string, OutputChannel[]>();
+    for (const [parameter, resource] of Object.entries(this.bound.params)) {
+      const found: OutputChannel[] = [];
+      const collect = (part: Resource): boolean => {
+        if (part instanceof OutputChannel) found.push(part);
+        return true;
+      };
+      this.everyOwnPart(collect, [resource]);
+      if (found.length > 0) outputs.set(parameter, found);
+    }
+    return outputs;
+  }
+
+  /** Visits the stay's own output channels under a parameter, also those that a map creates later. */
+  followOutputs(parameter: string, visit: (output: OutputChannel) => void): void {
+    const follow = (part: Resource | undefined): void => {
+      if (part === undefined || this.bound.shared.has(part)) return;
+      if (part instanceof OutputChannel) visit(part);
+      else part.followElements?.('outputs', follow);
+    };
+    follow(this.bound.params[parameter]);
+  }
+
   /** True if it would lose nothing by leaving. */
   get isIdle(): boolean {
     return (

@@ -14,6 +14,7 @@ import { reasonOf, synchronous } from '../../kernel/errors.ts';
 import { closedFault, rule } from '../../option-faults.ts';
 import { ResourceError } from '../../resources/errors.ts';
 import {
+  TlaValueError,
   asInteger,
   emptyTuple,
   encodeValue,
@@ -101,13 +102,17 @@ export class Versions {
     try {
       if (request.op === 'start') {
         const plain = Object.entries(request.input).map(([name, value]) => [name, fromValue(value)] as const);
-        const input = conversion.input ? conversion.input(Object.fromEntries(plain)) : request.input;
-        return { ...request, input: program.inputOf(self, synchronous(input)) };
+        const given = synchronous(
+          conversion.input ? conversion.input(Object.fromEntries(plain)) : request.input,
+        );
+        const input = inEitherForm(given, withValuesInFields, (one) => program.inputOf(self, one));
+        return { ...request, input };
       }
       const { endpoint, value } = request;
-      const given = conversion.request ? conversion.request(fromValue(value), endpoint) : value;
+      const given = synchronous(conversion.request ? conversion.request(fromValue(value), endpoint) : value);
       const { requests } = program.typesOf(endpoint, self);
-      return { ...request, value: requests.toValue(synchronous(given) as never, 'the request') };
+      const admitted = inEitherForm(given, toValue, (one) => requests.toValue(one as never, 'the request'));
+      return { ...request, value: admitted };
     } catch (cause) {
       throw refusal(`convert failed: ${reasonOf(cause)}`, { cause });
     }
@@ -137,9 +142,11 @@ export class Versions {
     if (reader !== undefined && version <= reader) return row;
     const conversion = this.conversions[reader ?? NaN];
     if (conversion === undefined || version > this.own) throw this.tooNew(row);
-    if (conversion.result === undefined) return { ...row, isConverted: true };
     try {
-      const { variables } = instanceOf(this.migrated(row), this.program.schemas);
+      // The conversion starts from our form, also if the instance has ended under a version in between.
+      const migrated = this.migrated(row);
+      if (conversion.result === undefined) return { ...migrated, isConverted: true };
+      const { variables } = instanceOf(migrated, this.program.schemas);
       const converted = toValue(synchronous(conversion.result(variables)) as Plain, 'the result');
       return withVariables(row, reader as number, converted);
     } catch (cause) {
@@ -180,6 +187,32 @@ export class Versions {
     const message = `${titleOf(this.name, row.id)} has the status ${row.status}, but a state of version ${versionOf(stateOf(row))}. Ask a process of that version for the result.${failure}`;
     return new ResourceError('INSTANCE_VERSION', message, { cause });
   }
+}
+
+/**
+ * A conversion gets its data without a type, so a function on 1..n arrives as an array. It may pass that on, or return the
+ * Map that the type asks for. If neither form fits, this throws the error on the type's own form.
+ */
+function inEitherForm<Admitted>(
+  given: unknown,
+  untyped: (plain: Plain) => unknown,
+  admit: (given: unknown) => Admitted,
+): Admitted {
+  try {
+    return admit(given);
+  } catch (error) {
+    if (!(error instanceof TlaValueError)) throw error;
+    try {
+      return admit(untyped(given as Plain));
+    } catch {
+      throw error;
+    }
+  }
+}
+
+function withValuesInFields(input: Plain): Record<string, Value> {
+  const fields = Object.entries(input) as [string, Plain][];
+  return Object.fromEntries(fields.map(([name, plain]) => [name, toValue(plain)]));
 }
 
 function withVariables(row: InstanceRow, version: number, variables: Value): InstanceRow {

@@ -49,6 +49,16 @@ export class ConsumerFeed<T> implements Outlet {
     });
   }
 
+  /** Hands over no value before `earlier` resolves. It has no effect once the feed is in use, or waits already. */
+  startAfter(earlier: Promise<void>): void {
+    if (this.pushedCount > 0 || this.isBusy) return;
+    this.isBusy = true;
+    void earlier.then(() => {
+      this.isBusy = false;
+      this.inHostContext(this.feedAll);
+    });
+  }
+
   push(value: T): void {
     this.pushedCount += 1;
     this.waiting.push(value);

@@ -141,6 +141,16 @@ export class OutputChannel<T = Value> extends Resource {
     return this.feed !== undefined;
   }
 
+  /** Node only: keeps the consumer waiting until that of an earlier channel has finished. Call it before the first step. */
+  startAfter(earlier: Promise<void>): void {
+    this.feed?.startAfter(earlier);
+  }
+
+  /** Node only: resolves once the consumer has finished the values that have arrived so far. Rejects if it fails. */
+  whenConsumed(): Promise<void> {
+    return this.feed?.whenIdle() ?? Promise.resolve();
+  }
+
   /** Node only. */
   get isDrained(): boolean {
     return this.outstanding === 0;

@@ -5,6 +5,7 @@ import { EntryTable } from '../../../../runtime/node/instances/entry-table.ts';
 import { inDoubt } from '../../../../runtime/node/instances/requests.ts';
 import { InstanceFault } from '../../../../runtime/node/instances/table.ts';
 import type { InstanceHost, InstanceTable } from '../../../../runtime/node/instances/table.ts';
+import { loadCompiled } from '../../../specs/compiled-spec.ts';
 import { settle, testNode } from '../fixtures.ts';
 import { day, lasting, openShop, spec } from './shop.ts';
 
@@ -214,6 +215,66 @@ describe('a forwarded error', () => {
   });
 });
 
+const cart = (await loadCompiled(
+  'cart',
+  String.raw`---- MODULE cart ----
+  EXTENDS Resources
+  CONSTANT Most
+  (* --mpcal cart {
+    \* @values ACart.lines: [Nat -> STRING]
+    \* @reads ACart.api: Calls([Nat -> STRING])
+    \* @writes ACart.api: Replies(0..Most)
+    archetype ACart(ref api, lines) variables count = 0; {
+      fill: while (TRUE) with (c = api) { lines := c.request; count := count + 1; api := [id |-> c.id, reply |-> count]; }
+    }
+    archetype ATeller(ref out) { tell: out := 1; rest: await FALSE; }
+    process (Cart = "a") == instance ACart(NewEndpoint({<<"tea">>}, 1), <<>>) mapping @1 via Endpoint;
+  } *)
+  ====`,
+)) as {
+  newACart: (bindings: { self: rt.Plain; params: { api: rt.Endpoint; lines: unknown } }) => rt.MPCalContext;
+  newATeller: typeof spec.newAOrder;
+};
+
+async function openCarts(database: Database, options: object) {
+  const node = await testNode({ storage: database.storage() });
+  return node.instances('cart', cart.newACart, { params: () => ({}) as { api: rt.Endpoint }, ...options });
+}
+
+const tea = new Map([[1, 'tea']]);
+
+it("a call is in doubt if its reply does not fit the caller's type, since it has had its effect", async () => {
+  const database = new Database();
+  const owner = await openCarts(database, { constants: { Most: 9 } });
+  const caller = await openCarts(database, { constants: { Most: 1 } });
+  await owner.start('a', { lines: tea });
+  expect(await caller.call('a', 'api', tea)).toBe(1);
+  await expect(caller.call('a', 'api', tea)).rejects.toMatchObject({ code: 'INSTANCE_IN_DOUBT' });
+  expect(await owner.get('a')).toMatchObject({ variables: { count: 2 } });
+});
+
+it.each([
+  { isLost: false, warnings: [] },
+  { isLost: true, warnings: [{ code: 'INSTANCE_OUTPUTS_LATE' }] },
+])('a move waits for the consumer of its outputs, or warns: %o', async ({ isLost, warnings }) => {
+  const database = new Database();
+  const node = await testNode({ storage: database.storage() });
+  let finish = (): void => undefined;
+  const consumer = (): Promise<void> => new Promise((resolve) => (finish = resolve));
+  const tellers = await node.instances('teller', cart.newATeller, {
+    params: () => ({ out: rt.newOutputChannel({ consumer }) }),
+  });
+  await tellers.start('a');
+  await settle();
+  let hasMoved = false;
+  const moving = database.move('a', isLost).then(() => (hasMoved = true));
+  await settle();
+  expect(hasMoved).toBe(isLost);
+  finish();
+  await moving;
+  expect(node.warnings).toMatchObject(warnings);
+});
+
 describe('between two versions', () => {
   const refused = { code: 'INSTANCE_VERSION' };
   const migrate = (stored: rt.StoredState) => ({ ...stored, variables: { ...stored.variables, paid: 7 } });
@@ -248,6 +309,15 @@ describe('between two versions', () => {
     await expect(old.ask('a', 'get')).rejects.toMatchObject({ code: 'INSTANCE_IN_DOUBT' });
   });
 
+  it('a conversion may pass on a function on 1..n, which it gets as an array', async () => {
+    const database = new Database();
+    const constants = { Most: 9 };
+    const same = (given: unknown): unknown => given;
+    await openCarts(database, { constants, version: 2, convert: { 1: { input: same, request: same } } });
+    const old = await openCarts(database, { constants });
+    expect([await old.start('a', { lines: tea }), await old.call('a', 'api', tea)]).toEqual([true, 1]);
+  });
+
   it('an async conversion fails its request, and leaves no rejection unhandled', async () => {
     const late = (): Promise<never> => Promise.reject(new Error('late'));
     const { old } = await beside({ 1: { input: late, request: late } });
@@ -264,6 +334,18 @@ describe('between two versions', () => {
   ])('the option %o is refused', (options) =>
     expect(openShop(lasting(), { version: 2, ...options })).rejects.toThrow(rt.ContextConfigError),
   );
+
+  it('a result of a withdrawn version reaches an old process in the form of the owner', async () => {
+    const database = new Database();
+    const withdrawn = await openShop(database.storage(), { version: 2 });
+    await withdrawn.start('a');
+    await withdrawn.ask('a', 'end');
+    await withdrawn.orders.wait('a');
+    await openShop(database.storage(), { version: 3, migrate, convert: { 1: {} } });
+    const old = await openShop(database.storage());
+    await database.move('a');
+    expect(await old.orders.wait('a')).toMatchObject({ version: 3, variables: { paid: 7 } });
+  });
 
   it('wait migrates an older result, and get shows it as stored', async () => {
     const old = await openShop();

@@ -1,4 +1,4 @@
-import { expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import * as rt from '../../../../runtime/index.ts';
 import { ManualClock } from '../../../../runtime/testing/index.ts';
 import { load, spec } from '../../../compiler/emit/harness.ts';
@@ -41,4 +41,101 @@ it('one warning names a resource that keeps idle instances in memory', async () 
   expect(node.warnings).toMatchObject([
     { code: 'INSTANCE_STAYS', message: expect.stringContaining('resource out') },
   ]);
+});
+
+describe('a consumer that is behind', () => {
+  const newACounter = load(
+    spec(`archetype ACounter(ref api, ref out) variables n = 0; {
+      count: while (TRUE) with (c = api) { n := n + 1; out := n; api := [id |-> c.id, reply |-> n]; }
+    }`),
+  )['newACounter'] as Factory;
+
+  /** The instance has output 1 and 2. The consumer is busy with 1 until the test ends that. */
+  async function behind() {
+    const node = await testNode({ storage: lasting() });
+    const taken: unknown[] = [];
+    let first = { resolve: (): void => undefined, reject: (_error: Error): void => undefined };
+    const consumer = (value: unknown): unknown =>
+      taken.push(value) === 1 && new Promise<void>((resolve, reject) => (first = { resolve, reject }));
+    const counters = await node.instances('counter', newACounter, {
+      params: () => ({ api: node.endpoint(), out: rt.newOutputChannel({ consumer }) }),
+    });
+    await counters.start('a');
+    for (let call = 0; call < 2; call += 1) await counters.call('a', 'api', 0);
+    await settle();
+    return { node, counters, taken, first };
+  }
+
+  it('gets the outputs in order across stop and retry', async () => {
+    const { counters, taken, first } = await behind();
+    await counters.stop('a');
+    await counters.retry('a');
+    expect(await counters.call('a', 'api', 0)).toBe(3);
+    await settle();
+    first.resolve();
+    await settle();
+    expect(taken).toEqual([1, 2, 3]);
+  });
+
+  it('causes a warning if it fails after its instance has left, and holds up no later output', async () => {
+    const { node, counters, taken, first } = await behind();
+    await counters.stop('a');
+    first.reject(new Error('no connection'));
+    await counters.retry('a');
+    await counters.call('a', 'api', 0);
+    await settle();
+    expect(taken).toEqual([1, 3]);
+    expect(node.warnings).toMatchObject([{ cause: { code: 'RESOURCE_CONSUMER_FAILED' } }]);
+  });
+
+  it('holds up no new instance with the same id', async () => {
+    const { counters, taken } = await behind();
+    await counters.stop('a');
+    await counters.delete('a');
+    await counters.start('a');
+    await counters.call('a', 'api', 0);
+    await settle();
+    expect(taken).toEqual([1, 1]);
+  });
+
+  it('holds up only its own parameter, also if that is a map', async () => {
+    const newAReporter = load(
+      spec(`archetype AReporter(ref api, ref alerts[_], ref audit) {
+        report: while (TRUE) with (c = api) { alerts[1] := c.request; audit := c.request; api := [id |-> c.id, reply |-> 0]; }
+      }`),
+    )['newAReporter'] as Factory;
+    const node = await testNode({ storage: lasting() });
+    const alerted: unknown[] = [];
+    const audited: unknown[] = [];
+    const hanging = (value: unknown): Promise<void> => new Promise(() => alerted.push(value));
+    const reporters = await node.instances('reporter', newAReporter, {
+      params: () => ({
+        api: node.endpoint(),
+        alerts: rt.newIncrementalMap(() => rt.newOutputChannel({ consumer: hanging })),
+        audit: rt.newOutputChannel({ consumer: (value) => audited.push(value) }),
+      }),
+    });
+    await reporters.start('a');
+    await reporters.call('a', 'api', 1);
+    await reporters.stop('a');
+    await reporters.retry('a');
+    await reporters.call('a', 'api', 2);
+    await settle();
+    expect([alerted, audited]).toEqual([[1], [1, 2]]);
+  });
+
+  it('holds up close no longer than the grace period', async () => {
+    const { node, taken } = await behind();
+    await node.close({ graceMilliseconds: 1 });
+    expect(taken).toEqual([1]);
+  });
+
+  it.each([false, true])('may catch up in the grace period of close (stopped: %s)', async (isStopped) => {
+    const { node, counters, taken, first } = await behind();
+    if (isStopped) await counters.stop('a');
+    const atClose = node.close({ graceMilliseconds: 60_000 }).then(() => [...taken]);
+    await settle();
+    first.resolve();
+    expect(await atClose).toEqual([1, 2]);
+  });
 });
