@@ -23,7 +23,7 @@ import type {
 /** Metadata shared by the archetypes of raftkvs. */
 export const mpcalModule: MPCalModule = {
   name: 'raftkvs',
-  digest: '52023ff3',
+  digest: 'be082f90',
   constantNames: [
     'NumServers',
     'NumClients',
@@ -156,6 +156,7 @@ export interface AServerRequestVoteBindings<Data$ = Value> {
     readonly foundingTimeout: Readable;
     readonly isHandingOver: Indexed<never, Readable>;
     readonly nomination: Indexed<never, Readable>;
+    readonly timeOfDay: Readable;
   };
   /** For tsc only: the parameters that a node can bind. */
   readonly '~models'?: {
@@ -706,7 +707,7 @@ export interface AServerBindings<Data$ = Value> {
     readonly leaseTimeout: Readable & Writable;
     readonly foundingTimeout: Writable;
     readonly changesCh: Indexed<never, Writable>;
-    readonly cluster: Indexed<never, Readable>;
+    readonly cluster: Indexed<never, Readable & Writable>;
     readonly incarnation: Indexed<never, Readable>;
     readonly isLearner: Indexed<never, Readable & Writable>;
     readonly versions: Readable;
@@ -3931,6 +3932,7 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       IsLongRevision: [isLongRevision, ['revision'], schema.boolean],
       HasShortScale: [hasShortScale, ['xsm'], schema.boolean],
       ShortTime: [shortTime, ['time'], schema.integer],
+      RecoveryTerm: [recoveryTerm, ['term', 'time']],
       SkipCommand: [skipCommand, ['time', 'isShort']],
       SureRevision: [sureRevision, ['xsm', 'remembered']],
       HasDoubt: [hasDoubt, ['whole', 'sure'], schema.boolean],
@@ -3961,6 +3963,7 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       NewLevel: [newLevel, [], schema.integer],
       MaxTime: [maxTime, [], schema.integer],
       InitialTime: [initialTime, [], schema.integer],
+      SameTerm: [sameTerm, ['term', 'time']],
       FoundersMayTimeOut: [foundersMayTimeOut, [], schema.boolean],
       InitialLeaders: [initialLeaders, [], schema.subset(schema.oneOf()) as Schema<ReadonlySet<never>>],
       LostRevision: [lostRevision, [], schema.integer],
@@ -4237,11 +4240,11 @@ const line$ = {
   IsSwept: 10, NewsSince: 17, MayTouch: 22, KeysPutBy: 28, NewsOf: 34, WithSweep: 43, Recent: 50,
   MaxScan: 10, RevisionAtWeight: 14, FoundGap: 21, WatchResult: 25, ResultAcross: 40, IsFar: 49, IsNothingNew: 54, IsUrgent: 57, QuietUpTo: 60, Touched: 65, MaxWatchLag: 69, Lagging: 71, LatestSpans: 82, WithSpan: 86, FirstInDoubt: 94, CaughtUp: 99, RequestsOf: 103,
   Refusals: 13, ClientRequest: 16, ResponseTag: 25, ClientResponse: 29, ResultsResponse: 36, ReadResponse: 40, QuickResponse: 49, IsSameRequest: 63, Enqueued: 66, OpenedResponse: 71, AppliedResponse: 75, Unanswered: 98, IsWithoutEffect: 103, WithServers: 107, LeaderHints: 111, Redirection: 113, Answer: 118, IsFailure: 129,
-  IsLongRevision: 19, HasShortScale: 21, ShortTime: 24, SkipCommand: 28, SureRevision: 31, HasDoubt: 36, WithDoubt: 38, RecoveryCommand: 41, WillRenumber: 46,
+  IsLongRevision: 19, HasShortScale: 21, ShortTime: 24, RecoveryTerm: 30, SkipCommand: 33, SureRevision: 36, HasDoubt: 41, WithDoubt: 43, RecoveryCommand: 46, WillRenumber: 51,
   ServerId: 7, ClientId: 8, AtMostOne: 10, FiniteMap: 11, Configuration: 14, LeaseId: 22, Comparison: 26, KeyRead: 30, KeyWrite: 37, LeaseRead: 41, LeaseWrite: 43, TransactionOf: 47, KeyOperation: 50, Nested1: 51, Nested2: 52, Nested3: 53, Nested4: 54, Nested5: 55, Nested6: 56, Nested7: 57, ReadOperation: 59, AnyOperation: 61, StoredPair: 67, Change: 68, KeyResult: 70, TransactionResultOf: 74, NestedResult1: 76, NestedResult2: 77, NestedResult3: 78, NestedResult4: 79, NestedResult5: 80, NestedResult6: 81, NestedResult7: 82, OtherResult: 84, AnyResult: 93, SimpleCommand: 97, Version1Command: 99, Version2Command: 102, Once: 107, KeyedCommand: 109, Batched: 114, RevisionsCommand: 116, ChangeRequest: 123, LeaderCommand: 125, LogEntry: 136, SessionTable: 140, ReceiptTable: 141, ResultTable: 142, ReceiptsPart: 144, HistoryRow: 146, StorePart: 150, SnapshotContent: 161, ElectionMessage: 171, ReplicationMessage: 185, SnapshotMessage: 199, JoinMessage: 210, RequestOf: 219, RequestMessage: 223, SimpleResult: 228, CommandResult: 230, ResponseOf: 236, MessageToServer: 242, MessageToClient: 247,
-  PerServer: 17, OtherServers: 76, InitialRoles: 84, InitialMatchIndex: 85, InitialSignals: 87, InitialPersistentLogs: 88, InitialConfigurations: 89, InitialIncarnations: 90, InitialLevels: 91, KeySet: 100, ModelRequest: 104, Keyed: 117, AsGuest: 122, Sent: 127, Received: 129, Persisted: 132, ModelFitting: 141, ModelPart: 144, ModelListing: 152, ModelRank: 159, ModelKeyAt: 162, DivergedLogs: 169, FoundedLogs: 180, LogsAfterLoss: 185, LogsAfterCopy: 195, SurvivingLogs: 201, LogsAfterGrowth: 212,
-  isLearner: 81, network: 86, requests: 91, debug: 97, StopIfCrashed: 99, Send: 102, SendToPeer: 108, Release: 127, ReleaseClients: 134, UpdateTerm: 143, AcceptLeader: 163, StepDown: 172, CheckQuorum: 180, SeekSuccessor: 192, Nominate: 201, OnTimeoutNow: 213, AwaitEligible: 215, serverRequestVoteLoop: 239, requestVoteLoop: 279, OnRequestVoteRequest: 295, RecordLearnerVote: 307, OnRequestVoteResponse: 314, OnPreVoteRequest: 331, OnPreVoteResponse: 340, AppendFirstEntry: 349, serverBecomeLeaderLoop: 372, AppendCommand: 399, Replicate: 416, serverAppendEntriesLoop: 457, appendEntriesLoop: 468, OnAppendEntriesRequest: 493, OnAppendEntriesResponse: 530, SetApplied: 564, serverAdvanceCommitIndexLoop: 575, applyLoop: 594, ApplyCommitted: 621, AppendAtLevel: 635, StartObserving: 644, Advance: 652, Observe: 665, AwaitTurn: 684, OnWatch: 691, AnswerWatcher: 710, ServeWatchers: 724, ServeBacklog: 731, OnClientRequest: 754, Redirect: 793, Settle: 806, clientLoop: 831, sendRequest: 836, receiveResponse: 856, serverExpireLeasesLoop: 900, serverTakeSnapshotLoop: 947, Restore: 971, OnInstallSnapshotRequest: 980, OnInstallSnapshotResponse: 1001, AwaitNoPendingChange: 1018, AppendMembers: 1024, AppendLevel: 1035, ReviewLevel: 1042, serverReconfigureLoop: 1064, TrackLearner: 1133, RecordOrigin: 1150, RecordCluster: 1158, RecordOldCandidate: 1161, OnJoinResponse: 1167, SendJoin: 1174, Trust: 1187, ContinueAlone: 1191, restore: 1204, serverJoinLoop: 1218, OnLeaderRequest: 1266, OnFollowerResponse: 1282, OnPeerMessage: 1296, serverLoop: 1341, askLoop: 1369, answerLoop: 1382, serverCrash: 1490, detectCrash: 1491, server: 1496, serverRequestVote: 1510, serverAppendEntries: 1521, serverAdvanceCommitIndex: 1531, serverBecomeLeader: 1538, serverReconfigure: 1548, serverJoin: 1556, serverTakeSnapshot: 1565, serverExpireLeases: 1572, crasher: 1577, operator: 1580, client: 1584, guest: 1590,
-  RevisionsOf: 123, ValueOf: 201,
+  PerServer: 17, OtherServers: 79, InitialRoles: 87, InitialMatchIndex: 88, InitialSignals: 90, InitialPersistentLogs: 91, InitialConfigurations: 92, InitialIncarnations: 93, InitialLevels: 94, KeySet: 103, ModelRequest: 107, Keyed: 120, AsGuest: 125, Sent: 130, Received: 132, Persisted: 135, ModelFitting: 144, ModelPart: 147, ModelListing: 155, ModelRank: 162, ModelKeyAt: 165, DivergedLogs: 172, FoundedLogs: 183, LogsAfterLoss: 188, LogsAfterCopy: 198, SurvivingLogs: 204, LogsAfterGrowth: 215,
+  isLearner: 81, network: 86, requests: 91, debug: 97, StopIfCrashed: 99, Send: 102, SendToPeer: 108, Release: 127, ReleaseClients: 134, UpdateTerm: 143, AcceptLeader: 163, StepDown: 172, CheckQuorum: 180, SeekSuccessor: 192, Nominate: 201, OnTimeoutNow: 213, AwaitEligible: 215, serverRequestVoteLoop: 239, requestVoteLoop: 284, OnRequestVoteRequest: 300, RecordLearnerVote: 312, OnRequestVoteResponse: 319, OnPreVoteRequest: 336, OnPreVoteResponse: 345, AppendFirstEntry: 354, serverBecomeLeaderLoop: 377, AppendCommand: 404, Replicate: 421, serverAppendEntriesLoop: 462, appendEntriesLoop: 473, OnAppendEntriesRequest: 498, OnAppendEntriesResponse: 535, SetApplied: 569, serverAdvanceCommitIndexLoop: 580, applyLoop: 599, ApplyCommitted: 626, AppendAtLevel: 640, StartObserving: 649, Advance: 657, Observe: 670, AwaitTurn: 689, OnWatch: 696, AnswerWatcher: 715, ServeWatchers: 729, ServeBacklog: 736, OnClientRequest: 759, Redirect: 798, Settle: 811, clientLoop: 836, sendRequest: 841, receiveResponse: 861, serverExpireLeasesLoop: 905, serverTakeSnapshotLoop: 952, Restore: 976, OnInstallSnapshotRequest: 985, OnInstallSnapshotResponse: 1006, AwaitNoPendingChange: 1023, AppendMembers: 1029, AppendLevel: 1040, ReviewLevel: 1047, serverReconfigureLoop: 1069, TrackLearner: 1138, RecordOrigin: 1155, RecordCluster: 1163, RecordOldCandidate: 1166, OnJoinResponse: 1172, SendJoin: 1179, Trust: 1192, ContinueAlone: 1196, restore: 1209, serverJoinLoop: 1223, OnLeaderRequest: 1271, OnFollowerResponse: 1292, OnPeerMessage: 1306, serverLoop: 1351, askLoop: 1379, answerLoop: 1392, serverCrash: 1500, detectCrash: 1501, server: 1506, serverRequestVote: 1520, serverAppendEntries: 1532, serverAdvanceCommitIndex: 1542, serverBecomeLeader: 1549, serverReconfigure: 1559, serverJoin: 1567, serverTakeSnapshot: 1576, serverExpireLeases: 1583, crasher: 1588, operator: 1591, client: 1595, guest: 1601,
+  RevisionsOf: 123, ValueOf: 204,
 };
 
 const shape$4199 = recordShape(['idx', 'key', 'session', 'type', 'value']);
@@ -12626,6 +12629,21 @@ export function shortTime(iface: ArchetypeInterface, time: Value): Value {
     );
 }
 
+/**
+ * RecoveryTerm, RaftSkips.tla
+ * A recovery stands in this term instead of `term`: the seconds since the start of 2025. No cluster holds an election in
+ * every second. A term that is ahead of the clock jumps by 1,000.
+ */
+export function recoveryTerm(iface: ArchetypeInterface, term: Value, time: Value): Value {
+  return equals(shortTime(iface, time), 0, $RecoveryTerm_523d)
+    ? term
+    : greater(
+      iface,
+      add(term, 1000, $RecoveryTerm_3fce),
+      subtract(divide(time, 1000, $RecoveryTerm_5c76), shortEpochSeconds(iface), $RecoveryTerm_d08f)
+    );
+}
+
 /** SkipCommand, RaftSkips.tla */
 export function skipCommand(iface: ArchetypeInterface, time: Value, isShort: Value): Value {
   return mergeFunctions(
@@ -14274,6 +14292,14 @@ export function maxTime(_iface: ArchetypeInterface): Value {
  */
 export function initialTime(_iface: ArchetypeInterface): Value {
   return 0;
+}
+
+/**
+ * SameTerm, ModelEnvironment.tla
+ * Replaces RecoveryTerm in the models with a real InitialTime, because MaxTerm would exclude each recovery.
+ */
+export function sameTerm(_iface: ArchetypeInterface, term: Value, _time: Value): Value {
+  return term;
 }
 
 /**
@@ -17263,6 +17289,7 @@ class AServerRequestVoteFrame extends Frame {
   foundingTimeout!: Resource;
   isHandingOver!: Resource;
   nomination!: Resource;
+  timeOfDay!: Resource;
   idx: Value = defaultInitValue;
   term: Value = defaultInitValue;
   isPreVote: Value = defaultInitValue;
@@ -17444,6 +17471,10 @@ function AServerRequestVote_serverRequestVoteLoop(iface: ArchetypeInterface, fra
         }
         // isPreVote := FALSE
         isPreVote = false;
+        // term := currentTerm[srvId] + 1
+        const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
+        if (currentTerm_2 === undefined) return BLOCKED;
+        term = add(currentTerm_2, 1, $serverRequestVoteLoop_4361$2);
       } else {
         // either { \* The timer has expired, and no message from a leader is wa...
         switch (iface.choose(1, 2)) {
@@ -17501,6 +17532,10 @@ function AServerRequestVote_serverRequestVoteLoop(iface: ArchetypeInterface, fra
                 founders(iface),
                 $serverRequestVoteLoop_99e9
               );
+            // term := currentTerm[srvId] + 1
+            const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
+            if (currentTerm_2 === undefined) return BLOCKED;
+            term = add(currentTerm_2, 1, $serverRequestVoteLoop_4361$3);
             break;
           }
           default: {
@@ -17513,7 +17548,7 @@ function AServerRequestVote_serverRequestVoteLoop(iface: ArchetypeInterface, fra
             if (currentTerm_2 === undefined) return BLOCKED;
             if (!(notEquals(preVotes, emptySet, $serverRequestVoteLoop_dad0) &&
               equals(leader_2, nil(iface), $serverRequestVoteLoop_9ded) &&
-              equals(term, add(currentTerm_2, 1, $serverRequestVoteLoop_4361$2), $serverRequestVoteLoop_1d64)))
+              equals(term, add(currentTerm_2, 1, $serverRequestVoteLoop_4361$4), $serverRequestVoteLoop_1d64)))
               return BLOCKED;
             // await WinsElection(config, preVotes[srvId], learnerVotes[srvId])
             const preVotes_2 = iface.readAt(frame.preVotes, srvId);
@@ -17523,13 +17558,25 @@ function AServerRequestVote_serverRequestVoteLoop(iface: ArchetypeInterface, fra
             if (!winsElection(iface, config, preVotes_2, learnerVotes)) return BLOCKED;
             // isPreVote := FALSE
             isPreVote = false;
+            // if (config.index > 0 /\ MayLackWrites(config, preVotes[srvId], learne...
+            const preVotes_3 = iface.readAt(frame.preVotes, srvId);
+            if (preVotes_3 === undefined) return BLOCKED;
+            const learnerVotes_2 = iface.readAt(frame.learnerVotes, srvId);
+            if (learnerVotes_2 === undefined) return BLOCKED;
+            if (greaterThan(
+              fieldOf(config, 'index', $serverRequestVoteLoop_3553$2),
+              0,
+              $serverRequestVoteLoop_a95f$2
+            ) &&
+              mayLackWrites(iface, config, preVotes_3, learnerVotes_2)) {
+              // term := RecoveryTerm(term, timeOfDay)
+              const timeOfDay = iface.read(frame.timeOfDay);
+              if (timeOfDay === undefined) return BLOCKED;
+              term = recoveryTerm(iface, term, timeOfDay);
+            }
           }
         }
       }
-      // term := currentTerm[srvId] + 1
-      const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
-      if (currentTerm_2 === undefined) return BLOCKED;
-      term = add(currentTerm_2, 1, $serverRequestVoteLoop_4361$3);
       // idx := 1
       idx = 1;
       // leaderTimeout := LeaderTimeoutReset
@@ -23254,6 +23301,23 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                   }
                 }
               }
+              // if (cluster[srvId] = Unknown)  (macro OnLeaderRequest)
+              const cluster_2 = iface.readAt(frame.cluster, srvId);
+              if (cluster_2 === undefined) return BLOCKED;
+              if (equals(cluster_2, unknown_(iface), $OnLeaderRequest_ee65)) {
+                // if (ClusterOf(m) # Unknown /\ members[srvId].cluster = ClusterOf(m)) ...
+                const members_2 = iface.readAt(frame.members, srvId);
+                if (members_2 === undefined) return BLOCKED;
+                if (notEquals(clusterOf(iface, m), unknown_(iface), $OnLeaderRequest_e4a9) &&
+                  equals(
+                    fieldOf(members_2, 'cluster', $OnLeaderRequest_3632),
+                    clusterOf(iface, m),
+                    $OnLeaderRequest_8bdb
+                  )) {
+                  // cluster[srvId] := ClusterOf(m)
+                  if (!iface.writeAt(frame.cluster, srvId, clusterOf(iface, m))) return BLOCKED;
+                }
+              }
             }
           } else if (equals(
             fieldOf(m, 'mtype', $OnPeerMessage_1a9a$4),
@@ -24660,7 +24724,8 @@ export const AServerRequestVote: MPCalArchetype = {
     'AServerRequestVote.origins',
     'AServerRequestVote.foundingTimeout',
     'AServerRequestVote.isHandingOver',
-    'AServerRequestVote.nomination'
+    'AServerRequestVote.nomination',
+    'AServerRequestVote.timeOfDay'
   ],
   requiredValParams: ['AServerRequestVote.srvId'],
   module: mpcalModule,
@@ -25670,7 +25735,7 @@ const spec$system: MPCalSystem = {
         changesCh: {
           place: `raftkvs.tla:${line$.server + 12}`, macro: 'Channel', isOwnMacro: true, variable: 'changesCh', arity: 1, uses: 'w'
         },
-        cluster: { ...variable$cluster, place: `raftkvs.tla:${line$.server + 4}`, uses: 'r' },
+        cluster: { ...variable$cluster, place: `raftkvs.tla:${line$.server + 4}`, uses: 'rw' },
         incarnation: { ...variable$incarnation, place: `raftkvs.tla:${line$.server + 4}`, uses: 'r' },
         isLearner: { ...variable$isLearner, place: `raftkvs.tla:${line$.server + 5}`, uses: 'rw' },
         versions: {
@@ -25769,6 +25834,9 @@ const spec$system: MPCalSystem = {
           place: `raftkvs.tla:${line$.serverRequestVote + 6}`, variable: 'isHandingOver', arity: 1, uses: 'r', obstacle: 'the process operator, which is not compiled, changes isHandingOver'
         },
         nomination: { ...variable$nomination, place: `raftkvs.tla:${line$.serverRequestVote + 6}`, uses: 'r' },
+        timeOfDay: {
+          place: `raftkvs.tla:${line$.serverRequestVote + 10}`, macro: 'Stopwatch', isOwnMacro: true, variable: 'timeOfDay', uses: 'r'
+        },
       },
     },
     {
@@ -28779,6 +28847,10 @@ const $ShortTime_a2c1 = site('RaftSkips.tla', line$.ShortTime + 2, 16, '1000 * S
 const $ShortTime_581f = site('RaftSkips.tla', line$.ShortTime + 2, 9, 'time - 1000 * ShortEpochSeconds');
 const $ShortTime_ac89 = site('RaftSkips.tla', line$.ShortTime + 2, 48, 'RevisionsPerMillisecond \\div ShortRevisionsPerMillisecond');
 const $ShortTime_ab81 = site('RaftSkips.tla', line$.ShortTime + 2, 8, '(time - 1000 * ShortEpochSeconds) \\div (RevisionsPerMillisecond \\div ...');
+const $RecoveryTerm_523d = site('RaftSkips.tla', line$.RecoveryTerm + 1, 6, 'ShortTime(time) = 0');
+const $RecoveryTerm_3fce = site('RaftSkips.tla', line$.RecoveryTerm + 1, 49, 'term + 1000');
+const $RecoveryTerm_5c76 = site('RaftSkips.tla', line$.RecoveryTerm + 1, 62, 'time \\div 1000');
+const $RecoveryTerm_d08f = site('RaftSkips.tla', line$.RecoveryTerm + 1, 62, 'time \\div 1000 - ShortEpochSeconds');
 const $SkipCommand_3908 = site('RaftSkips.tla', line$.SkipCommand, 59, 'isShort');
 const $SkipCommand_064b = site('RaftSkips.tla', line$.SkipCommand, 31, 'Command(Skip) @@ [at |-> IF isShort THEN ShortTime(time) ELSE time]');
 const $SureRevision_9a9f = site('RaftSkips.tla', line$.SureRevision + 1, 17, 'DOMAIN xsm');
@@ -29271,22 +29343,25 @@ const $serverRequestVoteLoop_03d1 = site('raftkvs.tla', line$.serverRequestVoteL
 const $serverRequestVoteLoop_03d1$2 = site('raftkvs.tla', line$.serverRequestVoteLoop + 7, 27, 'isLearner[srvId]');
 const $serverRequestVoteLoop_4361 = site('raftkvs.tla', line$.serverRequestVoteLoop + 8, 31, 'currentTerm[srvId] + 1');
 const $serverRequestVoteLoop_e8dc = site('raftkvs.tla', line$.serverRequestVoteLoop + 8, 11, 'nomination[srvId] = currentTerm[srvId] + 1');
-const $serverRequestVoteLoop_d6fe = site('raftkvs.tla', line$.serverRequestVoteLoop + 13, 15, 'leaderTimeout');
-const $serverRequestVoteLoop_a726 = site('raftkvs.tla', line$.serverRequestVoteLoop + 14, 15, 'netLen[srvId] = 0');
-const $serverRequestVoteLoop_3553 = site('raftkvs.tla', line$.serverRequestVoteLoop + 15, 22, 'config.index');
-const $serverRequestVoteLoop_a95f = site('raftkvs.tla', line$.serverRequestVoteLoop + 15, 22, 'config.index > 0');
-const $serverRequestVoteLoop_46d7 = site('raftkvs.tla', line$.serverRequestVoteLoop + 15, 52, 'versions.new');
-const $serverRequestVoteLoop_99e9 = site('raftkvs.tla', line$.serverRequestVoteLoop + 15, 52, 'versions.new = Founders');
-const $serverRequestVoteLoop_dad0 = site('raftkvs.tla', line$.serverRequestVoteLoop + 17, 15, 'preVotes[srvId] # {}');
-const $serverRequestVoteLoop_9ded = site('raftkvs.tla', line$.serverRequestVoteLoop + 17, 39, 'leader[srvId] = Nil');
-const $serverRequestVoteLoop_4361$2 = site('raftkvs.tla', line$.serverRequestVoteLoop + 17, 69, 'currentTerm[srvId] + 1');
-const $serverRequestVoteLoop_1d64 = site('raftkvs.tla', line$.serverRequestVoteLoop + 17, 62, 'term = currentTerm[srvId] + 1');
-const $serverRequestVoteLoop_4361$3 = site('raftkvs.tla', line$.serverRequestVoteLoop + 21, 15, 'currentTerm[srvId] + 1');
-const $serverRequestVoteLoop_f062 = site('raftkvs.tla', line$.serverRequestVoteLoop + 26, 11, 'isPreVote');
-const $serverRequestVoteLoop_f86c = site('raftkvs.tla', line$.serverRequestVoteLoop + 28, 28, '{srvId}');
-const $serverRequestVoteLoop_f86c$2 = site('raftkvs.tla', line$.serverRequestVoteLoop + 34, 34, '{srvId}');
-const $serverRequestVoteLoop_f86c$3 = site('raftkvs.tla', line$.serverRequestVoteLoop + 35, 32, '{srvId}');
-const $serverRequestVoteLoop_f86c$4 = site('raftkvs.tla', line$.serverRequestVoteLoop + 36, 34, '{srvId}');
+const $serverRequestVoteLoop_4361$2 = site('raftkvs.tla', line$.serverRequestVoteLoop + 11, 17, 'currentTerm[srvId] + 1');
+const $serverRequestVoteLoop_d6fe = site('raftkvs.tla', line$.serverRequestVoteLoop + 14, 15, 'leaderTimeout');
+const $serverRequestVoteLoop_a726 = site('raftkvs.tla', line$.serverRequestVoteLoop + 15, 15, 'netLen[srvId] = 0');
+const $serverRequestVoteLoop_3553 = site('raftkvs.tla', line$.serverRequestVoteLoop + 16, 22, 'config.index');
+const $serverRequestVoteLoop_a95f = site('raftkvs.tla', line$.serverRequestVoteLoop + 16, 22, 'config.index > 0');
+const $serverRequestVoteLoop_46d7 = site('raftkvs.tla', line$.serverRequestVoteLoop + 16, 52, 'versions.new');
+const $serverRequestVoteLoop_99e9 = site('raftkvs.tla', line$.serverRequestVoteLoop + 16, 52, 'versions.new = Founders');
+const $serverRequestVoteLoop_4361$3 = site('raftkvs.tla', line$.serverRequestVoteLoop + 17, 17, 'currentTerm[srvId] + 1');
+const $serverRequestVoteLoop_dad0 = site('raftkvs.tla', line$.serverRequestVoteLoop + 19, 15, 'preVotes[srvId] # {}');
+const $serverRequestVoteLoop_9ded = site('raftkvs.tla', line$.serverRequestVoteLoop + 19, 39, 'leader[srvId] = Nil');
+const $serverRequestVoteLoop_4361$4 = site('raftkvs.tla', line$.serverRequestVoteLoop + 19, 69, 'currentTerm[srvId] + 1');
+const $serverRequestVoteLoop_1d64 = site('raftkvs.tla', line$.serverRequestVoteLoop + 19, 62, 'term = currentTerm[srvId] + 1');
+const $serverRequestVoteLoop_3553$2 = site('raftkvs.tla', line$.serverRequestVoteLoop + 23, 13, 'config.index');
+const $serverRequestVoteLoop_a95f$2 = site('raftkvs.tla', line$.serverRequestVoteLoop + 23, 13, 'config.index > 0');
+const $serverRequestVoteLoop_f062 = site('raftkvs.tla', line$.serverRequestVoteLoop + 31, 11, 'isPreVote');
+const $serverRequestVoteLoop_f86c = site('raftkvs.tla', line$.serverRequestVoteLoop + 33, 28, '{srvId}');
+const $serverRequestVoteLoop_f86c$2 = site('raftkvs.tla', line$.serverRequestVoteLoop + 39, 34, '{srvId}');
+const $serverRequestVoteLoop_f86c$3 = site('raftkvs.tla', line$.serverRequestVoteLoop + 40, 32, '{srvId}');
+const $serverRequestVoteLoop_f86c$4 = site('raftkvs.tla', line$.serverRequestVoteLoop + 41, 34, '{srvId}');
 const $SeekSuccessor_2890 = site('raftkvs.tla', line$.SeekSuccessor + 2, 11, 'commitIndex[srvId] = last');
 const $SeekSuccessor_8e7c = site('raftkvs.tla', line$.SeekSuccessor + 2, 40, 'sought # last');
 const $CheckQuorum_eda9 = site('raftkvs.tla', line$.CheckQuorum + 1, 9, 'SendPulses');
@@ -30014,6 +30089,10 @@ const $OnLeaderRequest_b4ea = site('raftkvs.tla', line$.OnLeaderRequest + 9, 79,
 const $OnLeaderRequest_7082$4 = site('raftkvs.tla', line$.OnLeaderRequest + 9, 96, 'm.msource');
 const $OnLeaderRequest_1a9a$3 = site('raftkvs.tla', line$.OnLeaderRequest + 10, 14, 'm.mtype');
 const $OnLeaderRequest_c4eb = site('raftkvs.tla', line$.OnLeaderRequest + 10, 14, 'm.mtype = TimeoutNowRequest');
+const $OnLeaderRequest_ee65 = site('raftkvs.tla', line$.OnLeaderRequest + 14, 9, 'cluster[srvId] = Unknown');
+const $OnLeaderRequest_e4a9 = site('raftkvs.tla', line$.OnLeaderRequest + 15, 11, 'ClusterOf(m) # Unknown');
+const $OnLeaderRequest_3632 = site('raftkvs.tla', line$.OnLeaderRequest + 15, 37, 'members[srvId].cluster');
+const $OnLeaderRequest_8bdb = site('raftkvs.tla', line$.OnLeaderRequest + 15, 37, 'members[srvId].cluster = ClusterOf(m)');
 const $AcceptLeader_4dec = site('raftkvs.tla', line$.AcceptLeader + 1, 10, 'state[srvId] # Leader');
 const $AcceptLeader_4ff7 = site('raftkvs.tla', line$.AcceptLeader + 2, 7, 'state[srvId] = Candidate');
 const $AcceptLeader_1574 = site('raftkvs.tla', line$.AcceptLeader + 3, 7, 'leader[srvId] # source');

@@ -54,6 +54,9 @@ MaxTime == 0
 \* The Unix time in milliseconds at the start.
 InitialTime == 0
 
+\* Replaces RecoveryTerm in the models with a real InitialTime, because MaxTerm would exclude each recovery.
+SameTerm(term, time) == term
+
 \* FALSE: new founders wait for all others, as they do when they know of an earlier directory.
 FoundersMayTimeOut == TRUE
 

@@ -16,7 +16,7 @@ CONSTANTS ServerSet, ClientSet, NodeSet, Founders, KeySet, AllAreNew, EmptiedSer
           ApplyLog(_, _, _, _, _), HasQuorum(_, _), LastMembers(_, _), IsMembersEntry(_), LearnerOf(_), IsFailure(_)
 
 VARIABLES state, currentTerm, log, plog, commitIndex, nextIndex, matchIndex, knownLeader, sm, smDomain, snapshot,
-          members, isLearner, isHandingOver, network, responses, watchers, watched, pc
+          members, cluster, isLearner, isHandingOver, network, responses, watchers, watched, pc
 
 (* Logs and state machines. *)
 
@@ -141,8 +141,11 @@ LevelSuffices ==
 
 (* Membership and lost data. *)
 
-\* A server uses the last configuration in its log.
-MembersOK == \A i \in ServerSet : members[i] = LastMembers(log[i], snapshot[i].members)
+\* A server uses the last configuration in its log, and no other name for its cluster.
+MembersOK ==
+  \A i \in ServerSet :
+    /\ members[i] = LastMembers(log[i], snapshot[i].members)
+    /\ cluster[i] \in {Unknown, members[i].cluster}
 
 \* A leader has at most one uncommitted configuration of its own.
 OneChangeAtATime ==

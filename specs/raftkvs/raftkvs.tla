@@ -231,7 +231,7 @@ archetype AServerRequestVote(
   ref votesGranted[_], ref leader[_], ref sm[_], ref smDomain[_], ref leaderTimeout, ref appendEntriesCh[_],
   ref becomeLeaderCh[_], ref quorumTimeout, ref cluster[_], ref incarnation[_], ref isLearner[_], ref versions,
   ref members[_], ref heard[_], ref reachable[_], ref preVotes[_], ref learnerVotes[_], ref origins[_],
-  ref foundingTimeout, ref isHandingOver[_], ref nomination[_])
+  ref foundingTimeout, ref isHandingOver[_], ref nomination[_], ref timeOfDay)
 variables
   idx = 1, term = 0, isPreVote = FALSE,  \* the next server to ask, and the term to ask about
   sought = 0;                            \* the last index at which this server sought a successor
@@ -247,17 +247,22 @@ serverRequestVoteLoop:
       if (nomination[srvId] = currentTerm[srvId] + 1) {  \* The others follow a live leader, and would refuse a PreVote.
         AwaitEligible(config, learns);
         isPreVote := FALSE;
+        term := currentTerm[srvId] + 1;
       } else either {  \* The timer has expired, and no message from a leader is waiting.
         AwaitEligible(config, learns);
         await leaderTimeout;
         await netLen[srvId] = 0;
         isPreVote := config.index > 0 \/ learns \/ versions.new = Founders;  \* Version 1 has no PreVote.
+        term := currentTerm[srvId] + 1;
       } or {  \* The PreVote round is won.
         await preVotes[srvId] # {} /\ leader[srvId] = Nil /\ term = currentTerm[srvId] + 1;
         await WinsElection(config, preVotes[srvId], learnerVotes[srvId]);
         isPreVote := FALSE;
+        \* A recovery must not repeat the terms of the lost directories, in case one of them comes back (part 8).
+        if (config.index > 0 /\ MayLackWrites(config, preVotes[srvId], learnerVotes[srvId])) {
+          term := RecoveryTerm(term, timeOfDay);
+        };
       };
-      term := currentTerm[srvId] + 1;
       idx := 1;
       leaderTimeout := LeaderTimeoutReset;
       leader[srvId] := Nil;
@@ -1275,6 +1280,11 @@ macro OnLeaderRequest() {
     else if (m.mtype = ReadIndexRequest) { reply := <<ReadIndexReply(m.mterm, m.mround, srvId, m.msource)>>; }
     else if (m.mtype = TimeoutNowRequest) { OnTimeoutNow(); }
     else { OnInstallSnapshotRequest(); };
+    \* A leader only sends a name that is final. A server takes it together with the configuration that has it, or
+    \* its entries could pass for those of another cluster.
+    if (cluster[srvId] = Unknown) {
+      if (ClusterOf(m) # Unknown /\ members[srvId].cluster = ClusterOf(m)) { cluster[srvId] := ClusterOf(m); };
+    };
   };
 }
 
@@ -1513,10 +1523,11 @@ fair process (serverRequestVote \in ServerRequestVoteSet) == instance AServerReq
   ref votesResponded[_], ref votesGranted[_], ref knownLeader[_], ref sm[_], ref smDomain[_], ref elections,
   ref appendEntriesCh[_], ref becomeLeaderCh[_], ref quorumTimeout, ref cluster[_], ref incarnation[_],
   ref isLearner[_], ref versions, ref members[_], ref heard[_], ref reachable[_], ref preVotes[_], ref learnerVotes[_],
-  ref origins[_], ref foundingTimeout, ref isHandingOver[_], ref nomination[_])
+  ref origins[_], ref foundingTimeout, ref isHandingOver[_], ref nomination[_], ref timeOfDay)
   mapping @2[_] via ReliableLink  mapping @3[_] via NetBufferLength  mapping @4[_] via NetworkToggle
   mapping fd[_] via UnreliableFD  mapping appendEntriesCh[_] via Channel  mapping becomeLeaderCh[_] via Channel
-  mapping elections via LeaderTimeout  mapping quorumTimeout via Timer  mapping foundingTimeout via Timer;
+  mapping elections via LeaderTimeout  mapping quorumTimeout via Timer  mapping foundingTimeout via Timer
+  mapping timeOfDay via Stopwatch;
 
 fair process (serverAppendEntries \in ServerAppendEntriesSet) == instance AServerAppendEntries(
   serverAppendEntries - 2 * NumServers, ref network[_], ref network[_], ref network[_], ref fd[_], ref state[_],

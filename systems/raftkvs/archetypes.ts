@@ -24,9 +24,6 @@ export {
   PersistentLogConstantDefs,
 } from './protocol/constants.ts';
 export {
-  /** The archetype that starts an election when the election timer expires. */
-  AServerRequestVote,
-  newAServerRequestVote,
   /** The archetype that sends a leader's new entries and heartbeats. */
   AServerAppendEntries,
   newAServerAppendEntries,
@@ -41,8 +38,6 @@ export {
   newAClient,
 } from '../../generated/raftkvs/raftkvs.ts';
 export type {
-  /** The id, the constants and the parameters that `newAServerRequestVote` takes. */
-  AServerRequestVoteBindings,
   /** The id, the constants and the parameters that `newAServerAppendEntries` takes. */
   AServerAppendEntriesBindings,
   /** The id, the constants and the parameters that `newAServerTakeSnapshot` takes. */
@@ -117,6 +112,21 @@ export const AServerJoin: MPCalArchetype = {
   newFrame: () => Object.assign(spec.AServerJoin.newFrame(), { remembered: nothingRemembered() }),
 };
 
+// Released programs do not bind `timeOfDay` here. At the time 0, a recovery skips no terms.
+
+type Standing<Data> = spec.AServerRequestVoteBindings<Data>;
+/** The id, the constants and the parameters that `newAServerRequestVote` takes. */
+export type AServerRequestVoteBindings<Data = Value> = Omit<Standing<Data>, 'params'> & {
+  readonly params: Omit<Standing<Data>['params'], 'timeOfDay'>;
+};
+
+/** The archetype that starts an election when the election timer expires. */
+export const AServerRequestVote: MPCalArchetype = {
+  ...spec.AServerRequestVote,
+  requiredRefParams: spec.AServerRequestVote.requiredRefParams.filter((name) => !name.endsWith('.timeOfDay')),
+  newFrame: () => Object.assign(spec.AServerRequestVote.newFrame(), { timeOfDay: newImmutableResource(0) }),
+};
+
 // Released programs do not bind `versions` and `timeOfDay` here. At level 5, a leader skips no revisions, and reads no time.
 
 const recoveryConstants = ['LogConcat', 'WithoutKey', 'Rank', 'KeyAt'] as const;
@@ -170,6 +180,8 @@ function factoryOf<Given extends { readonly self: Plain }>(archetype: MPCalArche
 
 /** Creates a context that runs AServer. */
 export const newAServer = factoryOf<AServerBindings<Plain>>(AServer);
+/** Creates a context that runs AServerRequestVote. */
+export const newAServerRequestVote = factoryOf<AServerRequestVoteBindings<Plain>>(AServerRequestVote);
 /** Creates a context that runs AServerAdvanceCommitIndex. */
 export const newAServerAdvanceCommitIndex =
   factoryOf<AServerAdvanceCommitIndexBindings<Plain>>(AServerAdvanceCommitIndex);

@@ -15,7 +15,7 @@ export const repeatedDefinitions: readonly string[] = [
 const freeDefinitions: readonly string[] = ['MaxHistory', 'ModelRequest', 'Keyed', 'KeySet', 'Value1'];
 
 /** The `fixedDigestOf` the spec that the hand-written code agrees with. */
-export const implementedDigest = '2e9f651d49b9';
+export const implementedDigest = 'e8da2d0933df';
 
 /** The `fixedDigestOf` the specs of earlier releases. The hand-written code still runs a module that has their parts. */
 export const releasedDigests: readonly string[] = ['fc38542a08db'];

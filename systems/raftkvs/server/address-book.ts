@@ -82,6 +82,12 @@ export class AddressBook {
     return description?.id === id ? description : undefined;
   }
 
+  /** False until a connection to the address at which we seek this server has succeeded. */
+  hasReached(id: number): boolean {
+    const addresses = this.server(id);
+    return addresses !== undefined && this.inquirer.at(addresses.mailboxAddr).version !== undefined;
+  }
+
   close(): void {
     this.inquirer.close();
   }

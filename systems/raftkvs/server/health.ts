@@ -19,12 +19,14 @@ const leaving = 'the server is handing over or stopping';
 const learning = 'the server is a learner, and does not vote yet';
 const stalled = 'too few voters answer the leader, and a learner does not count: start the other servers';
 
+type Addresses = Pick<AddressBook, 'descriptionOf' | 'hasReached'>;
+
 /** Judges whether a server can serve and, on a leader, how its followers are doing. */
 export class Health {
   private readonly id: number;
   private readonly variables: ServerVariables;
   private readonly storage: ServerStorage;
-  private readonly addresses: Pick<AddressBook, 'descriptionOf'>;
+  private readonly addresses: Addresses;
   /** The commit index in the last message of a leader. A snapshot does not say how far ahead its sender is. */
   private leaderCommitIndex = Infinity;
   /** The peers that were learners when they last answered a pulse or a ReadIndex of this server. */
@@ -33,12 +35,7 @@ export class Health {
   /** Each returns a cause while its part of the server cannot serve. */
   readonly conditions: (() => string | undefined)[] = [];
 
-  constructor(
-    id: number,
-    variables: ServerVariables,
-    storage: ServerStorage,
-    addresses: Pick<AddressBook, 'descriptionOf'>,
-  ) {
+  constructor(id: number, variables: ServerVariables, storage: ServerStorage, addresses: Addresses) {
     this.id = id;
     this.variables = variables;
     this.storage = storage;
@@ -127,10 +124,13 @@ export class Health {
   }
 
   private delay(): string | undefined {
-    const { state, log } = this.variables;
+    const { state, leader, log } = this.variables;
     if (this.isLearner) return learning;
-    const isBehind =
-      state.value !== 'leader' && this.leaderCommitIndex - lastIndexOf(log.value) > maxAppendEntries;
+    if (state.value === 'leader') return undefined;
+    // Heartbeats arrive on the leader's connection, but the answers need one of our own.
+    if (!this.addresses.hasReached(leader.value as number))
+      return `the server hears its leader, but cannot connect to it: check the address of server ${String(leader.value)} in the configuration file`;
+    const isBehind = this.leaderCommitIndex - lastIndexOf(log.value) > maxAppendEntries;
     return isBehind ? 'the server is catching up with its leader' : undefined;
   }
 }

@@ -23,6 +23,7 @@ import { acceptanceOf } from './acceptances.ts';
 import type { Acceptance } from './acceptances.ts';
 import type { AddressBook } from './address-book.ts';
 import { isForeign, isIgnoredRequest } from './ignored-messages.ts';
+import { contradictsCommitted } from './lost-entries.ts';
 import type { ServerStorage } from './storage.ts';
 
 const featurePrefix = 'directory/';
@@ -45,14 +46,14 @@ function needsOwnMemory(members: Value): boolean {
 function remedy(id: number, { name }: Acceptance): string {
   return (
     `If server ${id} runs elsewhere, keep this copy stopped. Otherwise start it with the dataDir of ${name}, ` +
-    `or delete the file server-${id}/ANCHOR so that it rejoins as a learner`
+    `or move the directory server-${id} away so that it rejoins empty`
   );
 }
 
 export interface IncarnationGuardParts {
   readonly id: number;
   readonly storage: ServerStorage;
-  readonly variables: Pick<ServerVariables, 'members' | 'commitIndex'>;
+  readonly variables: Pick<ServerVariables, 'members' | 'commitIndex' | 'log'>;
   readonly addresses: Pick<AddressBook, 'askServers' | 'descriptionOf'>;
   readonly logger: Logger;
   /** Stops the server. */
@@ -87,14 +88,23 @@ export class IncarnationGuard {
   admits(message: TlaFunctionLike, features: readonly string[] | undefined): boolean {
     // Only the messages between servers have a term.
     if (message.get('mterm') === undefined) return true;
-    const successor = this.successorIn(message);
-    if (successor === undefined) return this.admitsSender(message, features ?? []);
-    const { id, storage, refuse } = this.parts;
-    refuse(
-      `the data directory ${storage.directory ?? 'in memory'} is outdated: the cluster has since accepted ` +
-        `${successor.name} as that of server ${id}. ${remedy(id, successor)}`,
-    );
+    const defect = this.defectShownBy(message);
+    if (defect === undefined) return this.admitsSender(message, features ?? []);
+    const { storage, refuse } = this.parts;
+    refuse(`the data directory ${storage.directory ?? 'in memory'} is outdated: ${defect}`);
     return false;
+  }
+
+  /** The cause and the remedy, if the message shows that this server must not continue with its directory. */
+  private defectShownBy(message: TlaFunctionLike): string | undefined {
+    const { id, storage, variables } = this.parts;
+    const successor = this.successorIn(message);
+    if (successor !== undefined)
+      return `the cluster has since accepted ${successor.name} as that of server ${id}. ${remedy(id, successor)}`;
+    if (message.get('mentries') === undefined || isIgnoredRequest(message, storage)) return undefined;
+    return contradictsCommitted(message, variables.log.value, variables.commitIndex.value as number)
+      ? `it has writes that the cluster lost in a recovery. Keep it if you need those, and move the directory server-${id} away so that the server rejoins empty`
+      : undefined;
   }
 
   /** The last committed acceptance of another directory for this voter, if a leader offers one that its log lacks. */

@@ -121,7 +121,7 @@ export class ServerLog {
     this.warnOnce(
       'trusted',
       `trusts its data. Unless another server with data answers within ${showDuration(milliseconds)}, it continues ` +
-        'as the only voter of a new cluster. If several survive without a majority, stop all but the one with the largest lastTerm, then logLength, in its status',
+        'as the only voter of a new cluster. If several survive without a majority, stop all but the one with the largest lastTerm, then logLength, in its status, and then restart that one',
     );
   }
 
@@ -185,8 +185,8 @@ export class ServerLog {
     this.logger.error(
       { event: 'foreignCluster', server },
       `ignores server ${String(server)}: its data belong to cluster ${String(theirs)}, ours to ${String(own)}. ` +
-        'Correct the addresses, or move the wrong data directory away and restart its server. ' +
-        'Compare keys and logLength in /status first: the servers that are ready may have founded an empty cluster. ' +
+        'Correct the addresses. Or stop all servers of the wrong cluster, move their data directories away, and only then start them again. ' +
+        'Beware: the servers that are ready may have founded an empty cluster, and one without a leader shows too few keys in /status. ' +
         restoredTwice,
     );
   }

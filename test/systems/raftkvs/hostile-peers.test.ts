@@ -9,6 +9,13 @@ useVirtualTime();
 
 let cluster: TestCluster | undefined;
 
+const link = {
+  bufferMessages: 100,
+  bufferBytes: 1_000_000,
+  dialTimeoutMilliseconds: 1_000,
+  writeTimeoutMilliseconds: 1_000,
+};
+
 afterEach(async () => {
   await cluster?.stop();
   cluster = undefined;
@@ -33,6 +40,25 @@ async function counterOf(running: TestCluster, text: string): Promise<number> {
 }
 
 describe('a server', () => {
+  it("takes no name from a leader before it has that cluster's configuration", async () => {
+    const running = (cluster = await TestCluster.start({ servers: 3, clients: 1, running: [1] }));
+    const leader = await startHub({ environment: nodeEnvironment(), name: 'leader' });
+    const channel = leader.openRelaxed(running.config.servers.get(1)?.mailboxAddr ?? '', 1, link);
+    const entry =
+      '[term |-> 1, cmd |-> [session |-> 1, idx |-> 1, type |-> "put", key |-> "k", value |-> "v"], client |-> 19]';
+    const payload = encodeValue(
+      parseTlaValue(`[mtype |-> "apq", mterm |-> 1, msource |-> 2, mdest |-> 1, mcluster |-> "theirs", mlearner |-> "",
+        mprevLogIndex |-> 0, mprevLogTerm |-> 0, mentries |-> <<${entry}>>, mcommitIndex |-> 0]`),
+    );
+    await until('the entry arrives', () => {
+      channel.reserve(payload.length);
+      channel.send(payload);
+      return running.statusOf(1).logLength > 0;
+    });
+    await leader.close();
+    expect(running.statusOf(1).cluster).toBeNull();
+  });
+
   it('drops and counts connections that send garbage to any port, and keeps serving', async () => {
     cluster = await TestCluster.start({ servers: 1, clients: 1 });
     const store = await cluster.connect();
@@ -56,12 +82,7 @@ describe('a server', () => {
     const store = await cluster.connect();
     await store.put('key', '1');
     const stranger = await startHub({ environment: nodeEnvironment(), name: 'stranger' });
-    const channel = stranger.openRelaxed(cluster.config.servers.get(1)?.mailboxAddr ?? '', 1, {
-      bufferMessages: 100,
-      bufferBytes: 1_000_000,
-      dialTimeoutMilliseconds: 1_000,
-      writeTimeoutMilliseconds: 1_000,
-    });
+    const channel = stranger.openRelaxed(cluster.config.servers.get(1)?.mailboxAddr ?? '', 1, link);
     const bad = [
       '5',
       '"text"',

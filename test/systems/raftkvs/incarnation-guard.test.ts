@@ -6,6 +6,7 @@ import type { Plain } from '../../../runtime/index.ts';
 import type { RaftkvsConfig } from '../../../systems/raftkvs/config/config.ts';
 import { directoryFeature, IncarnationGuard } from '../../../systems/raftkvs/server/incarnation-guard.ts';
 import type { IncarnationGuardParts } from '../../../systems/raftkvs/server/incarnation-guard.ts';
+import { contradictsCommitted } from '../../../systems/raftkvs/server/lost-entries.ts';
 import { useVirtualTime } from '../../virtual-time.ts';
 import { freeAddresses, silentLogger, TestCluster, until } from './cluster.ts';
 
@@ -13,7 +14,7 @@ useVirtualTime();
 
 const outdated = {
   code: 'RAFTKVS_CANNOT_START',
-  message: expect.stringMatching(/is outdated.*ANCHOR/u) as string,
+  message: expect.stringMatching(/is outdated.*rejoins empty/u) as string,
 };
 
 const pause = (milliseconds: number): Promise<void> => new Promise((done) => setTimeout(done, milliseconds));
@@ -100,6 +101,96 @@ describe('a server that returns to its former dataDir', () => {
       await cluster.stopServers();
     }
   });
+});
+
+it("an emptied server gets the cluster's name with its entries, even if it is never accepted", async (context) => {
+  const cluster = await TestCluster.during(context);
+  await (await cluster.connect()).put('color', 'blue');
+  const { leader, cluster: name } = cluster.statusOf(1);
+  const [absent, emptied] = [1, 2, 3].filter((id) => id !== leader) as [number, number];
+  await cluster.stopServer(absent);
+  await cluster.stopServer(emptied);
+  rmSync(cluster.directoryOf(emptied), { recursive: true });
+  await cluster.startServer(emptied);
+  await until('the entries arrive', () => cluster.statusOf(emptied).logLength > 0);
+  await pause(2_000);
+  expect(cluster.statusOf(emptied).cluster).toBe(name);
+});
+
+describe('a directory from before a recovery', () => {
+  /** The leader crashes, and the others take writes. They lose those with their directories. Returns one of them. */
+  async function afterRecovery(cluster: TestCluster, lostWrites = 12): Promise<number> {
+    const survivor = (await cluster.leader()).id;
+    const lost = [1, 2, 3].filter((id) => id !== survivor);
+    await cluster.stopServer(survivor);
+    const before = await cluster.connect();
+    for (let key = 0; key < lostWrites; key += 1) await before.put(`lost ${key}`, 'x');
+    await before.close();
+    await cluster.stopServers();
+    await cluster.startServer(survivor);
+    for (const id of lost) await cluster.startServer(id, {}, inOtherFolder(cluster));
+    await cluster.settled();
+    // The lost directories may have had any number of elections.
+    expect(cluster.statusOf(survivor).term).toBeGreaterThan(1_000_000);
+    const after = await cluster.connect();
+    for (let key = 0; key < 30; key += 1) await after.put(`kept ${key}`, 'x');
+    await cluster.stopServer(lost[0] as number);
+    return lost[0] as number;
+  }
+
+  it('stops if it comes back as a voter', async (context) => {
+    const cluster = await TestCluster.during(context);
+    const former = await cluster.startServer(await afterRecovery(cluster));
+    await expect(former.failed).rejects.toMatchObject({ code: 'RAFTKVS_CANNOT_START' });
+  });
+
+  it('stops even as a learner if its snapshot has lost entries', async (context) => {
+    const cluster = await TestCluster.during(context);
+    const id = await afterRecovery(cluster, 60);
+    rmSync(join(cluster.directoryOf(id), 'ANCHOR'));
+    const former = await cluster.startServer(id);
+    await expect(Promise.race([former.failed, pause(5_000)])).rejects.toThrow('lost in a recovery');
+  });
+
+  it('gives up its lost entries as a learner', async (context) => {
+    const cluster = await TestCluster.during(context);
+    const id = await afterRecovery(cluster);
+    rmSync(join(cluster.directoryOf(id), 'ANCHOR'));
+    await cluster.startServer(id);
+    await cluster.settled();
+    expect([1, 2, 3].map((each) => cluster.statusOf(each).keys)).toEqual([30, 30, 30]);
+  });
+
+  it.each([
+    { previous: 5, terms: [2], isShown: false },
+    { previous: 5, terms: [9], isShown: true },
+    { previous: 6, terms: [9], isShown: false },
+    { previous: 3, terms: [1, 2, 2, 9], isShown: false },
+    { previous: 3, terms: [1, 2, 9], isShown: true },
+    { previous: 1, terms: [1, 1], isShown: false },
+    { previous: 1, terms: [1, 9], isShown: true },
+  ])(
+    'with a snapshot of term 2 at index 5 is shown by %o',
+    ({ previous, terms: [term, ...later], isShown }) => {
+      const mentries = later.map((each) => ({ term: each }));
+      const request = asFunction(
+        toValue({ mprevLogIndex: previous, mprevLogTerm: term as number, mentries }),
+      );
+      expect(contradictsCommitted(request, toValue({ index: 5, term: 2, entries: [] }), 5)).toBe(isShown);
+    },
+  );
+});
+
+it('a follower with a wrong address of its leader is not ready', async (context) => {
+  const cluster = await TestCluster.during(context);
+  const leader = cluster.statusOf(1).leader as number;
+  const follower = leader === 1 ? 2 : 1;
+  const servers = new Map(cluster.config.servers).set(leader, await freeAddresses());
+  await cluster.stopServer(follower);
+  const server = await cluster.startServer(follower, {}, { ...cluster.config, servers });
+  await until('it hears its leader', () => server.status().leader === leader);
+  await pause(2_000);
+  expect(server.health()).toMatchObject({ isReady: false, cause: expect.stringContaining('cannot connect') });
 });
 
 it('a removed server makes no majority in place of the one that has taken its id', async (context) => {
