@@ -68,6 +68,9 @@ interface SortedAccesses {
  */
 const neverLocked = new Set<string | undefined>(['Clock', 'Timer', 'ElectionTimer', 'FailureDetector']);
 
+/** The models of these resources yield whatever the log says that a read gave, so they need that value in full. */
+const fedByHost = new Set<string | undefined>(['Endpoint', 'Task', 'InputChannel']);
+
 const otherSpecHint = 'Check that the program was built from this version of the spec.';
 
 /** Resolves the processes, labels and variables of logs. Throws LogProblem for names that the spec lacks. */
@@ -284,7 +287,7 @@ class Binder {
         if (!isInput) touched.set(part, changes || touched.get(part) === true);
         const isModelled = kind === 'read' && isMessage !== true && macro?.validate !== undefined;
         let { value } = access;
-        if (isInput) value = this.inputOf(access, logged.place);
+        if (isInput || (isModelled && fedByHost.has(macro?.name))) value = this.inputOf(access, logged.place);
         else if (isModelled) value = this.inFull(access);
         const known = this.exemptions.knownDifference(names, label, (declared) => isLogged(declared, value));
         return {

@@ -234,3 +234,26 @@ it('has no verdict on a run that may differ only by a random draw', () => {
   expect(report.result).toBe('undecided');
   expect(conformanceText(report)).toContain('A step draws at random');
 });
+
+it.each([
+  ['Task', 'NewTask({Ok(0)})'],
+  ['Endpoint', 'NewEndpoint({0}, 1)'],
+  ['InputChannel', 'NewInputChannel({0}, 1)'],
+])(
+  'has no verdict if a value from the host of a resource via %s is too long for the log',
+  (macro, initial) => {
+    const reader = specOf(
+      'reader',
+      `---- MODULE reader ----
+    EXTENDS Resources
+    (* --mpcal reader {
+      archetype AReader(ref source) { take: await source # <<>> }
+      process (Reader = 1) == instance AReader(${initial}) mapping @1 via ${macro};
+    } *)
+    ====`,
+      '',
+    );
+    const logs = recordings([{ of: 'AReader(1)@r', lines: ['take -> Done: read source = #1a2b3c4d', end] }]);
+    expect(() => validateRun(reader, logs)).toThrow('only a digest of the input AReader.source');
+  },
+);
