@@ -145,6 +145,14 @@ export class CheckedProgram {
     return this.model.parts.waiting.checksLiveness === true && !this.isFair(process);
   }
 
+  /** True if the check has restarts, and the processes of this declaration resume after them. */
+  isDurable(declaration: number): boolean {
+    const { crashes, spec } = this.model;
+    return (
+      crashes?.plan.durableArchetypes.has(spec.layout.declarations[declaration]?.body.name ?? '') === true
+    );
+  }
+
   isFair(process: number): boolean {
     const { steps } = this.model;
     this.fairProcesses ??= new Set(

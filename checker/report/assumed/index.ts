@@ -39,7 +39,7 @@ import { obstacleNotes } from './obstacles.ts';
 import { opaqueResultNotes } from './opaque-results.ts';
 import { openRequestNotes } from './open-requests.ts';
 import { openTransactionNotes } from './open-transactions.ts';
-import { doubledOutputNotes, outputOrderNotes } from './output-order.ts';
+import { doubledOutputNotes, movedOutputNotes, outputOrderNotes } from './output-order.ts';
 import { passedVariableNotes } from './passed-variables.ts';
 import { powerNotes } from './powers.ts';
 import { raceNotes } from './races.ts';
@@ -81,6 +81,7 @@ const rules: readonly Rule[] = [
   passedVariableNotes,
   outputOrderNotes,
   doubledOutputNotes,
+  movedOutputNotes,
   errorTextNotes,
   collectedErrorNotes,
   untypedInputNotes,

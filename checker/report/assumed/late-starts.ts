@@ -102,12 +102,9 @@ function initialReadsOf(program: CheckedProgram): readonly InitialRead[] {
 
 /** A durable process marks a task as interrupted when it resumes, if its own stored state lists that task as under way. */
 export function sharedTaskNotes(program: CheckedProgram): readonly Note[] {
-  const { crashes, spec } = program.model;
-  const isDurable = ({ declaration }: ProgramParameter): boolean =>
-    crashes?.plan.durableArchetypes.has(spec.layout.declarations[declaration]?.body.name ?? '') === true;
   const shared = program
     .parametersWith('Task')
-    .find((one) => isDurable(one) && program.usersOf(one).length > 1);
+    .find((one) => program.isDurable(one.declaration) && program.usersOf(one).length > 1);
   if (shared === undefined) return [];
   const text = `Assumed: the processes that share the task ${shared.variable.name} all know after a restart whether it was under way. Real ones store that apart, and resume one after the other. So the result of an interrupted call may be missing, late or repeated. Give each process a task of its own`;
   return [note('late-start', text)];

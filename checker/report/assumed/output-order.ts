@@ -4,7 +4,7 @@
  * that it cannot decide, uses-of-order.ts tells whether they can see the order at all.
  */
 import { stepExpressions } from '../../../compiler/internals.ts';
-import type { Core } from '../../../compiler/internals.ts';
+import type { Core, Span } from '../../../compiler/internals.ts';
 import { bodyOf } from '../../model/plan/plan.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { nodesBehind } from '../../model/plan/time-uses.ts';
@@ -41,6 +41,21 @@ export function doubledOutputNotes(program: CheckedProgram): readonly Note[] {
     const text = `Assumed: the writes of ${earlier.name} and ${output.name} to ${variable.name} keep their order, but each parameter has its own queue. Write them all through one parameter`;
     return [note('output-order', text)];
   });
+}
+
+/**
+ * An instance on PostgreSQL can resume in another process while the former one still has its outputs. No setting tells an
+ * instance from another durable archetype, whose outputs keep their order. So this is no doubt.
+ */
+export function movedOutputNotes(program: CheckedProgram): readonly Note[] {
+  for (const output of program.parametersWith('OutputChannel')) {
+    if (!program.isDurable(output.declaration) || !output.mapping.uses.includes('w')) continue;
+    const use = useOfOrder(program, observersOf(program, true), output);
+    if (use === undefined) continue;
+    const text = `Assumed: the outputs in ${output.variable.name} keep their order across a restart, which a formula reads (${placeTextOf(use)}). If an instance moves to another process, its later outputs may overtake earlier ones. Then number them, or use a task or statements`;
+    return [note('host', text)];
+  }
+  return [];
 }
 
 export function outputOrderNotes(program: CheckedProgram): readonly Note[] {
@@ -89,19 +104,27 @@ function conjunctNotes(program: CheckedProgram, answers: Answers, hasCaveat: boo
 
 /** One sentence, without its full stop, for each output that has several writers and whose order a formula can see. */
 function ordersReadBy(program: CheckedProgram, formulas: readonly Core[]): readonly string[] {
-  const { bound } = program.model.spec;
-  const definitions = [...bound.spec.operators, ...bound.added].map(({ definition }) => definition);
   const texts = new Set<string>();
   for (const output of program.parametersWith('OutputChannel')) {
-    const { argument, parameter, variable } = output;
-    if (argument.kind !== 'name' || program.writersOf(output).length < 2) continue;
-    const use = firstUseOfOrder(formulas, definitions, argument.symbol, parameter.arity);
+    const use = program.writersOf(output).length < 2 ? undefined : useOfOrder(program, formulas, output);
     if (use === undefined) continue;
     texts.add(
-      `Assumed: the hosts get the outputs in ${variable.name} in the order of their steps, which a formula reads (${placeTextOf(use)})`,
+      `Assumed: the hosts get the outputs in ${output.variable.name} in the order of their steps, which a formula reads (${placeTextOf(use)})`,
     );
   }
   return [...texts];
+}
+
+/** The first place at which a formula can see the order of an output. */
+function useOfOrder(
+  { model }: CheckedProgram,
+  formulas: readonly Core[],
+  { argument, parameter }: ProgramParameter,
+): Span | undefined {
+  if (argument.kind !== 'name') return undefined;
+  const { bound } = model.spec;
+  const definitions = [...bound.spec.operators, ...bound.added].map(({ definition }) => definition);
+  return firstUseOfOrder(formulas, definitions, argument.symbol, parameter.arity);
 }
 
 /**
