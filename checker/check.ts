@@ -22,6 +22,7 @@ import { realStartNotes } from './real-starts.ts';
 import { exploreReduced } from './reduce.ts';
 import { assumedNotes, weakenedNotes } from './report/assumed/index.ts';
 import { archetypeNotes, checkedFormulas, propertyNotes } from './report/checked.ts';
+import { earlyReadNotes } from './report/early-reads.ts';
 import { explain } from './report/explain.ts';
 import { qualifyVerdict, randomnessErrors, readsOfRegisters } from './report/limits-of-verdict.ts';
 import { minimizeFinding, minimizeNotes } from './report/minimize-finding.ts';
@@ -172,6 +173,7 @@ async function checked(prepared: PreparedModel, options: CheckOptions, threads: 
       ...ofProgram,
       ...(hasPassed(shown) ? [...propertyNotes(model), ...archetypeNotes(model)] : []),
       ...counterexampleNotes(model, shortest, figures),
+      ...earlyReadNotes(model, outcome),
       ...(options.minimize === true ? minimizeNotes(model, shown) : []),
     ]),
     workers,
