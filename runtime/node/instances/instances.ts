@@ -328,9 +328,9 @@ export class Instances<Id = InstanceId, Input = object, Params = object> {
     this.share.hold();
   }
 
-  /** Node only: resolves once the consumers have finished the outputs so far. */
+  /** Node only: resolves once the consumers have finished the outputs so far, or the node has closed. */
   whenOutputsAreConsumed(): Promise<void> {
-    return this.share.whenOutputsAreConsumed();
+    return Promise.race([this.share.whenOutputsAreConsumed(), this.closed.catch(() => undefined)]);
   }
 
   /** Node only: ends all stays and gives up the share. With `failure`, `closed` and all requests reject with it. */

@@ -130,6 +130,14 @@ describe('a consumer that is behind', () => {
     expect(taken).toEqual([1]);
   });
 
+  it('holds up close no longer once a second close has ended the grace period', async () => {
+    const { node, taken } = await behind();
+    const graceful = node.close({ graceMilliseconds: 3_600_000 });
+    await settle();
+    await Promise.all([node.close(), graceful]);
+    expect(taken).toEqual([1]);
+  });
+
   it.each([false, true])('may catch up in the grace period of close (stopped: %s)', async (isStopped) => {
     const { node, counters, taken, first } = await behind();
     if (isStopped) await counters.stop('a');
