@@ -91,6 +91,16 @@ export const AServerExpireLeases: MPCalArchetype = { ...spec.AServerExpireLeases
 
 const serverIds = interval(1, new NodeIds(mostServers).lastServer);
 
+/** The `ref` parameters that a program must bind, apart from those that no release had. */
+function requiredWithout(
+  { name, requiredRefParams }: MPCalArchetype,
+  ...unbound: string[]
+): readonly string[] {
+  return requiredRefParams.filter(
+    (required) => !unbound.some((parameter) => required === `${name}.${parameter}`),
+  );
+}
+
 // Released programs do not bind `remembered`. Their servers remember nothing, which matters only from level 7 on.
 
 function nothingRemembered(): Resource {
@@ -108,7 +118,7 @@ export type AServerJoinBindings<Data = Value> = Omit<Joining<Data>, 'params'> & 
 export const AServerJoin: MPCalArchetype = {
   ...spec.AServerJoin,
   module: mpcalModule,
-  requiredRefParams: spec.AServerJoin.requiredRefParams.filter((name) => !name.endsWith('.remembered')),
+  requiredRefParams: requiredWithout(spec.AServerJoin, 'remembered'),
   newFrame: () => Object.assign(spec.AServerJoin.newFrame(), { remembered: nothingRemembered() }),
 };
 
@@ -123,7 +133,7 @@ export type AServerRequestVoteBindings<Data = Value> = Omit<Standing<Data>, 'par
 /** The archetype that starts an election when the election timer expires. */
 export const AServerRequestVote: MPCalArchetype = {
   ...spec.AServerRequestVote,
-  requiredRefParams: spec.AServerRequestVote.requiredRefParams.filter((name) => !name.endsWith('.timeOfDay')),
+  requiredRefParams: requiredWithout(spec.AServerRequestVote, 'timeOfDay'),
   newFrame: () => Object.assign(spec.AServerRequestVote.newFrame(), { timeOfDay: newImmutableResource(0) }),
 };
 
@@ -142,9 +152,7 @@ export type AServerBecomeLeaderBindings<Data = Value> = Pick<Leading<Data>, 'sel
 /** The archetype that promotes a candidate that has a quorum of votes. */
 export const AServerBecomeLeader: MPCalArchetype = {
   ...spec.AServerBecomeLeader,
-  requiredRefParams: spec.AServerBecomeLeader.requiredRefParams.filter(
-    (name) => !/\.(versions|timeOfDay|remembered)$/u.test(name),
-  ),
+  requiredRefParams: requiredWithout(spec.AServerBecomeLeader, 'versions', 'timeOfDay', 'remembered'),
   optionalConstantNames: [...(spec.AServerBecomeLeader.optionalConstantNames ?? []), ...recoveryConstants],
   newFrame: () => {
     const levels = makeFunction(serverIds, () => 5);
@@ -164,9 +172,7 @@ export type AServerReconfigureBindings<Data = Value> = Omit<Reconfiguring<Data>,
 /** The archetype that adds and removes servers on a leader. */
 export const AServerReconfigure: MPCalArchetype = {
   ...spec.AServerReconfigure,
-  requiredRefParams: spec.AServerReconfigure.requiredRefParams.filter(
-    (name) => !/\.(hadCluster|timeOfDay|remembered)$/u.test(name),
-  ),
+  requiredRefParams: requiredWithout(spec.AServerReconfigure, 'hadCluster', 'timeOfDay', 'remembered'),
   newFrame: () =>
     Object.assign(spec.AServerReconfigure.newFrame(), {
       hadCluster: newImmutableResource(makeFunction(serverIds, () => false)),
