@@ -79,26 +79,6 @@ export class Environment {
       });
   }
 
-  /**
-   * The link of a renamed parameter is a guess, and a wrong one would forget a task's effects. `before` and `after` are
-   * the running tasks that `migrate` got and returned. Throws DeploymentProblem if they contradict it.
-   */
-  confirmRenaming(from: Process, to: Process, before: readonly string[], after: readonly string[]): void {
-    const isAmong = (tasks: readonly string[], { name }: Binding): boolean =>
-      tasks.some((task) => task.split('[')[0] === name);
-    const [gone, ...more] = from.bindings.filter((each) => isAmong(before, each) && !isAmong(after, each));
-    const added = to.bindings.filter((each) => isAmong(after, each) && !isAmong(before, each));
-    if (gone === undefined || more.length > 0 || added.length === 0) return;
-    if (this.links.some(([a, b]) => a.slot === gone.slot && added.some(({ slot }) => slot === b.slot)))
-      return;
-    if (!hasEffects(this.earlier.initial[0]?.[gone.slot] as Value, gone.arity)) return;
-    throw new DeploymentProblem(
-      to.declaration.span,
-      `migrate renames the task ${gone.name} to ${added[0]?.name}, but the model would not carry its effects there.`,
-      'Keep a renamed parameter in its position, or map one global variable to the task in both specs.',
-    );
-  }
-
   /** The slot of the new model that carries on an earlier one. */
   slotAfter(slot: number): number | undefined {
     return this.links.find(([from]) => from.slot === slot)?.[1].slot;
@@ -123,7 +103,9 @@ export class Environment {
     const isAlike =
       from.macro === to.macro ||
       this.settingsOf(from, this.earlier)?.join() === this.settingsOf(to, this.later)?.join();
-    if (isAlike) this.links.push([from, to]);
+    // One task is no map of tasks. Any other variable has the same value, however a process indexes it.
+    const hasSameShape = from.arity === to.arity || this.settingsOf(to, this.later) === undefined;
+    if (isAlike && hasSameShape) this.links.push([from, to]);
   }
 
   private settingsOf({ macro }: Binding, { model }: Release): readonly string[] | undefined {
@@ -303,13 +285,6 @@ type Fields = Record<string, Value>;
 
 function copiesOf({ copies }: Release, { slot }: Binding): readonly StoredCopy[] {
   return copies.filter(({ binding }) => binding.slot === slot);
-}
-
-function hasEffects(task: Value, arity: number): boolean {
-  if (!isFunctionLike(task)) return false;
-  return arity === 0
-    ? task.get('effects') !== undefined
-    : elements(domain(task)).some((key) => hasEffects(task.get(key) as Value, arity - 1));
 }
 
 /** True if the variable has the value in an initial state. */

@@ -4,7 +4,7 @@
  * step.ts takes one deployment from one state: processes.ts stores and resumes each process, environment.ts carries the
  * other variables over, task-inputs.ts follows the inputs of tasks, and program-ids.ts gives `migrate` the ids of a run.
  * stored-copies.ts tells which variables the nodes have on their disks, and under which names. disk-doubts.ts says
- * where a disk differs from the model.
+ * where a disk differs from the model, and lost-effects.ts where the new model forgets what a task has done.
  * history.ts links the states of the earlier releases. arrivals.ts deploys in all of them, and gives the model of the last search.
  */
 export { Arrivals } from './arrivals.ts';
@@ -14,6 +14,7 @@ export { earlierModel, earlierModelWithClaims } from './earlier-model.ts';
 export { Refusal, WrongMigration } from './failures.ts';
 export { History, behavioursIn, behavioursOn, modelWithEntries } from './history.ts';
 export type { Stage } from './history.ts';
+export { lostEffectCaveats } from './lost-effects.ts';
 export type { Deployment, DeploymentOptions, EarlierOptions, EarlierSpec } from './options.ts';
 export { DeploymentProblem } from './processes.ts';
 export { replacedIds } from './program-ids.ts';

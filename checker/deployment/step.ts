@@ -12,6 +12,7 @@ import type { SlotValues } from '../model/internals.ts';
 import type { CrashSteps } from '../model/machine/crash-steps.ts';
 import { Environment } from './environment.ts';
 import { Refusal } from './failures.ts';
+import { confirmRenaming } from './lost-effects.ts';
 import { DeploymentProblem } from './processes.ts';
 import type { Process } from './processes.ts';
 import { migrationAsInRun, typesAsInRun, typesDigestOf } from './program-ids.ts';
@@ -156,7 +157,7 @@ export class DeploymentStep {
       const lacking = to.setFrames(next, state ?? from.framesIn(values));
       if (state !== undefined) to.setTasks(next, state.tasks);
       if (state !== undefined && resumed.get(to)?.isMigrated === true)
-        this.environment.confirmRenaming(from, to, from.tasksUnderWay(values), state.tasks);
+        confirmRenaming(this, [from, to], from.tasksUnderWay(values), state.tasks);
       // Any other process is about to start again.
       if (lacking !== undefined && (state !== undefined || to.node === undefined))
         throw new DeploymentProblem(

@@ -4,6 +4,7 @@ import {
   Refusal,
   WrongMigration,
   failureTrace,
+  lostEffectCaveats,
   mayShareVersion,
   openingCaveats,
   replacedIds,
@@ -134,6 +135,7 @@ export function caveatsOf(chain: Chain, deployment: Deployment, arrivals: Arriva
         `It assumes that the earlier program has stored ${names} under the name that the new one opens`,
     ),
     ...new Set([...arrivals.steps.values()].flatMap(({ inputs }) => inputs.caveats)),
+    ...new Set([...arrivals.steps.values()].flatMap(lostEffectCaveats)),
     ...sentence(
       sharedConfig === undefined ? [] : [sharedConfig],
       (name) => `It assumes that the constants of ${name} have not changed. If one has, give --from-config`,

@@ -223,6 +223,42 @@ describe('the check of a deployment', () => {
     );
   });
 
+  describe('with a task that gets other indices', () => {
+    const charging = (parameter: string, element: string, initial: string): string =>
+      `archetype A(ref ${parameter}) variables r; { a: ${element} := 1; b: r := ${element}; }
+      process (P = 1) == instance A(${initial}) mapping ${parameter.replace('pay', '@1')} via Task;`;
+    const single = charging('pay', 'pay', 'NewTaskWithEffects({Ok(1)})');
+    const map = (used: number, indices = `{${used}}`): string =>
+      charging('pay[_]', `pay[${used}]`, `[n \\in ${indices} |-> NewTaskWithEffects({Ok(1)})]`);
+    const deployed = (earlier: string, later: string, change: (stored: StoredState) => object) =>
+      checkIn(
+        folderWith(earlier, [earlier, later]),
+        {},
+        { fromVersion: 1, version: 2, migrate: (stored) => ({ ...stored, ...change(stored) }) },
+      );
+    const renaming = (name: string) => (stored: StoredState) => ({ tasks: stored.tasks.map(() => name) });
+
+    it.each([
+      ['pay', 'pay[1]', single, map(1)],
+      ['pay[1]', 'pay', map(1), single],
+      ['pay[1]', 'pay[2]', map(1), map(2)],
+    ])('refuses to rename %s to %s, which would lose its effects', async (from, to, earlier, later) => {
+      await expect(deployed(earlier, later, renaming(to))).rejects.toThrow(
+        `renames the task ${from} to ${to}`,
+      );
+    });
+
+    it('follows a renaming if the old element stays in the model', async () => {
+      const { result, message } = await deployed(map(1), map(2, '{1, 2}'), renaming('pay[2]'));
+      expect([result, message]).toEqual(['ok', expect.not.stringContaining('forgets its effects')]);
+    });
+
+    it('names the lost effects if migrate starts the call again', async () => {
+      const { message } = await deployed(map(1), map(2), () => ({ label: 'a', tasks: [] }));
+      expect(message).toContain('lacks the task pay[1], and forgets its effects');
+    });
+  });
+
   itInBulk('lets migrate rename or drop a task', async () => {
     const folder = folderWith(task, ['work', 'job']);
     const invariants = ['pc[1] # "a" => Len(Effects(job[1])) = 1'];
