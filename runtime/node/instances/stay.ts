@@ -74,7 +74,7 @@ export class Stay implements Supervisor {
   private tracker: SuspectTracker | undefined = undefined;
   /** Set if a full queue of calls has blocked the current section. */
   private whenRoom: WhenRoom | undefined = undefined;
-  /** Set by `admit` if the instance has been postponed once already. It then waits for room in memory. */
+  /** Set by `admit`, for example if the instance has been postponed once already. It then waits for room in memory. */
   private onTried: (() => void) | undefined = undefined;
 
   /** Throws if the bindings are wrong, or the stored state does not fit. */
@@ -183,14 +183,14 @@ export class Stay implements Supervisor {
    * A task has found its queue full. Returns true if the instance can wait for room on disk, which blocks the section.
    */
   waitsFor(whenRoom: WhenRoom): boolean {
-    if (this.onTried !== undefined || this.hasCalls || !this.canRecreateResources()) return false;
+    if (!this.mayBePostponed || !this.canRecreateResources()) return false;
     if (!this.outputs.every(({ isDrained }) => isDrained)) return false;
     if (this.whenRoom === undefined) this.context.afterSection(() => (this.whenRoom = undefined));
     this.whenRoom = whenRoom;
     return true;
   }
 
-  /** Lets a postponed instance join full queues. Resolves once its next section has committed or blocked. */
+  /** Lets the instance join full queues. Resolves once its next section has committed or blocked. */
   admit(): Promise<void> {
     return new Promise((resolve) => {
       this.onTried = resolve;
@@ -239,6 +239,14 @@ export class Stay implements Supervisor {
     return true;
   }
 
+  private get mayBePostponed(): boolean {
+    return this.onTried === undefined && !this.hasCalls;
+  }
+
+  private hasDeadlineOn(resource: Resource): boolean {
+    return resource instanceof ClockResource && (resource.deadlineOf(this.context) ?? Infinity) < Infinity;
+  }
+
   private onSetting(): void {
     if (!this.hasReadSetting) this.context.afterSection(() => (this.hasReadSetting = false));
     this.hasReadSetting = true;
@@ -250,9 +258,11 @@ export class Stay implements Supervisor {
     this.whenRoom = undefined;
     this.onTried?.();
     if (whenRoom !== undefined) {
+      // Only room in the queue would bring a postponed instance back, so it would miss a deadline of another branch.
+      if (resources.some((resource) => this.hasDeadlineOn(resource))) void this.admit();
       // A call may have come since an earlier attempt was blocked.
-      if (this.hasCalls) this.context.wake();
-      else this.services.postpone(this, whenRoom);
+      if (this.mayBePostponed) this.services.postpone(this, whenRoom);
+      else this.context.wake();
       return;
     }
     // A test such as `clock = t` holds for one millisecond, and reading the row takes longer. So that instance stays.

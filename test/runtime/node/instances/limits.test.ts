@@ -11,14 +11,16 @@ const text = `---- MODULE limits ----
   EXTENDS Naturals, Resources
   (* --mpcal limits {
     archetype AOne(ref work, ref clock) variables result; { ask: await clock >= 5000; work := self; hear: result := work; }
+    archetype AHold(ref work, ref clock) { wait: either { work := self; goto wait } or { await clock >= 5000 }; }
     archetype AFan(ref works[_]) { all: works[1] := 1; works[2] := 2; works[3] := 3; last: await works[3].ok; }
     variables task = NewTask({Ok(TRUE)}), tasks = [n \\in 1..3 |-> NewTask({Ok(TRUE)})], time = NewClock(5000);
     process (One = 1) == instance AOne(ref task, ref time) mapping task via Task mapping time via Clock;
+    process (Hold = 3) == instance AHold(NewTask({Ok(TRUE)}), ref time) mapping @1 via Task mapping time via Clock;
     process (Fan = 2) == instance AFan(ref tasks[_]) mapping tasks[_] via Task;
   } *)
   ====`;
-const { newAOne, newAFan } = (await loadCompiled('limits', text)) as Record<
-  'newAOne' | 'newAFan',
+const { newAOne, newAHold, newAFan } = (await loadCompiled('limits', text)) as Record<
+  'newAOne' | 'newAHold' | 'newAFan',
   typeof spec.newAFan
 >;
 
@@ -71,6 +73,14 @@ it('an instance that waits outside memory comes back only once, and keeps its tu
   for (let round = 0; round < 8; round += 1) await endAll();
   // The queue has room for 52 calls.
   expect([called, stays]).toEqual([ids, 80 - 52]);
+});
+
+it('a full queue makes no instance miss the deadline of another branch', async () => {
+  const { node, called, work, pass } = await openDesk();
+  const all = await node.instances('hold', newAHold, { params: () => ({ work: { work, concurrency: 1 } }) });
+  await Promise.all(Array.from({ length: 50 }, (_, id) => all.start(id)));
+  await pass(5000);
+  expect([called.length, (await all.counts()).finished]).toEqual([1, 50]);
 });
 
 it('an instance that waits outside memory can be stopped and deleted, and a restart does not interrupt it', async () => {
