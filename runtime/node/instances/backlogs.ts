@@ -7,9 +7,16 @@
 import type { OutputChannel } from '../../resources/index.ts';
 import type { Stay } from './stay.ts';
 
+interface Backlog {
+  /** The parameter whose later outputs wait for it. Undefined once its instance is deleted. */
+  parameter: string | undefined;
+  /** Never rejects. */
+  readonly over: Promise<void>;
+}
+
 export class Backlogs {
-  /** By the id of the instance, and then by the parameter. None of them rejects. */
-  private readonly pending = new Map<string, Map<string, Promise<void>>>();
+  /** By the id of the instance, and the oldest first. */
+  private readonly pending = new Map<string, Set<Backlog>>();
 
   /** The instances that have left memory, and whose consumers are still busy. */
   get ids(): readonly string[] {
@@ -20,30 +27,35 @@ export class Backlogs {
   noteEnd(stay: Stay): void {
     for (const [parameter, outputs] of stay.ownOutputs())
       if (outputs.some(({ hasConsumer, isDrained }) => hasConsumer && !isDrained))
-        this.add(stay.record.id, parameter, whenConsumed(outputs));
+        this.add(stay.record.id, { parameter, over: whenConsumed(outputs) });
   }
 
   /** Call it before the first step of a stay. */
   noteStart(stay: Stay): void {
-    for (const [parameter, backlog] of this.pending.get(stay.record.id) ?? [])
-      stay.followOutputs(parameter, (output) => output.startAfter(backlog));
+    const latest = new Map(this.of(stay.record.id).map(({ parameter, over }) => [parameter, over]));
+    for (const [parameter, over] of latest)
+      if (parameter !== undefined) stay.followOutputs(parameter, (output) => output.startAfter(over));
   }
 
-  /** A new instance need not wait for a deleted one with the same id. */
-  forget(id: string): void {
-    this.pending.delete(id);
+  /** A new instance need not wait for a deleted one with the same id. A grace period still does. */
+  noteNewInstance(id: string): void {
+    for (const backlog of this.of(id)) backlog.parameter = undefined;
   }
 
   async whenOver(id: string): Promise<void> {
-    await Promise.all([...(this.pending.get(id)?.values() ?? [])]);
+    await Promise.all(this.of(id).map(({ over }) => over));
   }
 
-  private add(id: string, parameter: string, backlog: Promise<void>): void {
-    const ofInstance = this.pending.get(id) ?? new Map<string, Promise<void>>();
-    this.pending.set(id, ofInstance.set(parameter, backlog));
-    void backlog.then(() => {
-      if (ofInstance.get(parameter) === backlog) ofInstance.delete(parameter);
-      if (this.pending.get(id)?.size === 0) this.pending.delete(id);
+  private of(id: string): readonly Backlog[] {
+    return [...(this.pending.get(id) ?? [])];
+  }
+
+  private add(id: string, backlog: Backlog): void {
+    const ofInstance = this.pending.get(id) ?? new Set<Backlog>();
+    this.pending.set(id, ofInstance.add(backlog));
+    void backlog.over.then(() => {
+      ofInstance.delete(backlog);
+      if (ofInstance.size === 0) this.pending.delete(id);
     });
   }
 }

@@ -159,7 +159,7 @@ export class StayManager implements RecordServices, StayServices {
   /** Starts a new instance. Rejects, and stores nothing, if its bindings or its initial values fail. */
   async start(record: InstanceRecord, self: InstanceId, input: Record<string, Value>): Promise<void> {
     const stay = new Stay(self, input, record, this);
-    this.backlogs.forget(record.id);
+    this.backlogs.noteNewInstance(record.id);
     const run = this.run(stay);
     // A resource may take its time to vote on the reads of the initial values.
     if (record.lifecycle === undefined && stay.context.currentLabel !== undefined)

@@ -138,12 +138,15 @@ describe('a consumer that is behind', () => {
     expect(taken).toEqual([1]);
   });
 
-  it.each([false, true])('may catch up in the grace period of close (stopped: %s)', async (isStopped) => {
-    const { node, counters, taken, first } = await behind();
-    if (isStopped) await counters.stop('a');
-    const atClose = node.close({ graceMilliseconds: 60_000 }).then(() => [...taken]);
-    await settle();
-    first.resolve();
-    expect(await atClose).toEqual([1, 2]);
-  });
+  it.each<[('stop' | 'delete' | 'start')[]]>([[[]], [['stop']], [['stop', 'delete', 'start']]])(
+    'may catch up in the grace period of close, after %j',
+    async (requests) => {
+      const { node, counters, taken, first } = await behind();
+      for (const request of requests) await counters[request]('a');
+      const atClose = node.close({ graceMilliseconds: 60_000 }).then(() => [...taken]);
+      await settle();
+      first.resolve();
+      expect(await atClose).toEqual([1, 2]);
+    },
+  );
 });
