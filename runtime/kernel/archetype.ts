@@ -223,6 +223,8 @@ export interface CompiledMapping extends Mapping {
   readonly writes?: Computed<Schema<unknown>>;
   /** The schema of a stored value or element, if its resource has none. Only a warning uses it, so it may need further constants. */
   readonly stored?: Computed<Schema<unknown>>;
+  /** The same for the index of a map of tasks, or for the tuple of its indices. */
+  readonly indices?: Computed<Schema<unknown>>;
 }
 
 /** The part that several mappings of one variable have in common. */

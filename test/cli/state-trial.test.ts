@@ -113,6 +113,44 @@ describe('mpcal-ts state --spec', () => {
     expect(await trial(text, '--label', 'waits')).toMatchObject({ code: 1, out: '' });
   });
 
+  it.each([
+    ['[_]', '[Kind]', '{Kind}', 'Idle', 'book["car"]'],
+    ['[_][_]', '[Kind][1]', String.raw`{Kind} \X Nat`, '<<Idle>>', 'book["car"][1]'],
+  ])(
+    'warns of a running task of book%s whose index migrate has forgotten',
+    async (arity, index, type, element, task) => {
+      const booking = (kind: string): string => String.raw`---- MODULE trip ----
+      EXTENDS Naturals, Resources
+      Kind == "${kind}"
+      Idle == NewTask({Ok(1)})
+      (* --mpcal trip {
+        \* @indices ATrip.book: ${type}
+        archetype ATrip(ref book${arity}) { ask: book${index} := 1; hear: await book${index}.ok; }
+        process (Trip = "a") == instance ATrip([k \in {Kind} |-> ${element}]) mapping @1${arity} via Task;
+      } *)
+      ====`;
+      const { folder, trial } = await site(async (directory) => {
+        const node = await testNode({ directory });
+        const { newATrip } = (await loadCompiled('trip', booking('car'))) as Record<'newATrip', Factory>;
+        let isCalled = false;
+        const book = (): Promise<never> => new Promise(() => (isCalled = true));
+        await (await node.instances('trip', newATrip, { params: () => ({ book }) })).start('a');
+        await eventually(() => isCalled);
+        return node;
+      });
+      const migratedTo = async (name: string): Promise<string> => {
+        const file = `${name.includes('car') ? 'forgetful' : 'right'}.mjs`;
+        const module = `export const version = 2, migrate = (stored) => ({ ...stored, tasks: ['${name}'] });`;
+        writeFileSync(join(folder, file), module);
+        return (await trial(booking('rental'), '--module', file)).out;
+      };
+      expect(await migratedTo(task)).toContain(
+        `the running task ${task}, which is outside the @indices of book`,
+      );
+      expect(await migratedTo(task.replace('car', 'rental'))).not.toContain('warn');
+    },
+  );
+
   it("takes the program's constants and not the model's, and groups reasons that differ only in data", async () => {
     const { folder, trial } = await site();
     writeFileSync(join(folder, 'shop.cfg'), 'CONSTANT Plans = {"wait", "work", "fail"}');

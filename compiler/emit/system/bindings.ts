@@ -60,6 +60,8 @@ export interface BoundParameter extends MappedParameter {
   readonly writes?: SpecType | undefined;
   /** The type of a stored value or element whose resource has no schema, if the annotations give it. */
   readonly stored?: SpecType | undefined;
+  /** The type of the indices of a map of tasks, if an annotation gives it. */
+  readonly indices?: SpecType | undefined;
   /** The further data that one schema must accept, since an annotation describes only its own archetype's accesses. */
   readonly widening?: { readonly reads?: SpecType; readonly writes?: SpecType } | undefined;
 }
@@ -264,6 +266,7 @@ export class Bindings {
       reads,
       writes,
       stored: this.storedTypeOf(one, model, users),
+      indices: model === 'Task' ? this.indexTypeOf(one) : undefined,
       widening: this.wideningOf({ ...one, mapping: facts }, model, users, constants),
     };
   }
@@ -289,9 +292,14 @@ export class Bindings {
     return callsHost(expressionsOf(types), this.spec) ? undefined : unionOf([...new Set(types)]);
   }
 
+  private indexTypeOf(one: MappedParameter): SpecType | undefined {
+    const type = this.annotationOf(one, 'indices');
+    return type === undefined || callsHost(expressionsOf([type]), this.spec) ? undefined : type;
+  }
+
   private annotationOf(
     { instance, parameter }: MappedParameter,
-    role: 'reads' | 'writes',
+    role: 'reads' | 'writes' | 'indices',
   ): SpecType | undefined {
     return this.types.of(`${instance.archetype}.${parameter.name}`, role);
   }

@@ -138,7 +138,7 @@ export class SystemEmitter {
     // The complete description of a mapping: its plain data, and the code for its values and schemas.
     const whole = (
       data: object,
-      { initial, examples, elements, reads, writes, stored, widening }: BoundParameter,
+      { initial, examples, elements, reads, writes, stored, indices, widening }: BoundParameter,
       body: LoweredArchetype,
     ): Doc =>
       record(data, {
@@ -158,6 +158,7 @@ export class SystemEmitter {
         reads: schemaOf(reads, widening?.reads),
         writes: schemaOf(writes, widening?.writes),
         stored: schemaOf(stored, undefined),
+        indices: schemaOf(indices, undefined),
       });
     // Archetypes that share a variable mostly use it alike, so its description is written once.
     const common = new Map<string, { readonly name: string; readonly value: Doc }>();
@@ -165,7 +166,7 @@ export class SystemEmitter {
       const { place, uses, ...rest } = one.mapping;
       if (
         one.initial === undefined ||
-        (one.reads ?? one.writes ?? one.stored) !== undefined ||
+        (one.reads ?? one.writes ?? one.stored ?? one.indices) !== undefined ||
         this.bindings?.usersOf(one).length === 1
       )
         return whole(one.mapping, one, body);

@@ -41,6 +41,7 @@ import { ownerOf, ReturnPoints } from './return-points.ts';
 import { requireEncoding } from './storable.ts';
 import { specOf } from './stored-state.ts';
 import type { StoredCall, StoredState } from './stored-state.ts';
+import { taskIndexDoubts } from './task-indices.ts';
 import { Tasks } from './tasks.ts';
 
 /** The place of one archetype's state in a store. */
@@ -195,7 +196,10 @@ export class StateKeeper {
     // The next program may have no `migrate`, so a migrated state is stored at once. So is one without the spec's
     // digest, which the next program must find. An instance has a digest in its row.
     this.savesAtOnce = this.isMigrated || (!isInstance && this.spec !== '' && specOf(value) === undefined);
-    this.doubts = fitting?.doubts ?? [];
+    this.doubts =
+      fitting?.isMigrated === true
+        ? [...fitting.doubts, ...taskIndexDoubts(archetype, iface, fitting.state.tasks)]
+        : (fitting?.doubts ?? []);
     this.downgrade = fitting?.downgrade;
     this.unchanged = new Map(
       (isInstance ? [] : routines.main.valueParameters).map((name) => [

@@ -155,25 +155,42 @@ export class Tasks {
 
   /** Undefined if the archetype has no such task. An incremental map creates the element. */
   named(name: string): Interruptible | undefined {
-    const [parameter = ''] = /^[^ []*/.exec(name) ?? [];
-    let resource = this.parameters.get(parameter);
-    let depth = 0;
-    let start = parameter.length;
     try {
-      for (const { 0: token, index } of name.matchAll(tokens)) {
-        if (token === '[') depth += 1;
-        else if (token === ']') depth -= 1;
-        if (token !== ']' || depth > 0) continue;
+      const { parameter, indices, positions } = parseTaskName(name);
+      let resource = this.parameters.get(parameter);
+      for (const index of indices) {
         if (resource === undefined || !hasElements(resource)) return undefined;
-        resource = resource.index(parseTlaValue(name.slice(start + 1, index)), this.attempt);
-        start = index + 1;
+        resource = resource.index(index, this.attempt);
       }
+      return resource && tasksIn(resource, '').find(([, own]) => own === positions)?.[0];
     } catch {
       // The resource has no such index, or `migrate` has returned a name that is no task's.
       return undefined;
     }
-    return resource && tasksIn(resource, '').find(([, positions]) => positions === name.slice(start))?.[0];
   }
+}
+
+interface TaskName {
+  readonly parameter: string;
+  readonly indices: readonly Value[];
+  /** The rest of the name, such as " 0". */
+  readonly positions: string;
+}
+
+/** Throws if an index is no TLA+ value. */
+export function parseTaskName(name: string): TaskName {
+  const [parameter = ''] = /^[^ []*/.exec(name) ?? [];
+  const indices: Value[] = [];
+  let depth = 0;
+  let start = parameter.length;
+  for (const { 0: token, index } of name.matchAll(tokens)) {
+    if (token === '[') depth += 1;
+    else if (token === ']') depth -= 1;
+    if (token !== ']' || depth > 0) continue;
+    indices.push(parseTlaValue(name.slice(start + 1, index)));
+    start = index + 1;
+  }
+  return { parameter, indices, positions: name.slice(start) };
 }
 
 /** True for a map of resources. A variable has indices too, but no inner resources. */
