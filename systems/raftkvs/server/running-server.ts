@@ -38,6 +38,7 @@ import { HandOver } from './hand-over.ts';
 import { Health } from './health.ts';
 import { quotaParameter } from './history-room.ts';
 import { IncarnationGuard } from './incarnation-guard.ts';
+import { LaterSurvivorGuard } from './later-survivor.ts';
 import { LocalReads } from './local-reads.ts';
 import { ServerLog } from './log.ts';
 import type { MemoryBudget } from './memory.ts';
@@ -140,6 +141,7 @@ export class Server implements RunningServer {
   private readonly tombstoneNote: TombstoneNote | undefined;
   private readonly rulesGuard: RulesGuard;
   private readonly incarnationGuard: IncarnationGuard;
+  private readonly survivorGuard: LaterSurvivorGuard;
   private rejectFailed: (error: RaftkvsError) => void = () => undefined;
   private etcdUrl: string | undefined = undefined;
   private reads: LocalReads | undefined = undefined;
@@ -187,6 +189,7 @@ export class Server implements RunningServer {
     this.compaction = compaction;
     const bulkTimeout = new BulkTimer((index) => compaction.bytesAfter(index), environment);
     this.variables = this.newVariables(compaction, bulkTimeout);
+    this.survivorGuard = new LaterSurvivorGuard(this.variables, storage, logger);
     this.incarnationGuard = new IncarnationGuard({
       id,
       storage,
@@ -363,7 +366,7 @@ export class Server implements RunningServer {
     // A change of members may end the stall, and the log holds at most one that is uncommitted.
     if (command !== undefined && this.checkup.isStalled)
       return commandsByType.get(fieldOf(command, 'type'))?.effect === 'reconfigures';
-    return this.incarnationGuard.admits(message, features);
+    return this.incarnationGuard.admits(message, features) && this.survivorGuard.admits(message);
   }
 
   private fail(cause: unknown): RaftkvsError {
