@@ -23,7 +23,7 @@ import type {
 /** Metadata shared by the archetypes of raftkvs. */
 export const mpcalModule: MPCalModule = {
   name: 'raftkvs',
-  digest: 'be082f90',
+  digest: 'e9d8bfff',
   constantNames: [
     'NumServers',
     'NumClients',
@@ -12631,8 +12631,8 @@ export function shortTime(iface: ArchetypeInterface, time: Value): Value {
 
 /**
  * RecoveryTerm, RaftSkips.tla
- * A recovery stands in this term instead of `term`: the seconds since the start of 2025. No cluster holds an election in
- * every second. A term that is ahead of the clock jumps by 1,000.
+ * A recovery stands in this term instead of `term`: the milliseconds since the start of 2025. No cluster holds an election
+ * in every millisecond. A term that is ahead of the clock jumps by 1,000.
  */
 export function recoveryTerm(iface: ArchetypeInterface, term: Value, time: Value): Value {
   return equals(shortTime(iface, time), 0, $RecoveryTerm_523d)
@@ -12640,7 +12640,7 @@ export function recoveryTerm(iface: ArchetypeInterface, term: Value, time: Value
     : greater(
       iface,
       add(term, 1000, $RecoveryTerm_3fce),
-      subtract(divide(time, 1000, $RecoveryTerm_5c76), shortEpochSeconds(iface), $RecoveryTerm_d08f)
+      subtract(time, multiply(1000, shortEpochSeconds(iface), $RecoveryTerm_a2c1), $RecoveryTerm_581f)
     );
 }
 
@@ -28849,8 +28849,8 @@ const $ShortTime_ac89 = site('RaftSkips.tla', line$.ShortTime + 2, 48, 'Revision
 const $ShortTime_ab81 = site('RaftSkips.tla', line$.ShortTime + 2, 8, '(time - 1000 * ShortEpochSeconds) \\div (RevisionsPerMillisecond \\div ...');
 const $RecoveryTerm_523d = site('RaftSkips.tla', line$.RecoveryTerm + 1, 6, 'ShortTime(time) = 0');
 const $RecoveryTerm_3fce = site('RaftSkips.tla', line$.RecoveryTerm + 1, 49, 'term + 1000');
-const $RecoveryTerm_5c76 = site('RaftSkips.tla', line$.RecoveryTerm + 1, 62, 'time \\div 1000');
-const $RecoveryTerm_d08f = site('RaftSkips.tla', line$.RecoveryTerm + 1, 62, 'time \\div 1000 - ShortEpochSeconds');
+const $RecoveryTerm_a2c1 = site('RaftSkips.tla', line$.RecoveryTerm + 1, 69, '1000 * ShortEpochSeconds');
+const $RecoveryTerm_581f = site('RaftSkips.tla', line$.RecoveryTerm + 1, 62, 'time - 1000 * ShortEpochSeconds');
 const $SkipCommand_3908 = site('RaftSkips.tla', line$.SkipCommand, 59, 'isShort');
 const $SkipCommand_064b = site('RaftSkips.tla', line$.SkipCommand, 31, 'Command(Skip) @@ [at |-> IF isShort THEN ShortTime(time) ELSE time]');
 const $SureRevision_9a9f = site('RaftSkips.tla', line$.SureRevision + 1, 17, 'DOMAIN xsm');

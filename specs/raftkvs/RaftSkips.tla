@@ -25,10 +25,10 @@ ShortTime(time) ==
   IF RevisionAt(time) = 0 \/ time \div 1000 < ShortEpochSeconds THEN 0
   ELSE (time - 1000 * ShortEpochSeconds) \div (RevisionsPerMillisecond \div ShortRevisionsPerMillisecond)
 
-\* A recovery stands in this term instead of `term`: the seconds since the start of 2025. No cluster holds an election in
-\* every second. A term that is ahead of the clock jumps by 1,000.
+\* A recovery stands in this term instead of `term`: the milliseconds since the start of 2025. No cluster holds an election
+\* in every millisecond. A term that is ahead of the clock jumps by 1,000.
 RecoveryTerm(term, time) ==
-  IF ShortTime(time) = 0 THEN term ELSE Greater(term + 1000, time \div 1000 - ShortEpochSeconds)
+  IF ShortTime(time) = 0 THEN term ELSE Greater(term + 1000, time - 1000 * ShortEpochSeconds)
 
 SkipCommand(time, isShort) == Command(Skip) @@ [at |-> IF isShort THEN ShortTime(time) ELSE time]
 
