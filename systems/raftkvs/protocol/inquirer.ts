@@ -19,6 +19,8 @@ export interface Sighting {
   readonly description: Description | undefined;
   /** False if the server could describe itself, but has not done so lately. */
   readonly isCurrent: boolean;
+  /** True if an inquiry has been open for too long. Unlike `isCurrent`, it allows for a first one that is under way. */
+  readonly isOverdue?: boolean;
   /** Says why, if the last attempt to connect failed over either side's credentials. */
   readonly refusal?: string | undefined;
 }
@@ -29,7 +31,7 @@ interface Watch {
   answeredMilliseconds?: number;
   /** The time of the first inquiry since the last reply. */
   waitingMilliseconds: number | undefined;
-  isSilent: boolean;
+  isOverdue: boolean;
 }
 
 /** The interval between inquiries while a server is silent or its cluster has no name. */
@@ -66,7 +68,7 @@ export class Inquirer {
           description,
           answeredMilliseconds,
           waitingMilliseconds: undefined,
-          isSilent: false,
+          isOverdue: false,
         });
         onNews();
       },
@@ -81,7 +83,7 @@ export class Inquirer {
       this.watches.set(address, {
         askedMilliseconds: -Infinity,
         waitingMilliseconds: undefined,
-        isSilent: true,
+        isOverdue: false,
       });
     if (added.length > 0) this.schedule(0);
   }
@@ -90,10 +92,10 @@ export class Inquirer {
     const features = this.hub.featuresOf(address);
     if (features?.includes(descriptionFeature) === false)
       return { version: features.includes(versionFeature) ? 2 : 1, description: undefined, isCurrent: true };
-    const { description, isSilent = true } = this.watches.get(address) ?? {};
+    const { description, isOverdue = false } = this.watches.get(address) ?? {};
     const refusal = this.hub.refusalAt(address);
-    const isCurrent = !isSilent && refusal === undefined;
-    return { version: features === undefined ? undefined : 3, description, isCurrent, refusal };
+    const isCurrent = description !== undefined && !isOverdue && refusal === undefined;
+    return { version: features === undefined ? undefined : 3, description, isCurrent, isOverdue, refusal };
   }
 
   /** Asks all addresses at once. Returns a test of whether one has answered since. */
@@ -118,7 +120,7 @@ export class Inquirer {
     const now = this.hub.environment.clock.nowMilliseconds();
     let pause = Infinity;
     for (const [address, watch] of this.watches) {
-      if (now - (watch.waitingMilliseconds ?? now) >= silenceMilliseconds) watch.isSilent = true;
+      if (now - (watch.waitingMilliseconds ?? now) >= silenceMilliseconds) watch.isOverdue = true;
       const { version, description, isCurrent } = this.at(address);
       const isSettled = isCurrent && version !== 1 && description?.cluster !== '';
       const interval = isSettled ? usualMilliseconds : eagerMilliseconds;

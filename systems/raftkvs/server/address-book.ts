@@ -82,10 +82,12 @@ export class AddressBook {
     return description?.id === id ? description : undefined;
   }
 
-  /** False until a connection to the address at which we seek this server has succeeded. */
-  hasReached(id: number): boolean {
+  /** False until a connection to this server has succeeded, and again while it leaves our inquiries unanswered. */
+  canReach(id: number): boolean {
     const addresses = this.server(id);
-    return addresses !== undefined && this.inquirer.at(addresses.mailboxAddr).version !== undefined;
+    if (addresses === undefined) return false;
+    const { version, isOverdue } = this.inquirer.at(addresses.mailboxAddr);
+    return version !== undefined && isOverdue !== true;
   }
 
   close(): void {

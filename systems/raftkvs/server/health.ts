@@ -19,7 +19,7 @@ const leaving = 'the server is handing over or stopping';
 const learning = 'the server is a learner, and does not vote yet';
 const stalled = 'too few voters answer the leader, and a learner does not count: start the other servers';
 
-type Addresses = Pick<AddressBook, 'descriptionOf' | 'hasReached'>;
+type Addresses = Pick<AddressBook, 'descriptionOf' | 'canReach'>;
 
 /** Judges whether a server can serve and, on a leader, how its followers are doing. */
 export class Health {
@@ -128,8 +128,8 @@ export class Health {
     if (this.isLearner) return learning;
     if (state.value === 'leader') return undefined;
     // Heartbeats arrive on the leader's connection, but the answers need one of our own.
-    if (!this.addresses.hasReached(leader.value as number))
-      return `the server hears its leader, but cannot connect to it: check the address of server ${String(leader.value)} in the configuration file`;
+    if (!this.addresses.canReach(leader.value as number))
+      return `the server hears its leader, but cannot connect to it: check the address of server ${String(leader.value)} in the configuration file, and the network`;
     const isBehind = this.leaderCommitIndex - lastIndexOf(log.value) > maxAppendEntries;
     return isBehind ? 'the server is catching up with its leader' : undefined;
   }

@@ -131,16 +131,20 @@ export class IncarnationGuard {
     if (directory === undefined || directory === directoryOf(accepted.name)) return true;
     const isLearner = (message.get('mlearner') ?? '') !== '';
     if (isLearner || isForeign(message, storage) || !needsOwnMemory(members)) return true;
-    return this.hasEntry(sender, directory, accepted) || !this.mustDrop(message, accepted);
+    return this.hasEntry(message, directory, accepted) || !this.mustDrop(message, accepted);
   }
 
   /** True if the sender has shown that it has the entry of this acceptance, or is a learner that an operator trusts. */
-  private hasEntry(sender: number, directory: string, accepted: Acceptance): boolean {
+  private hasEntry(message: TlaFunctionLike, directory: string, accepted: Acceptance): boolean {
     const { addresses, logger } = this.parts;
+    const sender = message.get('msource') as number;
     if (!this.doubted.has(sender)) addresses.askServers(this.doubted.add(sender));
     const description = addresses.descriptionOf(sender);
     if (description === undefined || directoryOf(description.incarnation) !== directory) return false;
-    if ((description.acceptanceIndex ?? Infinity) >= accepted.index) return true;
+    const { acceptanceIndex = accepted.index } = description;
+    // A server with a later acceptance has a later log, and would refuse us its vote, unless a recovery has lost that entry.
+    const mayBeLater = message.get('mvoteGranted') !== true;
+    if (acceptanceIndex === accepted.index || (acceptanceIndex > accepted.index && mayBeLater)) return true;
     if (this.reported.get(sender) !== directory) {
       logger.error(
         { event: 'outdatedDirectory', server: sender },

@@ -34,7 +34,7 @@ function healthOf({
   const storage = { store: { writingMilliseconds: 4_999, ...store }, isLearner: { value: isLearner } };
   const health = new Health(id, variables as ServerVariables, storage as unknown as ServerStorage, {
     descriptionOf: () => undefined,
-    hasReached: () => true,
+    canReach: () => true,
   });
   health.observe(messageOf({ msource: sender, mcommitIndex: 7 + lag }));
   if (getsSnapshot) health.observe(messageOf({ msource: sender, mtype: 'isq' }));

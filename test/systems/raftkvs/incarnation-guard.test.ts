@@ -7,6 +7,7 @@ import type { RaftkvsConfig } from '../../../systems/raftkvs/config/config.ts';
 import { directoryFeature, IncarnationGuard } from '../../../systems/raftkvs/server/incarnation-guard.ts';
 import type { IncarnationGuardParts } from '../../../systems/raftkvs/server/incarnation-guard.ts';
 import { contradictsCommitted } from '../../../systems/raftkvs/server/lost-entries.ts';
+import { startRelay } from '../../runtime/postgres/relay.ts';
 import { useVirtualTime } from '../../virtual-time.ts';
 import { freeAddresses, silentLogger, TestCluster, until } from './cluster.ts';
 
@@ -138,6 +139,21 @@ describe('a directory from before a recovery', () => {
     return lost[0] as number;
   }
 
+  it('has no term far ahead of the clock, even after two quick recoveries', async (context) => {
+    const start = Date.now();
+    const cluster = await TestCluster.during(context);
+    await (await cluster.connect()).put('color', 'blue');
+    for (let recoveries = 0; recoveries < 2; recoveries += 1) {
+      await cluster.stopServers();
+      for (const id of [2, 3]) cluster.replaceDisk(id);
+      for (const id of [1, 2, 3]) await cluster.startServer(id);
+      await cluster.settled();
+    }
+    const timeOfTerm = Date.UTC(2025, 0) + cluster.statusOf(1).term;
+    expect(timeOfTerm).toBeGreaterThan(start);
+    expect(timeOfTerm).toBeLessThan(Date.now() + 2_000);
+  });
+
   it('stops if it comes back as a voter', async (context) => {
     const cluster = await TestCluster.during(context);
     const former = await cluster.startServer(await afterRecovery(cluster));
@@ -190,6 +206,22 @@ it('a follower with a wrong address of its leader is not ready', async (context)
   const server = await cluster.startServer(follower, {}, { ...cluster.config, servers });
   await until('it hears its leader', () => server.status().leader === leader);
   await pause(2_000);
+  expect(server.health()).toMatchObject({ isReady: false, cause: expect.stringContaining('cannot connect') });
+});
+
+it('a follower that can no longer send to its leader is not ready', async (context) => {
+  const cluster = await TestCluster.during(context);
+  const leader = cluster.statusOf(1).leader as number;
+  const follower = leader === 1 ? 2 : 1;
+  const direct = cluster.config.servers.get(leader)!;
+  const relay = await startRelay(`tcp://${direct.mailboxAddr}`);
+  const mailboxAddr = new URL(relay.url).host;
+  const servers = new Map(cluster.config.servers).set(leader, { ...direct, mailboxAddr });
+  await cluster.stopServer(follower);
+  const server = await cluster.startServer(follower, {}, { ...cluster.config, servers });
+  await until('it is ready', () => server.health().isReady);
+  await relay.close();
+  await pause(5_000);
   expect(server.health()).toMatchObject({ isReady: false, cause: expect.stringContaining('cannot connect') });
 });
 
@@ -274,9 +306,14 @@ describe('if the directory "new" was accepted for server 2 at index 5, server 1'
 
   it('counts the accepted directory, a later or trusted one, and a server of an earlier release', () => {
     expect(takes(vote, { features: [directoryFeature('new')] })).toBe(true);
-    for (const acceptanceIndex of [5, 9, undefined])
+    for (const acceptanceIndex of [5, undefined])
       expect(takes(vote, { described: { acceptanceIndex } })).toBe(true);
+    expect(takes({ mtype: 'rip' }, { described: { acceptanceIndex: 9 } })).toBe(true);
     expect(takes(vote, { features: [] })).toBe(true);
+  });
+
+  it('drops the vote of a directory whose later acceptance was lost in a recovery', () => {
+    expect(takes(vote, { described: { acceptanceIndex: 9 } })).toBe(false);
   });
 
   it('draws no conclusion while the entry may be uncommitted', () => {
