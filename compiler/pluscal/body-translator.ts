@@ -59,14 +59,10 @@ import type { Location } from './trees.ts';
 export interface CalledProcedure {
   readonly name: string;
   /**
-   * Present when activation records are used. Returns the statements that push one, followed by `inner`. With `isTail`,
+   * Present when activation records are used. Returns the statements that push one, followed by `inner`. For a tail call,
    * they pop the caller's record too.
    */
-  readonly entering?: (
-    args: readonly Expression[],
-    isTail: boolean,
-    inner: readonly Statement[],
-  ) => readonly Statement[];
+  readonly entering?: (args: readonly Expression[], inner: readonly Statement[]) => readonly Statement[];
 }
 
 /** The initialiser in a variable's declaration. */
@@ -82,7 +78,7 @@ export interface BodyContext extends Meanings {
    * Returns the PlusCal procedure for a call, creating it on first use. Returns undefined, after reporting why, if that
    * fails.
    */
-  readonly procedureFor: (call: CallStatement) => CalledProcedure | undefined;
+  readonly procedureFor: (call: CallStatement, isTail: boolean) => CalledProcedure | undefined;
   /** The statements to run before a `return`, if any. */
   readonly leaving: readonly Statement[];
 }
@@ -235,7 +231,8 @@ export class BodyTranslator {
   }
 
   private call(statement: CallStatement, after: readonly Statement[]): readonly Statement[] {
-    const procedure = this.around.procedureFor(statement);
+    const isTail = after.some(({ kind }) => kind === 'return');
+    const procedure = this.around.procedureFor(statement, isTail);
     const values = statement.args.flatMap((argument: CallArgument) =>
       argument.kind === 'valueArgument' ? [argument.value] : [],
     );
@@ -249,8 +246,7 @@ export class BodyTranslator {
             ? args.map((value) => ({ kind: 'valueArgument', value, span: nowhere }))
             : [],
       };
-      const isTail = after.some(({ kind }) => kind === 'return');
-      return entering === undefined ? [call, ...after] : entering(args, isTail, [call, ...after]);
+      return entering === undefined ? [call, ...after] : entering(args, [call, ...after]);
     });
   }
 

@@ -6,7 +6,7 @@
  */
 import { errorAt } from '../diagnostics/index.ts';
 import type { ArchetypeParameterSymbol } from '../resolve/index.ts';
-import { byName } from '../syntax/index.ts';
+import { byName, nodesIn } from '../syntax/index.ts';
 import type {
   CallStatement,
   Expression,
@@ -79,7 +79,7 @@ export class ProcedureAssembly {
       locationOf: (symbol) => locationIn(frame, symbol),
       referenceOf: (symbol) => referenceIn(frame, symbol),
       labelOf: (label) => frame.labels.get(label) ?? label,
-      procedureFor: (call) => this.procedureFor(call, frame),
+      procedureFor: (call, isTail) => this.procedureFor(call, isTail, frame),
       leaving: activations === undefined ? [] : leaving(activations, frame.self),
     };
   }
@@ -107,9 +107,10 @@ export class ProcedureAssembly {
    * Returns the specialisation for a call's references, creating it on first use. A procedure without references has
    * only one.
    */
-  private procedureFor(call: CallStatement, caller: Frame): CalledProcedure | undefined {
+  private procedureFor(call: CallStatement, isTail: boolean, caller: Frame): CalledProcedure | undefined {
     const definition = this.sourceProcedures.get(call.procedure.text);
     if (definition === undefined) return undefined;
+    if (isTail) this.refuseOwn(call, caller);
     const given = definition.params.map((param, position) => this.given(call, position, param, caller));
     const key = [definition.name.text, ...given.map(keyOf)].join('|');
     const known = this.procedures.get(key) ?? this.makeProcedure(key, definition, given, call);
@@ -118,8 +119,7 @@ export class ProcedureAssembly {
     if (activations === undefined) return { name: known.name };
     return {
       name: known.name,
-      entering: (args, isTail, inner) => {
-        if (isTail) this.refuseOwn(call, caller);
+      entering: (args, inner) => {
         const during: Frame = {
           ...caller,
           variables: new Map(),
@@ -202,8 +202,9 @@ export class ProcedureAssembly {
   private refuseOwn(call: CallStatement, caller: Frame): void {
     for (const argument of call.args) {
       const symbol = this.context.spec.bindings.references.get(argument);
-      const storage = symbol && caller.variables.get(symbol);
-      if (argument.kind === 'refArgument' && storage?.kind === 'activation' && storage.level === undefined)
+      const isOwn =
+        symbol !== undefined && caller.variables.has(symbol) && !this.context.ofProcesses.has(symbol);
+      if (argument.kind === 'refArgument' && isOwn)
         this.context.reportUnsupported(
           argument.span,
           `This tail call discards the stack frame that holds ${argument.name.text}.`,
@@ -292,6 +293,16 @@ export class ProcedureAssembly {
       );
   }
 
+  /** pcal.trans evaluates a procedure's initial values in Init too, where only the global variables have theirs yet. */
+  private readsLocalByReference({ value }: Initial, { references }: Frame): boolean {
+    const { source, spec } = this.context;
+    return nodesIn(value).some((node) => {
+      const symbol = spec.bindings.references.get(node);
+      const storage = symbol && references.get(symbol)?.storage;
+      return storage?.kind === 'variable' && source.variables.every((one) => one.name.text !== storage.name);
+    });
+  }
+
   private ownDeclarations(
     { params, variables }: ProcedureDefinition,
     given: readonly (StoredReference | undefined)[],
@@ -301,7 +312,8 @@ export class ProcedureAssembly {
     const initialOf = (initial: Initial | undefined): Initial | undefined => {
       if (initial === undefined) return undefined;
       const translated = new BodyTranslator(this.surroundings(frame)).initial(initial);
-      if (translated?.relation !== '=') this.context.needsActivations = true;
+      if (translated?.relation !== '=' || this.readsLocalByReference(initial, frame))
+        this.context.needsActivations = true;
       return translated;
     };
     return {

@@ -3,17 +3,23 @@ import { programCounter, slotOf } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import {
   TlaTuple,
+  applyFunction,
   except,
+  exceptPath,
   fail,
   fieldOf,
   makeRecordFromObject,
   makeTupleFrom,
+  sameValue,
 } from '../../../runtime/tla/index.ts';
 import type { Reference } from './reference.ts';
 import type { RunningStep } from './running-step.ts';
 import type { Target } from './target.ts';
-import { PlainReference } from './reference.ts';
+import { PlainReference, partsOfArgument, withTarget } from './reference.ts';
 import { WholeTarget } from './target.ts';
+
+/** The field of a frame that has its adopted values. It is a keyword, so no variable has that name. */
+export const adoptedField = 'variables';
 
 /**
  * Runs procedure calls as pcal.trans translates them. The stack has one record for each pending activation, with the
@@ -63,8 +69,33 @@ export class Calls {
     const frames = this.framesOf(machine);
     const frame = this.top(frames);
     const caller = this.byName.get(fieldOf(frame, 'procedure')) ?? procedure;
+    const { passed, adopted } = this.adopt(machine, procedure, args, frames.length);
     this.restore(machine, frame, this.layout.isModular || caller === procedure ? [] : this.params[caller]);
-    this.enter(machine, procedure, args, fieldOf(frame, 'pc'), frames.slice(1));
+    this.enter(machine, procedure, passed, fieldOf(frame, 'pc'), frames.slice(1), adopted);
+  }
+
+  /**
+   * A tail call may pass a reference to a variable of the activation that it ends. The callee's frame then *adopts* that
+   * variable, and the reference gets a fourth element: its position among the adopted values.
+   * @param level The height of the stack, which is the same before and after the call.
+   */
+  private adopt(
+    machine: RunningStep,
+    procedure: number,
+    args: readonly Value[],
+    level: number,
+  ): { readonly passed: readonly Value[]; readonly adopted: readonly Value[] } {
+    const { params } = this.layout.procedures[procedure] as LoweredArchetype;
+    const targets: TlaTuple[] = [];
+    const passed = args.map((argument, position) => {
+      if (params[position]?.ref !== true) return argument;
+      const { target } = partsOfArgument(argument);
+      if (!(target instanceof TlaTuple) || target.valueAt(2) !== level) return argument;
+      const isTarget = (other: TlaTuple): boolean => sameValue(other, target);
+      if (!targets.some(isTarget)) targets.push(target);
+      return withTarget(argument, target.slice(0, 3).append(targets.findIndex(isTarget) + 1));
+    });
+    return { passed, adopted: targets.map((target) => this.targetOf(target).get(machine)) };
   }
 
   return(machine: RunningStep): void {
@@ -81,10 +112,12 @@ export class Calls {
     args: readonly Value[],
     returnTo: Value,
     frames: readonly Value[],
+    adopted: readonly Value[] = [],
   ): void {
     const { name, variables } = this.procedures[procedure] as (typeof this.procedures)[number];
     const fields: Record<string, Value> = { procedure: name, pc: returnTo };
     for (const variable of variables) fields[variable.name] = getIn(machine, variable);
+    if (adopted.length > 0) fields[adoptedField] = makeTupleFrom([...adopted]);
     this.setStack(machine, [makeRecordFromObject(fields), ...frames]);
     this.params[procedure]?.forEach((parameter, position) => {
       setIn(machine, parameter, args[position] as Value);
@@ -124,19 +157,31 @@ export class Calls {
     const key = reference.toString();
     const known = this.frames.get(key);
     if (known !== undefined) return known;
-    const [variable, procedure, level] = reference.toArray() as readonly number[];
-    const made: Reference = new PlainReference(
-      this.frameTarget(
-        layout.variables[variable as number] as ModelVariable,
-        procedure as number,
-        level as number,
-      ),
-    );
+    const [variable, procedure] = reference.toArray() as readonly number[];
+    const made: Reference = new PlainReference(this.targetOf(reference));
     const { name, params, variables } = layout.procedures[procedure as number] as LoweredArchetype;
     const symbols = [...params, ...variables.map(({ symbol }) => symbol)];
     made.parameter = `${name}.${symbols.find((symbol) => layout.bySymbol.get(symbol)?.index === variable)?.name}`;
     this.frames.set(key, made);
     return made;
+  }
+
+  private targetOf(reference: TlaTuple): Target {
+    const [variable, procedure, level, position] = reference.toArray() as [number, number, number, number?];
+    return position === undefined
+      ? this.frameTarget(this.layout.variables[variable] as ModelVariable, procedure, level)
+      : this.adoptedTarget(level, position);
+  }
+
+  private adoptedTarget(level: number, position: number): Target {
+    return new FrameTarget(
+      (machine) => applyFunction(fieldOf(this.framesOf(machine).at(-level) as Value, adoptedField), position),
+      (machine, value) => {
+        const frames = this.framesOf(machine);
+        const changed = exceptPath(frames.at(-level) as Value, [adoptedField, position], () => value);
+        this.setStack(machine, frames.with(-level, changed));
+      },
+    );
   }
 
   /**

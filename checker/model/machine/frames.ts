@@ -34,7 +34,7 @@ export function writtenLabel({ procedures }: ModelLayout, owner: string, label: 
   return sections.find((section) => section.label === label)?.written ?? label;
 }
 
-/** Undefined if a reference points to a variable that a tail call has left behind. The stack has no frame for that. */
+/** Undefined if a reference points to a variable that a tail call has left behind, which `setFrames` could not restore. */
 export function framesIn(state: SlotValues, layout: ModelLayout, place: ProcessPlace): Frames | undefined {
   const { body } = layout.declarations[place.declaration] as ModelDeclaration;
   // Each frame holds the values that its call has replaced, so this returns from one call after the other.
@@ -51,8 +51,8 @@ export function framesIn(state: SlotValues, layout: ModelLayout, place: ProcessP
     const { target } = partsOfArgument(valueOf(variable));
     if (!(target instanceof TlaTuple))
       return `${variablesOf(layout, body).has(target as string) ? '0.' : ''}${target as string}`;
-    const [index, , level = 0] = target.toArray() as readonly number[];
-    const owner = callers[level - 1];
+    const [index, , level = 0, adoptedAt] = target.toArray() as readonly number[];
+    const owner = adoptedAt === undefined ? callers[level - 1] : undefined;
     const found = owner && [...variablesOf(layout, owner)].find(([, each]) => each.index === index);
     return found && `${level}.${found[0]}`;
   };

@@ -8,6 +8,7 @@ import {
   applyFunction,
   domain,
   elements,
+  except,
   fail,
   fieldOf,
   isFunctionLike,
@@ -79,6 +80,11 @@ export interface Reference {
 export function passedThrough(parameter: string, argument: Value): Value {
   const { target, through } = partsOfArgument(argument);
   return makeRecordFromObject({ target, through: makeSet([...through, parameter]) });
+}
+
+/** The same argument, for a variable that has moved. */
+export function withTarget(argument: Value, target: TlaTuple): Value {
+  return argument instanceof TlaTuple ? target : except(argument, 'target', target);
 }
 
 const direct: readonly string[] = [];

@@ -1,0 +1,114 @@
+/**
+ * A program, a model and the PlusCal form each keep a call stack in their own way. These random procedures pass their
+ * variables by reference, in recursion and in tail calls, and all three must compute the same checksum.
+ */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { validateTrace } from '../../../checker/index.ts';
+import { Random } from '../../../checker/model/index.ts';
+import { pluscalOf } from '../../../compiler/pluscal/index.ts';
+import { Source } from '../../../compiler/source/index.ts';
+import * as rt from '../../../runtime/index.ts';
+import { sized } from '../../bulk.ts';
+import { temporaryFolder } from '../../cli/harness.ts';
+import { load, spec } from '../../compiler/emit/harness.ts';
+import { settle, testNode } from '../../runtime/node/fixtures.ts';
+import type { Factory } from '../../runtime/node/fixtures.ts';
+import { checked } from '../checked.ts';
+
+const firstSeed = Number(process.env['SEED'] ?? 1);
+const count = Number(process.env['COUNT'] ?? sized(8, 150));
+
+/** PlusCal has no form for a tail call that passes a variable of its caller. */
+const hasPlusCalForm = (seed: number): boolean => seed % 2 === 0;
+
+/** Each step reads `gate` once, so that a test can stop the program after it. `fuel` ends the recursion. */
+function randomAlgorithm(seed: number): string {
+  const random = new Random(seed);
+  const pick = (choices: readonly string[]): string => choices[random.below(choices.length)] as string;
+  const names = ['P', 'Q', 'R'].slice(random.below(3));
+  const variables = ['a', 'b', 'value', 'x', 'y'];
+  const number = (): string => `((${pick(variables)} + 2 * ${pick(variables)} + ${random.below(9)}) % 97)`;
+  const call = (passed: readonly string[]): string =>
+    `call ${pick(names)}(ref gate, ref sum, ref ${pick(passed)}, ref ${pick(passed)}, ${number()}, fuel - 1)`;
+  const stepsOf = (name: string): string[] =>
+    [0, 1, 2].map((position) => {
+      // A step that changes a variable and then calls needs another PlusCal form.
+      const update = `${pick(seed % 3 === 0 ? ['a', 'b'] : variables)} := ${number()};`;
+      const ending = pick([
+        '',
+        `if (fuel > 0) { ${call(variables)}; goto ${name}${position + 1}; };`,
+        `if (fuel > 0) { ${call(hasPlusCalForm(seed) ? ['a', 'b'] : variables)}; return; };`,
+      ]);
+      return `${name}${position}: await gate; ${update} sum := (31 * sum + ${number()}) % 1000003; ${ending}`;
+    });
+  const procedures = names.map(
+    (name) =>
+      `procedure ${name}(ref gate, ref sum, ref a, ref b, value, fuel) variables x = ${pick(['1', 'a + 1'])}, y = 2; {
+        ${stepsOf(name).join('\n')}
+        ${name}3: await gate; return;
+      }`,
+  );
+  return `${procedures.join('\n')}
+    archetype A(ref gate, ref result) variables total = 0, first = 3, second = 4; {
+      begun: await gate; call R(ref gate, ref total, ref first, ref ${pick(['first', 'second'])}, 5, 3);
+      ended: await gate; result := <<total, first, second>>;
+    }
+    variables open = TRUE, checksum = <<>>;
+    process (Main = 1) == instance A(ref open, ref checksum);`;
+}
+
+/** Runs the program durably, with a crash after each step. */
+async function resultWithCrashes(factory: Factory): Promise<rt.Value> {
+  const result = rt.newLocalSharedVariable(false);
+  let storage = rt.newMemoryStorage();
+  while (result.value === false) {
+    const node = await testNode({ storage });
+    const gate = rt.newInputChannel();
+    gate.push(true);
+    await Promise.race([
+      node.run(factory, { durable: true, params: { gate, result } }),
+      settle().then(settle),
+    ]);
+    storage = storage.crash();
+  }
+  return result.value;
+}
+
+async function verdictOn(text: string): Promise<string> {
+  const { result, message } = await checked(
+    text,
+    'INVARIANT Same CONSTANT defaultInitValue = defaultInitValue',
+  );
+  return result === 'ok' ? result : message;
+}
+
+it.each(Array.from({ length: count }, (_, offset) => firstSeed + offset))(
+  'the procedures of seed %i compute the same everywhere',
+  async (seed) => {
+    const algorithm = randomAlgorithm(seed);
+    const factory = load(spec(algorithm))['newA'] as Factory;
+    const folder = temporaryFolder();
+    const result = rt.newLocalSharedVariable(rt.toValue([]));
+    const params = { gate: rt.newLocalSharedVariable(true), result };
+    const node = await testNode();
+    await node.run(factory, { params }, rt.withTracing({ directory: join(folder, 'logs') }));
+    await node.close();
+    expect(rt.toTlaString(await resultWithCrashes(factory))).toBe(rt.toTlaString(result.value));
+
+    const after = `Same == pc[1] = "Done" => checksum = ${rt.toTlaString(result.value)}`;
+    const text = spec(algorithm, { after: `\\* BEGIN TRANSLATION\n\\* END TRANSLATION\n${after}` });
+    expect(await verdictOn(text)).toBe('ok');
+
+    writeFileSync(join(folder, 'Spec.tla'), text);
+    const validation = await validateTrace({ spec: join(folder, 'Spec.tla'), logs: join(folder, 'logs') });
+    expect(validation.result).toBe('conforms');
+
+    const { value: form, diagnostics } = pluscalOf(new Source('Spec.tla', text), {
+      findModule: () => undefined,
+    });
+    if (form !== undefined) expect(await verdictOn(form.standalone)).toBe('ok');
+    else expect(diagnostics.map(({ code }) => code)).toContain('MP801');
+  },
+);
