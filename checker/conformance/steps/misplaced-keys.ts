@@ -37,6 +37,11 @@ function problemOf(
     spec.operators.some(({ symbol }) => symbol.name === name);
   if (mentioned.some((name) => isAction(name) || isVariable(name)))
     return `holds a step, but the line was skipped. To read such steps, pass --step-key ${key}.`;
+  // A log pipeline may flatten objects.
+  const [object, field = ''] = key.split('.');
+  const isArgument = isParameter(field) || parameters[Number.parseInt(field)] !== undefined;
+  if ((object === 'vars' && isVariable(field)) || (object === 'args' && isArgument))
+    return `looks like a flattened part of "${object}", but only values inside that object are compared. Nest it again.`;
   if (isVariable(key))
     return 'names a variable of the spec, but only values inside "vars" are compared. Move it there.';
   if (holds(isVariable))

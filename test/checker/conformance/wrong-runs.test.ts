@@ -125,6 +125,11 @@ it("a logger's key can be ignored, although it names a variable or is a key of s
   expect(validated([[line]], { ignoredKeys: ['label', 'time'] }).result).toBe('conforms');
 });
 
+it.each(['vars.time', 'args.0'])('the flattened key %s is noticed', (key) => {
+  expect(() => validated([[{ action: 'Grant', [key]: 1 }]])).toThrow(`"${key}" looks like a flattened part`);
+  expect(validated([[{ action: 'Grant', 'vars.level': 1, 'args.verbose': true }]]).result).toBe('conforms');
+});
+
 it('a misplaced variable is noticed after 10,000 lines with an object whose keys are ids', () => {
   const noise = Array.from({ length: 10_000 }, (_, id) => ({ sessions: { [`s${id}`]: true } }));
   expect(() => validated([[...noise, { ...grant('a'), time: 1 }]])).toThrow('"time" names a variable');
