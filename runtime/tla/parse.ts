@@ -1,4 +1,14 @@
-import { cartesianProduct, functionSet, makeRecordSet, powerSet, seqSet } from './sets/operators.ts';
+import {
+  bigUnion,
+  cartesianProduct,
+  difference,
+  functionSet,
+  intersection,
+  makeRecordSet,
+  powerSet,
+  seqSet,
+  unionOfSets,
+} from './sets/operators.ts';
 import { Bool, makeSet } from './sets/enumerated-set.ts';
 import { TlaEvaluationError } from './errors.ts';
 import { makeTupleFrom, recordMaker, singletonFunction } from './functions/function-literals.ts';
@@ -21,7 +31,7 @@ export class TlaParseError extends Error {
 }
 
 const TOKEN =
-  /\s*(?:(-?\d+)(?!\w)|("(?:[^"\\]|\\.)*")|([A-Za-z0-9_]*[A-Za-z_][A-Za-z0-9_]*)|(<<|>>|\|->|->|:>|@@|\.\.|\\X|\\times|[{}[\](),:]))/suy;
+  /\s*(?:(-?\d+)(?!\w)|("(?:[^"\\]|\\.)*")|([A-Za-z0-9_]*[A-Za-z_][A-Za-z0-9_]*)|(<<|>>|\|->|->|:>|@@|\.\.|\\X|\\times|\\cup|\\cap|\\(?= )|[{}[\](),:]))/suy;
 const MAX_NESTING = 1000;
 const ESCAPES: Readonly<Record<string, string>> = {
   n: '\n',
@@ -31,6 +41,13 @@ const ESCAPES: Readonly<Record<string, string>> = {
   '"': '"',
   '\\': '\\',
 };
+
+/** A set that is too large to be listed is printed with these. */
+const SET_OPERATORS = [
+  ['\\cup', unionOfSets],
+  ['\\cap', intersection],
+  ['\\', difference],
+] as const;
 
 interface Token {
   readonly kind: 'number' | 'string' | 'name' | 'symbol' | 'end';
@@ -106,22 +123,25 @@ class ValueParser {
   /** A value, an interval or a product. */
   #value(): Value {
     if (++this.#depth > MAX_NESTING) this.#fail('nested too deeply');
-    const first = this.#primary();
-    let value = first;
-    if (this.#accept('..')) {
-      const high = this.#primary();
-      if (typeof first !== 'number' || typeof high !== 'number')
-        return this.#fail('an interval needs two integers');
-      value = intervalOf(first, high);
-    }
+    let value = this.#operand();
     if (this.#accept('\\X') || this.#accept('\\times')) {
       const sets = [value];
-      do sets.push(this.#primary());
+      do sets.push(this.#operand());
       while (this.#accept('\\X') || this.#accept('\\times'));
       value = cartesianProduct(sets);
     }
     this.#depth--;
     return value;
+  }
+
+  /** A value or an interval. */
+  #operand(): Value {
+    const low = this.#primary();
+    if (!this.#accept('..')) return low;
+    const high = this.#primary();
+    if (typeof low !== 'number' || typeof high !== 'number')
+      return this.#fail('an interval needs two integers');
+    return intervalOf(low, high);
   }
 
   #primary(): Value {
@@ -155,7 +175,9 @@ class ValueParser {
       case 'BOOLEAN':
         return Bool;
       case 'SUBSET':
-        return powerSet(this.#primary());
+        return powerSet(this.#operand());
+      case 'UNION':
+        return bigUnion(this.#operand());
       case 'Seq': {
         this.#expect('(');
         const elements = this.#value();
@@ -191,10 +213,16 @@ class ValueParser {
     return values;
   }
 
-  /** `(a :> b @@ c :> d)` or a value in parentheses. */
+  /** `(a :> b @@ c :> d)`, a set such as `(Nat \ {0})`, or a value in parentheses. */
   #parenthesised(): Value {
     const first = this.#value();
     if (this.#accept(')')) return first;
+    for (const [symbol, combine] of SET_OPERATORS) {
+      if (!this.#accept(symbol)) continue;
+      const set = combine(first, this.#value());
+      this.#expect(')');
+      return set;
+    }
     this.#expect(':>');
     let result = singletonFunction(first, this.#value());
     while (this.#accept('@@')) {

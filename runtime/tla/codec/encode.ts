@@ -314,13 +314,16 @@ class Encoder {
       this.#integer(set.high);
     } else if (set instanceof DeferredSet) {
       this.#set(set.evaluated());
-    } else if (set.size > MAX_ENUMERATED_ELEMENTS && !(set instanceof EnumeratedSet)) {
-      throw tooLarge(set);
-    } else if (
-      this.leaves !== undefined &&
-      set instanceof EnumeratedSet &&
-      set.size >= LEAST_REMEMBERED_SIZE
-    ) {
+    } else if (!(set instanceof EnumeratedSet)) {
+      if (set.size > MAX_ENUMERATED_ELEMENTS) throw tooLarge(set);
+      this.#byte(Tag.Set);
+      this.#varint(set.size);
+      // Listing a lazy set would keep all its elements in memory.
+      set.some((item) => {
+        this.#value(item);
+        return false;
+      });
+    } else if (this.leaves !== undefined && set.size >= LEAST_REMEMBERED_SIZE) {
       this.#byte(Tag.Set);
       this.#varint(set.size);
       this.#tree(set.tree, true, this.leaves);
@@ -381,7 +384,7 @@ const encoder = new Encoder();
  * Encodes a value as the bytes that mailboxes and storage use. Throws a TlaCodecError for:
  * - anything that is not a TLA+ value, such as a fraction;
  * - infinite sets without a name such as `Nat`, and functions on infinite sets;
- * - lazy sets of more than 65,536 elements;
+ * - lazy sets, such as `SUBSET S`, of more than 4,194,304 elements;
  * - values that are too large or too deeply nested.
  */
 export function encodeValue(v: Value): Uint8Array {

@@ -39,7 +39,7 @@ export const MAX_NUMBERED_SHAPES = 64;
 export const MAX_DEPTH = 256;
 export const MAX_ENCODED_BYTES = 1 << 28;
 /** Larger lazy sets are not encoded. */
-export const MAX_ENUMERATED_ELEMENTS = 1 << 16;
+export const MAX_ENUMERATED_ELEMENTS = 1 << 22;
 
 /**
  * The bytes do not encode a value (`malformed`, `truncated`, `version`), or a value cannot be encoded (`not-encodable`,

@@ -120,6 +120,11 @@ describe('the codec', () => {
     expect(roundTrip(squares)).toBeInstanceOf(TlaTuple);
   });
 
+  it('encodes a large lazy set as it does the same elements in a list', () => {
+    const subsets = powerSet(interval(1, 17));
+    expect(Buffer.compare(encodeValue(subsets), encodeValue(makeSet([...elements(subsets)])))).toBe(0);
+  });
+
   it.each<[string, Value, string]>([
     ['an infinite set without a name', seqSet(Nat), 'not-encodable'],
     ['a huge lazy set', powerSet(interval(1, 40)), 'not-encodable'],
