@@ -5,6 +5,7 @@ import { BLOCKED, DONE } from '../../../runtime/kernel/index.ts';
 import {
   TlaEvaluationError,
   asEvaluationError,
+  defaultInitValue,
   emptyTuple,
   fieldOf,
   head,
@@ -125,7 +126,7 @@ export class SectionRunner implements Stepping {
       program.initShared(machine);
       for (const process of this.processes) {
         this.enter(process);
-        if (!isSequential) program.initProcedures(machine);
+        if (!isSequential) this.initialiseProcedures();
         program.initArguments[process.declaration]?.(machine);
       }
       onDeclared?.(scratch);
@@ -133,12 +134,24 @@ export class SectionRunner implements Stepping {
         this.enter(process);
         this.start(process);
       }
-      if (isSequential) program.initProcedures(machine);
+      if (isSequential) this.initialiseProcedures();
       for (const value of scratch) force(value);
       return true;
     } catch (error) {
       if (error === noInitialState) return false;
       throw asEvaluationError(error);
+    }
+  }
+
+  /** The author of `variables twice = 2 * n` does not expect it to be evaluated before any call. */
+  private initialiseProcedures(): void {
+    try {
+      this.program.initProcedures(this.machine);
+    } catch (error) {
+      if (error instanceof TlaEvaluationError && error.values.includes(defaultInitValue))
+        error.message +=
+          "\n  As in TLC, a procedure's variables get their initial values before any call too. Give each parameter that they use a default, as in P(n = 0).";
+      throw error;
     }
   }
 

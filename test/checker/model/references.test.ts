@@ -112,3 +112,15 @@ it.each(Array.from({ length: count }, (_, offset) => firstSeed + offset))(
     else expect(diagnostics.map(({ code }) => code)).toContain('MP801');
   },
 );
+
+it('says why an initial value of a procedure fails before any call', async () => {
+  const doubling = (parameter: string): string =>
+    spec(
+      `procedure P(${parameter}) variables twice = 2 * n; { p: return; }
+      archetype A() { a: call P(1); }
+      process (Main = 1) == instance A();`,
+      { after: 'Same == TRUE' },
+    );
+  expect(await verdictOn(doubling('n'))).toContain('Give each parameter that they use a default');
+  expect(await verdictOn(doubling('n = 0'))).toBe('ok');
+});

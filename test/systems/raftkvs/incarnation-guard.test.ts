@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
 import { asFunction, toValue } from '../../../runtime/index.ts';
 import type { Plain } from '../../../runtime/index.ts';
-import type { RaftkvsConfig } from '../../../systems/raftkvs/config/config.ts';
+import type { RaftkvsConfig, ServerAddresses } from '../../../systems/raftkvs/config/config.ts';
 import { directoryFeature, IncarnationGuard } from '../../../systems/raftkvs/server/incarnation-guard.ts';
 import type { IncarnationGuardParts } from '../../../systems/raftkvs/server/incarnation-guard.ts';
 import { contradictsCommitted } from '../../../systems/raftkvs/server/lost-entries.ts';
@@ -213,7 +213,7 @@ it('a follower that can no longer send to its leader is not ready', async (conte
   const cluster = await TestCluster.during(context);
   const leader = cluster.statusOf(1).leader as number;
   const follower = leader === 1 ? 2 : 1;
-  const direct = cluster.config.servers.get(leader)!;
+  const direct = cluster.config.servers.get(leader) as ServerAddresses;
   const relay = await startRelay(`tcp://${direct.mailboxAddr}`);
   const mailboxAddr = new URL(relay.url).host;
   const servers = new Map(cluster.config.servers).set(leader, { ...direct, mailboxAddr });

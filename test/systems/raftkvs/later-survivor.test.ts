@@ -1,4 +1,5 @@
 import { expect, it, vi } from 'vitest';
+import type { ServerAddresses } from '../../../systems/raftkvs/config/config.ts';
 import { useVirtualTime } from '../../virtual-time.ts';
 import { silentLogger, TestCluster, until } from './cluster.ts';
 
@@ -15,7 +16,7 @@ it('a survivor that calls another removed leaves the recovery to it, if that has
   await pause(1_000);
   await cluster.stopServer(1);
   await cluster.startServer(5);
-  await store.addServer(5, cluster.config.servers.get(5)!);
+  await store.addServer(5, cluster.config.servers.get(5) as ServerAddresses);
   await until('server 5 votes again', () => cluster.statusOf(5).voters.includes(5));
   await store.put('color', 'blue');
   await pause(1_000);
