@@ -346,4 +346,11 @@ export const checkerMutants: readonly CodeMutant[] = [
     edit: ['if (!isBlocked || accessed.size === 0) return;', 'if (accessed.size === 0) return;'],
     caughtBy: [['compiler/library/resources.test.ts', 'no time need pass for a loop that polls the clock']],
   },
+  {
+    name: 'tail-call-forgets-reference',
+    promise: 'A ref argument denotes the variable of its caller, also in a tail call.',
+    file: 'checker/model/machine/calls.ts',
+    edit: ['target.valueAt(2) !== level', 'target.valueAt(2) !== -1'],
+    caughtBy: [['checker/model/references.test.ts', 'the procedures of seed %i compute the same everywhere']],
+  },
 ];

@@ -415,4 +415,16 @@ export const instancesMutants: readonly CodeMutant[] = [
       ],
     ],
   },
+  {
+    name: 'postponed-past-deadline',
+    promise: 'An instance stays in memory if another branch waits for a deadline.',
+    file: 'runtime/node/instances/stay.ts',
+    edit: ['this.hasDeadlineOn(resource)', 'false'],
+    caughtBy: [
+      [
+        'runtime/node/instances/limits.test.ts',
+        'a full queue makes no instance miss the deadline of another branch',
+      ],
+    ],
+  },
 ];

@@ -255,4 +255,28 @@ export const raftkvsServerMutants: readonly CodeMutant[] = [
       ],
     ],
   },
+  {
+    name: 'later-survivor-ignored',
+    promise: 'A survivor leaves a recovery to one that was added again.',
+    file: 'systems/raftkvs/server/running-server.ts',
+    edit: [' && this.survivorGuard.admits(message)', ''],
+    caughtBy: [
+      [
+        'systems/raftkvs/later-survivor.test.ts',
+        'a survivor that calls another removed leaves the recovery to it, if that has later writes',
+      ],
+    ],
+  },
+  {
+    name: 'ready-with-one-way-link',
+    promise: 'A follower that its leader does not hear is not ready.',
+    file: 'systems/raftkvs/server/address-book.ts',
+    edit: [' && isOverdue !== true', ''],
+    caughtBy: [
+      [
+        'systems/raftkvs/incarnation-guard.test.ts',
+        'a follower that can no longer send to its leader is not ready',
+      ],
+    ],
+  },
 ];

@@ -292,4 +292,20 @@ export const redeploymentMutants: readonly CodeMutant[] = [
       ],
     ],
   },
+  {
+    name: 'lost-effects-unnamed',
+    promise: 'The verdict names a task whose effects the new model forgets.',
+    file: 'checker/deployment/lost-effects.ts',
+    edit: ['hasEffects(task) && !successors.has(name)', 'false'],
+    caughtBy: [['cli/check-deployment.test.ts', 'names the lost effects if migrate starts the call again']],
+  },
+  {
+    name: 'task-index-untested',
+    promise: 'A node warns of a running task whose index is outside @indices.',
+    file: 'runtime/kernel/durable-state/task-indices.ts',
+    edit: ['type === undefined || type.accepts(index)', 'true'],
+    caughtBy: [
+      ['runtime/node/resuming.test.ts', 'a node warns of a running task whose index migrate has forgotten'],
+    ],
+  },
 ];

@@ -160,3 +160,34 @@ it.each([
   const { disk } = await life(rt.newMemoryStorage(), factory, { work: work() });
   expect((await life(disk, factory, { work: work() })).results).toEqual(interrupted);
 });
+
+it('a node warns of a running task whose index migrate has forgotten', async () => {
+  const booking = async (kind: string): Promise<Factory> => {
+    const text = String.raw`---- MODULE trip ----
+      EXTENDS Resources
+      (* --mpcal trip {
+        \* @indices ATrip.book: {"${kind}"}
+        archetype ATrip(ref book[_]) { ask: book["${kind}"] := 1; hear: await book["${kind}"].ok; }
+        process (Trip = 1) == instance ATrip([k \in {"${kind}"} |-> NewTask({Ok(1)})]) mapping @1[_] via Task;
+      } *)
+      ====`;
+    return (await loadCompiled('trip', text))['newATrip'] as Factory;
+  };
+  const warningsOf = async (
+    storage: rt.MemoryStorage,
+    kind: string,
+    durable: rt.DurableOptions,
+  ): Promise<Error[]> => {
+    const node = await testNode({ storage });
+    void node.run(await booking(kind), { durable, params: { book: () => new Promise(() => undefined) } });
+    await settle().then(settle);
+    return node.warnings;
+  };
+  const storage = rt.newMemoryStorage();
+  expect(await warningsOf(storage, 'car', {})).toEqual([]);
+  expect(
+    await warningsOf(storage.crash(), 'rental', { version: 2, migrate: (stored) => stored }),
+  ).toMatchObject([
+    { message: expect.stringContaining('book["car"], which is outside the @indices of book') },
+  ]);
+});
