@@ -19,6 +19,7 @@ import {
   makeRecordFromObject,
   makeTupleFrom,
   recordMaker,
+  sameValue,
   toTlaString,
 } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
@@ -426,9 +427,14 @@ export class StateKeeper {
     const { main } = this.routines;
     const fields = valuesIn(frame);
     for (const [name, given] of this.unchanged) {
-      if (fields[main.fieldOf(name)] === given) continue;
-      this.unchanged.delete(name);
-      this.listVariables();
+      const value = fields[main.fieldOf(name)] as Value;
+      if (value === given) continue;
+      // The next section then finds the very same value.
+      if (sameValue(value, given)) this.unchanged.set(name, value);
+      else {
+        this.unchanged.delete(name);
+        this.listVariables();
+      }
     }
     return this.variableNames.map((name) => fields[main.fieldOf(name)] as Value);
   }

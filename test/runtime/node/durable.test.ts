@@ -92,6 +92,21 @@ describe('a durable archetype', () => {
     expect(await count(storage.crash(), 5)).toEqual({ count: 6, left: 98 });
   });
 
+  it('does not store a value parameter that it has assigned an equal value', async () => {
+    const text = `---- MODULE fees ----
+      (* --mpcal fees { archetype AFee(options) { fill: options := [fee |-> options.fee]; keep: await FALSE; } } *)
+      ====`;
+    const { newAFee } = (await loadCompiled('fees', text)) as Record<'newAFee', Factory>;
+    const feeIn = async (storage: rt.MemoryStorage, fee: number): Promise<unknown> => {
+      const node = await testNode({ storage });
+      void node.run(newAFee, { durable: true, params: { options: { fee } } });
+      await settle().then(settle);
+      return node.inspect()[0]?.variables['options'];
+    };
+    const storage = rt.newMemoryStorage();
+    expect([await feeIn(storage, 3), await feeIn(storage.crash(), 4)]).toEqual([{ fee: 3 }, { fee: 4 }]);
+  });
+
   it('answers after the sync, and writes nothing for a section that changes nothing', async () => {
     const storage = rt.newMemoryStorage();
     // On a slow machine, a slice of the usual length may end between the calls, and so may its batch.
