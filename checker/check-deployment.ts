@@ -6,7 +6,13 @@
  */
 import { checkRollback } from './check-rollback.ts';
 import { CutShort, DeploymentSearch, canStart, withProblems } from './deployment-search.ts';
-import { DeploymentStep, chainOf, mayShareVersion, returningVariables } from './deployment/index.ts';
+import {
+  DeploymentStep,
+  chainOf,
+  mayShareVersion,
+  returningResources,
+  returningVariables,
+} from './deployment/index.ts';
 import type { Arrivals, Chain, Deployment } from './deployment/index.ts';
 import type { ExploreOptions } from './explore.ts';
 import type { BuiltModel } from './model/index.ts';
@@ -90,7 +96,11 @@ async function checkArrivals(
     return reportWithoutSearch(model, failureFinding(arrivals.abandoned));
   if (report.result !== 'ok') return report;
 
-  const doubt = doubtOf(arrivals, [...gaps, ...returningVariables([...chain.earlier, chain.later])]);
+  const doubt = doubtOf(arrivals, [
+    ...gaps,
+    ...returningVariables([...chain.earlier, chain.later]),
+    ...returningResources([...arrivals.steps.values()]),
+  ]);
   // The rollback notes its own.
   gaps.clear();
   const rollback = hasVersion ? await checkRollback(search, chain, deployment) : { caveats: [] };

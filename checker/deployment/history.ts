@@ -16,6 +16,7 @@ import type { Release } from './release.ts';
 import { DeploymentStep } from './step.ts';
 import type { Departure } from './step.ts';
 import { writtenIn } from './stored-copies.ts';
+import { storedAfterStep } from './stored-parameters.ts';
 
 /** Numbered states of an earlier model. */
 export interface Behaviours extends Pick<StateGraph, 'initialStates' | 'stateAt'> {
@@ -72,8 +73,9 @@ export interface Entry extends Departure {
   readonly step: DeploymentStep;
 }
 
-export function departureAt({ stage, id, first, sites, written }: Position): Departure {
-  return { values: stage.release.model.valuesOf(stage.behaviours.stateAt(id)), first, sites, written };
+export function departureAt({ stage, id, first, sites, written, parameters }: Position): Departure {
+  const values = stage.release.model.valuesOf(stage.behaviours.stateAt(id));
+  return { values, first, sites, written, parameters };
 }
 
 /** Lets the step learn how `migrate` converts the inputs of tasks in this stage. */
@@ -127,11 +129,12 @@ export class History {
     const stage: Stage = { release, behaviours, positions, starts };
     const known = new Map<string, Position>();
     const numbers = new Map(initial.map((first, number) => [first, number]));
-    const positionAt = (id: number, { first, sites, written }: Omit<Departure, 'values'>): Position => {
-      const key = `${id} ${numbers.get(first)} ${JSON.stringify(sites)} ${written.join()}`;
+    const positionAt = (id: number, past: Omit<Departure, 'values'>): Position => {
+      const { first, sites, written, parameters } = past;
+      const key = `${id} ${numbers.get(first)} ${JSON.stringify(sites)} ${written.join()} ${parameters.join()}`;
       let position = known.get(key);
       if (position === undefined) {
-        position = { stage, id, first, sites, written, moves: [] };
+        position = { stage, id, first, sites, written, parameters, moves: [] };
         known.set(key, position);
         positions.push(position);
       }
@@ -146,7 +149,9 @@ export class History {
       if (id === undefined) continue;
       const written = writtenIn(copies, [], first, () => first);
       starts.push(
-        ...new Set([firstSites, fewestSites].map((sites) => positionAt(id, { first, sites, written }))),
+        ...new Set(
+          [firstSites, fewestSites].map((sites) => positionAt(id, { first, sites, written, parameters: [] })),
+        ),
       );
     }
     for (const entry of entries) {
@@ -160,7 +165,11 @@ export class History {
         const values = (): SlotValues => model.valuesOf(behaviours.stateAt(id));
         const sites = release.sitesAfter(position.sites, model.steps[by] as ModelStep, values);
         const written = writtenIn(copies, position.written, position.first, values);
-        position.moves.push({ by, target: positionAt(id, { first: position.first, sites, written }) });
+        const parameters = storedAfterStep(release, position.parameters, position.first, values);
+        position.moves.push({
+          by,
+          target: positionAt(id, { first: position.first, sites, written, parameters }),
+        });
       }
       yield;
     }

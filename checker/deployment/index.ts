@@ -3,13 +3,14 @@
  *
  * step.ts takes one deployment from one state: processes.ts stores and resumes each process, environment.ts carries the
  * other variables over, task-inputs.ts follows the inputs of tasks, and program-ids.ts gives `migrate` the ids of a run.
- * stored-copies.ts tells which variables the nodes have on their disks, and under which names. disk-doubts.ts says
+ * stored-copies.ts tells which variables the nodes have on their disks, and under which names, and stored-parameters.ts
+ * does so for value parameters. disk-doubts.ts says
  * where a disk differs from the model, and lost-effects.ts where the new model forgets what a task has done.
  * history.ts links the states of the earlier releases. arrivals.ts deploys in all of them, and gives the model of the last search.
  */
 export { Arrivals } from './arrivals.ts';
 export type { Failure, Leg } from './arrivals.ts';
-export { openingCaveats, returningVariables } from './disk-doubts.ts';
+export { openingCaveats, returningResources, returningVariables } from './disk-doubts.ts';
 export { earlierModel, earlierModelWithClaims } from './earlier-model.ts';
 export { Refusal, WrongMigration } from './failures.ts';
 export { History, behavioursIn, behavioursOn, modelWithEntries } from './history.ts';

@@ -69,10 +69,10 @@ function successorsOf(step: DeploymentStep, from: Process, to: Process): Readonl
   return successors;
 }
 
-function tasksOf({ initial }: Release, process: Process): ReadonlyMap<string, Task> {
+export function tasksOf({ initial }: Release, process: Process): ReadonlyMap<string, Task> {
   return process.tasksIn(initial[0] as SlotValues);
 }
 
-function hasEffects(task: Task | undefined): boolean {
+export function hasEffects(task: Task | undefined): boolean {
   return (task?.value as TlaRecord | undefined)?.get('effects') !== undefined;
 }

@@ -101,6 +101,16 @@ export class Process {
     return this.bindings.some(({ macro }) => macro === 'Task');
   }
 
+  get valueParameters(): readonly { readonly name: string; readonly slot: number }[] {
+    const { bySymbol } = this.model.parts.layout;
+    return this.declaration.body.params
+      .filter(({ ref }) => !ref)
+      .map((symbol) => ({
+        name: symbol.name,
+        slot: slotOf(bySymbol.get(symbol) as ModelVariable, this.place.base),
+      }));
+  }
+
   labelIn(state: SlotValues): string {
     return state[this.model.engine.stepping.pcSlots[this.number] as number] as string;
   }

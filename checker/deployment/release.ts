@@ -11,6 +11,7 @@ import { Process } from './processes.ts';
 import type { Sites } from './processes.ts';
 import { storedCopiesOf } from './stored-copies.ts';
 import type { StoredCopy } from './stored-copies.ts';
+import type { HostParameter } from './stored-parameters.ts';
 
 /** By process. Undefined if it has stored nothing. */
 export type StoredSites = readonly (Sites | undefined)[];
@@ -24,6 +25,7 @@ export class Release {
   readonly processes: readonly Process[];
   readonly initial: readonly SlotValues[];
   readonly copies: readonly StoredCopy[];
+  readonly hostParameters: readonly HostParameter[];
   /** The ids of the durable processes that are no instances. All releases of a chain share this set. */
   private readonly singleIds: ReadonlySet<string>;
 
@@ -43,6 +45,9 @@ export class Release {
     this.initial = initial;
     this.singleIds = singleIds;
     this.copies = storedCopiesOf(this);
+    this.hostParameters = this.processes
+      .filter((process) => process.isDurable && !this.isInstance(process))
+      .flatMap((process) => process.valueParameters.map((parameter) => ({ ...parameter, process })));
   }
 
   get name(): string {

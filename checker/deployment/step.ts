@@ -20,6 +20,8 @@ import { launchedIn } from './release.ts';
 import type { Release, StoredSites } from './release.ts';
 import { writtenIn } from './stored-copies.ts';
 import type { Written } from './stored-copies.ts';
+import { storedAfterDeployment } from './stored-parameters.ts';
+import type { StoredParameters } from './stored-parameters.ts';
 import { misfitOf } from './stored-types.ts';
 import { TaskInputs } from './task-inputs.ts';
 
@@ -30,6 +32,7 @@ export interface Departure {
   readonly first: SlotValues;
   readonly sites: StoredSites;
   readonly written: Written;
+  readonly parameters: StoredParameters;
 }
 
 /** The state from which each process of the new model resumes. */
@@ -139,6 +142,7 @@ export class DeploymentStep {
           values,
           first,
           sites,
+          parameters: storedAfterDeployment(later, resumed),
           written: writtenIn(later.copies, found, first, () => values),
         }));
       }),
@@ -179,19 +183,17 @@ export class DeploymentStep {
     }
   }
 
-  private storedBy(process: Process, { values, first, sites }: Departure): StoredState<Value> {
+  private storedBy(process: Process, { values, sites, parameters }: Departure): StoredState<Value> {
     const { label, variables, calls } = process.framesIn(values);
-    const { name: archetype, params } = process.declaration.body;
-    const isFromHost = (name: string, value: Value): boolean =>
-      params.some((each) => each.name === name) &&
-      !this.earlier.isInstance(process) &&
-      sameValue(value, process.framesIn(first).variables[name] as Value);
+    const fromHost = this.earlier.hostParameters
+      .filter((each) => each.process === process && !parameters.includes(each.slot))
+      .map(({ name }) => name);
     return {
       version: this.fromVersion,
-      archetype,
+      archetype: process.declaration.body.name,
       self: process.self,
       label,
-      variables: Object.fromEntries(Object.entries(variables).filter((entry) => !isFromHost(...entry))),
+      variables: Object.fromEntries(Object.entries(variables).filter(([name]) => !fromHost.includes(name))),
       calls: calls.map((call, level) => ({ ...call, sites: sites[process.number]?.[level] ?? [] })),
       tasks: process.tasksUnderWay(values),
     };

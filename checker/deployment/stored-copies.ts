@@ -3,6 +3,7 @@
  * nothing until a step changes the value, so the next program may still start from its own initial value.
  */
 import {
+  TlaRecord,
   domain,
   elements,
   isFunctionLike,
@@ -13,6 +14,7 @@ import {
 import type { Value } from '../../runtime/tla/index.ts';
 import { partIn } from '../model/internals.ts';
 import type { SlotValues } from '../model/internals.ts';
+import { elementsOf } from '../model/machine/callers.ts';
 import type { Placement, Resource } from '../model/machine/placement.ts';
 import { optionOf } from '../model/machine/resource-options.ts';
 import { withAnyResource } from '../model/plan/program-plan.ts';
@@ -88,6 +90,18 @@ function useOf(
   };
 }
 
+/** Undefined unless the variable has the built-in model of a CRDT. */
+export function crdtKindOf(
+  { initial }: Release,
+  { macro, slot, arity }: Binding,
+): { readonly type: Value | undefined; readonly isDurable: boolean } | undefined {
+  if (macro !== 'Crdt') return undefined;
+  const [[, crdt] = []] = elementsOf(initial[0]?.[slot] as Value, arity);
+  return crdt instanceof TlaRecord
+    ? { type: crdt.get('type'), isDurable: crdt.get('durable') === true }
+    : undefined;
+}
+
 function groupsOf<Item>(items: readonly Item[], keyOf: (item: Item) => unknown): readonly Item[][] {
   return [...new Set(items.map(keyOf))].map((key) => items.filter((item) => keyOf(item) === key));
 }
@@ -109,6 +123,10 @@ export function mayShareName(from: StoredCopy, to: StoredCopy): boolean {
 
 export function haveCommonUser(from: StoredCopy, to: StoredCopy): boolean {
   return from.users.some((id) => includes(to.users, id));
+}
+
+export function haveSameUsers(from: StoredCopy, to: StoredCopy): boolean {
+  return from.users.every((id) => includes(to.users, id)) && to.users.every((id) => includes(from.users, id));
 }
 
 /** Adds the copies that differ from the initial state `first`. They stay on the disk, even if a step changes them back. */

@@ -55,7 +55,11 @@ export function deploymentReport(
     ),
     ...sentence(
       archetypes((each) => each.isDurable && !later.isInstance(each)),
-      (names) => `Resumed with the new spec's value parameters: ${names}.`,
+      (names) => `Resumed with the new spec's value parameters, except those that were changed: ${names}.`,
+    ),
+    ...sentence(
+      archetypes((each) => each.isDurable),
+      (names) => `The earlier program must have been durable too, or these would start again: ${names}.`,
     ),
     ...sentence(
       archetypes((each) => !each.isDurable),
