@@ -1,3 +1,5 @@
+import { TlaEvaluationError } from './errors.ts';
+
 /**
  * Computes a value on first use and caches it, for LET definitions and operator arguments. An exception is not cached,
  * so the next call runs the computation again.
@@ -12,4 +14,20 @@ export function lazy<T>(compute: () => T): () => T {
     }
     return value as T;
   };
+}
+
+/**
+ * Computes a value now, because a later write would change it. Like `lazy`, it fails only if the value is used, so
+ * `with (first = queue[1])` may stand before the test for an empty queue.
+ */
+export function evaluatedEarly<T>(compute: () => T): () => T {
+  try {
+    const value = compute();
+    return () => value;
+  } catch (error) {
+    if (!(error instanceof TlaEvaluationError)) throw error;
+    return () => {
+      throw error;
+    };
+  }
 }

@@ -44,6 +44,7 @@ import { blockOf, callOf, group, indent, line, list, mark } from '../../layout/i
 import type { ModuleContext } from './module-context.ts';
 import { fieldNameFor, quote } from '../text/names.ts';
 import { narrowChoiceStatement } from '../time/timed-code.ts';
+import { hasNestedRead } from '../time/timed-expressions.ts';
 import { emitCall } from './section-calls.ts';
 import type { Caller } from './section-calls.ts';
 import type { BodyContext, MappingBody, NotedWait, StateSymbol } from './section-context.ts';
@@ -573,7 +574,10 @@ class SectionEmitter implements Caller {
     const chooses = stepsWithin(body).some(({ kind }) => kind === 'choose');
     const name = inner.declare(symbol.name);
     const eagerValue = (): Doc => (chooses ? this.kept(value, inner) : emitter.value(value, inner));
-    const thunk = (): Doc => callOf(module.use('lazy'), [emitter.closure([], value, inner)]);
+    // A copy can keep the old value of a local, but not that of a resource.
+    const mayChange = hasNestedRead(value) && stepsWithin(body).some(({ kind }) => kind === 'write');
+    const thunk = (): Doc =>
+      callOf(module.use(mayChange ? 'evaluatedEarly' : 'lazy'), [emitter.closure([], value, inner)]);
     const before = inner.capture(() =>
       isEager
         ? this.withSnapshots(value, inner, eagerValue)
