@@ -65,6 +65,12 @@ function symbolOf(node: CoreArgument): object | undefined {
   return node.kind === 'temporary' ? node.temporary : operatorUsedBy(node);
 }
 
+/** False if the node refers to something that can differ between two evaluations, such as an operator that is a parameter. */
+function isFixed(node: CoreArgument): boolean {
+  if (node.kind === 'name') return ['constant', 'self'].includes(node.symbol.kind);
+  return node.kind !== 'temporary' && operatorUsedBy(node)?.kind !== 'parameter';
+}
+
 /** The names that a node binds for its operands. */
 function declaredBy(node: CoreArgument): readonly object[] {
   if (node.kind === 'lambda') return node.params;
@@ -107,9 +113,7 @@ function loopOver(
     if (map && node.kind === 'functionApplication' && isSameVariable(map, node.function))
       if (node.args.length === 1 && symbolOf(node.args[0] as Core) === element && element) return true;
     const symbol = symbolOf(node);
-    const isFixed =
-      node.kind === 'name' ? ['constant', 'self'].includes(node.symbol.kind) : node.kind !== 'temporary';
-    if (symbol !== undefined && !seen.has(symbol) && (!isFixed || isLocal(symbol))) {
+    if (symbol !== undefined && !seen.has(symbol) && (!isFixed(node) || isLocal(symbol))) {
       const rate = exactRate(growthOf(symbol));
       if (rate === undefined || node.kind === 'operatorReference' || coreChildren(node).length > 0)
         return false;

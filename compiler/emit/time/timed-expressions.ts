@@ -9,7 +9,8 @@
  * A comparison may hide in a definition, as in `IsDue(job, clock)`. Other callers of `IsDue` pass no clock, so the
  * definition itself cannot be marked. Its body is instead unfolded into the section, up to a limit.
  */
-import type { ArchetypeParameterSymbol } from '../../resolve/index.ts';
+import type { ArchetypeParameterSymbol, StandardOperatorSymbol } from '../../resolve/index.ts';
+import type { Span } from '../../source/index.ts';
 import type {
   Core,
   CoreApply,
@@ -179,16 +180,12 @@ export class TimedExpressions {
     if (equalities.has(operator) && !isOfRead) return this.comparison(core, parts);
     const growth = constantIfAll(parts);
     const isTest = operator === '\\in' || operator === '\\notin';
-    if (growth === 'none' || !isTest || set?.kind !== 'apply' || standardUsedBy(set)?.function !== 'interval')
-      return { core, growth };
-    // `x \in a..b` is analysed as `a <= x /\ x <= b`.
-    const [low, high] = set.args as readonly [Core, Core];
-    const atMost = { ...set.operator, name: '<=' };
-    const limits = [
-      [low, element],
-      [element, high],
-    ].map((args): Core => ({ kind: 'apply', operator: atMost, args, span }));
-    const inside: Core = { kind: 'primitive', operator: '/\\', args: limits, span };
+    if (growth === 'none' || !isTest || set?.kind !== 'apply') return { core, growth };
+    const kindOfSet = standardUsedBy(set)?.function;
+    // A value with a rate is an integer at all times.
+    if (kindOfSet === 'Int') return { core, growth: typeof parts[0] === 'string' ? growth : 'none' };
+    if (kindOfSet !== 'interval') return { core, growth };
+    const inside = asComparisons(element, set, span);
     return this.analyse(
       operator === '\\in' ? inside : { kind: 'primitive', operator: '~', args: [inside], span },
     );
@@ -284,6 +281,26 @@ export class TimedExpressions {
 /** True if evaluating the expression may read a resource. */
 export function hasNestedRead(core: CoreArgument): boolean {
   return anyCore(core, ({ kind }) => kind === 'nestedRead');
+}
+
+/**
+ * `x \in a..b` as `x \in Int /\ a <= x /\ x <= b`. The first conjunct is for a source that is no clock: its value may be a
+ * model value, which is in no interval, but cannot be compared.
+ */
+function asComparisons(element: Core, interval: CoreApply, span: Span): Core {
+  const [low, high] = interval.args as readonly [Core, Core];
+  const standard = (module: string, name: string, args: readonly Core[]): Core => ({
+    kind: 'apply',
+    operator: { ...(interval.operator as StandardOperatorSymbol), module, name, arity: args.length },
+    args,
+    span,
+  });
+  const conjuncts: readonly Core[] = [
+    { kind: 'primitive', operator: '\\in', args: [element, standard('Integers', 'Int', [])], span },
+    standard('Naturals', '<=', [low, element]),
+    standard('Naturals', '<=', [element, high]),
+  ];
+  return { kind: 'primitive', operator: '/\\', args: conjuncts, span };
 }
 
 /** The growth of an operator about which nothing is known: it is constant only if all its operands are. */
