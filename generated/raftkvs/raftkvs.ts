@@ -19414,28 +19414,34 @@ function AServerExpireLeases_serverExpireLeasesLoop(
           if (sm_2 === undefined) return BLOCKED;
           const found_2 = emptyTuple;
           const OverdueAfter = (found_3: Value): Value => {
-            if (equals(
-              len(found_3, $OverdueAfter_ee44),
-              lesser(iface, maxApply(iface), cardinality(deadlines, $OverdueAfter_a9e6)),
-              $OverdueAfter_86fc
-            )) {
+            let next_found_3 = found_3;
+            for (;;) {
+              const found_3 = next_found_3;
+              if (equals(
+                len(found_3, $OverdueAfter_ee44),
+                lesser(iface, maxApply(iface), cardinality(deadlines, $OverdueAfter_a9e6)),
+                $OverdueAfter_86fc
+              )) {
+                return found_3;
+              }
+              const next = keyAt(
+                iface,
+                deadlines,
+                add(len(found_3, $OverdueAfter_ee44$2), 1, $OverdueAfter_d179)
+              );
+              if (timedComparison(
+                iface,
+                rates$216f,
+                greaterThan,
+                now,
+                applyFunction(next, 1, $OverdueAfter_3ed5),
+                $OverdueAfter_d376
+              )) {
+                next_found_3 = append(found_3, next, $OverdueAfter_d039);
+                continue;
+              }
               return found_3;
             }
-            const next = keyAt(
-              iface,
-              deadlines,
-              add(len(found_3, $OverdueAfter_ee44$2), 1, $OverdueAfter_d179)
-            );
-            return timedComparison(
-              iface,
-              rates$216f,
-              greaterThan,
-              now,
-              applyFunction(next, 1, $OverdueAfter_3ed5),
-              $OverdueAfter_d376
-            )
-              ? OverdueAfter(append(found_3, next, $OverdueAfter_d039))
-              : found_3;
           };
           const overdue_2 = bearable(iface, OverdueAfter(found_2), sm_2, 0, maxAnswer(iface));
           // deadlines := deadlines \ {overdue[n] : n \in 1..Len(overdue)}

@@ -42,11 +42,10 @@ function nestedCallsIn(program: CheckedProgram): Callees {
     nodes.flatMap((node) => program.definitionUsedBy(node) ?? []);
   const used = new Map(calledIn(program.expressions).map((one) => [one.symbol, one]));
   const strictness = new Strictness(used, program.expressions);
-  const ofModule = new Set(program.model.spec.bound.spec.operators.map(({ definition }) => definition));
   return new Map(
     Array.from(used.values(), (definition) => {
-      const mayLoop = definition.kind === 'operator' && ofModule.has(definition);
-      const looping: readonly CoreArgument[] = mayLoop ? loopingCallsOf(definition, strictness) : [];
+      const looping: readonly CoreArgument[] =
+        definition.kind === 'operator' ? loopingCallsOf(definition, strictness) : [];
       const nodes = coreNodes(definitionChildren(definition));
       return [definition, calledIn(nodes.filter((node) => !looping.includes(node)))];
     }),

@@ -22,6 +22,9 @@ import type { Emitted, ExpressionEmitting } from './emitted.ts';
 import type { Doc } from '../../layout/index.ts';
 import { callOf } from '../../layout/index.ts';
 import { parameterType } from './calls.ts';
+import { ClosureEmitter } from './closures.ts';
+import { loopingCallsOf } from './tail-calls.ts';
+import { emitLoop } from './tail-loops.ts';
 
 export class LetEmitter {
   private readonly emitter: ExpressionEmitting;
@@ -105,17 +108,19 @@ export class LetEmitter {
     const { module } = this.emitter;
     const { symbol, params, body } = definition;
     const thunks = params.map((_, position) => isLazy && !module.strictness.isStrict(symbol, position));
-    const closure = this.emitter.closure(
-      params.map((parameter, position) => ({
-        symbol: parameter,
-        hint: parameter.name,
-        type: parameterType(parameter, thunks[position] ?? false, module),
-        lazy: thunks[position] ?? false,
-      })),
-      body,
-      block,
-      module.types.ofDefinition(symbol) === 'boolean' ? 'boolean' : module.useType('Value'),
-    );
+    const parameters = params.map((parameter, position) => ({
+      symbol: parameter,
+      hint: parameter.name,
+      type: parameterType(parameter, thunks[position] ?? false, module),
+      lazy: thunks[position] ?? false,
+    }));
+    const result = module.types.ofDefinition(symbol) === 'boolean' ? 'boolean' : module.useType('Value');
+    const loopingCalls = loopingCallsOf(definition, module.strictness);
+    const loop = (inner: Block): undefined => void emitLoop(definition, loopingCalls, this.emitter, inner);
+    const closure =
+      loopingCalls.length === 0
+        ? this.emitter.closure(parameters, body, block, result)
+        : new ClosureEmitter(module).of(parameters, block, loop, result);
     return [`const ${name} = `, closure, ';'];
   }
 

@@ -8,29 +8,24 @@
  *   `return (iface.memo[memo$of$majority] ??= ...)`. This does not apply if it is a literal, is impure or reads the
  *   state.
  * - TLA+ has no loops, so specs recurse deeply. A call of the operator itself in tail position becomes the next round
- *   of a loop, which needs no stack. Other recursion, including mutual recursion, uses JavaScript's stack.
+ *   of a loop, which needs no stack (tail-loops.ts). Other recursion, including mutual recursion, uses JavaScript's stack.
  *
  * `SumTo` in test/golden/Expressions.ts shows such a loop.
  */
-import { passesOn } from '../../lower/index.ts';
 import type { OperatorDefinitionSymbol } from '../../resolve/index.ts';
-import type { Core, CoreApply, CoreDefinition, LoweredOperator } from '../../lower/index.ts';
+import type { Core, CoreDefinition, LoweredOperator } from '../../lower/index.ts';
 import type { Span } from '../../source/index.ts';
 import { Block } from './block.ts';
-import { definesInside } from './expressions.ts';
 import type { ExpressionEmitting } from './emitted.ts';
 import { functionValue } from './function-definitions.ts';
 import type { Doc } from '../../layout/index.ts';
-import { blockOf, callOf, hardLine, join, list, mark } from '../../layout/index.ts';
+import { blockOf, hardLine, join, list, mark } from '../../layout/index.ts';
 import { isLiteral } from './literals.ts';
 import { fileNameOf } from '../text/spans.ts';
 import type { ModuleContext } from '../program/module-context.ts';
-import { quote } from '../text/names.ts';
 import { parameterType } from './calls.ts';
-import { loopingCallsOf, tailCallsOf } from './tail-calls.ts';
-
-/** The checker and `eval` treat a longer recursion as infinite. TLC overflows its stack much earlier. */
-const MOST_ROUNDS = 10_000_000;
+import { loopingCallsOf } from './tail-calls.ts';
+import { emitLoop } from './tail-loops.ts';
 
 export class OperatorEmitter {
   private readonly emitter: ExpressionEmitting;
@@ -157,7 +152,7 @@ export class OperatorEmitter {
       return { symbol: parameter, binding, type: parameterType(parameter, lazy, module) };
     });
     const loopingCalls = loopingCallsOf(definition, module.strictness);
-    if (loopingCalls.length > 0) this.loop(definition, loopingCalls, block);
+    if (loopingCalls.length > 0) emitLoop(definition, loopingCalls, this.emitter, block);
     else {
       const returnLeaf = (leaf: Core, target: Block): void => {
         target.add(['return ', this.emitter.value(leaf, target), ';']);
@@ -189,71 +184,6 @@ export class OperatorEmitter {
       module.annotation(this.resultType(definition)),
       ' ',
       blockOf(block.statements),
-    ]);
-  }
-
-  // --- tail recursion ---
-
-  /** Emits a tail-recursive body as a loop. Each of `calls` assigns the next round's arguments and continues. */
-  private loop(
-    definition: Extract<CoreDefinition, { kind: 'operator' }>,
-    calls: readonly CoreApply[],
-    block: Block,
-  ): void {
-    const { symbol, params, body } = definition;
-    const changing = params.filter((parameter, position) =>
-      calls.some((call) => {
-        const argument = call.args[position];
-        return !passesOn(argument, parameter);
-      }),
-    );
-    const round = new Block(block);
-    const next = changing.map((parameter) => {
-      const outer = block.lookup(parameter);
-      if (outer?.kind !== 'value') throw new Error('emitting: a parameter is not in scope');
-      outer.uses += 1;
-      const variable = block.declare(`next_${outer.text}`);
-      block.add([`let ${variable} = ${outer.text};`]);
-      // Each round has its own parameters, because lazy values may capture them.
-      round.bind(parameter, outer.text);
-      return { parameter, variable, text: outer.text };
-    });
-    this.emitter.emitTo(
-      body,
-      round,
-      (leaf, target) => {
-        if (leaf.kind !== 'apply' || leaf.operator !== symbol) {
-          target.add(['return ', this.emitter.value(leaf, target), ';']);
-          return;
-        }
-        const args = next.map(({ parameter, variable }) => {
-          const argument = leaf.args[params.indexOf(parameter)] as Core;
-          return { variable, value: this.emitter.value(argument, target) };
-        });
-        for (const { variable, value } of args) target.add([`${variable} = `, value, ';']);
-        target.add('continue;');
-      },
-      {
-        structured: (core) => definesInside(core) || tailCallsOf(symbol, core).length > 0,
-        leafReturns: true,
-      },
-    );
-    const constants = next.map(({ variable, text }) => `const ${text} = ${variable};`);
-    const counted = this.module.recursionCounter === undefined ? [] : [`${this.module.recursionCounter};`];
-    const statements = blockOf([...counted, ...constants, ...round.statements]);
-    // A program's loop has no limit. That of the checker and `eval` ends after `MOST_ROUNDS`.
-    if (this.module.typed) {
-      block.add(['for (;;) ', statements]);
-      return;
-    }
-    const count = block.declare('round');
-    block.add([`for (let ${count} = 0; ${count} < ${MOST_ROUNDS}; ${count}++) `, statements]);
-    const endless = quote('The evaluation is nested too deeply. Check for infinite recursion.');
-    const site = this.module.site(body.span);
-    block.add([
-      'return ',
-      callOf(this.module.use('fail'), [quote('stack-overflow'), endless, '[]', site]),
-      ';',
     ]);
   }
 }

@@ -1,4 +1,4 @@
-/** Finds the calls by which a module-level operator can run as a loop. All other recursion uses the stack. */
+/** Finds the calls by which an operator can run as a loop. All other recursion uses the stack. */
 import { isExpression, passesOn } from '../../lower/index.ts';
 import type { Core, CoreApply, CoreOperatorDefinition } from '../../lower/index.ts';
 import type { OperatorDefinitionSymbol } from '../../resolve/index.ts';

@@ -40,9 +40,9 @@ describe('a note names a recursion that uses the stack', () => {
       'Even (Spec.tla:3:27), Odd',
     ],
     [
-      'a tail call in a LET',
+      'an operator in a LET',
       '',
-      'LET RECURSIVE Down(_) Down(n) == IF n = 0 THEN 0 ELSE Down(n - 1) IN Down(Len(log))',
+      'LET RECURSIVE Down(_) Down(n) == IF n = 0 THEN 0 ELSE 1 + Down(n - 1) IN Down(Len(log))',
       'Down',
     ],
     [
@@ -73,6 +73,11 @@ ${sum}
 
 describe('there is no note', () => {
   it.each([
+    [
+      'for a tail call in a LET',
+      '',
+      'LET RECURSIVE Down(_) Down(n) == IF n = 0 THEN 0 ELSE Down(n - 1) IN Down(Len(log))',
+    ],
     [
       'for a tail call that runs as a loop',
       'RECURSIVE Add(_, _) Add(s, n) == IF s = <<>> THEN n ELSE Add(Tail(s), n + Head(s))',
