@@ -378,6 +378,11 @@ export class Hub {
     return this.context.peers.refusalAt(formatAddress(parseAddress(address)));
   }
 
+  /** True if the last connection to `address` has ended or failed, and no later one has succeeded. */
+  isLostAt(address: string): boolean {
+    return this.context.peers.isLostAt(formatAddress(parseAddress(address)));
+  }
+
   /** Calls `listener` whenever a result of `featuresOf` may have changed. Returns a function that unsubscribes. */
   onFeaturesChange(listener: () => void): () => void {
     return this.context.peers.subscribe(listener);

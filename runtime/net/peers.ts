@@ -4,6 +4,7 @@ interface Peer {
   holders: number;
   features: readonly string[] | undefined;
   refusal?: string | undefined;
+  isLost?: boolean;
 }
 
 /** Peers' introductions by address, kept while a link or connection refers to them. */
@@ -29,10 +30,19 @@ export class Peers {
     return this.byAddress.get(address)?.refusal;
   }
 
-  /** Records whether the last attempt to connect failed over credentials. */
-  noteRefusal(address: string, refusal: string | undefined): void {
+  isLostAt(address: string): boolean {
+    return this.byAddress.get(address)?.isLost === true;
+  }
+
+  noteConnected(address: string): void {
     const peer = this.byAddress.get(address);
-    if (peer !== undefined) peer.refusal = refusal;
+    if (peer !== undefined) Object.assign(peer, { isLost: false, refusal: undefined });
+  }
+
+  /** Records that a connection has ended, or an attempt has failed. `refusal` is given if that was over credentials. */
+  noteLoss(address: string, refusal: string | undefined): void {
+    const peer = this.byAddress.get(address);
+    if (peer !== undefined) Object.assign(peer, { isLost: true, refusal });
   }
 
   /** Keeps the entry for `address` until a matching `release`. */

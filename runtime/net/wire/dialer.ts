@@ -208,7 +208,7 @@ export class Dialer {
     this.wantedMilliseconds = undefined;
     if (this.address !== undefined) {
       this.context.warnings.connected(formatAddress(this.address));
-      this.context.peers.noteRefusal(formatAddress(this.address), undefined);
+      this.context.peers.noteConnected(formatAddress(this.address));
     }
     this.establishedMilliseconds = this.context.environment.clock.nowMilliseconds();
     this.current.wire.clearDeadline();
@@ -333,7 +333,7 @@ export class Dialer {
     const refusal = wire.isTlsDemanded ? demand : this.dialled?.refusal;
     if (wire.isTlsDemanded) this.context.warnings.refused(demand);
     this.wasRefused = refusal !== undefined;
-    this.context.peers.noteRefusal(address, refusal);
+    this.context.peers.noteLoss(address, refusal);
     // Without senders, a peer's absence holds up nothing. Discarding its messages has a warning of its own.
     if (!this.isUnattended)
       this.context.warnings.dialFailed(address, this.outageMilliseconds, cause, { failure, refusal });

@@ -19,8 +19,8 @@ export interface Sighting {
   readonly description: Description | undefined;
   /** False if the server could describe itself, but has not done so lately. */
   readonly isCurrent: boolean;
-  /** True if an inquiry has been open for too long. Unlike `isCurrent`, it allows for a first one that is under way. */
-  readonly isOverdue?: boolean;
+  /** True if an inquiry has been open for too long, and the connection is lost. A slow disk only causes the first. */
+  readonly isCutOff?: boolean;
   /** Says why, if the last attempt to connect failed over either side's credentials. */
   readonly refusal?: string | undefined;
 }
@@ -94,8 +94,9 @@ export class Inquirer {
       return { version: features.includes(versionFeature) ? 2 : 1, description: undefined, isCurrent: true };
     const { description, isOverdue = false } = this.watches.get(address) ?? {};
     const refusal = this.hub.refusalAt(address);
+    const isCutOff = isOverdue && this.hub.isLostAt(address);
     const isCurrent = description !== undefined && !isOverdue && refusal === undefined;
-    return { version: features === undefined ? undefined : 3, description, isCurrent, isOverdue, refusal };
+    return { version: features === undefined ? undefined : 3, description, isCurrent, isCutOff, refusal };
   }
 
   /** Asks all addresses at once. Returns a test of whether one has answered since. */

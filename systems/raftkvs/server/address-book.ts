@@ -82,12 +82,12 @@ export class AddressBook {
     return description?.id === id ? description : undefined;
   }
 
-  /** False until a connection to this server has succeeded, and again while it leaves our inquiries unanswered. */
+  /** False until a connection to this server has succeeded, and again once it has been lost for a while. */
   canReach(id: number): boolean {
     const addresses = this.server(id);
     if (addresses === undefined) return false;
-    const { version, isOverdue } = this.inquirer.at(addresses.mailboxAddr);
-    return version !== undefined && isOverdue !== true;
+    const { version, isCutOff } = this.inquirer.at(addresses.mailboxAddr);
+    return version !== undefined && isCutOff !== true;
   }
 
   close(): void {

@@ -271,7 +271,7 @@ export const raftkvsServerMutants: readonly CodeMutant[] = [
     name: 'ready-with-one-way-link',
     promise: 'A follower that its leader does not hear is not ready.',
     file: 'systems/raftkvs/server/address-book.ts',
-    edit: [' && isOverdue !== true', ''],
+    edit: [' && isCutOff !== true', ''],
     caughtBy: [
       [
         'systems/raftkvs/incarnation-guard.test.ts',
