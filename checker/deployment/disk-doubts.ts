@@ -40,7 +40,8 @@ function openingCaveat(
   earlier: Release,
   later: Release,
 ): string | undefined {
-  const [oldModule, newModule] = [earlier.model.name, later.model.name];
+  const oldModule = earlier.model.name;
+  const newModule = later.model.name;
   const { name } = to.binding.variable;
   const isGuarded = from.isNamedByNode && to.isNamedByNode;
   const problem = `A node that has stored ${name} ${isGuarded ? 'refuses to start' : 'cannot read it'}`;
@@ -50,7 +51,8 @@ function openingCaveat(
     return `${problem}, because ${from.model} is now ${to.model}. It assumes that the program starts it anew, under another name`;
   if (from.isOwnElement !== to.isOwnElement)
     return `${problem}, because it holds ${partOf(from)}, and now needs ${partOf(to)}. It assumes that a host converts the value`;
-  const [oldCrdt, newCrdt] = [crdtKindOf(earlier, from.binding), crdtKindOf(later, to.binding)];
+  const oldCrdt = crdtKindOf(earlier, from.binding);
+  const newCrdt = crdtKindOf(later, to.binding);
   if (oldCrdt?.isDurable === true && (newCrdt?.isDurable !== true || oldCrdt.type !== newCrdt.type))
     return `The stored CRDT ${name} is not opened, because its type or its durability has changed. It assumes that the program starts it anew, under another name`;
   if (isGuarded && oldModule !== newModule)

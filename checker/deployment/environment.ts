@@ -100,7 +100,8 @@ export class Environment {
   private link(from: Binding | undefined, to: Binding): void {
     if (from === undefined || this.links.some(([a, b]) => a.slot === from.slot || b.slot === to.slot)) return;
     // A CRDT that changes its type or its durability does not get its earlier state.
-    const [before, now] = [crdtKindOf(this.earlier, from), crdtKindOf(this.later, to)];
+    const before = crdtKindOf(this.earlier, from);
+    const now = crdtKindOf(this.later, to);
     if (before?.type !== now?.type || before?.isDurable !== now?.isDurable) return;
     const old = copiesOf(this.earlier, from);
     const copies = copiesOf(this.later, to);

@@ -44,17 +44,15 @@ export function confirmRenaming(
 
 /** The sentences for the verdict, on the effects that the new model no longer knows. */
 export function lostEffectCaveats(step: DeploymentStep): readonly string[] {
-  return step.pairs.flatMap(([from, to]) => {
-    if (![...tasksOf(step.later, to).values()].some(hasEffects)) return [];
-    const successors = successorsOf(step, from, to);
-    const lost = [...tasksOf(step.earlier, from)].filter(
-      ([name, task]) => hasEffects(task) && !successors.has(name),
-    );
-    return lost.map(
+  const newTasks = allTasksOf(step.later).map(([, task]) => task);
+  if (!newTasks.some(hasEffects)) return [];
+  const places = new Set<string | undefined>(newTasks.map(placeOf));
+  return allTasksOf(step.earlier)
+    .filter(([, task]) => hasEffects(task) && !places.has(placeAfter(step, task)))
+    .map(
       ([name]) =>
-        `The new spec lacks the task ${name}, and forgets its effects. It assumes that no other task repeats them`,
+        `The new model has no place for the task ${name}, and forgets its effects. It assumes that no other task repeats them`,
     );
-  });
 }
 
 /** By the name of an earlier task, that of the new one which carries it on. */
@@ -62,11 +60,19 @@ function successorsOf(step: DeploymentStep, from: Process, to: Process): Readonl
   const byPlace = new Map([...tasksOf(step.later, to)].map(([name, task]) => [placeOf(task), name]));
   const successors = new Map<string, string>();
   for (const [name, task] of tasksOf(step.earlier, from)) {
-    const slot = step.environment.slotAfter(task.slot);
-    const successor = slot === undefined ? undefined : byPlace.get(placeOf({ ...task, slot }));
+    const successor = byPlace.get(placeAfter(step, task) ?? '');
     if (successor !== undefined) successors.set(name, successor);
   }
   return successors;
+}
+
+function placeAfter({ environment }: DeploymentStep, task: Task): string | undefined {
+  const slot = environment.slotAfter(task.slot);
+  return slot === undefined ? undefined : placeOf({ ...task, slot });
+}
+
+function allTasksOf(release: Release): readonly (readonly [name: string, task: Task])[] {
+  return release.processes.flatMap((process) => [...tasksOf(release, process)]);
 }
 
 export function tasksOf({ initial }: Release, process: Process): ReadonlyMap<string, Task> {

@@ -255,7 +255,16 @@ describe('the check of a deployment', () => {
 
     it('names the lost effects if migrate starts the call again', async () => {
       const { message } = await deployed(map(1), map(2), () => ({ label: 'a', tasks: [] }));
-      expect(message).toContain('lacks the task pay[1], and forgets its effects');
+      expect(message).toContain('the task pay[1], and forgets its effects');
+    });
+
+    it('names them also if the call moves to another process', async () => {
+      const moved = `archetype A() variables r; { a: skip; b: skip; }
+        archetype B(ref pay) { c: pay := 1; }
+        process (P = 1) == instance A();
+        process (Q = 2) == instance B(NewTaskWithEffects({Ok(1)})) mapping @1 via Task;`;
+      const { message } = await deployed(single, moved, () => ({ tasks: [] }));
+      expect(message).toContain('the task pay, and forgets its effects');
     });
   });
 

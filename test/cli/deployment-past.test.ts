@@ -9,7 +9,8 @@ const identity = (stored: StoredState): StoredState => stored;
 
 /** Adds a release between old/s.tla and s.tla, made from the old one. Returns the options of the chain. */
 function chainIn(folder: string, ...edits: (readonly [string, string])[]) {
-  const [oldest, middle] = [join(folder, 'old/s.tla'), join(folder, 'middle/s.tla')];
+  const oldest = join(folder, 'old/s.tla');
+  const middle = join(folder, 'middle/s.tla');
   mkdirSync(join(folder, 'middle'));
   writeFileSync(
     middle,

@@ -296,7 +296,7 @@ export const redeploymentMutants: readonly CodeMutant[] = [
     name: 'lost-effects-unnamed',
     promise: 'The verdict names a task whose effects the new model forgets.',
     file: 'checker/deployment/lost-effects.ts',
-    edit: ['hasEffects(task) && !successors.has(name)', 'false'],
+    edit: ['hasEffects(task) && !places.has(placeAfter(step, task))', 'false'],
     caughtBy: [['cli/check-deployment.test.ts', 'names the lost effects if migrate starts the call again']],
   },
   {
