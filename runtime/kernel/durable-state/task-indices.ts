@@ -6,7 +6,6 @@
 import { makeTupleFrom } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import type { ArchetypeInterface, MPCalArchetype } from '../archetype.ts';
-import { reasonOf } from '../errors.ts';
 import { parseTaskName } from './tasks.ts';
 
 /**
@@ -26,9 +25,9 @@ export function taskIndexDoubts(
       const index = indices.length === 1 ? (indices[0] as Value) : makeTupleFrom([...indices]);
       if (type === undefined || type.accepts(index)) return [];
       return `migrate has kept the running task ${name}, which is outside the @indices of ${parameter}. A read under another index would block for ever, so rename it in tasks`;
-    } catch (error) {
-      // The type may need a constant that the program does not.
-      return `the indices of the running task ${name} were not tested: ${reasonOf(error)}`;
+    } catch {
+      // The type may need a constant that the program does not, and a right host must get no warning for that.
+      return [];
     }
   });
 }

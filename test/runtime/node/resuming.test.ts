@@ -171,7 +171,7 @@ it('a node warns of a running task whose index migrate has forgotten', async () 
         process (Trip = 1) == instance ATrip([k \in {"${kind}"} |-> NewTask({Ok(1)})]) mapping @1[_] via Task;
       } *)
       ====`;
-    return (await loadCompiled('trip', text))['newATrip'] as Factory;
+    return ((await loadCompiled('trip', text)) as Record<'newATrip', Factory>).newATrip;
   };
   const warningsOf = async (
     storage: rt.MemoryStorage,
