@@ -204,7 +204,9 @@ export class ProcedureAssembly {
       const symbol = this.context.spec.bindings.references.get(argument);
       const isOwn =
         symbol !== undefined && caller.variables.has(symbol) && !this.context.ofProcesses.has(symbol);
-      if (argument.kind === 'refArgument' && isOwn)
+      // pcal.trans leaves the caller's parameters as they are, and each copy of a procedure has its own.
+      const isKept = symbol?.kind === 'archetypeParameter' && this.context.activations === undefined;
+      if (argument.kind === 'refArgument' && isOwn && !isKept)
         this.context.reportUnsupported(
           argument.span,
           `This tail call discards the stack frame that holds ${argument.name.text}.`,
@@ -289,7 +291,7 @@ export class ProcedureAssembly {
       this.context.reportUnsupported(
         declared.span,
         `The PlusCal form stores ${field} in activation records, so definitions after the algorithm cannot refer to it.`,
-        'Put a label before each call that saves a changed variable, and do not pass references to locals in recursive calls.',
+        'Put a label before each call that saves a changed variable. Do not pass references to locals in recursive calls, or read them in initial values.',
       );
   }
 

@@ -39,7 +39,7 @@ function randomAlgorithm(seed: number): string {
       const ending = pick([
         '',
         `if (fuel > 0) { ${call(variables)}; goto ${name}${position + 1}; };`,
-        `if (fuel > 0) { ${call(hasPlusCalForm(seed) ? ['a', 'b'] : variables)}; return; };`,
+        `if (fuel > 0) { ${call(hasPlusCalForm(seed) ? ['a', 'b', ...(seed % 3 === 0 ? ['value'] : [])] : variables)}; return; };`,
       ]);
       return `${name}${position}: await gate; ${update} sum := (31 * sum + ${number()}) % 1000003; ${ending}`;
     });
