@@ -57,6 +57,7 @@ export { initialConfigText, requirementsOf } from './plan/initial-config.ts';
 export { ProfiledModel } from './profiled-model.ts';
 export { Phase, during, formulaActivity, newProfileMemory, stepActivity } from './profiler.ts';
 export type { Activity, ProfileMemory, SlowCause, SlowReason } from './profiler.ts';
+export { adoptedField } from './machine/calls.ts';
 export type { Placement } from './machine/placement.ts';
 export { capacitiesOf, isInBytes } from './plan/capacities.ts';
 export { changesMemory } from './plan/program-plan.ts';

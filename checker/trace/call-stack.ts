@@ -7,6 +7,7 @@ import {
   toTlaString,
 } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
+import { adoptedField } from '../model/index.ts';
 import type { Change } from './difference.ts';
 
 function isFrame(value: Value): value is TlaRecord {
@@ -26,10 +27,14 @@ function frameText(frame: TlaRecord): string {
     { length: frame.size },
     (_, at) => [String(frame.keyAt(at)), frame.valueAt(at)] as const,
   )
-    .filter(([name, value]) => name !== 'procedure' && name !== 'pc' && value !== defaultInitValue)
+    .filter(
+      ([name, value]) => !['procedure', 'pc', adoptedField].includes(name) && value !== defaultInitValue,
+    )
     .map(([name, value]) => `${name} = ${toTlaString(value)}`);
   const restores = saved.length === 0 ? '' : `, restores ${saved.join(', ')}`;
-  return `${frame.get('procedure')} (returns to ${frame.get('pc')}${restores})`;
+  const adopted = frame.get(adoptedField);
+  const keeps = adopted === undefined ? '' : `, refers to ${toTlaString(adopted)} of a caller that has ended`;
+  return `${frame.get('procedure')} (returns to ${frame.get('pc')}${restores}${keeps})`;
 }
 
 /** The text of a variable. It is TLA+, except for a stack with pending calls. */

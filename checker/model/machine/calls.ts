@@ -19,7 +19,7 @@ import { PlainReference, partsOfArgument, withTarget } from './reference.ts';
 import { WholeTarget } from './target.ts';
 
 /** The field of a frame that has its adopted values. It is a keyword, so no variable has that name. */
-const adoptedField = 'variables';
+export const adoptedField = 'variables';
 
 /**
  * Runs procedure calls as pcal.trans translates them. The stack has one record for each pending activation, with the

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { validateTrace } from '../../../checker/index.ts';
 import { Random } from '../../../checker/model/index.ts';
+import { variableText } from '../../../checker/trace/index.ts';
 import { pluscalOf } from '../../../compiler/pluscal/index.ts';
 import { Source } from '../../../compiler/source/index.ts';
 import * as rt from '../../../runtime/index.ts';
@@ -112,6 +113,20 @@ it.each(Array.from({ length: count }, (_, offset) => firstSeed + offset))(
     else expect(diagnostics.map(({ code }) => code)).toContain('MP801');
   },
 );
+
+it('a trace shows a variable that only a reference keeps', async () => {
+  const text = spec(
+    `procedure Last(ref n) { l: assert n = 0; return; }
+    procedure First() variables own = 7; { f: call Last(ref own); return; }
+    archetype A() { a: call First(); }
+    process (Main = 1) == instance A();`,
+  );
+  const { trace } = await checked(text, '');
+  const stack = trace?.states.at(-1)?.values.get('stack') as rt.Value;
+  expect(variableText('stack', stack)).toBe(
+    '<<<<Last (returns to Done, refers to <<7>> of a caller that has ended)>>>>',
+  );
+});
 
 it('says why an initial value of a procedure fails before any call', async () => {
   const doubling = (parameter: string): string =>
