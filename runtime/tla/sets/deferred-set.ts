@@ -1,3 +1,5 @@
+import { TlaEvaluationError } from '../errors.ts';
+import { countLazyValue } from '../lazy-count.ts';
 import { EnumeratedSet } from './enumerated-set.ts';
 import { TlaSet, hideClass } from './set.ts';
 import type { Site } from '../site.ts';
@@ -6,6 +8,9 @@ import { Kind } from '../value.ts';
 
 /** Combining or filtering a larger set is deferred until something needs more than a membership test. */
 const DEFERRED_ABOVE = 1 << 16;
+
+/** A loop such as `free := free \ {n}` defers one set on top of another. A much longer chain would overflow the stack. */
+const MOST_LEVELS = 256;
 
 /** The operations behind a deferred set. */
 export interface Deferred {
@@ -19,6 +24,8 @@ export interface Deferred {
   elementAt?(position: number): Value;
   /** Absent for a set that is not a combination of others. */
   readonly combines?: readonly [operator: 'UNION' | '\\cup' | '\\cap' | '\\', ...sets: TlaSet[]];
+  /** The set of which this one is a filter. */
+  readonly filters?: TlaSet;
 }
 
 /** A finite set that tests membership without enumerating. Any other operation enumerates it, once. */
@@ -27,42 +34,61 @@ export class DeferredSet extends TlaSet {
     hideClass(this);
   }
 
-  readonly #deferred: Deferred;
-  #evaluated: EnumeratedSet | null;
+  /** The operations are dropped once the set is listed, because they hold on to all its operands. */
+  #contents: Deferred | EnumeratedSet;
+  /** The length of the longest chain of deferred sets that ends in this one. */
+  readonly #level: number;
 
   constructor(deferred: Deferred) {
     super(Kind.LazySet);
-    this.#deferred = deferred;
-    this.#evaluated = null;
+    this.#contents = deferred;
+    const operands = deferred.combines?.slice(1) ?? [deferred.filters];
+    const levels = operands.map((set) => (set instanceof DeferredSet && set.isDeferred ? set.#level : 0));
+    this.#level = 1 + levels.reduce((a, b) => Math.max(a, b), 0);
+    countLazyValue();
+    if (this.#level % MOST_LEVELS === 0) this.#listIfPossible();
+  }
+
+  #listIfPossible(): void {
+    try {
+      this.evaluated();
+    } catch (error) {
+      if (!(error instanceof TlaEvaluationError)) throw error;
+    }
+  }
+
+  get #deferred(): Deferred | undefined {
+    return this.#contents instanceof EnumeratedSet ? undefined : this.#contents;
   }
 
   evaluated(): EnumeratedSet {
-    return (this.#evaluated ??= this.#deferred.list());
+    if (!(this.#contents instanceof EnumeratedSet)) this.#contents = this.#contents.list();
+    return this.#contents;
   }
 
   /** The operator and the operands of a set that has not been listed. */
   get combines(): Deferred['combines'] {
-    return this.#evaluated === null ? this.#deferred.combines : undefined;
+    return this.#deferred?.combines;
   }
 
   override get isDeferred(): boolean {
-    return this.#evaluated === null;
+    return this.#deferred !== undefined;
   }
 
   override get size(): number {
-    return this.#deferred.size?.() ?? this.evaluated().size;
+    return this.#deferred?.size?.() ?? this.evaluated().size;
   }
 
   override get listed(): readonly Value[] | null {
-    return this.#evaluated === null ? null : this.#evaluated.listed;
+    return this.isDeferred ? null : this.evaluated().listed;
   }
 
   override has(x: Value, at?: Site): boolean {
-    return this.#evaluated === null ? this.#deferred.has(x, at) : this.#evaluated.has(x, at);
+    return this.#contents.has(x, at);
   }
 
   override elementAt(position: number): Value {
-    return this.#deferred.elementAt?.(position) ?? this.evaluated().elementAt(position);
+    return this.#deferred?.elementAt?.(position) ?? this.evaluated().elementAt(position);
   }
 
   override some(visit: (x: Value) => boolean): boolean {
@@ -86,11 +112,11 @@ export class DeferredSet extends TlaSet {
   }
 
   override toString(): string {
-    return this.#evaluated === null ? this.describe() : this.#evaluated.toString();
+    return this.describe();
   }
 
   protected override describe(): string {
-    return this.#deferred.describe();
+    return this.#deferred?.describe() ?? this.evaluated().toString();
   }
 }
 

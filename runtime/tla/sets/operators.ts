@@ -294,6 +294,7 @@ export function setFilter(set: Value, predicate: (x: Value) => Value, at?: Site,
 function lazilyFiltered(base: TlaSet, predicate: (x: Value) => Value, at?: Site): TlaSet {
   if (isInfinite(base)) return new FilteredSet(base, (x) => isTrue(predicate(x), FILTER, at));
   return new DeferredSet({
+    filters: base,
     has: (x, place) => base.has(x, place) && isTrue(predicate(x), FILTER, at),
     list: () => {
       // Filtering each member of a union avoids keeping and sorting the elements that fail.
