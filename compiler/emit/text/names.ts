@@ -121,6 +121,7 @@ export function quote(text: string): string {
 /** The properties that every frame has, which a variable of the spec must not overwrite. */
 const takenFields: ReadonlySet<string> = new Set([
   ...Object.getOwnPropertyNames(Object.prototype),
+  'calledFrom',
   'caller',
   'returnLabel',
 ]);
