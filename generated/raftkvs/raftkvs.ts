@@ -21690,9 +21690,11 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                   if (inDomain(from_, watchers, $OnWatch_d359, $OnWatch_b829) &&
                     isSameRequest(iface, applyFunction(watchers, from_, $OnWatch_ae0d), m)) {
                     // due := due \o RequestsOf(watchers, clients, watched)  (macro Release)
+                    const watchers_2 = watchers;
+                    const watched_2 = watched;
                     due = concat(
                       due,
-                      requestsOf(iface, watchers, makeSet([from_], $OnWatch_0f1d), watched),
+                      requestsOf(iface, watchers_2, makeSet([from_], $OnWatch_0f1d), watched_2),
                       $Release_4f28
                     );
                     // watchers := WithoutKeys(watchers, clients)
@@ -21729,9 +21731,11 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                         $OnWatch_6cc1
                       )) {
                         // due := due \o RequestsOf(watchers, clients, watched)  (macro Release)
+                        const watchers_2 = watchers;
+                        const watched_2 = watched;
                         due = concat(
                           due,
-                          requestsOf(iface, watchers, domain(watchers, $OnWatch_d359$3), watched),
+                          requestsOf(iface, watchers_2, domain(watchers_2, $OnWatch_d359$3), watched_2),
                           $Release_4f28
                         );
                         // watchers := WithoutKeys(watchers, clients)
@@ -22046,9 +22050,11 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                   );
                 }
                 // due := due \o RequestsOf(watchers, clients, watched)  (macro Release)
+                const watchers_2 = watchers;
+                const watched_2 = watched;
                 due = concat(
                   due,
-                  requestsOf(iface, watchers, domain(watchers, $ReleaseClients_d359), watched),
+                  requestsOf(iface, watchers_2, domain(watchers_2, $ReleaseClients_d359), watched_2),
                   $Release_4f28
                 );
                 // watchers := WithoutKeys(watchers, clients)
@@ -22252,9 +22258,16 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                                 );
                               }
                               // due := due \o RequestsOf(watchers, clients, watched)  (macro Release)
+                              const watchers_2 = watchers;
+                              const watched_2 = watched;
                               due = concat(
                                 due,
-                                requestsOf(iface, watchers, domain(watchers, $ReleaseClients_d359), watched),
+                                requestsOf(
+                                  iface,
+                                  watchers_2,
+                                  domain(watchers_2, $ReleaseClients_d359),
+                                  watched_2
+                                ),
                                 $Release_4f28
                               );
                               // watchers := WithoutKeys(watchers, clients)
@@ -22823,9 +22836,11 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     );
                   }
                   // due := due \o RequestsOf(watchers, clients, watched)  (macro Release)
+                  const watchers_2 = watchers;
+                  const watched_2 = watched;
                   due = concat(
                     due,
-                    requestsOf(iface, watchers, domain(watchers, $ReleaseClients_d359), watched),
+                    requestsOf(iface, watchers_2, domain(watchers_2, $ReleaseClients_d359), watched_2),
                     $Release_4f28
                   );
                   // watchers := WithoutKeys(watchers, clients)
@@ -24182,9 +24197,11 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       if (notEquals(domain(watchers, $ServeWatchers_d359), emptySet, $ServeWatchers_c5b9) &&
         asBoolean(isHandingOver, $ServeWatchers_b67f)) {
         // due := due \o RequestsOf(watchers, clients, watched)  (macro Release)
+        const watchers_2 = watchers;
+        const watched_2 = watched;
         due = concat(
           due,
-          requestsOf(iface, watchers, domain(watchers, $ServeWatchers_d359$2), watched),
+          requestsOf(iface, watchers_2, domain(watchers_2, $ServeWatchers_d359$2), watched_2),
           $Release_4f28
         );
         // watchers := WithoutKeys(watchers, clients)
@@ -24222,12 +24239,15 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
             if (!isSwept_2 || lessThan(lastIndex(iface, trail), index, $Observe_c373)) {
               // with (news = latest, woken = Touched(watchers, news, xsm))  (macro Advance)
               {
-                const news = lazy(() => newsSince(iface, watched, xsm));
+                const watched_2 = watched;
+                const news = lazy(() => newsSince(iface, watched_2, xsm));
                 const woken = touched$lazy(iface, watchers, news, () => xsm);
                 // if (woken # {}) { Release(woken); }
                 if (notEquals(woken, emptySet, $Advance_7673)) {
                   // due := due \o RequestsOf(watchers, clients, watched)  (macro Release)
-                  due = concat(due, requestsOf(iface, watchers, woken, watched), $Release_4f28);
+                  const watchers_2 = watchers;
+                  const watched_3 = watched;
+                  due = concat(due, requestsOf(iface, watchers_2, woken, watched_3), $Release_4f28);
                   // watchers := WithoutKeys(watchers, clients)
                   watchers = withoutKeys(iface, watchers, woken);
                 }
@@ -24244,7 +24264,9 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 // if (late # {}) { Release(late); }
                 if (notEquals(late, emptySet, $Advance_10c8)) {
                   // due := due \o RequestsOf(watchers, clients, watched)  (macro Release)
-                  due = concat(due, requestsOf(iface, watchers, late, watched), $Release_4f28);
+                  const watchers_2 = watchers;
+                  const watched_2 = watched;
+                  due = concat(due, requestsOf(iface, watchers_2, late, watched_2), $Release_4f28);
                   // watchers := WithoutKeys(watchers, clients)
                   watchers = withoutKeys(iface, watchers, late);
                 }
@@ -24284,7 +24306,9 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 // if (woken # {}) { Release(woken); }
                 if (notEquals(woken, emptySet, $Advance_7673)) {
                   // due := due \o RequestsOf(watchers, clients, watched)  (macro Release)
-                  due = concat(due, requestsOf(iface, watchers, woken, watched), $Release_4f28);
+                  const watchers_2 = watchers;
+                  const watched_3 = watched;
+                  due = concat(due, requestsOf(iface, watchers_2, woken, watched_3), $Release_4f28);
                   // watchers := WithoutKeys(watchers, clients)
                   watchers = withoutKeys(iface, watchers, woken);
                 }
@@ -24301,7 +24325,9 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 // if (late # {}) { Release(late); }
                 if (notEquals(late, emptySet, $Advance_10c8)) {
                   // due := due \o RequestsOf(watchers, clients, watched)  (macro Release)
-                  due = concat(due, requestsOf(iface, watchers, late, watched), $Release_4f28);
+                  const watchers_2 = watchers;
+                  const watched_3 = watched;
+                  due = concat(due, requestsOf(iface, watchers_2, late, watched_3), $Release_4f28);
                   // watchers := WithoutKeys(watchers, clients)
                   watchers = withoutKeys(iface, watchers, late);
                 }

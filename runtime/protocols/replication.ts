@@ -1343,7 +1343,8 @@ function AReplica_serve(iface: ArchetypeInterface, frame: AReplicaFrame): number
           // if (s.promised = NoBallot)
           if (equals(fieldOf(s, 'promised', $Obey_0430), noBallot(iface), $Obey_b343)) {
             // audience := Authors(s.entry)
-            audience = authors$lazy(iface, lazy(() => fieldOf(s, 'entry', $Obey_36ab)));
+            const s_2 = s;
+            audience = authors$lazy(iface, lazy(() => fieldOf(s_2, 'entry', $Obey_36ab)));
             // timer := "reset"
             if (!iface.write(frame.timer, 'reset')) return BLOCKED;
           }
@@ -1721,13 +1722,12 @@ function AReplica_serve(iface: ArchetypeInterface, frame: AReplicaFrame): number
           // best := NoVote
           best = noVote(iface);
           // claims := {c \in claims : c.life # s.promised.life}
-          const s_2 = s;
           const claims_2 = claims;
           claims = setFilter(
             claims_2,
             (c) => notEquals(
               fieldOf(c, 'life', $Promise__9441),
-              fieldOf(fieldOf(s_2, 'promised', $Promise__0430$2), 'life', $Promise__8957),
+              fieldOf(fieldOf(s, 'promised', $Promise__0430$2), 'life', $Promise__8957),
               $Promise__d7a3
             ),
             $Promise__b5c9

@@ -7,6 +7,7 @@ export * from './equality.ts';
 export { fail, failAssertion } from './errors.ts';
 export * from './fused.ts';
 export * from './integers.ts';
+export * from './completion.ts';
 export * from './lazy.ts';
 export { defaultInitValue } from './model-value.ts';
 export * from './removals.ts';

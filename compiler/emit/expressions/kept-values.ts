@@ -13,6 +13,7 @@ import { anyCore, definitionUsedBy } from '../../lower/index.ts';
 import type { Block } from './block.ts';
 import { atLeast, level } from './emitted.ts';
 import type { ExpressionEmitting } from './emitted.ts';
+import { lastingValue } from './lazy-values.ts';
 import type { Doc } from '../../layout/index.ts';
 import { callOf } from '../../layout/index.ts';
 
@@ -23,7 +24,8 @@ const builders: ReadonlySet<string> = new Set(['setFilter', 'setMap', 'function'
 export function keptValue(core: Core, emitter: ExpressionEmitting, block: Block): Doc {
   const isCostly = anyCore(core, (node) => builders.has(node.kind) || definitionUsedBy(node) !== undefined);
   // A nested read may go through a mapping macro that makes choices.
-  if (!isCostly || anyCore(core, ({ kind }) => kind === 'nestedRead')) return emitter.value(core, block);
+  if (!isCostly || anyCore(core, ({ kind }) => kind === 'nestedRead'))
+    return lastingValue(core, emitter, block);
   const choices = `${block.use('iface')}.choices`;
   const value = atLeast(emitter.emitSelfContained(core, block), level.conditional);
   return [`${choices}.recall() ?? `, callOf(`${choices}.keep`, [value])];

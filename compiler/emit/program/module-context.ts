@@ -21,12 +21,13 @@ import { LineAnchors } from './line-anchors.ts';
 import { SiteTable } from './site-table.ts';
 import { standardFunctionsIn } from '../expressions/standard-operators.ts';
 import type { StateEmitting } from '../expressions/state-emitting.ts';
+import { LazyValues } from '../expressions/lazy-values.ts';
 import { Strictness } from '../expressions/strictness.ts';
 import { StaticTypes } from '../expressions/static-types.ts';
 
 /** Names of the runtime that the emitter itself uses. */
 const runtimeValues = [
-  'BLOCKED', 'DONE', 'applyFunction', 'asBoolean', 'asSet', 'bigUnion', 'Bool', 'cartesianProduct', 'choose', 'countWhere',
+  'BLOCKED', 'DONE', 'applyFunction', 'asBoolean', 'asSet', 'bigUnion', 'Bool', 'cartesianProduct', 'choose', 'completed', 'countWhere',
   'defaultInitValue', 'difference', 'differenceWith', 'domain', 'elementAt', 'elementCount', 'elements', 'emptySet', 'emptyTuple', 'environmentVariable', 'equals',
   'evaluatedEarly', 'except', 'exceptPath', 'exists', 'fail', 'failAssertion', 'fieldOf', 'forAll', 'Frame', 'functionSet', 'inDomain',
   'inFiltered', 'inInterval',
@@ -66,6 +67,7 @@ export class ModuleContext {
   readonly typed: boolean;
   readonly sites: SiteTable;
   readonly strictness: Strictness;
+  readonly lazyValues: LazyValues;
   readonly types: StaticTypes;
   /** All definitions that the code may use, including those of LETs. */
   readonly definitions: Definitions;
@@ -123,6 +125,7 @@ export class ModuleContext {
     this.sites = new SiteTable(anchors);
     this.definitions = definitions;
     this.strictness = new Strictness(definitions, all);
+    this.lazyValues = new LazyValues(definitions, this.strictness);
     this.types = new StaticTypes(definitions);
     this.constants = constants.filter((constant) => constant.arity === 0);
     this.constantOperators = constants.filter((constant) => constant.arity > 0);

@@ -32,6 +32,7 @@ import { unavailableOperators } from './availability.ts';
 import { Block } from '../expressions/block.ts';
 import { archetypeExpressions, collectDefinitions, expressionsIn } from '../definitions.ts';
 import { ExpressionEmitter } from '../expressions/expressions.ts';
+import { lastingValue } from '../expressions/lazy-values.ts';
 import { FactoryEmitter, factoryNames } from './factories.ts';
 import { ModelFunctionEmitter } from './model-function.ts';
 import type { Doc } from '../../layout/index.ts';
@@ -451,8 +452,17 @@ class ModuleEmitter {
     if (preAmble === undefined) return undefined;
     const { module } = this;
     const block = new Block(undefined, module.isTaken);
+    const kept = new Set(
+      body.variables.flatMap(({ initial }) =>
+        initial ? [...module.lazyValues.namesKeptBy(initial.value)] : [],
+      ),
+    );
     const bindField = (symbol: { readonly name: string }): void => {
-      block.bind(symbol, `${block.use('frame')}.${fieldNameFor(symbol.name)}`);
+      const field = `${block.use('frame')}.${fieldNameFor(symbol.name)}`;
+      // A lazy value needs a copy, because the steps change the frame.
+      const text = kept.has(symbol) ? block.declare(symbol.name) : field;
+      if (text !== field) block.add(`const ${text} = ${field};`);
+      block.bind(symbol, text);
     };
     body.params.forEach(bindField);
     let choices = 0;
@@ -483,7 +493,7 @@ class ModuleEmitter {
     const { symbol, initial } = variable;
     if (initial === undefined) return;
     const span = symbol.span ?? initial.value.span;
-    const value = this.emitter.value(initial.value, block);
+    const value = lastingValue(initial.value, this.emitter, block);
     const field = `frame.${fieldNameFor(symbol.name)}`;
     if (initial.relation === '=') {
       block.add(mark(span, [`${field} = `, value, ';']));

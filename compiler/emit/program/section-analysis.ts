@@ -2,12 +2,14 @@
  * Questions that sections.ts asks about steps and expressions: which names they read, which variables they assign, and
  * what they certainly evaluate.
  */
-import type { Core, CoreArgument, Step } from '../../lower/index.ts';
-import { anyCore, coreNodes } from '../../lower/index.ts';
+import type { Core, CoreArgument, Section, Step } from '../../lower/index.ts';
+import { anyCore, coreNodes, mentionsAny } from '../../lower/index.ts';
 import type { Block, ValueBinding } from '../expressions/block.ts';
 import { specialNames } from '../expressions/block.ts';
 import { stepExpressions, stepsWithin } from '../definitions.ts';
 import type { Doc } from '../../layout/index.ts';
+import type { LazyValues } from '../expressions/lazy-values.ts';
+import { hasNestedRead } from '../time/timed-expressions.ts';
 import type { Strictness } from '../expressions/strictness.ts';
 import type { StateSymbol } from './section-context.ts';
 
@@ -105,23 +107,33 @@ export function certainlyEvaluates(steps: readonly Step[], symbol: object, stric
   return false;
 }
 
-/** True if the value may be a lazy function or set, whose body runs after the statement that creates it. */
-export function mayBeLazy(node: CoreArgument): boolean {
-  switch (node.kind) {
-    case 'function':
-    case 'setFilter':
-    case 'setMap':
-      return true;
-    case 'let':
-      return node.definitions.some(({ kind }) => kind === 'function');
-    default:
-      return false;
-  }
+/** True if a lazy value that the steps build may read the name of a `with`, directly or through a further `with`. */
+export function isKeptByLazyValue(symbol: object, steps: readonly Step[], lazyValues: LazyValues): boolean {
+  return stepsWithin(steps).some(
+    (step) =>
+      stepExpressions(step).some((core) => lazyValues.namesKeptBy(core).has(symbol)) ||
+      (step.kind === 'bind' &&
+        mentionsAny(step.value, new Set([symbol])) &&
+        isKeptByLazyValue(step.symbol, step.body, lazyValues)),
+  );
+}
+
+/** True if the steps read or write a resource. */
+export function hasAccess(steps: readonly Step[]): boolean {
+  return stepsWithin(steps).some(
+    (step) => step.kind === 'read' || step.kind === 'write' || stepExpressions(step).some(hasNestedRead),
+  );
 }
 
 /** The variables that steps assign. */
 export function assignedIn(steps: readonly Step[]): ReadonlySet<object> {
   return new Set(stepsWithin(steps).flatMap((step) => (step.kind === 'set' ? [step.target] : [])));
+}
+
+/** The variables that this step assigns, or one that follows it in the text of the section. */
+export function assignedFrom(step: Step, section: Section): ReadonlySet<object> {
+  const all = stepsWithin(section.body);
+  return new Set(all.slice(all.indexOf(step)).flatMap((each) => (each.kind === 'set' ? [each.target] : [])));
 }
 
 /** True if the steps only continue at the next label, without a `goto`. */

@@ -14,6 +14,7 @@ import type { ArchetypeParameterSymbol } from '../../resolve/index.ts';
 import type { Span } from '../../source/index.ts';
 import type { Block } from '../expressions/block.ts';
 import type { ExpressionEmitting } from '../expressions/emitted.ts';
+import { lastingValue } from '../expressions/lazy-values.ts';
 import type { Doc } from '../../layout/index.ts';
 import { blockOf, callOf, list } from '../../layout/index.ts';
 import type { ModuleContext } from './module-context.ts';
@@ -82,7 +83,7 @@ function callInModel(
     if (argument.kind === 'reference') doc = slots.forwardReference(argument.parameter, block);
     else if (argument.kind === 'variable') doc = slots.referenceTo(argument.variable, block);
     else {
-      const given = caller.emitter.value(argument.value, block);
+      const given = lastingValue(argument.value, caller.emitter, block);
       doc = checkedValue(params[position] as object, given, argument.value.span, block, caller.module);
     }
     block.add([`const ${value} = `, doc, ';']);
@@ -107,7 +108,7 @@ function callArgument(
   if (argument.kind === 'variable')
     return `${block.use('iface')}.localRef(${block.use('frame')}, ${quote(fieldNameFor(argument.variable.name))})`;
   if (parameter.ref) throw new Error('emitting: a value given to a reference parameter');
-  return caller.emitter.value(argument.value, block);
+  return lastingValue(argument.value, caller.emitter, block);
 }
 
 /**

@@ -31,13 +31,14 @@
 import type { ArchetypeParameterSymbol } from '../../resolve/index.ts';
 import type { Span } from '../../source/index.ts';
 import { isSamePlace, startsIn } from '../../source/index.ts';
-import type { Core, CoreArgument, IfStep, JumpTarget, Section, Step } from '../../lower/index.ts';
-import { anyCore, branchesOf, coreChildren, coreNodes, endsPath } from '../../lower/index.ts';
+import type { Core, IfStep, JumpTarget, Section, Step } from '../../lower/index.ts';
+import { anyCore, branchesOf, coreNodes, endsPath, mentionsAny } from '../../lower/index.ts';
 import { Block, specialNames } from '../expressions/block.ts';
 import { checkedCall, checkedValue } from '../types/checked-accesses.ts';
 import { expressionsIn, stepsWithin } from '../definitions.ts';
 import { atLeast, level } from '../expressions/emitted.ts';
 import type { Emitted, ExpressionEmitting } from '../expressions/emitted.ts';
+import { lastingValue } from '../expressions/lazy-values.ts';
 import { keptValue } from '../expressions/kept-values.ts';
 import type { Doc } from '../../layout/index.ts';
 import { blockOf, callOf, group, indent, line, list, mark } from '../../layout/index.ts';
@@ -49,10 +50,12 @@ import { emitCall } from './section-calls.ts';
 import type { Caller } from './section-calls.ts';
 import type { BodyContext, MappingBody, NotedWait, StateSymbol } from './section-context.ts';
 import {
+  assignedFrom,
   assignedIn,
   certainlyEvaluates,
+  hasAccess,
+  isKeptByLazyValue,
   isMappedVariable,
-  mayBeLazy,
   isStateSymbol,
   mappedVariableIn,
   namesRead,
@@ -95,8 +98,6 @@ class SectionEmitter implements Caller {
   private readonly root: Block;
   /** The JavaScript locals that hold variables of the frame. */
   readonly locals = new Map<StateSymbol, string>();
-  /** The variables that any path of the section assigns. */
-  private readonly assignedAnywhere: ReadonlySet<object>;
   /** The temporaries that were read from a parameter after a write to it. */
   private readonly readsOfWritten = new Map<object, StateSymbol>();
   /** In a mapping macro, the locals that hold `$variable` and the yielded value. */
@@ -110,7 +111,6 @@ class SectionEmitter implements Caller {
 
   constructor(section: Section, name: string, context: BodyContext, emitter: ExpressionEmitting) {
     this.section = section;
-    this.assignedAnywhere = assignedIn(section.body);
     this.name = name;
     this.context = context;
     this.emitter = emitter;
@@ -216,7 +216,7 @@ class SectionEmitter implements Caller {
   /** Begins the function with a local for each variable that the section mentions. */
   private loadVariables(): void {
     const used = new Set<object>();
-    const assigned = this.assignedAnywhere;
+    const assigned = assignedIn(this.section.body);
     for (const core of coreNodes(expressionsIn(this.section.body))) {
       if (core.kind === 'name') used.add(core.symbol);
       if (core.kind === 'nestedRead') used.add(core.parameter);
@@ -318,7 +318,7 @@ class SectionEmitter implements Caller {
         return;
       }
       case 'write': {
-        const call = this.withSnapshots(step.value, block, () =>
+        const call = this.withSnapshots(step, step.value, block, () =>
           this.access('write', step.parameter, step.indices, step.value, block, step.span),
         );
         block.add(unless(call, this.blockedByResource(step.span)));
@@ -326,7 +326,9 @@ class SectionEmitter implements Caller {
         return;
       }
       case 'evaluate': {
-        const value = this.withSnapshots(step.value, block, () => emitter.value(step.value, block));
+        const value = this.withSnapshots(step, step.value, block, () =>
+          lastingValue(step.value, emitter, block),
+        );
         const name = block.declare(step.temporary.hint);
         block.bind(step.temporary, name, module.types.of(step.value));
         block.add([`const ${name} = `, value, ';']);
@@ -335,11 +337,13 @@ class SectionEmitter implements Caller {
       case 'set': {
         const local = this.locals.get(step.target);
         if (local === undefined) throw new Error(`emitting: ${step.target.name} is not in scope`);
-        this.withSnapshots(step.value, block, () => {
-          emitter.emitTo(step.value, block, (leaf, place) => {
-            const value = checkedValue(step.target, emitter.value(leaf, place), step.span, place, module);
-            place.add([`${local} = `, value, ';']);
-          });
+        const assign = (value: Doc, place: Block): void => {
+          place.add([`${local} = `, checkedValue(step.target, value, step.span, place, module), ';']);
+        };
+        this.withSnapshots(step, step.value, block, () => {
+          if (module.lazyValues.mayReadLate(step.value))
+            assign(lastingValue(step.value, emitter, block), block);
+          else emitter.emitTo(step.value, block, (leaf, place) => assign(emitter.value(leaf, place), place));
         });
         assigned.add(step.target);
         return;
@@ -379,7 +383,7 @@ class SectionEmitter implements Caller {
         const local = step.kind === 'setMapped' ? variable : result;
         block.add([
           `${local} = `,
-          this.withSnapshots(step.value, block, () => emitter.value(step.value, block)),
+          this.withSnapshots(step, step.value, block, () => emitter.value(step.value, block)),
           ';',
         ]);
         return;
@@ -409,7 +413,7 @@ class SectionEmitter implements Caller {
       suffix = 'Path';
       at = [list('[', keys, ']')];
     }
-    const written = value === undefined ? [] : [this.emitter.value(value, block)];
+    const written = value === undefined ? [] : [lastingValue(value, this.emitter, block)];
     if (this.module.checked.has(parameter))
       return checkedCall(
         verb,
@@ -518,7 +522,8 @@ class SectionEmitter implements Caller {
     const { module } = this;
     const site = module.site(step.set.span);
     const set = inner.declare(`${step.symbol.name}_set`);
-    inner.add([`const ${set} = `, this.kept(step.set, inner), ';']);
+    const elements = this.withSnapshots(step, step.set, inner, () => this.kept(step.set, inner));
+    inner.add([`const ${set} = `, elements, ';']);
     const count = inner.declare(`${step.symbol.name}_count`);
     inner.add([`const ${count} = `, callOf(module.use('elementCount'), [set, site]), ';']);
     inner.add([`if (${count} === 0) `, this.blockedByGuard('with', step.set, inner, assigned)]);
@@ -557,7 +562,7 @@ class SectionEmitter implements Caller {
     const { emitter, module } = this;
     this.keepsValues ??=
       module.state !== undefined || !expressionsIn(this.section.body).some((each) => module.hasEffects(each));
-    return this.keepsValues ? keptValue(core, emitter, block) : emitter.value(core, block);
+    return this.keepsValues ? keptValue(core, emitter, block) : lastingValue(core, emitter, block);
   }
 
   /** Emits `with (x = e)`. Like a LET it is lazy, unless it cannot fail or the body always evaluates it first. */
@@ -573,15 +578,9 @@ class SectionEmitter implements Caller {
     const isEager = emitter.isSafe(value, inner) || certainlyEvaluates(body, symbol, module.strictness);
     const chooses = stepsWithin(body).some(({ kind }) => kind === 'choose');
     const name = inner.declare(symbol.name);
-    const eagerValue = (): Doc => (chooses ? this.kept(value, inner) : emitter.value(value, inner));
-    // A copy can keep the old value of a local, but not that of a resource.
-    const mayChange = hasNestedRead(value) && stepsWithin(body).some(({ kind }) => kind === 'write');
-    const thunk = (): Doc =>
-      callOf(module.use(mayChange ? 'evaluatedEarly' : 'lazy'), [emitter.closure([], value, inner)]);
+    const eagerValue = (): Doc => (chooses ? this.kept(value, inner) : lastingValue(value, emitter, inner));
     const before = inner.capture(() =>
-      isEager
-        ? this.withSnapshots(value, inner, eagerValue)
-        : this.withSnapshots(value, inner, thunk, assignedIn(body)),
+      isEager ? this.withSnapshots(step, value, inner, eagerValue) : this.thunk(step, inner),
     );
     const binding = inner.bind(symbol, name, module.types.of(value), !isEager);
     const inside = inner.capture(() => {
@@ -592,6 +591,23 @@ class SectionEmitter implements Caller {
     inner.statements.push(...inside);
   }
 
+  /** The function that computes the value of a lazy `with`. Whenever it runs, it gives the value at the start of the `with`. */
+  private thunk(step: Extract<Step, { kind: 'bind' }>, block: Block): Doc {
+    const { symbol, value, body } = step;
+    const { emitter, module } = this;
+    const outlivesBody = isKeptByLazyValue(symbol, body, module.lazyValues);
+    // A copy can keep the old value of a local, but not that of a resource. Even a read may change that, as at a mailbox.
+    const mustNotWait = hasNestedRead(value) && (outlivesBody || hasAccess(body));
+    const emit = (): Doc => {
+      const compute = module.lazyValues.mayReadLate(value)
+        ? ['() => ', lastingValue(value, emitter, block)]
+        : emitter.closure([], value, block);
+      return callOf(module.use(mustNotWait ? 'evaluatedEarly' : 'lazy'), [compute]);
+    };
+    const changing = outlivesBody ? assignedFrom(step, this.section) : assignedIn(body);
+    return this.withSnapshots(step, value, block, emit, changing);
+  }
+
   /**
    * Emits an expression that may be evaluated late, first copying the locals that could change by then. This applies to
    * lazy functions and sets in it, and to all of it if it reads a variable in `changing`.
@@ -600,13 +616,17 @@ class SectionEmitter implements Caller {
    * empty sequence.
    */
   private withSnapshots<T>(
+    step: Step,
     core: Core,
     block: Block,
     emit: () => T,
     changing: ReadonlySet<object> = new Set(),
   ): T {
-    const needed = this.neededLater(core, changing);
-    const copied = needed.size === 0 ? [] : [...this.locals].filter(([symbol]) => needed.has(symbol));
+    const kept = this.module.lazyValues.namesKeptBy(core);
+    const isNeeded = (symbol: object): boolean =>
+      (kept.has(symbol) && assignedFrom(step, this.section).has(symbol)) ||
+      (changing.has(symbol) && mentionsAny(core, new Set([symbol])));
+    const copied = [...this.locals].filter(([symbol]) => isNeeded(symbol));
     for (const [symbol, local] of copied) {
       const copy = block.declare(local);
       block.add(`const ${copy} = ${local};`);
@@ -622,22 +642,6 @@ class SectionEmitter implements Caller {
     for (const [symbol, local] of copied) block.bind(symbol, local);
     if (copiesMapped) block.bind(specialNames.variable, this.mapped.variable);
     return result;
-  }
-
-  /** The variables that may change before a lazy part of the expression reads them. */
-  private neededLater(core: Core, changing: ReadonlySet<object>): ReadonlySet<object> {
-    const needed = new Set<object>();
-    const visit = (node: CoreArgument, isLater: boolean): void => {
-      if (node.kind === 'name') {
-        const { symbol } = node;
-        if (changing.has(symbol) || (isLater && this.assignedAnywhere.has(symbol))) needed.add(symbol);
-        return;
-      }
-      const inside = isLater || mayBeLazy(node);
-      for (const child of coreChildren(node)) visit(child, inside);
-    };
-    visit(core, false);
-    return needed;
   }
 
   private assert(step: Extract<Step, { kind: 'assert' }>, block: Block): void {

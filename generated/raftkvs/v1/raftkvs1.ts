@@ -1775,21 +1775,19 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               }
             }
             // waiting := waiting \cup {reads[k] : k \in 1..Len(reads)}
-            const reads_2 = reads;
-            const asked_2 = asked;
             waiting = union(
               union(
                 waiting,
                 setMap(
-                  interval(1, len(reads_2, $FollowInto_4e29), $FollowInto_06d8),
-                  (k) => applyFunction(reads_2, k, $FollowInto_85a4),
+                  interval(1, len(reads, $FollowInto_4e29), $FollowInto_06d8),
+                  (k) => applyFunction(reads, k, $FollowInto_85a4),
                   $FollowInto_dff0
                 ),
                 $FollowInto_37c4
               ),
               setMap(
-                interval(1, len(asked_2, $FollowInto_2f55), $FollowInto_8b5a),
-                (k) => applyFunction(asked_2, k, $FollowInto_619e),
+                interval(1, len(asked, $FollowInto_2f55), $FollowInto_8b5a),
+                (k) => applyFunction(asked, k, $FollowInto_619e),
                 $FollowInto_df3b
               ),
               $FollowInto_a337
@@ -2018,21 +2016,19 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               }
             }
             // waiting := waiting \cup {reads[k] : k \in 1..Len(reads)}
-            const reads_2 = reads;
-            const asked_2 = asked;
             waiting = union(
               union(
                 waiting,
                 setMap(
-                  interval(1, len(reads_2, $FollowInto_4e29), $FollowInto_06d8),
-                  (k) => applyFunction(reads_2, k, $FollowInto_85a4),
+                  interval(1, len(reads, $FollowInto_4e29), $FollowInto_06d8),
+                  (k) => applyFunction(reads, k, $FollowInto_85a4),
                   $FollowInto_dff0
                 ),
                 $FollowInto_37c4
               ),
               setMap(
-                interval(1, len(asked_2, $FollowInto_2f55), $FollowInto_8b5a),
-                (k) => applyFunction(asked_2, k, $FollowInto_619e),
+                interval(1, len(asked, $FollowInto_2f55), $FollowInto_8b5a),
+                (k) => applyFunction(asked, k, $FollowInto_619e),
                 $FollowInto_df3b
               ),
               $FollowInto_a337
@@ -2384,21 +2380,19 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               }
             }
             // waiting := waiting \cup {reads[k] : k \in 1..Len(reads)}
-            const reads_2 = reads;
-            const asked_2 = asked;
             waiting = union(
               union(
                 waiting,
                 setMap(
-                  interval(1, len(reads_2, $FollowInto_4e29), $FollowInto_06d8),
-                  (k) => applyFunction(reads_2, k, $FollowInto_85a4),
+                  interval(1, len(reads, $FollowInto_4e29), $FollowInto_06d8),
+                  (k) => applyFunction(reads, k, $FollowInto_85a4),
                   $FollowInto_dff0
                 ),
                 $FollowInto_37c4
               ),
               setMap(
-                interval(1, len(asked_2, $FollowInto_2f55), $FollowInto_8b5a),
-                (k) => applyFunction(asked_2, k, $FollowInto_619e),
+                interval(1, len(asked, $FollowInto_2f55), $FollowInto_8b5a),
+                (k) => applyFunction(asked, k, $FollowInto_619e),
                 $FollowInto_df3b
               ),
               $FollowInto_a337
@@ -2532,21 +2526,19 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               }
             }
             // waiting := waiting \cup {reads[k] : k \in 1..Len(reads)}
-            const reads_2 = reads;
-            const asked_2 = asked;
             waiting = union(
               union(
                 waiting,
                 setMap(
-                  interval(1, len(reads_2, $FollowInto_4e29), $FollowInto_06d8),
-                  (k) => applyFunction(reads_2, k, $FollowInto_85a4),
+                  interval(1, len(reads, $FollowInto_4e29), $FollowInto_06d8),
+                  (k) => applyFunction(reads, k, $FollowInto_85a4),
                   $FollowInto_dff0
                 ),
                 $FollowInto_37c4
               ),
               setMap(
-                interval(1, len(asked_2, $FollowInto_2f55), $FollowInto_8b5a),
-                (k) => applyFunction(asked_2, k, $FollowInto_619e),
+                interval(1, len(asked, $FollowInto_2f55), $FollowInto_8b5a),
+                (k) => applyFunction(asked, k, $FollowInto_619e),
                 $FollowInto_df3b
               ),
               $FollowInto_a337
@@ -2621,21 +2613,19 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               }
             }
             // waiting := waiting \cup {reads[k] : k \in 1..Len(reads)}
-            const reads_2 = reads;
-            const asked_2 = asked;
             waiting = union(
               union(
                 waiting,
                 setMap(
-                  interval(1, len(reads_2, $FollowInto_4e29), $FollowInto_06d8),
-                  (k) => applyFunction(reads_2, k, $FollowInto_85a4),
+                  interval(1, len(reads, $FollowInto_4e29), $FollowInto_06d8),
+                  (k) => applyFunction(reads, k, $FollowInto_85a4),
                   $FollowInto_dff0
                 ),
                 $FollowInto_37c4
               ),
               setMap(
-                interval(1, len(asked_2, $FollowInto_2f55), $FollowInto_8b5a),
-                (k) => applyFunction(asked_2, k, $FollowInto_619e),
+                interval(1, len(asked, $FollowInto_2f55), $FollowInto_8b5a),
+                (k) => applyFunction(asked, k, $FollowInto_619e),
                 $FollowInto_df3b
               ),
               $FollowInto_a337
@@ -2765,21 +2755,19 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               }
             }
             // waiting := waiting \cup {reads[k] : k \in 1..Len(reads)}
-            const reads_2 = reads;
-            const asked_2 = asked;
             waiting = union(
               union(
                 waiting,
                 setMap(
-                  interval(1, len(reads_2, $FollowInto_4e29), $FollowInto_06d8),
-                  (k) => applyFunction(reads_2, k, $FollowInto_85a4),
+                  interval(1, len(reads, $FollowInto_4e29), $FollowInto_06d8),
+                  (k) => applyFunction(reads, k, $FollowInto_85a4),
                   $FollowInto_dff0
                 ),
                 $FollowInto_37c4
               ),
               setMap(
-                interval(1, len(asked_2, $FollowInto_2f55), $FollowInto_8b5a),
-                (k) => applyFunction(asked_2, k, $FollowInto_619e),
+                interval(1, len(asked, $FollowInto_2f55), $FollowInto_8b5a),
+                (k) => applyFunction(asked, k, $FollowInto_619e),
                 $FollowInto_df3b
               ),
               $FollowInto_a337

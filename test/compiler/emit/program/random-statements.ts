@@ -12,7 +12,7 @@ type List = readonly number[];
 /** The value of each place and each bound name, by its text. */
 export type State = Readonly<Record<string, number | List>>;
 
-interface Expression<T> {
+export interface Expression<T> {
   readonly text: string;
   readonly valueIn: (state: State) => T;
 }
@@ -42,7 +42,9 @@ export const definitions = tla`
   Sum(list) == FoldLeft(LAMBDA a, b : (a + b) % 97, 0, list)
   Bumped(table, at) == [table EXCEPT ![at] = (@ + 1) % 97]
   Pick(test, a, b) == IF test THEN a ELSE b
-  Tabulated(Op(_)) == [at \in 1..Size |-> Op(at)]`;
+  Tabulated(Op(_)) == [at \in 1..Size |-> Op(at)]
+  Recursed(Op(_)) == LET f[at \in 1..Size] == IF at > Size THEN f[1] ELSE Op(at) IN f
+  Ramp(first) == LET f[at \in 1..Size] == IF at = 1 THEN first ELSE (f[at - 1] + 1) % 97 IN f`;
 
 const sumOf = (list: List): number => list.reduce((a, b) => a + b, 0) % 97;
 const setOf = (list: List): List => [...new Set(list)].sort((a, b) => a - b);
@@ -72,6 +74,11 @@ export class RandomStatements {
     this.size = size;
     const some = (all: readonly string[]): readonly string[] => [this.oneOf(all), this.oneOf(all)];
     this.used = new Set(Object.values(places).flatMap(some));
+  }
+
+  /** The initial value of a last variable. It may read all places. */
+  initialTable(): Expression<List> {
+    return this.table(2, []);
   }
 
   /** The body of one label. */
@@ -212,13 +219,22 @@ export class RandomStatements {
           (list, at) => list.with(at - 1, ((list[at - 1] as number) + 1) % 97),
         ),
       () =>
+        combined(
+          [this.number(depth - 1, scope)],
+          (first) => `Ramp(${first})`,
+          (first) => Array.from({ length: this.size }, (_, at) => (first + at) % 97),
+        ),
+      () =>
         this.forEachIndex(
           depth,
           scope,
           this.oneOf([
             (name: string, body: string) => tla`[${name} \in 1..Size |-> ${body}]`,
             (name: string, body: string) => tla`LET ${local}[${name} \in 1..Size] == ${body} IN ${local}`,
+            (name: string, body: string) =>
+              tla`LET ${local}[${name} \in 1..Size] == IF ${name} > Size THEN ${local}[1] ELSE ${body} IN ${local}`,
             (name: string, body: string) => `Tabulated(LAMBDA ${name} : ${body})`,
+            (name: string, body: string) => `Recursed(LAMBDA ${name} : ${body})`,
           ]),
         ),
     );

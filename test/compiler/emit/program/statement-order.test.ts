@@ -9,7 +9,7 @@ import { sized } from '../../../bulk.ts';
 import { checked } from '../../../checker/checked.ts';
 import { load, run, spec } from '../harness.ts';
 import { RandomStatements, definitions, places } from './random-statements.ts';
-import type { State, Statement } from './random-statements.ts';
+import type { Expression, State, Statement } from './random-statements.ts';
 
 const tla = String.raw;
 
@@ -34,22 +34,23 @@ const parameters =
 
 interface Case {
   readonly steps: readonly Statement[];
+  readonly first: Expression<readonly number[]>;
   readonly size: number;
   readonly isInProcedure: boolean;
 }
 
-function specOf({ steps, size, isInProcedure }: Case, start: State, expected: string): string {
+function specOf({ steps, first, size, isInProcedure }: Case, start: State, expected: string): string {
   const at = (place: string): string => toTlaString(valueAt(start, place));
   const locals = ['count', 'mine', 'spare', 'queue', 'set'].map((name) => `${name} = ${at(name)}`);
   const variables = `variables round = 0, ${locals.join(', ')},
-    pair = [left |-> ${at('pair.left')}, right |-> ${at('pair.right')}];`;
+    pair = [left |-> ${at('pair.left')}, right |-> ${at('pair.right')}], first = ${first.text};`;
   const body = tla`again: while (round < ${rounds}) {
       round := round + 1;
       ${steps.map(({ text }, position) => `step${position}: ${text};`).join('\n')}
     };
-    report: out := <<${Object.values(places).flat().join(', ')}, [at \in 1..Size |-> cells[at]]>>;`;
+    report: out := <<${Object.values(places).flat().join(', ')}, [at \in 1..Size |-> cells[at]], first>>;`;
   const code = isInProcedure
-    ? `procedure Work(${parameters}) ${variables} { ${body} return; }
+    ? `procedure Work(${parameters} = ${at('given')}) ${variables} { ${body} return; }
       archetype A(${parameters}) { start: call Work(${parameters}); }`
     : `archetype A(${parameters}) ${variables} { ${body} }`;
   return spec(
@@ -72,19 +73,22 @@ it.each(Array.from({ length: count }, (_, offset) => firstSeed + offset))(
     const size = seed % 4 === 0 ? 70 : 3;
     const statements = new RandomStatements(seed, size);
     const steps = [statements.step(), statements.step(), statements.step()];
+    const first = statements.initialTable();
     const start = initialState(size);
     const end = Array.from({ length: rounds }, () => steps)
       .flat()
       .reduce((state, step) => step.after(state), start);
     const reported = [...Object.values(places).flat(), 'cells'];
-    const expected = toTlaString(toValue(reported.map((place) => valueAt(end, place))));
-    const text = specOf({ steps, size, isInProcedure: seed % 3 === 0 }, start, expected);
+    const expected = toTlaString(
+      toValue([...reported.map((place) => valueAt(end, place)), first.valueIn(start)]),
+    );
+    const text = specOf({ steps, first, size, isInProcedure: seed % 3 === 0 }, start, expected);
 
     const shared = ['sharedCount', 'sharedTable', 'sharedQueue', 'sharedSet', 'cells'];
     const { refs, error } = await run(load(text), 'A', {
       refs: {
         ...Object.fromEntries(shared.map((place) => [place, valueAt(start, place)])),
-        rows: toValue([start['rows[1]'], start['rows[2]']]),
+        rows: toValue([valueAt(start, 'rows[1]'), valueAt(start, 'rows[2]')]),
         out: 0,
       },
       values: { given: valueAt(start, 'given') },

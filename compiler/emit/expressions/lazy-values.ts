@@ -1,0 +1,89 @@
+/**
+ * A recursive function, and a function or a filter on a large set, is *lazy*: its body runs when an element is needed. That
+ * may be after later statements, or in a later step. The body must still see the state in which the value was built:
+ *
+ *     plan := Plan(Head(queue)); queue := Tail(queue);
+ *
+ * So generated code copies the variables that such a body may read, and completes a value whose body may read a resource.
+ */
+import type { Core, CoreArgument, DefinitionSymbol } from '../../lower/index.ts';
+import {
+  anyCore,
+  coreChildren,
+  definitionChildren,
+  definitionUsedBy,
+  isExpression,
+  propagateReasons,
+} from '../../lower/index.ts';
+import type { Definitions } from '../definitions.ts';
+import type { Doc } from '../../layout/index.ts';
+import { callOf } from '../../layout/index.ts';
+import type { Block } from './block.ts';
+import type { ExpressionEmitting } from './emitted.ts';
+import type { Strictness } from './strictness.ts';
+
+/** Tells which expressions of a module may build a lazy value. */
+export class LazyValues {
+  private readonly definitions: Definitions;
+  private readonly strictness: Strictness;
+  private builders: ReadonlyMap<DefinitionSymbol, unknown> | undefined;
+
+  constructor(definitions: Definitions, strictness: Strictness) {
+    this.definitions = definitions;
+    this.strictness = strictness;
+  }
+
+  areBuiltBy(core: CoreArgument): boolean {
+    this.builders ??= propagateReasons([...this.definitions.values()], new Map(), (body, known) =>
+      buildsLazyValue(body, known) ? 'a lazy value' : undefined,
+    );
+    return buildsLazyValue(core, this.builders);
+  }
+
+  /** The names that a lazy value may read after the expression has been evaluated. */
+  namesKeptBy(core: Core): ReadonlySet<object> {
+    const names = new Set<object>();
+    const visit = (node: CoreArgument, isInClosure: boolean): void => {
+      if (node.kind === 'name' && isInClosure) names.add(node.symbol);
+      const closures = isInClosure ? [] : this.closuresIn(node);
+      for (const child of coreChildren(node)) visit(child, isInClosure || closures.includes(child));
+    };
+    visit(core, false);
+    return names;
+  }
+
+  /** The operands that may become functions which a lazy value calls. */
+  private closuresIn(node: CoreArgument): readonly CoreArgument[] {
+    if (isLazyForm(node)) return coreChildren(node);
+    if (node.kind === 'let') return this.areBuiltBy(node) ? node.definitions.flatMap(definitionChildren) : [];
+    if (node.kind !== 'apply' || node.operator.kind !== 'operator' || !this.areBuiltBy(node)) return [];
+    const { operator, args } = node;
+    return args.filter(
+      (argument, position) => !isExpression(argument) || !this.strictness.isStrict(operator, position),
+    );
+  }
+
+  /** True if the value may still have to read a resource, which no copy can keep as it was. */
+  mayReadLate(core: Core): boolean {
+    return anyCore(core, ({ kind }) => kind === 'nestedRead') && this.areBuiltBy(core);
+  }
+}
+
+/** Emits a value that outlives its statement. */
+export function lastingValue(core: Core, emitter: ExpressionEmitting, block: Block): Doc {
+  const { module } = emitter;
+  if (!module.lazyValues.mayReadLate(core)) return emitter.value(core, block);
+  return callOf(module.use('completed'), [emitter.closure([], core, block)]);
+}
+
+function buildsLazyValue(core: CoreArgument, builders: ReadonlyMap<DefinitionSymbol, unknown>): boolean {
+  return anyCore(core, (node) => {
+    const used = definitionUsedBy(node);
+    return isLazyForm(node) || (used !== undefined && builders.has(used));
+  });
+}
+
+function isLazyForm(node: CoreArgument): boolean {
+  if (node.kind === 'let') return node.definitions.some(({ kind }) => kind === 'function');
+  return node.kind === 'function' || node.kind === 'setFilter';
+}
