@@ -315,10 +315,10 @@ class Encoder {
     } else if (set instanceof DeferredSet) {
       this.#set(set.evaluated());
     } else if (!(set instanceof EnumeratedSet)) {
-      if (set.size > MAX_ENUMERATED_ELEMENTS || !set.fitsInMemory(set.size)) throw tooLarge(set);
+      if (set.size > MAX_ENUMERATED_ELEMENTS) throw tooLarge(set);
       this.#byte(Tag.Set);
       this.#varint(set.size);
-      // The decoder lists the set. Listing it here too would keep all its elements in memory.
+      // Listing a lazy set would keep all its elements in memory.
       set.some((item) => {
         this.#value(item);
         return false;
@@ -384,7 +384,7 @@ const encoder = new Encoder();
  * Encodes a value as the bytes that mailboxes and storage use. Throws a TlaCodecError for:
  * - anything that is not a TLA+ value, such as a fraction;
  * - infinite sets without a name such as `Nat`, and functions on infinite sets;
- * - lazy sets, such as `SUBSET S`, of more than 4,194,304 elements, or too large for the heap;
+ * - lazy sets, such as `SUBSET S`, of more than 1,048,576 elements;
  * - values that are too large or too deeply nested.
  */
 export function encodeValue(v: Value): Uint8Array {

@@ -38,8 +38,8 @@ export const SHORT_LENGTH = 32;
 export const MAX_NUMBERED_SHAPES = 64;
 export const MAX_DEPTH = 256;
 export const MAX_ENCODED_BYTES = 1 << 28;
-/** Larger lazy sets are not encoded. */
-export const MAX_ENUMERATED_ELEMENTS = 1 << 22;
+/** Larger lazy sets are not encoded, because the decoder must list them. */
+export const MAX_ENUMERATED_ELEMENTS = 1 << 20;
 
 /**
  * The bytes do not encode a value (`malformed`, `truncated`, `version`), or a value cannot be encoded (`not-encodable`,

@@ -90,13 +90,9 @@ export abstract class TlaSet extends TlaObject implements Iterable<Value> {
 
   /** Throws if `count` elements would not fit in memory. */
   checkListable(count: number, at?: Site, components = this.componentsOfElements): void {
-    if (!this.fitsInMemory(count, components))
-      fail('too-large', 'Attempted to enumerate the set {0}, which is too large', [this], at);
-  }
-
-  fitsInMemory(count: number, components = this.componentsOfElements): boolean {
     const bytes = components === 0 ? 0 : BYTES_PER_OBJECT + BYTES_PER_COMPONENT * components;
-    return count <= ENUMERATION_LIMIT && count * (BYTES_PER_COMPONENT + bytes) <= memoryForValues();
+    if (count > ENUMERATION_LIMIT || count * (BYTES_PER_COMPONENT + bytes) > memoryForValues())
+      fail('too-large', 'Attempted to enumerate the set {0}, which is too large', [this], at);
   }
 
   protected makeArray(): readonly Value[] {
