@@ -43,6 +43,7 @@ function assembleIn(context: AssemblyContext): Algorithm {
   const processAssembly = new ProcessAssembly(context, procedureAssembly);
   const processes = processAssembly.translate();
   const procedures = procedureAssembly.definitions();
+  if (procedureAssembly.losesParameters()) context.needsActivations = true;
   const { span, fair, options } = source;
   const result: Algorithm = {
     kind: 'algorithm',

@@ -5,7 +5,8 @@
  * `body` is also the sequence of passes that every body goes through, including those of processes.
  */
 import { errorAt } from '../diagnostics/index.ts';
-import type { ArchetypeParameterSymbol } from '../resolve/index.ts';
+import type { ArchetypeParameterSymbol, Symbol } from '../resolve/index.ts';
+import type { Span } from '../source/index.ts';
 import { byName, nodesIn } from '../syntax/index.ts';
 import type {
   CallStatement,
@@ -18,6 +19,7 @@ import type {
 import { entering, leaving } from './activations.ts';
 import { BodyTranslator } from './body-translator.ts';
 import type { CalledProcedure, Initial, BodyContext } from './body-translator.ts';
+import { CallGraph } from './call-graph.ts';
 import { withCommits } from './commits.ts';
 import { fieldOfRunning, activationsOf, locationIn, plainly, referenceIn } from './frames.ts';
 import type { Frame, StoredReference } from './frames.ts';
@@ -38,6 +40,15 @@ interface Specialisation {
   made: ProcedureDefinition | undefined;
 }
 
+/** A `ref` argument whose target belongs to the caller. */
+interface OwnArgument {
+  readonly symbol: Symbol;
+  readonly text: string;
+  readonly span: Span;
+}
+
+const isParameter = (symbol: Symbol): boolean => symbol.kind === 'archetypeParameter';
+
 /** Translates bodies, and specialises each procedure that they call for the references it is passed. */
 export class ProcedureAssembly {
   private readonly context: AssemblyContext;
@@ -45,6 +56,7 @@ export class ProcedureAssembly {
   private readonly procedures = new Map<string, Specialisation>();
   /** The value parameters and locals of each specialised procedure, by its PlusCal name. */
   private readonly ofProcedures = new Map<string, readonly string[]>();
+  private readonly calls = new CallGraph();
 
   constructor(context: AssemblyContext) {
     this.context = context;
@@ -54,6 +66,13 @@ export class ProcedureAssembly {
   /** The procedures called by the bodies translated so far. */
   definitions(): readonly ProcedureDefinition[] {
     return [...this.procedures.values()].flatMap(({ made }) => (made === undefined ? [] : [made]));
+  }
+
+  /** True if PlusCal's own stack would lose a parameter in the bodies translated so far. */
+  losesParameters(): boolean {
+    return this.definitions().some(
+      (procedure) => procedure.params.length > 0 && this.calls.losesParametersOf(procedure.name.text),
+    );
   }
 
   body(
@@ -115,6 +134,8 @@ export class ProcedureAssembly {
     const key = [definition.name.text, ...given.map(keyOf)].join('|');
     const known = this.procedures.get(key) ?? this.makeProcedure(key, definition, given, call);
     if (known === undefined) return undefined;
+    const lendsParameter = this.ownArguments(call, caller).some(({ symbol }) => isParameter(symbol));
+    this.calls.add({ caller: caller.owner, callee: known.name, isTail, lendsParameter });
     const { activations } = this.context;
     if (activations === undefined) return { name: known.name };
     return {
@@ -198,20 +219,26 @@ export class ProcedureAssembly {
     return infix('-', applied('Len', valueAt(activationsOf(activations, caller.self))), numeral(1));
   }
 
+  /** The `ref` arguments that point to the caller's own locals and value parameters. */
+  private ownArguments(call: CallStatement, caller: Frame): readonly OwnArgument[] {
+    return call.args.flatMap((argument) => {
+      const symbol = this.context.spec.bindings.references.get(argument);
+      if (argument.kind !== 'refArgument' || symbol === undefined) return [];
+      const isOwn = caller.variables.has(symbol) && !this.context.ofProcesses.has(symbol);
+      return isOwn ? [{ symbol, text: argument.name.text, span: argument.span }] : [];
+    });
+  }
+
   /** A tail call pops the caller's record, so it cannot pass references to the caller's variables. */
   private refuseOwn(call: CallStatement, caller: Frame): void {
-    for (const argument of call.args) {
-      const symbol = this.context.spec.bindings.references.get(argument);
-      const isOwn =
-        symbol !== undefined && caller.variables.has(symbol) && !this.context.ofProcesses.has(symbol);
-      // pcal.trans leaves the caller's parameters as they are, and each copy of a procedure has its own.
-      const isKept = symbol?.kind === 'archetypeParameter' && this.context.activations === undefined;
-      if (argument.kind === 'refArgument' && isOwn && !isKept)
-        this.context.reportUnsupported(
-          argument.span,
-          `This tail call discards the stack frame that holds ${argument.name.text}.`,
-          'Put a label before the return.',
-        );
+    for (const { symbol, text, span } of this.ownArguments(call, caller)) {
+      // On PlusCal's own stack, the parameters outlast the call. See call-graph.ts.
+      if (isParameter(symbol) && this.context.activations === undefined) continue;
+      this.context.reportUnsupported(
+        span,
+        `This tail call discards the stack frame that holds ${text}.`,
+        'Put a label before the return.',
+      );
     }
   }
 

@@ -24,29 +24,34 @@ const count = Number(process.env['COUNT'] ?? sized(8, 150));
 /** PlusCal has no form for a tail call that passes a variable of its caller. */
 const hasPlusCalForm = (seed: number): boolean => seed % 2 === 0;
 
+/** Such algorithms avoid all that would move the variables of the PlusCal form to activation records, except tail calls. */
+const isPlain = (seed: number): boolean => seed % 4 === 0;
+
 /** Each step reads `gate` once, so that a test can stop the program after it. `fuel` ends the recursion. */
 function randomAlgorithm(seed: number): string {
   const random = new Random(seed);
   const pick = (choices: readonly string[]): string => choices[random.below(choices.length)] as string;
   const names = ['P', 'Q', 'R'].slice(random.below(3));
   const variables = ['a', 'b', 'value', 'x', 'y'];
+  const references = ['a', 'b'];
+  const lendable = seed % 3 === 0 ? [...references, 'value'] : references;
+  const passedInTailCall = hasPlusCalForm(seed) ? lendable : variables;
   const number = (): string => `((${pick(variables)} + 2 * ${pick(variables)} + ${random.below(9)}) % 97)`;
   const call = (passed: readonly string[]): string =>
     `call ${pick(names)}(ref gate, ref sum, ref ${pick(passed)}, ref ${pick(passed)}, ${number()}, fuel - 1)`;
   const stepsOf = (name: string): string[] =>
     [0, 1, 2].map((position) => {
-      // A step that changes a variable and then calls needs another PlusCal form.
-      const update = `${pick(seed % 3 === 0 ? ['a', 'b'] : variables)} := ${number()};`;
+      const update = `${pick(isPlain(seed) ? references : variables)} := ${number()};`;
       const ending = pick([
         '',
-        `if (fuel > 0) { ${call(variables)}; goto ${name}${position + 1}; };`,
-        `if (fuel > 0) { ${call(hasPlusCalForm(seed) ? ['a', 'b', ...(seed % 3 === 0 ? ['value'] : [])] : variables)}; return; };`,
+        `if (fuel > 0) { ${call(isPlain(seed) ? references : variables)}; goto ${name}${position + 1}; };`,
+        `if (fuel > 0) { ${call(passedInTailCall)}; return; };`,
       ]);
       return `${name}${position}: await gate; ${update} sum := (31 * sum + ${number()}) % 1000003; ${ending}`;
     });
   const procedures = names.map(
     (name) =>
-      `procedure ${name}(ref gate, ref sum, ref a, ref b, value, fuel) variables x = ${pick(['1', 'a + 1'])}, y = 2; {
+      `procedure ${name}(ref gate, ref sum, ref a, ref b, value, fuel) variables x = ${pick(isPlain(seed) ? ['1'] : ['1', 'a + 1'])}, y = 2; {
         ${stepsOf(name).join('\n')}
         ${name}3: await gate; return;
       }`,
@@ -113,6 +118,35 @@ it.each(Array.from({ length: count }, (_, offset) => firstSeed + offset))(
     else expect(diagnostics.map(({ code }) => code)).toContain('MP801');
   },
 );
+
+it.each([
+  [
+    'keeps the parameters of a recursive procedure that leaves by a tail call',
+    `procedure Leaf() { l: return; }
+    procedure Walk(ref sum, depth) {
+      w: if (depth = 0) { call Leaf(); return; } else { call Walk(ref sum, depth - 1); };
+      added: sum := sum + depth; return;
+    }`,
+    3,
+  ],
+  [
+    'lends a parameter in a tail call that cannot come back',
+    `procedure Leaf(ref sum, ref n) { l: sum := n; return; }
+    procedure Walk(ref sum, depth) { w: call Leaf(ref sum, ref depth); return; }`,
+    2,
+  ],
+])('the PlusCal form %s', async (_what, procedures, expected) => {
+  const text = spec(
+    `${procedures}
+    archetype A(ref sum) { a: call Walk(ref sum, 2); }
+    variables total = 0;
+    process (Main = 1) == instance A(ref total);`,
+    { after: `\\* BEGIN TRANSLATION\n\\* END TRANSLATION\nSame == pc[1] = "Done" => total = ${expected}` },
+  );
+  expect(await verdictOn(text)).toBe('ok');
+  const { value: form } = pluscalOf(new Source('Spec.tla', text), { findModule: () => undefined });
+  expect(await verdictOn(form?.standalone ?? '')).toBe('ok');
+});
 
 it('a trace shows a variable that only a reference keeps', async () => {
   const text = spec(
