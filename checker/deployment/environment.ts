@@ -18,7 +18,7 @@ import { isOfResources } from '../model/plan/built-in.ts';
 import { DeploymentProblem, fieldsOf } from './processes.ts';
 import type { Binding, Process } from './processes.ts';
 import type { Release } from './release.ts';
-import { crdtKindOf, mayContinue, withElements } from './stored-copies.ts';
+import { crdtKindOf, isSameCrdtKind, mayContinue, withElements } from './stored-copies.ts';
 import type { StoredCopy, Written } from './stored-copies.ts';
 
 /** The fields in which built-in macros keep the arguments of `NewTask` and the like. These come from the new spec. */
@@ -84,9 +84,9 @@ export class Environment {
     return this.links.find(([from]) => from.slot === slot)?.[1].slot;
   }
 
-  /** True if this slot of the new model carries on an earlier one. */
-  isCarriedTo(slot: number): boolean {
-    return this.links.some(([, to]) => to.slot === slot);
+  /** The slot of the earlier model that a new one carries on. */
+  slotBefore(slot: number): number | undefined {
+    return this.links.find(([, to]) => to.slot === slot)?.[0].slot;
   }
 
   /** The earlier variable that is stored under the name of this one. */
@@ -100,9 +100,7 @@ export class Environment {
   private link(from: Binding | undefined, to: Binding): void {
     if (from === undefined || this.links.some(([a, b]) => a.slot === from.slot || b.slot === to.slot)) return;
     // A CRDT that changes its type or its durability does not get its earlier state.
-    const before = crdtKindOf(this.earlier, from);
-    const now = crdtKindOf(this.later, to);
-    if (before?.type !== now?.type || before?.isDurable !== now?.isDurable) return;
+    if (!isSameCrdtKind(crdtKindOf(this.earlier, from), crdtKindOf(this.later, to))) return;
     const old = copiesOf(this.earlier, from);
     const copies = copiesOf(this.later, to);
     if (old.length > 0 && copies.length > 0 && !old.some((a) => copies.some((b) => mayContinue(a, b)))) {

@@ -90,11 +90,19 @@ function useOf(
   };
 }
 
+/** What decides whether a CRDT gets its stored state. */
+interface CrdtKind {
+  readonly type: Value | undefined;
+  readonly isDurable: boolean;
+}
+
+/** Also true if neither variable is a CRDT. */
+export function isSameCrdtKind(a: CrdtKind | undefined, b: CrdtKind | undefined): boolean {
+  return a?.type === b?.type && a?.isDurable === b?.isDurable;
+}
+
 /** Undefined unless the variable has the built-in model of a CRDT. */
-export function crdtKindOf(
-  { initial }: Release,
-  { macro, slot, arity }: Binding,
-): { readonly type: Value | undefined; readonly isDurable: boolean } | undefined {
+export function crdtKindOf({ initial }: Release, { macro, slot, arity }: Binding): CrdtKind | undefined {
   if (macro !== 'Crdt') return undefined;
   const [[, crdt] = []] = elementsOf(initial[0]?.[slot] as Value, arity);
   return crdt instanceof TlaRecord

@@ -83,6 +83,29 @@ describe('a rollback past a release', () => {
     expect((await checkIn(folder, {}, chain)).message).toContain('forgets what files did');
   });
 
+  it('without one of the files is incomplete', async () => {
+    const folder = folderWith(`archetype A(ref files[_]) { a: files["n"] := "1"; }
+      variables disk = [name \\in {"n", "old"} |-> "0"];
+      process (P = 1) == instance A(ref disk[_]) mapping disk[_] via FileSystem;`);
+    const chain = chainIn(folder, [', "old"', '']);
+    expect((await checkIn(folder, {}, chain)).message).toContain('forgets what files["old"] did');
+  });
+
+  it('without one index of a task with effects is incomplete', async () => {
+    const folder = folderWith(`archetype A(ref work[_]) { a: if (FALSE) { work[1] := 1 }; }
+      process (P = 1) == instance A([i \\in 1..2 |-> NewTaskWithEffects({Ok(1)})]) mapping @1[_] via Task;`);
+    const chain = chainIn(folder, ['1..2', '1..1']);
+    expect((await checkIn(folder, {}, chain)).message).toContain('forgets what work[2] did');
+  });
+
+  it('that does not store a CRDT is incomplete', async () => {
+    const folder = folderWith(`archetype A(ref seen) { a: seen := AddElement(1); }
+      variables set = DurableCrdt(NewAddWinsSet);
+      process (P = 1) == instance A(ref set) mapping set via Crdt;`);
+    const chain = chainIn(folder, ['DurableCrdt(NewAddWinsSet)', 'NewAddWinsSet']);
+    expect((await checkIn(folder, {}, chain)).message).toContain('an outdated value of set');
+  });
+
   it('that has only renamed a task is complete', async () => {
     const folder = folderWith(idleTask);
     expect((await checkIn(folder, {}, chainIn(folder, ['work', 'job']))).result).toBe('ok');
