@@ -35,6 +35,7 @@ export function operand(v: Value, form: string, at?: Site): TlaSet {
 
 /** The same set with its elements listed. */
 function enumerated(set: TlaSet, at?: Site): EnumeratedSet {
+  if (set instanceof DeferredSet) return set.evaluated();
   return set instanceof EnumeratedSet ? set : EnumeratedSet.ofSorted(set.toArray(at));
 }
 
