@@ -16,7 +16,7 @@ import type {
   Section,
   Step,
 } from '../lower/index.ts';
-import { anyCore, referencesIn, definitionChildren } from '../lower/index.ts';
+import { definitionChildren, hasNestedRead, referencesIn } from '../lower/index.ts';
 
 /** Every definition of a spec, those in LETs included, by its symbol. */
 export type Definitions = ReadonlyMap<DefinitionSymbol, CoreDefinition>;
@@ -133,7 +133,5 @@ export function changedIn({ sections }: LoweredArchetype): ReadonlySet<object> {
 
 /** True if the initial value of a local reads a resource, as in `variables began = clock`. */
 export function hasInitialReads({ variables }: Pick<LoweredArchetype, 'variables'>): boolean {
-  return variables.some(
-    ({ initial }) => initial && anyCore(initial.value, ({ kind }) => kind === 'nestedRead'),
-  );
+  return variables.some(({ initial }) => initial && hasNestedRead(initial.value));
 }

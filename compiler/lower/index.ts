@@ -45,6 +45,7 @@ export {
   coreChildren,
   coreNodes,
   findInCore,
+  hasNestedRead,
   mapArgument,
   mapChildren,
   mapCore,

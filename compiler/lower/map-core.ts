@@ -192,6 +192,11 @@ export function anyCore(core: CoreArgument, test: (node: CoreArgument) => boolea
   return false;
 }
 
+/** True if the expression itself reads a resource. Most reads become steps of their own, which come before it. */
+export function hasNestedRead(core: CoreArgument): boolean {
+  return anyCore(core, ({ kind }) => kind === 'nestedRead');
+}
+
 /** The first result that `find` has for the expression or a subexpression, outer ones first. */
 export function findInCore<T>(
   core: CoreArgument,

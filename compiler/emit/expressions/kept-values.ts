@@ -9,7 +9,7 @@
  * The runtime decides whether the kept value is still valid. The emitter only decides which values are worth keeping.
  */
 import type { Core } from '../../lower/index.ts';
-import { anyCore, definitionUsedBy } from '../../lower/index.ts';
+import { anyCore, definitionUsedBy, hasNestedRead } from '../../lower/index.ts';
 import type { Block } from './block.ts';
 import { atLeast, level } from './emitted.ts';
 import type { ExpressionEmitting } from './emitted.ts';
@@ -24,8 +24,7 @@ const builders: ReadonlySet<string> = new Set(['setFilter', 'setMap', 'function'
 export function keptValue(core: Core, emitter: ExpressionEmitting, block: Block): Doc {
   const isCostly = anyCore(core, (node) => builders.has(node.kind) || definitionUsedBy(node) !== undefined);
   // A nested read may go through a mapping macro that makes choices.
-  if (!isCostly || anyCore(core, ({ kind }) => kind === 'nestedRead'))
-    return lastingValue(core, emitter, block);
+  if (!isCostly || hasNestedRead(core)) return lastingValue(core, emitter, block);
   const choices = `${block.use('iface')}.choices`;
   const value = atLeast(emitter.emitSelfContained(core, block), level.conditional);
   return [`${choices}.recall() ?? `, callOf(`${choices}.keep`, [value])];

@@ -12,6 +12,7 @@ import {
   coreChildren,
   definitionChildren,
   definitionUsedBy,
+  hasNestedRead,
   isExpression,
   propagateReasons,
 } from '../../lower/index.ts';
@@ -65,7 +66,7 @@ export class LazyValues {
 
   /** True if the value may still have to read a resource, which no copy can keep as it was. */
   mayReadLate(core: Core): boolean {
-    return anyCore(core, ({ kind }) => kind === 'nestedRead') && this.areBuiltBy(core);
+    return hasNestedRead(core) && this.areBuiltBy(core);
   }
 }
 

@@ -116,7 +116,11 @@ export class LetEmitter {
     }));
     const result = module.types.ofDefinition(symbol) === 'boolean' ? 'boolean' : module.useType('Value');
     const loopingCalls = loopingCallsOf(definition, module.strictness);
-    const loop = (inner: Block): undefined => void emitLoop(definition, loopingCalls, this.emitter, inner);
+    // The loop returns the result itself, so no expression is left for the closure to return.
+    const loop = (inner: Block): undefined => {
+      emitLoop(definition, loopingCalls, this.emitter, inner);
+      return undefined;
+    };
     const closure =
       loopingCalls.length === 0
         ? this.emitter.closure(parameters, body, block, result)

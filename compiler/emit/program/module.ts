@@ -26,7 +26,7 @@ import type {
   LoweredVariable,
   Section,
 } from '../../lower/index.ts';
-import { anyCore, definitionChildren } from '../../lower/index.ts';
+import { definitionChildren, hasNestedRead } from '../../lower/index.ts';
 import type { ConstantSymbol, VariableSymbol } from '../../resolve/index.ts';
 import { unavailableOperators } from './availability.ts';
 import { Block } from '../expressions/block.ts';
@@ -423,8 +423,7 @@ class ModuleEmitter {
       frameClass: names.frameClass,
       preAmble: names.preAmble,
       readsInPreAmble: names.body.variables.some(
-        ({ initial }) =>
-          initial !== undefined && anyCore(initial.value, (node) => node.kind === 'nestedRead'),
+        ({ initial }) => initial !== undefined && hasNestedRead(initial.value),
       ),
       params: names.body.params,
       entry: names.sectionNames[0] ?? '',

@@ -3,13 +3,12 @@
  * what they certainly evaluate.
  */
 import type { Core, CoreArgument, Section, Step } from '../../lower/index.ts';
-import { anyCore, coreNodes, mentionsAny } from '../../lower/index.ts';
+import { anyCore, coreNodes, hasNestedRead, mentionsAny } from '../../lower/index.ts';
 import type { Block, ValueBinding } from '../expressions/block.ts';
 import { specialNames } from '../expressions/block.ts';
 import { stepExpressions, stepsWithin } from '../definitions.ts';
 import type { Doc } from '../../layout/index.ts';
 import type { LazyValues } from '../expressions/lazy-values.ts';
-import { hasNestedRead } from '../time/timed-expressions.ts';
 import type { Strictness } from '../expressions/strictness.ts';
 import type { StateSymbol } from './section-context.ts';
 

@@ -32,7 +32,7 @@ import type { ArchetypeParameterSymbol } from '../../resolve/index.ts';
 import type { Span } from '../../source/index.ts';
 import { isSamePlace, startsIn } from '../../source/index.ts';
 import type { Core, IfStep, JumpTarget, Section, Step } from '../../lower/index.ts';
-import { anyCore, branchesOf, coreNodes, endsPath, mentionsAny } from '../../lower/index.ts';
+import { anyCore, branchesOf, coreNodes, endsPath, hasNestedRead, mentionsAny } from '../../lower/index.ts';
 import { Block, specialNames } from '../expressions/block.ts';
 import { checkedCall, checkedValue } from '../types/checked-accesses.ts';
 import { expressionsIn, stepsWithin } from '../definitions.ts';
@@ -45,7 +45,6 @@ import { blockOf, callOf, group, indent, line, list, mark } from '../../layout/i
 import type { ModuleContext } from './module-context.ts';
 import { fieldNameFor, quote } from '../text/names.ts';
 import { narrowChoiceStatement } from '../time/timed-code.ts';
-import { hasNestedRead } from '../time/timed-expressions.ts';
 import { emitCall } from './section-calls.ts';
 import type { Caller } from './section-calls.ts';
 import type { BodyContext, MappingBody, NotedWait, StateSymbol } from './section-context.ts';

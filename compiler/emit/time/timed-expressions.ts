@@ -24,6 +24,7 @@ import {
   anyCore,
   definitionChildren,
   definitionUsedBy,
+  hasNestedRead,
   isExpression,
   mapChildren,
   mapDefinition,
@@ -276,11 +277,6 @@ export class TimedExpressions {
     const isPlain = inArguments === 0 && this.marks === before && this.growthOf(definition.symbol) === 'none';
     return isPlain ? { core, growth: analysed.growth } : analysed;
   }
-}
-
-/** True if evaluating the expression may read a resource. */
-export function hasNestedRead(core: CoreArgument): boolean {
-  return anyCore(core, ({ kind }) => kind === 'nestedRead');
 }
 
 /**

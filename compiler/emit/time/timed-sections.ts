@@ -15,13 +15,13 @@
  */
 import type { ArchetypeParameterSymbol } from '../../resolve/index.ts';
 import type { Core, CoreDefinition, LoweredArchetype, ReadStep, Section, Step } from '../../lower/index.ts';
-import { endsPath } from '../../lower/index.ts';
+import { endsPath, hasNestedRead } from '../../lower/index.ts';
 import { bodyExpressions, collectDefinitions, expressionsIn, stepsWithin } from '../definitions.ts';
 import { hasEffects, impureDefinitions } from '../impurity.ts';
 import { ofClock, oneOf, Quotients } from './growth.ts';
 import type { Growth } from './growth.ts';
 import { withGuard } from './loops.ts';
-import { hasNestedRead, TimedExpressions } from './timed-expressions.ts';
+import { TimedExpressions } from './timed-expressions.ts';
 
 export interface TimedSection {
   /** The section with its marks. */
