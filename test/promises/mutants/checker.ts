@@ -353,4 +353,25 @@ export const checkerMutants: readonly CodeMutant[] = [
     edit: ['target.valueAt(2) !== level', 'target.valueAt(2) !== -1'],
     caughtBy: [['checker/model/references.test.ts', 'the procedures of seed %i compute the same everywhere']],
   },
+  {
+    name: 'form-loses-parameters',
+    promise: 'The PlusCal form restores the parameters of a recursive procedure after a tail call.',
+    file: 'compiler/pluscal/call-graph.ts',
+    edit: ['(call) => waitsForItself || ', '(call) => '],
+    caughtBy: [['checker/model/references.test.ts', 'the PlusCal form %s']],
+  },
+  {
+    name: 'lazy-argument-reads-late',
+    promise: 'A lazy value sees the variables as they were when it was built.',
+    file: 'compiler/emit/expressions/lazy-values.ts',
+    edit: [' || !this.strictness.isStrict(operator, position)', ''],
+    caughtBy: [['compiler/emit/program/lazy-values.test.ts', 'in %s']],
+  },
+  {
+    name: 'lazy-value-reads-resource-late',
+    promise: 'A lazy value reads resources in the statement that builds it.',
+    file: 'runtime/tla/completion.ts',
+    edit: ['if (lazyValueCount() > before) complete(value);', ''],
+    caughtBy: [['compiler/emit/program/lazy-values.test.ts', 'in %s']],
+  },
 ];

@@ -308,4 +308,11 @@ export const redeploymentMutants: readonly CodeMutant[] = [
       ['runtime/node/resuming.test.ts', 'a node warns of a running task whose index migrate has forgotten'],
     ],
   },
+  {
+    name: 'returning-element-unnoticed',
+    promise: 'The check of a chain is incomplete if a release in between lacks a file that comes back.',
+    file: 'checker/deployment/returning.ts',
+    edit: ['[[], ...elements]', '[[]]'],
+    caughtBy: [['cli/deployment-past.test.ts', 'without one of the files is incomplete']],
+  },
 ];
