@@ -35,8 +35,7 @@ export function returningVariables(releases: readonly Release[]): readonly strin
  */
 export function returningResources(steps: readonly DeploymentStep[]): readonly string[] {
   const { later } = steps[0] as DeploymentStep;
-  const gaps = lastingResourcesOf(later).flatMap(({ name, slot, arity }) => {
-    const elements = elementsOf(later.initial[0]?.[slot] as Value, arity).map(([indices]) => indices);
+  const gaps = lastingResourcesOf(later).flatMap(({ binding: { name, slot }, elements }) => {
     // The whole parameter comes first, so an element is named only if the release has the others.
     for (const indices of [[], ...elements]) {
       const without = firstGap(steps, (step) => carriesElement(step, slot, indices))?.earlier;
@@ -84,11 +83,22 @@ function carriesElement(
   return part !== undefined;
 }
 
-function lastingResourcesOf(release: Release): readonly Binding[] {
+/** A parameter with files, or with tasks that have effects. `elements` has the indices of each of those. */
+interface LastingResource {
+  readonly binding: Binding;
+  readonly elements: readonly (readonly Value[])[];
+}
+
+function lastingResourcesOf(release: Release): readonly LastingResource[] {
   return release.processes.flatMap((process) => {
     const withEffects = [...tasksOf(release, process).values()].filter(hasEffects);
-    return process.bindings.filter(
-      ({ macro, slot }) => macro === 'FileSystem' || withEffects.some((task) => task.slot === slot),
-    );
+    return process.bindings.flatMap((binding) => {
+      const { macro, slot, arity } = binding;
+      const elements =
+        macro === 'FileSystem'
+          ? elementsOf(release.initial[0]?.[slot] as Value, arity).map(([indices]) => indices)
+          : withEffects.filter((task) => task.slot === slot).map(({ indices }) => indices);
+      return elements.length === 0 ? [] : { binding, elements };
+    });
   });
 }

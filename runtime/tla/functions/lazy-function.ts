@@ -2,7 +2,6 @@ import { noteEnumeration } from '../enumeration-meter.ts';
 import { fail } from '../errors.ts';
 import { TlaFunction, canonicalFunction } from './function.ts';
 import { TlaFunctionLike } from './function-like.ts';
-import { countLazyValue } from '../lazy-count.ts';
 import { atSwitchDepth, switchDepth } from '../state-switches.ts';
 import { TlaRecord } from './record.ts';
 import type { TlaSet } from '../sets/set.ts';
@@ -12,6 +11,8 @@ import { insertKey, lookUp } from '../sorted-tree.ts';
 import { TlaTuple } from './tuple.ts';
 import type { Lane, Value } from '../value.ts';
 import { Kind, sameValue } from '../value.ts';
+
+let created = 0;
 
 /**
  * A function whose values are computed on demand, each at most once: recursive functions, and functions on
@@ -30,7 +31,7 @@ export class LazyFunction extends TlaFunctionLike {
   constructor(domainSet: TlaSet, body: (self: LazyFunction) => (x: Value) => Value, at?: Site) {
     super(Kind.LazyFunction);
     this.domainSet = domainSet;
-    this.#serial = countLazyValue();
+    this.#serial = ++created;
     this.#switchDepth = switchDepth();
     this.#known = null;
     this.#knownAtObjects = null;
