@@ -9,7 +9,7 @@ import { labelsIn, translatedNames } from '../resolve/index.ts';
 import { shownName } from '../resolve/mpcal-names.ts';
 import type { Span } from '../source/index.ts';
 import { nodesIn } from '../syntax/index.ts';
-import type { Algorithm, Expression, Name, Statement } from '../syntax/index.ts';
+import type { Algorithm, Expression, Name, ProcedureDefinition, Statement } from '../syntax/index.ts';
 import { DeclaredNames } from './declared-names.ts';
 import type { DeclaredKind, Renamed } from './declared-names.ts';
 import type { Frame, Storage } from './frames.ts';
@@ -46,6 +46,8 @@ export class AssemblyContext {
   readonly diagnostics: Diagnostic[] = [];
   /** Set when a run without `activations` turns out to need them. */
   needsActivations = false;
+  /** The procedures whose parameters a run without `activations` may lose. See call-graph.ts. */
+  losingParameters: readonly ProcedureDefinition[] = [];
 
   constructor(spec: ResolvedSpec, source: Algorithm, names: AssemblyNames, withActivations: boolean) {
     this.spec = spec;

@@ -13,6 +13,8 @@
  *     procedure Add() { a: x := x + activations[self][1].n; activations[self] := Tail(activations[self]); return; }
  *     process (P = 1) { l: activations[1] := <<[n |-> 1]>> \o activations[1]; call Add(); }
  */
+import { hasErrors, warningAt } from '../diagnostics/index.ts';
+import type { Span } from '../source/index.ts';
 import type { Diagnostic } from '../diagnostics/index.ts';
 import type { ResolvedSpec } from '../resolve/index.ts';
 import type { Algorithm, ProcessDefinition, StateVariable } from '../syntax/index.ts';
@@ -31,9 +33,20 @@ export function assemble(
 ): { readonly algorithm: Algorithm; readonly diagnostics: readonly Diagnostic[] } {
   const plain = new AssemblyContext(spec, algorithm, names, false);
   const result = assembleIn(plain);
-  if (!plain.needsActivations) return { algorithm: result, diagnostics: plain.diagnostics };
+  if (!plain.needsActivations && plain.losingParameters.length === 0)
+    return { algorithm: result, diagnostics: plain.diagnostics };
   const withActivations = new AssemblyContext(spec, algorithm, names, true);
-  return { algorithm: assembleIn(withActivations), diagnostics: withActivations.diagnostics };
+  const exact = { algorithm: assembleIn(withActivations), diagnostics: withActivations.diagnostics };
+  if (plain.needsActivations || !hasErrors(exact.diagnostics)) return exact;
+  // The plain form is right unless a lost parameter is read, so it is better than none.
+  const spans = new Set(plain.losingParameters.map(({ span }) => span));
+  return { algorithm: result, diagnostics: [...plain.diagnostics, ...[...spans].map(lostParametersWarning)] };
+}
+
+function lostParametersWarning(span: Span): Diagnostic {
+  const message =
+    'In the PlusCal form, a tail call can leave this recursive procedure with the parameters of another call.';
+  return warningAt('MP907', span, message, { hint: 'Put a label between the call and the return.' });
 }
 
 function assembleIn(context: AssemblyContext): Algorithm {
@@ -43,7 +56,7 @@ function assembleIn(context: AssemblyContext): Algorithm {
   const processAssembly = new ProcessAssembly(context, procedureAssembly);
   const processes = processAssembly.translate();
   const procedures = procedureAssembly.definitions();
-  if (procedureAssembly.losesParameters()) context.needsActivations = true;
+  context.losingParameters = procedureAssembly.losingParameters();
   const { span, fair, options } = source;
   const result: Algorithm = {
     kind: 'algorithm',

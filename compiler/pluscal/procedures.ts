@@ -68,9 +68,9 @@ export class ProcedureAssembly {
     return [...this.procedures.values()].flatMap(({ made }) => (made === undefined ? [] : [made]));
   }
 
-  /** True if PlusCal's own stack would lose a parameter in the bodies translated so far. */
-  losesParameters(): boolean {
-    return this.definitions().some(
+  /** The procedures translated so far whose parameters PlusCal's own stack may lose. */
+  losingParameters(): readonly ProcedureDefinition[] {
+    return this.definitions().filter(
       (procedure) => procedure.params.length > 0 && this.calls.losesParametersOf(procedure.name.text),
     );
   }

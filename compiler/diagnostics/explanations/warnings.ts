@@ -67,7 +67,7 @@ export const warningExplanations = {
   },
   MP907: {
     meaning:
-      'Instances of one archetype share the names of their variables and labels. So do the copies of a procedure that is called with different references. The PlusCal form disambiguates them as pcal.trans does: `x_`, `x`. A name used after the algorithm refers to all of them in Modular PlusCal, but to only one in the PlusCal form. A guard after a read changes too: there it chooses the request, message or time that it likes, while a program waits in front of the one that has come.',
+      'Instances of one archetype share the names of their variables and labels. So do the copies of a procedure that is called with different references. The PlusCal form disambiguates them as pcal.trans does: `x_`, `x`. A name used after the algorithm refers to all of them in Modular PlusCal, but to only one in the PlusCal form. A guard after a read changes too: there it chooses the request, message or time that it likes, while a program waits in front of the one that has come. And a tail call of another procedure does not restore the parameters of its caller, which matters if that is recursive.',
     // Reported only by `mpcal-ts pluscal`.
     examples: undefined,
   },

@@ -114,8 +114,9 @@ it.each(Array.from({ length: count }, (_, offset) => firstSeed + offset))(
     const { value: form, diagnostics } = pluscalOf(new Source('Spec.tla', text), {
       findModule: () => undefined,
     });
-    if (form !== undefined) expect(await verdictOn(form.standalone)).toBe('ok');
-    else expect(diagnostics.map(({ code }) => code)).toContain('MP801');
+    const codes = diagnostics.map(({ code }) => code);
+    if (form === undefined) expect(codes).toContain('MP801');
+    else if (!codes.includes('MP907')) expect(await verdictOn(form.standalone)).toBe('ok');
   },
 );
 

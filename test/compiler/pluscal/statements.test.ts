@@ -294,15 +294,15 @@ describe('algorithms without a PlusCal form', () => {
     ).toEqual(['MP801 This tail call discards the stack frame that holds k.']);
   });
 
-  test('a tail call cannot lend a parameter to a callee that calls the lender again', () => {
-    expect(
-      problemsOf(`--mpcal Test {
+  test('a tail call that lends a parameter to a callee that calls the lender again gets a warning', () => {
+    const text = moduleWith(`--mpcal Test {
     procedure Borrow(ref n) { b: if (n > 0) { call Lend(n - 1); }; c: assert n >= 0; return; }
     procedure Lend(k) { s: call Borrow(ref k); return; }
     archetype A() { l: call Lend(2); }
     process (P = 1) == instance A();
-}`),
-    ).toEqual(['MP801 This tail call discards the stack frame that holds k.']);
+}`);
+    const { value, diagnostics } = pluscalOf(new Source('Test.tla', text), { findModule: () => undefined });
+    expect([value !== undefined, diagnostics.map(({ code }) => code)]).toEqual([true, ['MP907']]);
   });
 
   test('later units cannot mention a variable kept in activation records', () => {
