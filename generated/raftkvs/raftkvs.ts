@@ -8,7 +8,7 @@ import {
   equals, except, exceptPath, exists, fail, failAssertion, fieldOf, forAll, fromValue, functionSet,
   greaterOrEqual, greaterThan, head, inDomain, inInterval, intersection, interval, lazy, len,
   lessOrEqual, lessThan, linkFactory, makeFunction, makeRecord, makeRecordSet, makeRestriction,
-  makeSet, makeTuple, memberOf, mergeFunctions, mergeWithPair, modulo, multiply, negate,
+  makeSet, makeTuple, mayOutlast, memberOf, mergeFunctions, mergeWithPair, modulo, multiply, negate,
   newBoundContext, notEquals, notMemberOf, plainOperators, powerSet, recordMaker, recordShape, schema,
   selectSeq, seqSet, setFilter, setMap, setOnDemand, setToBag, singletonFunction, site, subSeq,
   subsetOf, subtract, tail, timedComparison, timedDivision, toStringOf, union, unionOfMap, unionWith,
@@ -9828,15 +9828,17 @@ export function renumbered(iface: ArchetypeInterface, xsm: Value, time: Value, s
     () => setFilter(used(), (revision) => greaterThan(revision, sure, $Renumbered_f2e5), $Renumbered_e160)
   );
   const new_ = lazy(
-    () => makeFunction(
-      doubtful(),
-      (revision) => add(
-        fieldOf(skipped, 'revision', $Renumbered_fa9a$2),
-        rank(iface, doubtful(), revision),
-        $Renumbered_3f57
-      ),
-      $Renumbered_1ae8,
-      true
+    () => mayOutlast(
+      makeFunction(
+        doubtful(),
+        (revision) => add(
+          fieldOf(skipped, 'revision', $Renumbered_fa9a$2),
+          rank(iface, doubtful(), revision),
+          $Renumbered_3f57
+        ),
+        $Renumbered_1ae8,
+        true
+      )
     )
   );
   const last = lazy(
@@ -11326,11 +11328,13 @@ export function aged(iface: ArchetypeInterface, past: Value, xsm: Value): Value 
       $Aged_52fc
     );
   const pins = lazy(
-    () => makeFunction(
-      domain(fieldOf(past, 'pins', $Aged_857b), $Aged_894c),
-      (r) => Charged(applyFunction(fieldOf(past, 'pins', $Aged_857b$2), r, $Aged_5bb6)),
-      $Aged_b627,
-      true
+    () => mayOutlast(
+      makeFunction(
+        domain(fieldOf(past, 'pins', $Aged_857b), $Aged_894c),
+        (r) => Charged(applyFunction(fieldOf(past, 'pins', $Aged_857b$2), r, $Aged_5bb6)),
+        $Aged_b627,
+        true
+      )
     )
   );
   const ended = lazy(
@@ -15684,15 +15688,17 @@ function renumbered$lazy(iface: ArchetypeInterface, xsm: Value, time: () => Valu
     () => setFilter(used(), (revision) => greaterThan(revision, sure(), $Renumbered_f2e5), $Renumbered_e160)
   );
   const new_ = lazy(
-    () => makeFunction(
-      doubtful(),
-      (revision) => add(
-        fieldOf(skipped, 'revision', $Renumbered_fa9a$2),
-        rank(iface, doubtful(), revision),
-        $Renumbered_3f57
-      ),
-      $Renumbered_1ae8,
-      true
+    () => mayOutlast(
+      makeFunction(
+        doubtful(),
+        (revision) => add(
+          fieldOf(skipped, 'revision', $Renumbered_fa9a$2),
+          rank(iface, doubtful(), revision),
+          $Renumbered_3f57
+        ),
+        $Renumbered_1ae8,
+        true
+      )
     )
   );
   const last = lazy(

@@ -1,40 +1,57 @@
 /** Computes the lazy parts of a value whose expression reads a resource. Later, those reads would be outside their step. */
-import { isFunctionLike } from './coerce.ts';
 import { TlaEvaluationError } from './errors.ts';
-import { EAGER_DOMAIN_LIMIT } from './functions/function-literals.ts';
 import { LazyFunction } from './functions/lazy-function.ts';
-import { lazyValueCount } from './lazy-count.ts';
-import { EnumeratedSet } from './sets/enumerated-set.ts';
-import { TlaSet } from './sets/set.ts';
+import { DeferredSet } from './sets/deferred-set.ts';
 import type { Value } from './value.ts';
+import { isStackOverflow } from './value.ts';
 
-/** A larger function stays lazy, like one on an infinite set. */
-const MOST_COMPLETED = 4 * EAGER_DOMAIN_LIMIT;
+/** A larger function or set stays lazy, like an infinite one. */
+const MOST_COMPLETED = 1 << 22;
 
-/** The value of `compute`. It is searched for lazy parts only if `compute` has built any, since a search takes linear time. */
+/** The values that the innermost call of `completed` still has to compute. Undefined outside such a call. */
+let pending: Value[] | undefined;
+
+/**
+ * The value of `compute`, after computing all that it has passed to `mayOutlast`. The result itself is not searched for lazy
+ * parts, because `Append(log, entry)` must not visit the whole log.
+ */
 export function completed(compute: () => Value): Value {
-  const before = lazyValueCount();
-  const value = compute();
-  if (lazyValueCount() > before) complete(value);
+  const outer = pending;
+  pending = [];
+  try {
+    const value = compute();
+    // Completing a value may add others.
+    for (const each of pending) complete(each);
+    return value;
+  } finally {
+    pending = outer;
+  }
+}
+
+/** Marks a value that may be lazy, and may become part of the result of the expression that builds it. */
+export function mayOutlast<T extends Value>(value: T): T {
+  pending?.push(value);
   return value;
 }
 
+/** A part that cannot be computed stays lazy, so that it fails only if it is used. */
 function complete(value: Value): void {
-  unlessItFails(() => {
-    if (value instanceof EnumeratedSet) value.toArray().forEach(complete);
-    // Counting the elements of a deferred set lists them.
-    else if (value instanceof TlaSet) void value.size;
-    else if (isFunctionLike(value) && !(value instanceof LazyFunction && value.size > MOST_COMPLETED))
-      for (let position = 0; position < value.size; position++)
-        unlessItFails(() => complete(value.valueAt(position)));
-  });
+  try {
+    if (value instanceof LazyFunction) completeFunction(value);
+    else if (value instanceof DeferredSet) value.listIfAtMost(MOST_COMPLETED);
+  } catch (error) {
+    if (!(error instanceof TlaEvaluationError || isStackOverflow(error))) throw error;
+  }
 }
 
-/** A part that cannot be computed stays lazy, so that it fails only if it is used. */
-function unlessItFails(action: () => void): void {
-  try {
-    action();
-  } catch (error) {
-    if (!(error instanceof TlaEvaluationError)) throw error;
+function completeFunction(lazy: LazyFunction): void {
+  if (lazy.size > MOST_COMPLETED) return;
+  for (let position = 0; position < lazy.size; position++) {
+    try {
+      // The rows of a recursive table are lazy too.
+      complete(lazy.valueAt(position));
+    } catch (error) {
+      if (!(error instanceof TlaEvaluationError)) throw error;
+    }
   }
 }

@@ -67,6 +67,23 @@ export interface EmitToOptions {
   readonly leafReturns?: boolean;
 }
 
+/** True if a branch of the expression has a definition, so that it reads better as statements. */
+export function definesInside(core: Core): boolean {
+  switch (core.kind) {
+    case 'let':
+      return true;
+    case 'if':
+      return definesInside(core.then) || definesInside(core.else);
+    case 'case':
+      return (
+        core.arms.some((arm) => definesInside(arm.value)) ||
+        (core.other !== undefined && definesInside(core.other))
+      );
+    default:
+      return false;
+  }
+}
+
 /** A parameter of a closure: its symbol, its name and, if needed, its type. */
 export interface ClosureParameter {
   readonly symbol: object;

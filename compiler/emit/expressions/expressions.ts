@@ -21,7 +21,7 @@ import { Block, specialNames } from './block.ts';
 import { checkedCall } from '../types/checked-accesses.ts';
 import { CallEmitter } from './calls.ts';
 import { ClosureEmitter } from './closures.ts';
-import { atLeast, atom, level } from './emitted.ts';
+import { atLeast, atom, definesInside, level } from './emitted.ts';
 import type { ClosureParameter, EmitToOptions, Emitted, ExpressionEmitting } from './emitted.ts';
 import { fusedApplication, fusedEnvironment, fusedPrimitive } from './fusing.ts';
 import type { FusingEmitter } from './fusing.ts';
@@ -623,20 +623,3 @@ function pair(args: readonly Core[]): readonly [Core, Core] {
 
 /** Emits the statement that consumes a value. See `ExpressionEmitting.emitTo`. */
 type Leaf = (core: Core, block: Block) => void;
-
-/** True if a branch of the expression has a definition, so that it reads better as statements. */
-export function definesInside(core: Core): boolean {
-  switch (core.kind) {
-    case 'let':
-      return true;
-    case 'if':
-      return definesInside(core.then) || definesInside(core.else);
-    case 'case':
-      return (
-        core.arms.some((arm) => definesInside(arm.value)) ||
-        (core.other !== undefined && definesInside(core.other))
-      );
-    default:
-      return false;
-  }
-}

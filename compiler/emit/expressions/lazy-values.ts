@@ -6,10 +6,11 @@
  *
  * So generated code copies the variables that such a body may read, and completes a value whose body may read a resource.
  */
-import type { Core, CoreArgument, DefinitionSymbol } from '../../lower/index.ts';
+import type { Core, CoreArgument, CoreDefinition, CoreLet, DefinitionSymbol } from '../../lower/index.ts';
 import {
   anyCore,
   coreChildren,
+  coreNodes,
   definitionChildren,
   definitionUsedBy,
   hasNestedRead,
@@ -66,7 +67,7 @@ export class LazyValues {
 
   /** True if the value may still have to read a resource, which no copy can keep as it was. */
   mayReadLate(core: Core): boolean {
-    return hasNestedRead(core) && this.areBuiltBy(core);
+    return hasNestedRead(core) && anyCore(core, (node) => this.closuresIn(node).some(hasNestedRead));
   }
 }
 
@@ -75,6 +76,20 @@ export function lastingValue(core: Core, emitter: ExpressionEmitting, block: Blo
   const { module } = emitter;
   if (!module.lazyValues.mayReadLate(core)) return emitter.value(core, block);
   return callOf(module.use('completed'), [emitter.closure([], core, block)]);
+}
+
+/** True for a function of a LET that may be lazy, and that is not only applied. The value of the LET may then contain it. */
+export function isLazyAndUsedWhole(definition: CoreDefinition, around: CoreLet): boolean {
+  const { kind, symbol, body } = definition;
+  const isUse = (node: CoreArgument): boolean => definitionUsedBy(node) === symbol;
+  const isLazy =
+    kind === 'function'
+      ? definition.onDemand === true || anyCore(body, isUse)
+      : body.kind === 'function' && body.onDemand === true;
+  if (!isLazy) return false;
+  const nodes = coreNodes([around]);
+  const applications = nodes.filter((node) => node.kind === 'functionApplication' && isUse(node.function));
+  return nodes.filter(isUse).length > applications.length;
 }
 
 function buildsLazyValue(core: CoreArgument, builders: ReadonlyMap<DefinitionSymbol, unknown>): boolean {

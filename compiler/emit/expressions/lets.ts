@@ -10,12 +10,7 @@
  * A definition is evaluated at once if the body certainly needs it (strictness.ts), or if it is cheap and cannot fail.
  * Any other becomes a thunk. An unused definition is left out.
  */
-import type {
-  CoreDefinition,
-  CoreFunctionDefinition,
-  CoreLet,
-  CoreOperatorDefinition,
-} from '../../lower/index.ts';
+import type { CoreDefinition, CoreLet, CoreOperatorDefinition } from '../../lower/index.ts';
 import type { Binding, Block } from './block.ts';
 import { functionValue } from './function-definitions.ts';
 import type { Emitted, ExpressionEmitting } from './emitted.ts';
@@ -23,6 +18,7 @@ import type { Doc } from '../../layout/index.ts';
 import { callOf } from '../../layout/index.ts';
 import { parameterType } from './calls.ts';
 import { ClosureEmitter } from './closures.ts';
+import { isLazyAndUsedWhole } from './lazy-values.ts';
 import { loopingCallsOf } from './tail-calls.ts';
 import { emitLoop } from './tail-loops.ts';
 
@@ -58,7 +54,7 @@ export class LetEmitter {
         if (wanted === entry.emitted) continue;
         entry.emitted = wanted;
         entry.statements = block.capture(() =>
-          this.define(entry.definition, entry.binding, block),
+          this.define(entry.definition, entry.binding, core, block),
         ).statements;
         changed = true;
       }
@@ -81,26 +77,29 @@ export class LetEmitter {
   }
 
   /** Emits the variants of a definition that are in use. */
-  private define(definition: CoreDefinition, binding: Binding, block: Block): void {
+  private define(definition: CoreDefinition, binding: Binding, around: CoreLet, block: Block): void {
     if (binding.kind === 'function') {
       if (definition.kind !== 'operator') throw new Error('emitting: a function is not an operator');
       if (binding.uses > 0) block.add(this.operator(definition, binding.text, false, block));
       if (binding.lazyUses > 0) block.add(this.operator(definition, binding.lazyText, true, block));
       return;
     }
-    const { module } = this.emitter;
+    const { emitter } = this;
+    const { module } = emitter;
+    const mayOutlast = isLazyAndUsedWhole(definition, around);
+    const marked = (value: Doc): Doc => (mayOutlast ? callOf(module.use('mayOutlast'), [value]) : value);
     if (!binding.lazy) {
       const value =
         definition.kind === 'operator'
-          ? this.emitter.value(definition.body, block)
-          : this.function(definition, block);
-      block.add([`const ${binding.text} = `, value, ';']);
+          ? emitter.value(definition.body, block)
+          : functionValue(definition, emitter, block);
+      block.add([`const ${binding.text} = `, marked(value), ';']);
       return;
     }
-    const thunk =
-      definition.kind === 'operator'
-        ? this.emitter.closure([], definition.body, block)
-        : (['() => ', this.function(definition, block)] satisfies Doc);
+    let thunk: Doc;
+    if (definition.kind === 'function') thunk = ['() => ', marked(functionValue(definition, emitter, block))];
+    else if (mayOutlast) thunk = ['() => ', marked(emitter.emitSelfContained(definition.body, block).doc)];
+    else thunk = emitter.closure([], definition.body, block);
     block.add([`const ${binding.text} = `, callOf(module.use('lazy'), [thunk]), ';']);
   }
 
@@ -126,10 +125,6 @@ export class LetEmitter {
         ? this.emitter.closure(parameters, body, block, result)
         : new ClosureEmitter(module).of(parameters, block, loop, result);
     return [`const ${name} = `, closure, ';'];
-  }
-
-  private function(definition: CoreFunctionDefinition, block: Block): Doc {
-    return functionValue(definition, this.emitter, block);
   }
 }
 

@@ -4,8 +4,8 @@ import { passesOn } from '../../lower/index.ts';
 import type { Core, CoreApply, CoreOperatorDefinition } from '../../lower/index.ts';
 import { quote } from '../text/names.ts';
 import { Block } from './block.ts';
+import { definesInside } from './emitted.ts';
 import type { ExpressionEmitting } from './emitted.ts';
-import { definesInside } from './expressions.ts';
 import { tailCallsOf } from './tail-calls.ts';
 
 /** The checker and `eval` treat a longer recursion as infinite. TLC overflows its stack much earlier. */

@@ -31,7 +31,7 @@ const runtimeValues = [
   'defaultInitValue', 'difference', 'differenceWith', 'domain', 'elementAt', 'elementCount', 'elements', 'emptySet', 'emptyTuple', 'environmentVariable', 'equals',
   'evaluatedEarly', 'except', 'exceptPath', 'exists', 'fail', 'failAssertion', 'fieldOf', 'forAll', 'Frame', 'functionSet', 'inDomain',
   'inFiltered', 'inInterval',
-  'intersection', 'lazy', 'makeFunction', 'makeFunctionMany', 'makeRecord', 'makeRecordSet', 'makeRecursiveFunction', 'makeSet',
+  'intersection', 'lazy', 'makeFunction', 'makeFunctionMany', 'makeRecord', 'makeRecordSet', 'makeRecursiveFunction', 'makeSet', 'mayOutlast',
   'makeTuple', 'memberOf', 'mergeWithPair', 'notEquals', 'notMemberOf', 'powerSet', 'recordMaker', 'recordShape', 'setFilter', 'setMap',
   'setMapMany', 'setOnDemand', 'site', 'Str', 'subsetOf', 'tupleComponents', 'union', 'unionOfMap', 'unionWith',
   'filterWithout', 'makeRestriction', 'narrowChoice', 'timedComparison', 'timedDivision', 'timedExists', 'timedFilter', 'timedForAll',

@@ -1,4 +1,5 @@
 /** Constructors for tuple, record and function expressions. */
+import { mayOutlast } from '../completion.ts';
 import { noteEnumeration } from '../enumeration-meter.ts';
 import { TlaEvaluationError, fail } from '../errors.ts';
 import { canonicalFunction, recordOf } from './function.ts';
@@ -69,9 +70,10 @@ export function makeFunction(
   if (!(domainSet instanceof TlaSet)) {
     return fail('not-a-set', 'Expected a set in [x \\in S |-> e], but found {0}', [domainSet], at);
   }
-  if (domainSet.size > (onDemand ? MOST_TABULATED : EAGER_DOMAIN_LIMIT))
-    return new LazyFunction(domainSet, () => body, at);
+  if (!onDemand && domainSet.size > EAGER_DOMAIN_LIMIT)
+    return mayOutlast(new LazyFunction(domainSet, () => body, at));
   if (onDemand) {
+    if (domainSet.size > MOST_TABULATED) return new LazyFunction(domainSet, () => body, at);
     try {
       return makeFunction(domainSet, body, at);
     } catch (error) {

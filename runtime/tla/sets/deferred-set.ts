@@ -1,5 +1,4 @@
 import { TlaEvaluationError } from '../errors.ts';
-import { countLazyValue } from '../lazy-count.ts';
 import { EnumeratedSet } from './enumerated-set.ts';
 import { TlaSet, hideClass } from './set.ts';
 import type { Site } from '../site.ts';
@@ -11,6 +10,8 @@ const DEFERRED_ABOVE = 1 << 16;
 
 /** A loop such as `free := free \ {n}` defers one set on top of another. A much longer chain would overflow the stack. */
 const MOST_LEVELS = 256;
+/** Such a chain is listed, unless that would take too much time and memory. */
+const MOST_LISTED_IN_CHAIN = 1 << 20;
 
 /** The operations behind a deferred set. */
 export interface Deferred {
@@ -28,6 +29,17 @@ export interface Deferred {
   readonly filters?: TlaSet;
 }
 
+function operandsOf({ combines, filters }: Deferred): readonly TlaSet[] {
+  if (combines !== undefined) return combines.slice(1) as TlaSet[];
+  return filters === undefined ? [] : [filters];
+}
+
+/** The most elements that a deferred set can have, given the most that each of its operands can have. */
+function boundOfOperation({ combines }: Deferred, bounds: readonly number[]): number {
+  const isUnion = combines?.[0] === 'UNION' || combines?.[0] === '\\cup';
+  return isUnion ? bounds.reduce((sum, bound) => sum + bound, 0) : (bounds[0] ?? Infinity);
+}
+
 /** A finite set that tests membership without enumerating. Any other operation enumerates it, once. */
 export class DeferredSet extends TlaSet {
   static {
@@ -38,23 +50,38 @@ export class DeferredSet extends TlaSet {
   #contents: Deferred | EnumeratedSet;
   /** The length of the longest chain of deferred sets that ends in this one. */
   readonly #level: number;
+  #knownBound: number | undefined;
 
   constructor(deferred: Deferred) {
     super(Kind.LazySet);
     this.#contents = deferred;
-    const operands = deferred.combines?.slice(1) ?? [deferred.filters];
-    const levels = operands.map((set) => (set instanceof DeferredSet && set.isDeferred ? set.#level : 0));
-    this.#level = 1 + levels.reduce((a, b) => Math.max(a, b), 0);
-    countLazyValue();
-    if (this.#level % MOST_LEVELS === 0) this.#listIfPossible();
+    this.#knownBound = undefined;
+    let below = 0;
+    for (const set of operandsOf(deferred))
+      if (set instanceof DeferredSet && set.isDeferred) below = Math.max(below, set.#level);
+    this.#level = below + 1;
+    if (this.#level === MOST_LEVELS) this.listIfAtMost(MOST_LISTED_IN_CHAIN);
   }
 
-  #listIfPossible(): void {
+  /** Lists the set, unless that fails, or its operands have more than `count` elements. */
+  listIfAtMost(count: number): void {
     try {
-      this.evaluated();
+      if (DeferredSet.#boundOf(this) <= count) this.evaluated();
     } catch (error) {
       if (!(error instanceof TlaEvaluationError)) throw error;
     }
+  }
+
+  /** An upper bound on the size of a set, which lists nothing. */
+  static #boundOf(set: TlaSet): number {
+    if (!set.isDeferred) return set.size;
+    if (!(set instanceof DeferredSet)) return Infinity;
+    const deferred = set.#contents as Deferred;
+    if (set.#knownBound === undefined) {
+      const bounds = operandsOf(deferred).map((operand) => DeferredSet.#boundOf(operand));
+      set.#knownBound = boundOfOperation(deferred, bounds);
+    }
+    return set.#knownBound;
   }
 
   get #deferred(): Deferred | undefined {

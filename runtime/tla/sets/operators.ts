@@ -1,4 +1,5 @@
 import { findAsChecked, isInCheckedOrder } from '../checked-order.ts';
+import { mayOutlast } from '../completion.ts';
 import { noteCombinations, noteEnumeration } from '../enumeration-meter.ts';
 import { cutOut } from './cuts.ts';
 import { ComposedSet, DeferredSet, areCostly, isCostly, isKnownEmpty } from './deferred-set.ts';
@@ -289,7 +290,8 @@ export function setFilter(set: Value, predicate: (x: Value) => Value, at?: Site,
   const isLazy = onDemand || isInfinite(base) || isCostly(base);
   if (!isLazy) return filtered(base, predicate, at);
   const depth = switchDepth();
-  return lazilyFiltered(base, (x) => atSwitchDepth(depth, predicate, x), at);
+  const lazy = lazilyFiltered(base, (x) => atSwitchDepth(depth, predicate, x), at);
+  return onDemand ? lazy : mayOutlast(lazy);
 }
 
 function lazilyFiltered(base: TlaSet, predicate: (x: Value) => Value, at?: Site): TlaSet {

@@ -371,7 +371,7 @@ export const checkerMutants: readonly CodeMutant[] = [
     name: 'lazy-value-reads-resource-late',
     promise: 'A lazy value reads resources in the statement that builds it.',
     file: 'runtime/tla/completion.ts',
-    edit: ['if (lazyValueCount() > before) complete(value);', ''],
+    edit: ['for (const each of pending) complete(each);', ''],
     caughtBy: [['compiler/emit/program/lazy-values.test.ts', 'in %s']],
   },
 ];

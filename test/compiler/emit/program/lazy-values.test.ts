@@ -1,6 +1,6 @@
 /** A value whose elements are computed on demand is still the value that its expression had. */
 import { describe, expect, it } from 'vitest';
-import { newInputChannel, toValue } from '../../../../runtime/index.ts';
+import { newHashMap, newInputChannel, toValue } from '../../../../runtime/index.ts';
 import { checked } from '../../../checker/checked.ts';
 import { load, outcome, run, spec } from '../harness.ts';
 
@@ -21,6 +21,7 @@ describe('a lazy value ignores later statements', () => {
     tla`kept := <<Recursed(LAMBDA k : bal[k])>>; next: bal[1] := 0; paid := kept[1][1] + kept[1][2]`,
     tla`kept := Above(n); n := 0; paid := IF 40 \in kept THEN 0 ELSE 42`,
     tla`kept := {k \in 1..70000 : k > bal[1 + (k % 2)]}; bal[1] := 0; paid := IF 30 \in kept THEN 0 ELSE 42`,
+    tla`kept := LET f[i \in 1..2] == [j \in 1..70 |-> IF j = 1 THEN bal[i] ELSE f[i][1]] IN f; bal[1] := 0; paid := kept[1][1] + kept[2][9]`,
     tla`n := 0; paid := initial[3]`,
   ])('in %s', async (statements) => {
     const text = spec(
@@ -38,13 +39,40 @@ describe('a lazy value ignores later statements', () => {
 it('a with takes its messages before the reads of its body', async () => {
   const inbox = newInputChannel();
   for (const message of [1, 2]) inbox.push(message);
-  const block = tla`archetype A(ref inbox, ref out) variables second; {
-    a: with (first = LET Take(unused) == inbox IN Take(0)) {
-      second := inbox;
+  const block = tla`archetype A(ref inbox[_], ref out) variables second; {
+    a: with (first = LET Take(k) == inbox[k] IN Take(0)) {
+      second := inbox[0];
       out := IF second > 0 THEN <<first, second>> ELSE <<>>;
     };
   }`;
-  expect(await outcome(block, { refs: { inbox } })).toEqual(toValue([1, 2]));
+  expect(await outcome(block, { refs: { inbox: newHashMap([[0, inbox]]) } })).toEqual(toValue([1, 2]));
+});
+
+describe('completing a value', () => {
+  it('leaves alone a recursive function that is only applied', async () => {
+    // Each element outside the one that is applied would print.
+    const block = tla`archetype A(ref cells[_], ref out) {
+      a: out := LET f[k \in 1..3] == IF k = 1 THEN cells[k] ELSE Print(k, f[k - 1]) IN f[1];
+    }`;
+    const { refs, printed } = await run(load(spec(block)), 'A', { refs: { cells: toValue([7]), out: 0 } });
+    expect([refs['out'], printed]).toEqual([7, []]);
+  });
+
+  it('does not fail on an element that is too deep, and is never used', async () => {
+    const block = tla`archetype A(ref cells[_], ref out) variables kept; {
+      a: kept := LET f[k \in 1..50000] == IF k = 50000 THEN cells[1 + (k % 2)] ELSE f[k + 1] + 1 IN f;
+      out := kept[49990];
+    }`;
+    expect(await outcome(block, { refs: { cells: toValue([3, 0]) } })).toBe(13);
+  });
+});
+
+it('a chain of removals does not list a huge set', async () => {
+  const block = tla`archetype A(ref out) variables free = 1..60000000, n = 0; {
+    a: while (n < 300) { n := n + 1; free := free \ {n}; };
+    b: out := free;
+  }`;
+  expect(await outcome(block)).toHaveProperty('isDeferred', true);
 });
 
 it('a loop may remove thousands of elements from a large set, one by one', async () => {
