@@ -9,7 +9,8 @@
  *
  * - A voter stops when it is offered such an entry, before it stores it. So a replaced directory never gets the entry.
  * - Each connection announces its server's directory. If that is not the accepted one, the receiver drops the votes and
- *   acknowledgements until the sender's description shows that it has the entry.
+ *   acknowledgements until the sender's description shows that it has the entry. Nor does a voter follow such a sender,
+ *   which leads only if a majority has come back with replaced directories.
  *
  * Both only drop messages, which Raft tolerates. An acceptance that may be uncommitted is no evidence, because its
  * directory may never have voted. Servers up to release 0.3.0 announce nothing, and pass.
@@ -17,7 +18,9 @@
 import { asFunction, asTuple, fieldOf } from 'mpcal-ts/runtime';
 import type { TlaFunctionLike, Value } from 'mpcal-ts/runtime';
 import type { Logger } from '../../shared/log.ts';
+import { messageOf } from '../../shared/text.ts';
 import { serversOf } from '../protocol/members.ts';
+import { isFromLeader } from '../protocol/message-senders.ts';
 import type { ServerVariables } from '../protocol/server-variables.ts';
 import { acceptanceOf } from './acceptances.ts';
 import type { Acceptance } from './acceptances.ts';
@@ -65,8 +68,8 @@ export class IncarnationGuard {
   private readonly parts: IncarnationGuardParts;
   /** The members that have announced another directory than the accepted one. We keep asking for their descriptions. */
   private readonly doubted = new Set<number>();
-  /** The last directory of each peer that was reported as replaced. */
-  private readonly reported = new Map<number, string>();
+  /** The reports about replaced directories that have been logged. */
+  private readonly reported = new Set<string>();
 
   constructor(parts: IncarnationGuardParts) {
     this.parts = parts;
@@ -88,11 +91,22 @@ export class IncarnationGuard {
   admits(message: TlaFunctionLike, features: readonly string[] | undefined): boolean {
     // Only the messages between servers have a term.
     if (message.get('mterm') === undefined) return true;
+    // The sender comes first, because the word of a replaced leader is no evidence against this server.
+    if (!this.admitsSender(message, features ?? [])) return false;
     const defect = this.defectShownBy(message);
-    if (defect === undefined) return this.admitsSender(message, features ?? []);
-    const { storage, refuse } = this.parts;
-    refuse(`the data directory ${storage.directory ?? 'in memory'} is outdated: ${defect}`);
-    return false;
+    if (defect !== undefined) this.stopForGood(defect);
+    return defect === undefined;
+  }
+
+  private stopForGood(defect: string): void {
+    const { storage, logger, refuse } = this.parts;
+    const refusal = `the data directory ${storage.directory ?? 'in memory'} is outdated: ${defect}`;
+    try {
+      storage.outdatedNote?.write(refusal);
+    } catch (error) {
+      logger.warn({ event: 'note' }, `cannot record its refusal, so do not restart it: ${messageOf(error)}`);
+    }
+    refuse(refusal);
   }
 
   /** The cause and the remedy, if the message shows that this server must not continue with its directory. */
@@ -136,7 +150,7 @@ export class IncarnationGuard {
 
   /** True if the sender has shown that it has the entry of this acceptance, or is a learner that an operator trusts. */
   private hasEntry(message: TlaFunctionLike, directory: string, accepted: Acceptance): boolean {
-    const { addresses, logger } = this.parts;
+    const { addresses } = this.parts;
     const sender = message.get('msource') as number;
     if (!this.doubted.has(sender)) addresses.askServers(this.doubted.add(sender));
     const description = addresses.descriptionOf(sender);
@@ -145,19 +159,31 @@ export class IncarnationGuard {
     // A server with a later acceptance has a later log, and would refuse us its vote, unless a recovery has lost that entry.
     const mayBeLater = message.get('mvoteGranted') !== true;
     if (acceptanceIndex === accepted.index || (acceptanceIndex > accepted.index && mayBeLater)) return true;
-    if (this.reported.get(sender) !== directory) {
-      logger.error(
-        { event: 'outdatedDirectory', server: sender },
-        `does not count server ${sender}: its data directory ${directory} is outdated, because the cluster has since ` +
-          `accepted ${accepted.name}. ${remedy(sender, accepted)}`,
-      );
-    }
-    this.reported.set(sender, directory);
+    this.report(message, directory, accepted);
     return false;
   }
 
-  /** Requests pass. A replaced directory wins no election against the entry, and any other leader must be followed. */
+  private report(message: TlaFunctionLike, directory: string, accepted: Acceptance): void {
+    const { id, logger } = this.parts;
+    const sender = message.get('msource') as number;
+    const finding = `its data directory ${directory} is outdated, because the cluster has since accepted ${accepted.name}`;
+    const report = this.isLeaderToResist(message)
+      ? `does not follow server ${sender}: ${finding}. Only this server may have the writes since then. Stop the others, ` +
+        'and start them with their later directories or with empty ones. But if you have recovered from an older copy on ' +
+        `purpose, move the directory server-${id} away so that this server rejoins empty`
+      : `does not count server ${sender}: ${finding}. ${remedy(sender, accepted)}`;
+    if (!this.reported.has(report)) logger.error({ event: 'outdatedDirectory', server: sender }, report);
+    this.reported.add(report);
+  }
+
+  /** A learner follows any leader, because its own log counts for nothing. */
+  private isLeaderToResist(message: TlaFunctionLike): boolean {
+    return isFromLeader(message) && this.parts.storage.isLearner.value !== true;
+  }
+
+  /** The requests of a candidate pass, because the entry gives this server the later log. */
   private mustDrop(message: TlaFunctionLike, accepted: Acceptance): boolean {
+    if (this.isLeaderToResist(message)) return true;
     if (message.get('mvoteGranted') === true || message.get('mtype') === 'rip') return true;
     if (message.get('mtype') !== 'app') return false;
     // Other answers lead the leader to the entry, which stops the sender once the leader calls it committed. They can

@@ -25,6 +25,9 @@ export const realNoteFiles: NoteFiles = {
   },
 };
 
-export function notePath(directory: string, kind: 'last' | 'members' | 'deletes' | 'scale'): string {
+export function notePath(
+  directory: string,
+  kind: 'last' | 'members' | 'deletes' | 'scale' | 'outdated',
+): string {
   return join(dirname(directory), `.${basename(directory)}.${kind}`);
 }

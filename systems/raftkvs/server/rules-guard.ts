@@ -8,6 +8,7 @@ import type { TlaFunctionLike } from 'mpcal-ts/runtime';
 import type { Logger } from '../../shared/log.ts';
 import { RaftkvsError } from '../errors.ts';
 import type { CompiledSpec } from '../module/compiled-spec.ts';
+import { isFromCandidate, isFromLeader } from '../protocol/message-senders.ts';
 import { isRulesName, rulesOf, shippedName } from '../protocol/rules-names.ts';
 import { isIgnoredRequest } from './ignored-messages.ts';
 import type { ServerStorage } from './storage.ts';
@@ -21,10 +22,6 @@ export interface Rules {
 
 const namePrefix = 'rules/';
 const replacedPrefix = 'replaced-rules/';
-
-/** The spec's LeaderRequests, and its requests for votes. A module cannot change these tags. */
-const leaderRequests: readonly unknown[] = ['apq', 'riq', 'isq', 'tnq'];
-const voteRequests: readonly unknown[] = ['rvq', 'pvq'];
 
 /** Throws RAFTKVS_CANNOT_START if `replaced` is no name of rules. */
 export function serverRules(spec: CompiledSpec, replaced: unknown): Rules {
@@ -113,9 +110,7 @@ export class RulesGuard {
   check(message: TlaFunctionLike, features: readonly string[] | undefined): void {
     if (features === undefined || features.includes(this.ownFeature)) return;
     const theirs = announcedRules(features);
-    const type = message.get('mtype');
-    const isFromLeader = leaderRequests.includes(type);
-    if (theirs === undefined || !(isFromLeader || voteRequests.includes(type))) return;
+    if (theirs === undefined || !(isFromLeader(message) || isFromCandidate(message))) return;
     const { rules, storage, hasEntries, refuse } = this.parts;
     if (isIgnoredRequest(message, storage)) return;
     const server = message.get('msource');
@@ -128,7 +123,7 @@ export class RulesGuard {
       return;
     }
     // After a restore, the only server with data needs the votes of all the empty ones.
-    if (isFromLeader || (!hasEntries() && message.get('mlastLogIndex') !== 0))
+    if (isFromLeader(message) || (!hasEntries() && message.get('mlastLogIndex') !== 0))
       refuse(`${finding}, ${conflict(rules, theirs.name)}`);
     else
       this.warn(

@@ -32,6 +32,7 @@ import { countExchanges } from './directory-note.ts';
 import { MemberNote } from './member-note.ts';
 import { realNoteFiles } from './note-files.ts';
 import type { NoteFiles } from './note-files.ts';
+import { OutdatedNote } from './outdated-note.ts';
 import { Remembered } from './remembered.ts';
 import { marks, RevisionsMark } from './revisions-mark.ts';
 import { ScaleNote } from './scale-note.ts';
@@ -60,6 +61,7 @@ export interface ServerStorage {
   readonly directory: string | undefined;
   readonly memberNote: MemberNote | undefined;
   readonly scaleNote: ScaleNote | undefined;
+  readonly outdatedNote: OutdatedNote | undefined;
   readonly remembered: Remembered;
   readonly revisionsMark: RevisionsMark;
   readonly rules: StoredRules;
@@ -103,6 +105,9 @@ export async function openServerNode(
       allowsPages: (value) => allowPages(value, revisionsMark),
     });
     const recovered = await recover(disk, exchanges, store, snapshot);
+    const outdatedNote =
+      directory === undefined ? undefined : new OutdatedNote(notes, directory, recovered.incarnation);
+    outdatedNote?.repeatRefusal();
     const scaleNote =
       directory === undefined ? undefined : new ScaleNote(notes, directory, recovered.incarnation);
     const machine = fieldOf(recovered.snapshot.value, 'sm');
@@ -115,6 +120,7 @@ export async function openServerNode(
         directory,
         memberNote,
         scaleNote,
+        outdatedNote,
         remembered,
         revisionsMark,
         loadingMilliseconds,

@@ -60,7 +60,7 @@ export const raftkvsServerMutants: readonly CodeMutant[] = [
     name: 'replaced-directory-counts',
     promise: 'The other servers do not count a data directory that the cluster has replaced.',
     file: 'systems/raftkvs/server/incarnation-guard.ts',
-    edit: ['this.admitsSender(message, features ?? [])', 'true'],
+    edit: ['!this.admitsSender(message, features ?? [])', 'false'],
     caughtBy: [
       [
         'systems/raftkvs/incarnation-guard.test.ts',
@@ -276,6 +276,27 @@ export const raftkvsServerMutants: readonly CodeMutant[] = [
       [
         'systems/raftkvs/incarnation-guard.test.ts',
         'a follower that can no longer send to its leader is not ready',
+      ],
+    ],
+  },
+  {
+    name: 'outdated-directory-restarts',
+    promise: 'A server that has stopped on an outdated directory refuses that again.',
+    file: 'systems/raftkvs/server/storage.ts',
+    edit: ['outdatedNote?.repeatRefusal();', ''],
+    caughtBy: [
+      ['systems/raftkvs/incarnation-guard.test.ts', 'refuses to start again, although it meets no leader'],
+    ],
+  },
+  {
+    name: 'follows-replaced-leader',
+    promise: 'A voter keeps its writes if a majority comes back with replaced directories.',
+    file: 'systems/raftkvs/server/incarnation-guard.ts',
+    edit: ['if (this.isLeaderToResist(message)) return true;', ''],
+    caughtBy: [
+      [
+        'systems/raftkvs/incarnation-guard.test.ts',
+        'is not followed by the survivor if it makes a majority with another',
       ],
     ],
   },

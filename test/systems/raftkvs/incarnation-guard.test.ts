@@ -56,6 +56,15 @@ describe('a server that returns to its former dataDir', () => {
     expect(await store.get('color')).toBe('blue');
   });
 
+  it('refuses to start again, although it meets no leader', async (context) => {
+    const cluster = await TestCluster.during(context);
+    await replaceDataDir(cluster);
+    await cluster.stopServer(2);
+    await expect((await cluster.startServer(2)).failed).rejects.toMatchObject(outdated);
+    await cluster.stopServers();
+    await expect(cluster.startServer(2)).rejects.toMatchObject(outdated);
+  });
+
   it('stops if it is offered a snapshot', async (context) => {
     const cluster = await TestCluster.during(context);
     await replaceDataDir(cluster);
@@ -160,6 +169,25 @@ describe('a directory from before a recovery', () => {
     await expect(former.failed).rejects.toMatchObject({ code: 'RAFTKVS_CANNOT_START' });
   });
 
+  it('is not followed by the survivor if it makes a majority with another', async (context) => {
+    const cluster = await TestCluster.during(context);
+    const survivor = (await cluster.leader()).id;
+    const lost = [1, 2, 3].filter((id) => id !== survivor);
+    await afterRecovery(cluster);
+    await cluster.stopServers();
+    const error = vi.fn();
+    const keeper = await cluster.startServer(survivor, { logger: Object.assign(silentLogger(), { error }) });
+    for (const id of lost) await cluster.startServer(id);
+    await Promise.race([keeper.failed, pause(10_000)]);
+    expect(error).toHaveBeenCalledWith(expect.anything(), expect.stringContaining('does not follow server'));
+    expect(keeper.health().isReady).toBe(false);
+
+    for (const id of lost) await cluster.stopServer(id);
+    for (const id of lost) await cluster.startServer(id, {}, inOtherFolder(cluster));
+    await cluster.settled();
+    expect([1, 2, 3].map((each) => cluster.statusOf(each).keys)).toEqual([30, 30, 30]);
+  });
+
   it('stops even as a learner if its snapshot has lost entries', async (context) => {
     const cluster = await TestCluster.during(context);
     const id = await afterRecovery(cluster, 60);
@@ -202,6 +230,21 @@ it('a follower with a wrong address of its leader is not ready', async (context)
   const leader = cluster.statusOf(1).leader as number;
   const follower = leader === 1 ? 2 : 1;
   const servers = new Map(cluster.config.servers).set(leader, await freeAddresses());
+  await cluster.stopServer(follower);
+  const server = await cluster.startServer(follower, {}, { ...cluster.config, servers });
+  await until('it hears its leader', () => server.status().leader === leader);
+  await pause(2_000);
+  expect(server.health()).toMatchObject({ isReady: false, cause: expect.stringContaining('cannot connect') });
+});
+
+it('a follower whose address of its leader reaches another server is not ready', async (context) => {
+  const cluster = await TestCluster.during(context);
+  const leader = cluster.statusOf(1).leader as number;
+  const [follower, other] = [1, 2, 3].filter((id) => id !== leader) as [number, number];
+  const addressesOf = (id: number): ServerAddresses => cluster.config.servers.get(id) as ServerAddresses;
+  const servers = new Map(cluster.config.servers)
+    .set(leader, addressesOf(other))
+    .set(other, addressesOf(leader));
   await cluster.stopServer(follower);
   const server = await cluster.startServer(follower, {}, { ...cluster.config, servers });
   await until('it hears its leader', () => server.status().leader === leader);
@@ -300,8 +343,12 @@ describe('if the directory "new" was accepted for server 2 at index 5, server 1'
     },
   );
 
-  it('follows any leader, and leaves learners to the spec', () => {
-    expect([takes({ mtype: 'riq' }), takes({ ...vote, mlearner: 'old-1' })]).toEqual([true, true]);
+  it('follows no such leader', () => {
+    expect([takes({ mtype: 'apq' }), takes({ mtype: 'isq' })]).toEqual([false, false]);
+  });
+
+  it('takes its other requests, and leaves learners to the spec', () => {
+    expect([takes({ mtype: 'rvq' }), takes({ ...vote, mlearner: 'old-1' })]).toEqual([true, true]);
   });
 
   it('counts the accepted directory, a later or trusted one, and a server of an earlier release', () => {
