@@ -82,12 +82,12 @@ export class AddressBook {
     return description?.id === id ? description : undefined;
   }
 
-  /** False until a connection to this server has succeeded, and again once it has been lost for a while. */
+  /** False until a connection to this server has succeeded, once it has been lost for a while, or if another answers there. */
   canReach(id: number): boolean {
     const addresses = this.server(id);
     if (addresses === undefined) return false;
-    const { version, isCutOff } = this.inquirer.at(addresses.mailboxAddr);
-    return version !== undefined && isCutOff !== true;
+    const { version, isCutOff, description } = this.inquirer.at(addresses.mailboxAddr);
+    return version !== undefined && isCutOff !== true && (description?.id ?? id) === id;
   }
 
   close(): void {
