@@ -68,7 +68,7 @@ export class IncarnationGuard {
   private readonly parts: IncarnationGuardParts;
   /** The members that have announced another directory than the accepted one. We keep asking for their descriptions. */
   private readonly doubted = new Set<number>();
-  /** The reports about replaced directories that have been logged. */
+  /** The reports about the directories of peers that have been logged. */
   private readonly reported = new Set<string>();
 
   constructor(parts: IncarnationGuardParts) {
@@ -154,13 +154,26 @@ export class IncarnationGuard {
     const sender = message.get('msource') as number;
     if (!this.doubted.has(sender)) addresses.askServers(this.doubted.add(sender));
     const description = addresses.descriptionOf(sender);
-    if (description === undefined || directoryOf(description.incarnation) !== directory) return false;
+    if (description === undefined || directoryOf(description.incarnation) !== directory) {
+      if (this.isLeaderToResist(message)) this.reportUndescribed(sender, directory);
+      return false;
+    }
     const { acceptanceIndex = accepted.index } = description;
     // A server with a later acceptance has a later log, and would refuse us its vote, unless a recovery has lost that entry.
     const mayBeLater = message.get('mvoteGranted') !== true;
     if (acceptanceIndex === accepted.index || (acceptanceIndex > accepted.index && mayBeLater)) return true;
     this.report(message, directory, accepted);
     return false;
+  }
+
+  /** The description usually comes at once. But it never does if the leader has moved, and this server has missed that. */
+  private reportUndescribed(leader: number, directory: string): void {
+    const report =
+      `hears server ${leader} lead with the unknown data directory ${directory}, and asks it about that. ` +
+      `If this server stays without a leader, check the address of server ${leader} in the configuration file`;
+    if (!this.reported.has(report))
+      this.parts.logger.info({ event: 'unknownDirectory', server: leader }, report);
+    this.reported.add(report);
   }
 
   private report(message: TlaFunctionLike, directory: string, accepted: Acceptance): void {

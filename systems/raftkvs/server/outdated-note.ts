@@ -29,7 +29,8 @@ export class OutdatedNote {
     const refusal = note.slice(this.firstLine.length).trimEnd();
     throw new RaftkvsError(
       'RAFTKVS_CANNOT_START',
-      `${refusal}. If it is the last copy of the data, delete the file ANCHOR in it, so that it starts as a learner`,
+      `${refusal}. To go back to its data instead, copy it to a safe place, and stop and empty all other servers. ` +
+        'Only then delete the file ANCHOR in it, and start it before the others',
     );
   }
 }

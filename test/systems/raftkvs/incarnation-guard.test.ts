@@ -304,7 +304,13 @@ describe('if the directory "new" was accepted for server 2 at index 5, server 1'
 
   function takes(
     message: Record<string, Plain>,
-    { features = [directoryFeature('old')], committed = 5, commitIndex = 5, described = {} as object } = {},
+    {
+      features = [directoryFeature('old')],
+      committed = 5,
+      commitIndex = 5,
+      described = {} as object,
+      logger = silentLogger(),
+    } = {},
   ): boolean {
     const none = { name: '', index: 0 };
     const members = toValue({
@@ -324,7 +330,7 @@ describe('if the directory "new" was accepted for server 2 at index 5, server 1'
         askServers: vi.fn(),
         descriptionOf: () => ({ incarnation: 'old', acceptanceIndex: 0, ...described }),
       },
-      logger: silentLogger(),
+      logger,
     };
     const guard = new IncarnationGuard(parts as unknown as IncarnationGuardParts);
     return guard.admits(asFunction(toValue({ mterm: 1, msource: 2, ...message })), features);
@@ -345,6 +351,13 @@ describe('if the directory "new" was accepted for server 2 at index 5, server 1'
 
   it('follows no such leader', () => {
     expect([takes({ mtype: 'apq' }), takes({ mtype: 'isq' })]).toEqual([false, false]);
+  });
+
+  it('names the address as a cause while that leader has not described itself', () => {
+    const info = vi.fn();
+    const logger = Object.assign(silentLogger(), { info });
+    expect(takes({ mtype: 'apq' }, { described: { incarnation: 'new-1' }, logger })).toBe(false);
+    expect(info).toHaveBeenCalledWith(expect.anything(), expect.stringContaining('address of server 2'));
   });
 
   it('takes its other requests, and leaves learners to the spec', () => {
