@@ -20,6 +20,8 @@ export function completed(compute: () => Value): Value {
   pending = [];
   try {
     const value = compute();
+    // A number, a string or a boolean has no parts.
+    if (typeof value !== 'object') return value;
     // Completing a value may add others.
     for (const each of pending) complete(each);
     return value;

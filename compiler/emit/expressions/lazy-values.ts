@@ -78,18 +78,21 @@ export function lastingValue(core: Core, emitter: ExpressionEmitting, block: Blo
   return callOf(module.use('completed'), [emitter.closure([], core, block)]);
 }
 
-/** True for a function of a LET that may be lazy, and that is not only applied. The value of the LET may then contain it. */
-export function isLazyAndUsedWhole(definition: CoreDefinition, around: CoreLet): boolean {
+/** True for a function of a LET that may be lazy, if the value of the LET may contain it, or a lazy row of it. */
+export function mayOutlastLet(definition: CoreDefinition, around: CoreLet): boolean {
   const { kind, symbol, body } = definition;
   const isUse = (node: CoreArgument): boolean => definitionUsedBy(node) === symbol;
   const isLazy =
-    kind === 'function'
-      ? definition.onDemand === true || anyCore(body, isUse)
-      : body.kind === 'function' && body.onDemand === true;
+    kind === 'function' ? definition.onDemand === true || anyCore(body, isUse) : isOnDemandFunction(body);
   if (!isLazy) return false;
+  if (kind === 'function' && anyCore(body, isOnDemandFunction)) return true;
   const nodes = coreNodes([around]);
   const applications = nodes.filter((node) => node.kind === 'functionApplication' && isUse(node.function));
   return nodes.filter(isUse).length > applications.length;
+}
+
+function isOnDemandFunction(node: CoreArgument): boolean {
+  return node.kind === 'function' && node.onDemand === true;
 }
 
 function buildsLazyValue(core: CoreArgument, builders: ReadonlyMap<DefinitionSymbol, unknown>): boolean {

@@ -18,7 +18,7 @@ import type { Doc } from '../../layout/index.ts';
 import { callOf } from '../../layout/index.ts';
 import { parameterType } from './calls.ts';
 import { ClosureEmitter } from './closures.ts';
-import { isLazyAndUsedWhole } from './lazy-values.ts';
+import { mayOutlastLet } from './lazy-values.ts';
 import { loopingCallsOf } from './tail-calls.ts';
 import { emitLoop } from './tail-loops.ts';
 
@@ -86,7 +86,7 @@ export class LetEmitter {
     }
     const { emitter } = this;
     const { module } = emitter;
-    const mayOutlast = isLazyAndUsedWhole(definition, around);
+    const mayOutlast = mayOutlastLet(definition, around);
     const marked = (value: Doc): Doc => (mayOutlast ? callOf(module.use('mayOutlast'), [value]) : value);
     if (!binding.lazy) {
       const value =

@@ -22,6 +22,7 @@ describe('a lazy value ignores later statements', () => {
     tla`kept := Above(n); n := 0; paid := IF 40 \in kept THEN 0 ELSE 42`,
     tla`kept := {k \in 1..70000 : k > bal[1 + (k % 2)]}; bal[1] := 0; paid := IF 30 \in kept THEN 0 ELSE 42`,
     tla`kept := LET f[i \in 1..2] == [j \in 1..70 |-> IF j = 1 THEN bal[i] ELSE f[i][1]] IN f; bal[1] := 0; paid := kept[1][1] + kept[2][9]`,
+    tla`kept := LET f[i \in 1..2] == [j \in 1..3 |-> IF j = 1 THEN bal[i] ELSE f[i][1]] IN f[1]; next: bal[1] := 0; paid := kept[3] + 12`,
     tla`n := 0; paid := initial[3]`,
   ])('in %s', async (statements) => {
     const text = spec(
@@ -49,14 +50,17 @@ it('a with takes its messages before the reads of its body', async () => {
 });
 
 describe('completing a value', () => {
-  it('leaves alone a recursive function that is only applied', async () => {
-    // Each element outside the one that is applied would print.
-    const block = tla`archetype A(ref cells[_], ref out) {
-      a: out := LET f[k \in 1..3] == IF k = 1 THEN cells[k] ELSE Print(k, f[k - 1]) IN f[1];
+  it.each(['<<f[1]>>', 'LET At(g, k) == g[k] IN At(f, 1)'])(
+    'leaves alone a recursive function that is no part of %s',
+    async (result) => {
+      // Each element but the first would print.
+      const block = tla`archetype A(ref cells[_], ref out) {
+      a: out := LET f[k \in 1..3] == IF k = 1 THEN cells[k] ELSE Print(k, f[k - 1]) IN ${result};
     }`;
-    const { refs, printed } = await run(load(spec(block)), 'A', { refs: { cells: toValue([7]), out: 0 } });
-    expect([refs['out'], printed]).toEqual([7, []]);
-  });
+      const { error, printed } = await run(load(spec(block)), 'A', { refs: { cells: toValue([7]), out: 0 } });
+      expect([error, printed]).toEqual([undefined, []]);
+    },
+  );
 
   it('does not fail on an element that is too deep, and is never used', async () => {
     const block = tla`archetype A(ref cells[_], ref out) variables kept; {

@@ -233,6 +233,8 @@ export class RandomStatements {
             (name: string, body: string) => tla`LET ${local}[${name} \in 1..Size] == ${body} IN ${local}`,
             (name: string, body: string) =>
               tla`LET ${local}[${name} \in 1..Size] == IF ${name} > Size THEN ${local}[1] ELSE ${body} IN ${local}`,
+            (name: string, body: string) =>
+              tla`LET ${local}[${local}Row \in 1..1] == [${name} \in 1..Size |-> IF ${name} > Size THEN ${local}[${local}Row][1] ELSE ${body}] IN ${local}[1]`,
             (name: string, body: string) => `Tabulated(LAMBDA ${name} : ${body})`,
             (name: string, body: string) => `Recursed(LAMBDA ${name} : ${body})`,
           ]),
