@@ -234,7 +234,7 @@ export class RandomStatements {
             (name: string, body: string) =>
               tla`LET ${local}[${name} \in 1..Size] == IF ${name} > Size THEN ${local}[1] ELSE ${body} IN ${local}`,
             (name: string, body: string) =>
-              tla`LET ${local}[${local}Row \in 1..1] == [${name} \in 1..Size |-> IF ${name} > Size THEN ${local}[${local}Row][1] ELSE ${body}] IN ${local}[1]`,
+              tla`LET ${local}[${local}Row \in 1..1] == [${name} \in 1..Size |-> IF ${name} > 1 /\ ${local}[${local}Row][1] < 0 THEN 0 ELSE ${body}] IN ${local}[1]`,
             (name: string, body: string) => `Tabulated(LAMBDA ${name} : ${body})`,
             (name: string, body: string) => `Recursed(LAMBDA ${name} : ${body})`,
           ]),
