@@ -155,7 +155,7 @@ export class IncarnationGuard {
     if (!this.doubted.has(sender)) addresses.askServers(this.doubted.add(sender));
     const description = addresses.descriptionOf(sender);
     if (description === undefined || directoryOf(description.incarnation) !== directory) {
-      if (this.isLeaderToResist(message)) this.reportUndescribed(sender, directory);
+      if (this.isLeaderToResist(message)) this.reportUnknownLeader(sender, directory);
       return false;
     }
     const { acceptanceIndex = accepted.index } = description;
@@ -167,7 +167,7 @@ export class IncarnationGuard {
   }
 
   /** The description usually comes at once. But it never does if the leader has moved, and this server has missed that. */
-  private reportUndescribed(leader: number, directory: string): void {
+  private reportUnknownLeader(leader: number, directory: string): void {
     const report =
       `hears server ${leader} lead with the unknown data directory ${directory}, and asks it about that. ` +
       `If this server stays without a leader, check the address of server ${leader} in the configuration file`;

@@ -168,7 +168,13 @@ async function recover(
 ): Promise<
   Omit<
     ServerStorage,
-    'directory' | 'memberNote' | 'scaleNote' | 'remembered' | 'revisionsMark' | 'loadingMilliseconds'
+    | 'directory'
+    | 'memberNote'
+    | 'scaleNote'
+    | 'outdatedNote'
+    | 'remembered'
+    | 'revisionsMark'
+    | 'loadingMilliseconds'
   >
 > {
   const { origin, interrupted } = storage;
