@@ -129,10 +129,15 @@ export function assignedIn(steps: readonly Step[]): ReadonlySet<object> {
   return new Set(stepsWithin(steps).flatMap((step) => (step.kind === 'set' ? [step.target] : [])));
 }
 
-/** The variables that this step assigns, or one that follows it in the text of the section. */
-export function assignedFrom(step: Step, section: Section): ReadonlySet<object> {
-  const all = stepsWithin(section.body);
-  return new Set(all.slice(all.indexOf(step)).flatMap((each) => (each.kind === 'set' ? [each.target] : [])));
+/** A test of whether a variable is assigned by a step, or by one that follows it in the text of the section. */
+export function assignmentsIn(section: Section): (variable: object, from: Step) => boolean {
+  const positions = new Map<Step, number>();
+  const lastAssignments = new Map<object, number>();
+  stepsWithin(section.body).forEach((step, position) => {
+    if (!positions.has(step)) positions.set(step, position);
+    if (step.kind === 'set') lastAssignments.set(step.target, position);
+  });
+  return (variable, from) => (lastAssignments.get(variable) ?? -1) >= (positions.get(from) ?? 0);
 }
 
 /** True if the steps only continue at the next label, without a `goto`. */

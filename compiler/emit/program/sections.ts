@@ -32,7 +32,7 @@ import type { ArchetypeParameterSymbol } from '../../resolve/index.ts';
 import type { Span } from '../../source/index.ts';
 import { isSamePlace, startsIn } from '../../source/index.ts';
 import type { Core, IfStep, JumpTarget, Section, Step } from '../../lower/index.ts';
-import { anyCore, branchesOf, coreNodes, endsPath, hasNestedRead, mentionsAny } from '../../lower/index.ts';
+import { anyCore, branchesOf, coreNodes, endsPath, hasNestedRead } from '../../lower/index.ts';
 import { Block, specialNames } from '../expressions/block.ts';
 import { checkedCall, checkedValue } from '../types/checked-accesses.ts';
 import { expressionsIn, stepsWithin } from '../definitions.ts';
@@ -49,8 +49,8 @@ import { emitCall } from './section-calls.ts';
 import type { Caller } from './section-calls.ts';
 import type { BodyContext, MappingBody, NotedWait, StateSymbol } from './section-context.ts';
 import {
-  assignedFrom,
   assignedIn,
+  assignmentsIn,
   certainlyEvaluates,
   hasAccess,
   isKeptByLazyValue,
@@ -97,6 +97,7 @@ class SectionEmitter implements Caller {
   private readonly root: Block;
   /** The JavaScript locals that hold variables of the frame. */
   readonly locals = new Map<StateSymbol, string>();
+  private readonly isAssignedFrom: (variable: object, from: Step) => boolean;
   /** The temporaries that were read from a parameter after a write to it. */
   private readonly readsOfWritten = new Map<object, StateSymbol>();
   /** In a mapping macro, the locals that hold `$variable` and the yielded value. */
@@ -110,6 +111,7 @@ class SectionEmitter implements Caller {
 
   constructor(section: Section, name: string, context: BodyContext, emitter: ExpressionEmitting) {
     this.section = section;
+    this.isAssignedFrom = assignmentsIn(section);
     this.name = name;
     this.context = context;
     this.emitter = emitter;
@@ -603,7 +605,10 @@ class SectionEmitter implements Caller {
         : emitter.closure([], value, block);
       return callOf(module.use(mustNotWait ? 'evaluatedEarly' : 'lazy'), [compute]);
     };
-    const changing = outlivesBody ? assignedFrom(step, this.section) : assignedIn(body);
+    const inBody = assignedIn(body);
+    const changing = coreNodes([value])
+      .flatMap((node) => (node.kind === 'name' ? [node.symbol] : []))
+      .filter((name) => (outlivesBody ? this.isAssignedFrom(name, step) : inBody.has(name)));
     return this.withSnapshots(step, value, block, emit, changing);
   }
 
@@ -619,13 +624,11 @@ class SectionEmitter implements Caller {
     core: Core,
     block: Block,
     emit: () => T,
-    changing: ReadonlySet<object> = new Set(),
+    changing: readonly object[] = [],
   ): T {
-    const kept = this.module.lazyValues.namesKeptBy(core);
-    const isNeeded = (symbol: object): boolean =>
-      (kept.has(symbol) && assignedFrom(step, this.section).has(symbol)) ||
-      (changing.has(symbol) && mentionsAny(core, new Set([symbol])));
-    const copied = [...this.locals].filter(([symbol]) => isNeeded(symbol));
+    const kept = [...this.module.lazyValues.namesKeptBy(core)];
+    const needed = new Set([...kept.filter((name) => this.isAssignedFrom(name, step)), ...changing]);
+    const copied = needed.size === 0 ? [] : [...this.locals].filter(([symbol]) => needed.has(symbol));
     for (const [symbol, local] of copied) {
       const copy = block.declare(local);
       block.add(`const ${copy} = ${local};`);
