@@ -192,7 +192,7 @@ oracle-orders: $(MODULES)
 racetest: $(DIST)
 	npx vitest run --project race
 
-# Test only the build and the prompts: a short check of another Node version.
+# Test only the build and the prompts.
 test-dist: $(DIST)
 	MPCAL_TEST_BULK=1 npx vitest run test/package test/cli/repl.test.ts test/systems/shared/prompt.test.ts
 	npx vitest run --project long test/package/{bundle,killed-search}

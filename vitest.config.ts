@@ -39,7 +39,7 @@ const beyondCi = [
   'endurance/planted-leaks',
   'runtime/node/instances/crashes',
   'lint/architecture',
-  // CI runs this one on the newest Node.
+  // CI runs this one at its end, after a fresh build.
   'package/pack',
   'promises/runner',
   'simulation/resource-crashes',
@@ -93,8 +93,6 @@ const v8Flags = [
   // Each collection of the young generation is slow in a worker that has loaded everything.
   '--min-semi-space-size=64',
   '--max-semi-space-size=64',
-  // Node 20 has only a costly optimiser, and most code of a test does not run for long enough to repay it.
-  ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=500000'] : []),
 ];
 
 /** Node loads the sources, and Vite only the tests. Coverage and the mutants need Vite for both. */

@@ -1,6 +1,5 @@
 /** The program with `compile` alone. The built command runs it for that verb, because it is a smaller script to load. */
 import { compileCommand } from './commands/compile.ts';
-import { tuneForCompiling } from './engine-settings.ts';
 import { runProcess, runVerbs } from './run.ts';
 import { verb } from './verb.ts';
 
@@ -8,9 +7,4 @@ function withoutProgram(): never {
   throw new Error('the launcher gives --program to the script with all verbs');
 }
 
-runProcess((args, terminal) => {
-  tuneForCompiling(true);
-  return runVerbs([verb(compileCommand(withoutProgram))], args, terminal).finally(() =>
-    tuneForCompiling(false),
-  );
-});
+runProcess((args, terminal) => runVerbs([verb(compileCommand(withoutProgram))], args, terminal));

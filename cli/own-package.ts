@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 export interface Manifest {
   readonly version: string;
   readonly files: readonly string[];
+  readonly engines: { readonly node: string };
   readonly devDependencies: Readonly<Record<string, string>>;
 }
 

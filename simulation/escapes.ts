@@ -21,7 +21,7 @@ export function noticeEscape(tenant: Tenant, type: string, resource: { unref?():
   const what = escapes.find(([types]) => types.test(type))?.[1];
   if (what === undefined) return;
   const evidence = evidenceOf(what);
-  // Since Node 24, the stream of a Blob, as for a CompressionStream, yields to the event loop between chunks.
+  // The stream of a Blob, as for a CompressionStream, yields to the event loop between chunks.
   if (/ setImmediate .*\n.*node:internal\/blob:/u.test(evidence.stack ?? '')) {
     adoptImmediate(tenant, resource);
     return;

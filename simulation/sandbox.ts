@@ -15,7 +15,7 @@ import { simulateChance, simulateClocks } from './time-and-chance.ts';
 /** Rises whenever a promise callback, a microtask or a tick may have been queued. */
 export const asyncActivity = { count: 0 };
 
-/** Since Node 24, a listener for rejections runs in the context of whoever rejected. So a promise names its creator. */
+/** A listener for rejections runs in the context of whoever rejected. So a promise names its creator. */
 const creator = Symbol('creator');
 interface Resource {
   [creator]?: () => Tenant;

@@ -49,16 +49,18 @@ export function storedCopiesOf(release: Release): readonly StoredCopy[] {
   const { placement } = release.model;
   if (placement === undefined) return [];
   const uses = placement.resources.flatMap((resource) => useOf(resource, placement, release) ?? []);
-  return groupsOf(uses, ({ binding }) => binding.slot).flatMap((all): readonly StoredCopy[] => {
-    if (all.some(({ isOwnElement }) => isOwnElement)) return all;
-    const byNode = groupsOf(all, ({ node }) => node);
-    const isSplit = byNode.length > 1 && all.every(({ keys }) => keys !== undefined);
-    return (isSplit ? byNode : [all]).map((group) => ({
-      ...(group[0] as StoredCopy),
-      users: group.flatMap(({ users }) => users),
-      keys: isSplit ? group.flatMap(({ keys = [] }) => keys) : undefined,
-    }));
-  });
+  return [...Map.groupBy(uses, ({ binding }) => binding.slot).values()].flatMap(
+    (all): readonly StoredCopy[] => {
+      if (all.some(({ isOwnElement }) => isOwnElement)) return all;
+      const byNode = [...Map.groupBy(all, ({ node }) => node).values()];
+      const isSplit = byNode.length > 1 && all.every(({ keys }) => keys !== undefined);
+      return (isSplit ? byNode : [all]).map((group) => ({
+        ...(group[0] as StoredCopy),
+        users: group.flatMap(({ users }) => users),
+        keys: isSplit ? group.flatMap(({ keys = [] }) => keys) : undefined,
+      }));
+    },
+  );
 }
 
 /** Undefined unless the resource is stored under a name. */
@@ -108,10 +110,6 @@ export function crdtKindOf({ initial }: Release, { macro, slot, arity }: Binding
   return crdt instanceof TlaRecord
     ? { type: crdt.get('type'), isDurable: crdt.get('durable') === true }
     : undefined;
-}
-
-function groupsOf<Item>(items: readonly Item[], keyOf: (item: Item) => unknown): readonly Item[][] {
-  return [...new Set(items.map(keyOf))].map((key) => items.filter((item) => keyOf(item) === key));
 }
 
 /** True if a node that opens `to` can find the data of `from`. Each kind of resource finds only its own records. */

@@ -38,7 +38,7 @@ export function threadOnSources(entry: URL, options: WorkerOptions): Worker {
   const loader = createRequire(import.meta.url)
     .resolve('tsx/esm/api')
     .replace(/cjs$/, 'mjs');
-  // Node 20 cannot start a thread on TypeScript, so these two lines are JavaScript.
+  // The sources need the settings of tsconfig.json, which Node ignores when it strips types itself.
   const script = `import(${JSON.stringify(pathToFileURL(loader).href)})
     .then(({ register }) => (register(), import(${JSON.stringify(entry.href)})));`;
   return new Worker(script, { ...options, eval: true });

@@ -18,7 +18,6 @@ import { diagnosticsToJson } from '../../compiler/index.ts';
 import type { Diagnostic } from '../../compiler/index.ts';
 import { setOutputHook } from '../../runtime/tla/index.ts';
 import { InputProblem, UsageError } from '../failures.ts';
-import { tuneForCompiling } from '../engine-settings.ts';
 import { jsonText, pathOf, printDiagnostics, readSource, wantedOf } from '../inputs.ts';
 import { exitCode } from '../terminal.ts';
 import type { ExitCode, Terminal } from '../terminal.ts';
@@ -189,15 +188,9 @@ export class ModelRun {
     }
   }
 
-  /** Like `prepareTexts`. `hasThreads` is true if workers are starting meanwhile. */
-  prepare(texts: SpecTexts, hasThreads = false): PreparedModel | undefined {
-    let result: ReturnType<typeof prepareModel>;
-    if (!hasThreads) tuneForCompiling(true);
-    try {
-      result = this.stopper.limit.enforce(() => prepareModel(texts));
-    } finally {
-      if (!hasThreads) tuneForCompiling(false);
-    }
+  /** Like `prepareTexts`. */
+  prepare(texts: SpecTexts): PreparedModel | undefined {
+    const result = this.stopper.limit.enforce(() => prepareModel(texts));
     this.#diagnostics = wantedOf(result.diagnostics, this.#request.warnings !== false);
     return (this.#prepared = announced(result, this.#request, this.#terminal));
   }

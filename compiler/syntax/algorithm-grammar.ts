@@ -534,10 +534,10 @@ export class AlgorithmGrammar extends StatementGrammar {
   /** `mapping x[_] via M` or `mapping @2[_] via M` */
   private readonly mappingClause = this.RULE('mappingClause', (): MappingClause => {
     const first = this.CONSUME(t.MappingWord);
-    const target = this.OR<MappingClause['target']>([
-      { ALT: () => ({ kind: 'byName', name: this.SUBRULE(this.identifier) }) },
+    const target = this.OR([
+      { ALT: (): MappingClause['target'] => ({ kind: 'byName', name: this.SUBRULE(this.identifier) }) },
       {
-        ALT: () => {
+        ALT: (): MappingClause['target'] => {
           const sign = this.CONSUME(t.AtSign);
           const position = this.CONSUME(t.WholeNumber);
           return { kind: 'byPosition', position: Number(position.image), span: this.spanFrom(sign) };

@@ -56,18 +56,24 @@ const choices: Readonly<Record<string, string>> = {
   mappingClause: 'the variable to map, by name or by position as in `@1`',
 };
 
+/** Without this option chevrotain builds tables, which cannot be filled in later. */
+const asFunctions = { dynamicTokensEnabled: true };
+
 /** Analyses each choice of the grammar when a parse first reaches it. Most algorithms use few of them. */
 class LookaheadOnDemand extends LLkLookaheadStrategy {
   override buildLookaheadForAlternation: ILookaheadStrategy['buildLookaheadForAlternation'] = (options) =>
-    onDemand(() => super.buildLookaheadForAlternation(options));
+    onDemand(() => super.buildLookaheadForAlternation({ ...options, ...asFunctions }));
   override buildLookaheadForOptional: ILookaheadStrategy['buildLookaheadForOptional'] = (options) =>
-    onDemand(() => super.buildLookaheadForOptional(options));
+    onDemand(() => super.buildLookaheadForOptional({ ...options, ...asFunctions }));
 }
 
-function onDemand<A extends unknown[], R>(build: () => (...args: A) => R): (...args: A) => R {
+function onDemand<A extends unknown[], R>(
+  build: () => ((...args: A) => R) | object | number,
+): (...args: A) => R {
   let built: ((...args: A) => R) | undefined;
   return function (this: unknown, ...args) {
-    return (built ??= build()).apply(this, args);
+    built ??= build() as (...args: A) => R;
+    return built.apply(this, args);
   };
 }
 

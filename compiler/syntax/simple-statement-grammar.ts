@@ -19,9 +19,9 @@ export abstract class SimpleStatementGrammar extends StatementRecovery {
     const name = this.SUBRULE(this.identifier);
     this.CONSUME(t.Colon);
     const fairness = this.OPTION(() =>
-      this.OR<Label['fairness']>([
-        { ALT: () => (this.CONSUME(t.Plus), 'strong') },
-        { ALT: () => (this.CONSUME(t.Minus), 'unfair') },
+      this.OR([
+        { ALT: () => (this.CONSUME(t.Plus), 'strong' as const) },
+        { ALT: () => (this.CONSUME(t.Minus), 'unfair' as const) },
       ]),
     );
     return { kind: 'label', name, fairness: fairness ?? 'none', span: this.spanFrom(first) };
@@ -54,7 +54,7 @@ export abstract class SimpleStatementGrammar extends StatementRecovery {
 
   private readonly singleAssignment = this.RULE('singleAssignment', (): SingleAssignment => {
     const first = this.LA(1);
-    const name = this.OR<Name>([
+    const name = this.OR([
       { ALT: () => this.SUBRULE(this.identifier) },
       { ALT: () => this.name(this.CONSUME(t.SpecialVariable)) },
     ]);
@@ -75,9 +75,9 @@ export abstract class SimpleStatementGrammar extends StatementRecovery {
   });
 
   protected readonly relation = this.RULE('relation', (): '=' | '\\in' =>
-    this.OR<'=' | '\\in'>([
-      { ALT: () => (this.CONSUME(t.EqualSign), '=') },
-      { ALT: () => (this.CONSUME(t.ElementOf), '\\in') },
+    this.OR([
+      { ALT: () => (this.CONSUME(t.EqualSign), '=' as const) },
+      { ALT: () => (this.CONSUME(t.ElementOf), '\\in' as const) },
     ]),
   );
 
@@ -108,7 +108,7 @@ export abstract class SimpleStatementGrammar extends StatementRecovery {
 
   /** `l`, or `"l"`, which pcal.trans reads alike. The name's span leaves out the quotes. */
   protected readonly jumpTarget = this.RULE('jumpTarget', (): Name =>
-    this.OR<Name>([
+    this.OR([
       { ALT: () => this.SUBRULE(this.identifier) },
       {
         ALT: () => {
@@ -127,21 +127,21 @@ export abstract class SimpleStatementGrammar extends StatementRecovery {
   protected readonly jumpStatement = this.RULE(
     'jumpStatement',
     (first: IToken, label: Label | undefined): Statement =>
-      this.OR<Statement>([
+      this.OR([
         {
-          ALT: () => {
+          ALT: (): Statement => {
             this.CONSUME(t.SkipWord);
             return { kind: 'skip', label, span: this.spanFrom(first) };
           },
         },
         {
-          ALT: () => {
+          ALT: (): Statement => {
             this.CONSUME(t.ReturnWord);
             return { kind: 'return', label, span: this.spanFrom(first) };
           },
         },
         {
-          ALT: () => {
+          ALT: (): Statement => {
             this.CONSUME(t.GotoWord);
             const target = this.SUBRULE(this.jumpTarget);
             return { kind: 'goto', target, label, span: this.spanFrom(first) };
@@ -171,9 +171,9 @@ export abstract class SimpleStatementGrammar extends StatementRecovery {
 
   private readonly callArgument = this.RULE('callArgument', (): CallArgument => {
     const first = this.LA(1);
-    return this.OR<CallArgument>([
+    return this.OR([
       {
-        ALT: () => {
+        ALT: (): CallArgument => {
           this.CONSUME(t.RefWord);
           const name = this.SUBRULE(this.identifier);
           const arity = this.SUBRULE(this.mappingArity);
@@ -181,7 +181,7 @@ export abstract class SimpleStatementGrammar extends StatementRecovery {
         },
       },
       {
-        ALT: () => {
+        ALT: (): CallArgument => {
           const value = this.SUBRULE(this.expression);
           return { kind: 'valueArgument', value, span: this.spanFrom(first) };
         },

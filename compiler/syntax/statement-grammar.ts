@@ -42,7 +42,7 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
       const args = { ARGS: [first, label] as [IToken, Label | undefined] };
       // `@fair` may stand above the label, or between the label and its statement.
       const marks = [first, this.LA(1)].filter(({ startOffset }) => this.fairMarks.claim(startOffset));
-      const statement = this.OR<Statement>([
+      const statement = this.OR([
         { GATE: () => this.at(t.LeftParenthesis, 1), ALT: () => this.SUBRULE(this.macroCall, args) },
         { ALT: () => this.assigning(() => this.SUBRULE(this.assignment, args)) },
         { GATE: () => this.isCSyntax, ALT: () => this.SUBRULE(this.blockStatement, args) },
@@ -96,7 +96,7 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
       this.expressions.broken.push(this.spanFrom(first));
       if (!this.at(t.BeginWord)) return this.SUBRULE1(this.sequence, asBody);
     }
-    return this.OR<Statement[]>([
+    return this.OR([
       { GATE: () => this.isCSyntax, ALT: () => this.SUBRULE(this.block, asBody) },
       {
         ALT: () => {
@@ -329,7 +329,7 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
     const word = { ARGS: [t.WithStatementWord] as [TokenType] };
     if (!this.RECORDING_PHASE)
       return this.isCSyntax ? this.SUBRULE1(this.branch) : this.SUBRULE2(this.doBody, word);
-    return this.OR<readonly Statement[]>([
+    return this.OR([
       { ALT: () => this.SUBRULE3(this.doBody, word) },
       { ALT: () => this.SUBRULE4(this.branch) },
     ]);

@@ -125,7 +125,7 @@ export class TcpConnection implements Connection {
     this.socket = socket;
     // A socket can fail before `start`, and an error without a listener would crash the process.
     socket.on('error', (error: NodeJS.ErrnoException) => (this.failure = error.code));
-    socket.on('data', (bytes) => this.receive(bytes));
+    socket.on('data', (bytes: Buffer) => this.receive(bytes));
   }
 
   /** The transport calls this when the connection is ready, before or after `start`. */

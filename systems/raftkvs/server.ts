@@ -11,7 +11,7 @@ import { explain } from './explain.ts';
 import type { Api, ApiOptions } from './gateway/front.ts';
 import { startServer } from './server/bootstrap.ts';
 import type { RunningServer } from './server/bootstrap.ts';
-import { limitGarbage, limitInlining, tuneEngine } from './server/engine-settings.ts';
+import { limitGarbage } from './server/engine-settings.ts';
 import { lowerEngineThreads } from './server/engine-threads.ts';
 import { restoreBackup } from './server/restore.ts';
 import { serveStatus } from './server/status.ts';
@@ -95,7 +95,6 @@ async function main(values: FlagValues): Promise<number> {
   const advertisedAddress = addressFlag(values, 'etcd-advertise');
   if (advertisedAddress !== undefined && etcd === undefined)
     throw new FlagError('--etcd-advertise needs --etcd HOST:PORT, the address to listen at');
-  limitInlining();
   const garbageLimit = limitGarbage();
   const server = await startServer(config, id, {
     logger,
@@ -109,7 +108,6 @@ async function main(values: FlagValues): Promise<number> {
     trustData: values.text('trust-data'),
   });
   garbageLimit.loaded();
-  tuneEngine();
   lowerEngineThreads();
   return await serve(config, server, statusAddress, http, etcd && { ...etcd, advertisedAddress });
 }

@@ -2,7 +2,7 @@ import type { Interface } from 'node:readline';
 
 /**
  * Returns a function that shows the prompt while `lines` is open. Ctrl-D may close it before the last answer arrives.
- * A prompt would then throw on Node 24. On earlier versions it resumes the input, so the process never exits.
+ * A prompt would then throw.
  */
 export function promptWhileOpen(lines: Interface): () => void {
   let isOpen = true;

@@ -1,10 +1,6 @@
 /** `make random-systems`: lists every difference of COUNT systems from SEED on, and shrinks the first. */
-import { setFlagsFromString } from 'node:v8';
 import { Campaign, explain, resourcesOf } from './campaign.ts';
 import { randomSystem } from './grammar/random-system.ts';
-
-// Each spec brings new code that runs only briefly. Node 20 would spend half of the processor's time on optimising it.
-if (process.versions.v8.startsWith('11.3.')) setFlagsFromString('--interrupt-budget=1000000');
 
 const first = Number(process.env['SEED'] ?? 1);
 const count = Number(process.env['COUNT'] ?? 300);

@@ -1,6 +1,6 @@
 /** A subject's surroundings: its directory, the choices of its seed, and its cleanup. */
 import { createCipheriv } from 'node:crypto';
-import type { Cipher } from 'node:crypto';
+import type { Cipheriv } from 'node:crypto';
 import type { Site } from './subject.ts';
 
 export class SeededSite implements Site {
@@ -11,7 +11,7 @@ export class SeededSite implements Site {
   /** Each choice takes one digit of this number, in the base of its options. */
   private digits: number;
   /** A key stream is seeded, and fast enough for gigabytes. */
-  private readonly keyStream: Cipher;
+  private readonly keyStream: Cipheriv;
   private readonly cleanup: (() => unknown)[] = [];
 
   constructor(seed: number, directory: string, nodeArguments: readonly string[]) {

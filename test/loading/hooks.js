@@ -10,7 +10,7 @@ const tsconfig = require('../../tsconfig.json');
 const options = {
   loader: 'ts',
   format: 'esm',
-  target: 'es2023',
+  target: 'es2025',
   sourcemap: 'inline',
   sourcesContent: false,
   tsconfigRaw: tsconfig,

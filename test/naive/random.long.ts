@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Answer } from './naive.ts';
 import { coreOf, generatedAnswer, naiveAnswer } from './naive.ts';
@@ -30,10 +30,10 @@ describe('generated code and the naive evaluator agree on random expressions', (
     [2, firstSeed + 1],
     [3, firstSeed + 2],
     [4, firstSeed + 3],
-  ])('the evaluators agree at height %i (seed %i)', (depth, seed) => {
+  ])('the evaluators agree at height %i (seed %i)', async (depth, seed) => {
     let decided = 0;
     let values = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.nat(1000), { minLength: 5, maxLength: 40 * depth }), (numbers) => {
         const text = new ExpressionMaker(numbers).expression(depth);
         const found = answers(text);

@@ -36,7 +36,7 @@ function build(...files: readonly string[]): void {
   const tsc = join(root, 'node_modules/typescript/bin/tsc');
   const strict = ['--strict', '--noUncheckedIndexedAccess', '--exactOptionalPropertyTypes', '--skipLibCheck'];
   const types = ['--types', 'node', '--typeRoots', join(root, 'node_modules/@types')];
-  const modules = ['--module', 'NodeNext', '--moduleResolution', 'NodeNext', '--target', 'ES2023'];
+  const modules = ['--module', 'NodeNext', '--moduleResolution', 'NodeNext', '--target', 'ES2025'];
   run(process.execPath, tsc, ...strict, ...types, ...modules, '--outDir', 'dist', ...files);
 }
 

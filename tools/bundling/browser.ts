@@ -30,7 +30,7 @@ export async function bundleForBrowsers(
     outfile,
     bundle: true,
     format: 'esm',
-    target: 'es2023',
+    target: 'es2025',
     mainFields: ['browser', 'module', 'main'],
     plugins: [forBrowsers, inlinePageScript],
     minifyWhitespace: isCompact,

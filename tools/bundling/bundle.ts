@@ -48,7 +48,7 @@ const { outputFiles, metafile } = await build({
   splitting: true,
   format: 'esm',
   platform: 'node',
-  target: 'es2023',
+  target: 'es2025',
   external: Object.keys({ ...(dependencies as object), ...(peerDependencies as object) }),
   mainFields: ['module', 'main'],
   plugins: [inlinePageScript],

@@ -33,8 +33,8 @@ export interface CachedScript {
 export function cachedScript(name: string, filename: string, use: string): CachedScript {
   const bytes = fs.readFileSync(filename);
   const source = bytes.toString('latin1');
-  // Node 21 to 22.1 lacks crc32. Bun has no V8, and throws when asked for its version tag.
-  const tag = typeof crc32 === 'function' ? firstSuccess([cachedDataVersionTag], (get) => get()) : undefined;
+  // Bun has no V8, and throws when asked for its version tag.
+  const tag = firstSuccess([cachedDataVersionTag], (get) => get());
   const folders = tag === undefined ? [] : cacheFolders();
   if (folders.length === 0) return { script: new Script(source, { filename }), save: () => undefined };
   const key = [crc32(bytes), bytes.length, process.version, process.arch, tag].join();

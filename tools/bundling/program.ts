@@ -22,7 +22,7 @@ export async function bundleProgram(name: string, entry: string): Promise<readon
     bundle: true,
     format: 'cjs',
     platform: 'node',
-    target: 'es2023',
+    target: 'es2025',
     mainFields: ['module', 'main'],
     define: { 'import.meta.url': 'importMetaUrl' },
     minifyWhitespace: true,
@@ -49,7 +49,7 @@ export async function bundleModule(entry: string, outfile: string): Promise<read
     outfile,
     bundle: true,
     platform: 'node',
-    target: 'es2023',
+    target: 'es2025',
     mainFields: ['module', 'main'],
     // VS Code supplies this module to its extensions. `pg` is the user's own, if there is one. `level` has native code.
     external: ['vscode', 'pg', 'level'],
@@ -71,7 +71,7 @@ export async function bundleLauncher(outfile: string, isWorker: boolean): Promis
     outfile,
     bundle: true,
     platform: 'node',
-    target: 'es2023',
+    target: 'es2025',
     banner: { js: '#!/usr/bin/env node' },
     define: {
       PROGRAMS: JSON.stringify(relative(dirname(outfile), 'dist/programs')),

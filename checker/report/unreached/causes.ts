@@ -5,7 +5,6 @@ import type { Random, StepFailure } from '../../model/index.ts';
 import type { Bound, ModelBound } from './bounds.ts';
 import { boundsOf } from './bounds.ts';
 import type { Gap } from './gaps.ts';
-import { groupedBy } from './gaps.ts';
 import type { Lookout, Move, Position } from './scout.ts';
 
 export class Causes implements Lookout {
@@ -26,7 +25,7 @@ export class Causes implements Lookout {
     const marks = gaps.flatMap((gap) =>
       gap.marks.flatMap(({ steps, bit }) => steps.map((step) => ({ gap, bit, step }))),
     );
-    this.marks = groupedBy(marks, ({ step }) => step);
+    this.marks = Map.groupBy(marks, ({ step }) => step);
   }
 
   get isSatisfied(): boolean {

@@ -39,7 +39,7 @@ interface Occurrence extends Gap {
 /** `ran` has the branches of each step. The processes of a declaration count as one, since a symmetry may swap them. */
 export function gapsOf(model: ExecutableModel, ran: readonly bigint[]): readonly Gap[] {
   const all = [...ofAlgorithm(model, ran), ...ofActions(model, ran)];
-  return [...groupedBy(all, ({ key }) => key).values()].flatMap((same): readonly Gap[] => {
+  return [...Map.groupBy(all, ({ key }) => key).values()].flatMap((same): readonly Gap[] => {
     const entered = same.filter(({ hasRun, isEntered }) => isEntered && !hasRun);
     if (same.some(({ hasRun }) => hasRun))
       return entered.map((each) => ({ ...each, text: `${each.text} ${each.context}`, needsBound: true }));
@@ -132,7 +132,7 @@ function ofActions({ steps: all, parts }: ExecutableModel, ran: readonly bigint[
   const isSwitchedOff = (index: number): boolean =>
     parts.spec.levels.of((parts.transitions[index] as Transition).core) === levelOf.constant;
   const free = [...all.entries()].filter(([, { process }]) => process === NOBODY);
-  const byAction = groupedBy(free, ([, { label, span }]) => keyOf(label, span));
+  const byAction = Map.groupBy(free, ([, { label, span }]) => keyOf(label, span));
   const within = (tree: TransitionTree): readonly Occurrence[] => {
     if ('within' in tree) return tree.within.flatMap(within);
     const { name, span } = tree;
@@ -156,16 +156,4 @@ function ofActions({ steps: all, parts }: ExecutableModel, ran: readonly bigint[
 
 function keyOf(name: string, { source, start }: Span): string {
   return `${name} ${source.name} ${start}`;
-}
-
-export function groupedBy<T, Key>(
-  items: readonly T[],
-  keyFor: (item: T) => Key,
-): ReadonlyMap<Key, readonly T[]> {
-  const groups = new Map<Key, T[]>();
-  for (const item of items) {
-    const key = keyFor(item);
-    if (groups.get(key)?.push(item) === undefined) groups.set(key, [item]);
-  }
-  return groups;
 }

@@ -16,7 +16,7 @@ import { Causes } from './causes.ts';
 import { ClosingWaits } from './closing-waits.ts';
 import { RelianceOnPeers } from './reliance-on-peers.ts';
 import type { Gap } from './gaps.ts';
-import { gapsOf, groupedBy } from './gaps.ts';
+import { gapsOf } from './gaps.ts';
 import { LateFailures } from './late-failures.ts';
 import type { Effort, Lookout } from './scout.ts';
 import { Scout, effortAfter } from './scout.ts';
@@ -147,7 +147,7 @@ function neverRanTexts(unreached: readonly UnreachedCode[]): readonly string[] {
   const causes = [...new Set(unreached.map(causeOf))]
     .filter((cause) => cause !== '')
     .slice(0, MOST_NOTES - 1);
-  const groups = groupedBy(unreached, (code) =>
+  const groups = Map.groupBy(unreached, (code) =>
     causes.includes(causeOf(code)) ? `, cut off by ${causeOf(code)}` : '',
   );
   return [...groups].map(([cause, codes]) => {

@@ -85,7 +85,7 @@ async function checkTexts(
   request: PooledRequest,
   terminal: Terminal,
 ): Promise<ExitCode> {
-  const prepared = run.prepare(texts, request.pool !== undefined);
+  const prepared = run.prepare(texts);
   if (prepared === undefined) return exitCode.inputProblem;
   const { replay: file } = request;
   if (file !== undefined)

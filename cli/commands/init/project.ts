@@ -30,11 +30,12 @@ export function createProject(folder: string): readonly string[] {
 }
 
 function manifestText(tarball: string): string {
-  const { devDependencies } = packageManifest();
+  const { devDependencies, engines } = packageManifest();
   const manifest = {
     name: 'tickets',
     private: true,
     type: 'module',
+    engines,
     scripts: {
       check: 'mpcal-ts check tickets.tla --require-coverage',
       build: 'mpcal-ts compile tickets.tla && tsc',

@@ -51,7 +51,7 @@ export function intermediatesAmong(authorities: readonly X509Certificate[]): X50
 
 /**
  * OpenSSL ends a chain only at a root, or at a certificate that is followed by a list of trusted usages, as
- * `openssl x509 -addtrust` writes it. Node 20's servers ignore `allowPartialTrustChain`, which would do the same.
+ * `openssl x509 -addtrust` writes it.
  */
 export function asTrustAnchor(authority: X509Certificate): string {
   const sequence = (content: Buffer): Buffer => Buffer.concat([Buffer.from([0x30, content.length]), content]);

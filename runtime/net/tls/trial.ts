@@ -1,6 +1,6 @@
 /** A handshake of a process with itself, in memory. It applies all of OpenSSL's rules for chains and extensions. */
 import { once } from 'node:events';
-import { Duplex, PassThrough } from 'node:stream';
+import { duplexPair } from 'node:stream';
 import { connect, createServer } from 'node:tls';
 import type { TLSSocket } from 'node:tls';
 import type { Usage } from './authorities.ts';
@@ -14,11 +14,8 @@ export async function refusalsOf({
   options,
   context,
 }: Credentials): Promise<Record<Usage, string | undefined>> {
-  // Node 21 to 22.5 lacks duplexPair.
-  const there = new PassThrough();
-  const back = new PassThrough();
-  const near = Duplex.from({ writable: there, readable: back }).on('error', () => undefined);
-  const far = Duplex.from({ writable: back, readable: there }).on('error', () => undefined);
+  const [near, far] = duplexPair();
+  for (const end of [near, far]) end.on('error', () => undefined);
   try {
     const server = createServer({ ...options, requestCert: true, rejectUnauthorized: false });
     server.on('tlsClientError', (error) => server.emit('error', error)).on('error', () => undefined);

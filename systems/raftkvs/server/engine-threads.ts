@@ -1,4 +1,4 @@
-import { opendirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { constants, getPriority, setPriority } from 'node:os';
 
 /** Together, the four threads then weigh less than the main one. They still run on a busy machine. */
@@ -20,14 +20,7 @@ export function lowerEngineThreads(): void {
 }
 
 function engineThreads(): readonly number[] {
-  // Linux lists them in the order of their creation. `readdirSync` would sort them as text, and put 1000 before 999.
-  const all: number[] = [];
-  const folder = opendirSync('/proc/self/task');
-  for (let entry = folder.readSync(); entry !== null; entry = folder.readSync()) all.push(Number(entry.name));
-  folder.closeSync();
-  const named = all.filter((id) => readFileSync(`/proc/self/task/${id}/comm`, 'utf8') === 'V8Worker\n');
-  if (named.length > 0) return named;
-  // Node 22 and earlier give them no name. They follow the main thread and that of V8's timers, unless a flag changes that.
-  const flags = [process.env['NODE_OPTIONS'], ...process.execArgv].join(' ');
-  return /--v8[-_]pool[-_]size|--trace[-_]event/u.test(flags) ? [] : all.slice(2, 6);
+  return readdirSync('/proc/self/task')
+    .filter((id) => readFileSync(`/proc/self/task/${id}/comm`, 'utf8') === 'V8Worker\n')
+    .map(Number);
 }

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { IntList, PairMap } from '../../../checker/liveness/int-list.ts';
 
@@ -13,10 +13,10 @@ describe('IntList', () => {
 });
 
 describe('PairMap', () => {
-  it('each pair keeps its value until the map is cleared', () => {
+  it('each pair keeps its value until the map is cleared', async () => {
     const map = new PairMap(300);
     const pair = fc.tuple(fc.nat({ max: 299 }), fc.nat({ max: 80 }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(pair, { maxLength: 3000, size: 'max' }), (pairs) => {
         map.clear();
         const expected = new Map<string, number>();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Emptiness } from '../../../checker/liveness/emptiness.ts';
 import { termOf } from '../../../checker/liveness/term-of.ts';
@@ -123,8 +123,8 @@ const common = fc
 const seed = Number(process.env['SEED'] ?? 0);
 
 describe('liveness on random state graphs', () => {
-  it('a random formula gets a valid counterexample exactly when one exists', () => {
-    fc.assert(
+  it('a random formula gets a valid counterexample exactly when one exists', async () => {
+    await fc.assert(
       fc.property(toy, formula, (model, property) => {
         expectRightVerdict(model, property);
       }),
@@ -132,8 +132,8 @@ describe('liveness on random state graphs', () => {
     );
   });
 
-  it('a common formula gets a valid counterexample exactly when one exists', () => {
-    fc.assert(
+  it('a common formula gets a valid counterexample exactly when one exists', async () => {
+    await fc.assert(
       fc.property(toy, common, (model, property) => {
         expectRightVerdict(model, property);
       }),
@@ -141,8 +141,8 @@ describe('liveness on random state graphs', () => {
     );
   });
 
-  it('verdicts respect assumed formulas', () => {
-    fc.assert(
+  it('verdicts respect assumed formulas', async () => {
+    await fc.assert(
       fc.property(
         toy,
         fc.oneof(common, formula),
@@ -155,8 +155,8 @@ describe('liveness on random state graphs', () => {
     );
   });
 
-  it('verdicts are the same without splitting into branches', () => {
-    fc.assert(
+  it('verdicts are the same without splitting into branches', async () => {
+    await fc.assert(
       fc.property(
         toy,
         fc.oneof(common, formula),
@@ -184,22 +184,25 @@ describe('liveness on random specs', () => {
 
 describe('the random state graphs', () => {
   /** Counts the random cases that a faulty checker gets wrong. */
-  function mistakes(violates: (model: Toy, violation: Formula) => boolean, toys = toy): number {
-    const cases = fc.sample(fc.tuple(toys, common), { seed: 5, numRuns: 300 });
+  async function mistakes(
+    violates: (model: Toy, violation: Formula) => boolean,
+    toys = toy,
+  ): Promise<number> {
+    const cases = await fc.sample(fc.tuple(toys, common), { seed: 5, numRuns: 300 });
     return cases.filter(
       ([model, property]) => violates(model, not(property)) !== hasBehaviour(model, not(property)),
     ).length;
   }
 
-  it('a checker that ignores weak fairness is caught', () => {
+  it('a checker that ignores weak fairness is caught', async () => {
     const careless = (model: Toy): Toy => ({
       ...model,
       fairness: model.fairness.filter(({ strong }) => strong),
     });
-    expect(mistakes((model, violation) => hasBehaviour(careless(model), violation))).toBeGreaterThan(5);
+    expect(await mistakes((model, violation) => hasBehaviour(careless(model), violation))).toBeGreaterThan(5);
   });
 
-  it('a checker that treats strong fairness as weak is caught', () => {
+  it('a checker that treats strong fairness as weak is caught', async () => {
     const careless = (model: Toy): Toy => ({
       ...model,
       fairness: model.fairness.map((each) => ({ ...each, strong: false })),
@@ -210,16 +213,16 @@ describe('the random state graphs', () => {
       fairness: [weak(0, 1, 2, 3, 4, 5, 6), strong(step % model.edges.length)],
     }));
     expect(
-      mistakes((model, violation) => hasBehaviour(careless(model), violation), strongly),
+      await mistakes((model, violation) => hasBehaviour(careless(model), violation), strongly),
     ).toBeGreaterThan(5);
   });
 
-  it('a checker that omits stuttering is caught', () => {
+  it('a checker that omits stuttering is caught', async () => {
     const rule = { letters: (letters: Letter[]) => letters.filter(([before, after]) => before !== after) };
-    expect(mistakes((model, violation) => hasBehaviour(model, violation, rule))).toBeGreaterThan(5);
+    expect(await mistakes((model, violation) => hasBehaviour(model, violation, rule))).toBeGreaterThan(5);
   });
 
-  it('a checker that misses fair subcomponents is caught', () => {
+  it('a checker that misses fair subcomponents is caught', async () => {
     const rule = {
       cycles: (cycles: Letter[][]) =>
         cycles.filter(
@@ -227,13 +230,13 @@ describe('the random state graphs', () => {
             !cycles.some((other) => other.length > one.length && one.every((each) => other.includes(each))),
         ),
     };
-    expect(mistakes((model, violation) => hasBehaviour(model, violation, rule))).toBeGreaterThan(3);
+    expect(await mistakes((model, violation) => hasBehaviour(model, violation, rule))).toBeGreaterThan(3);
   });
 
-  it('a checker that tries only the first cyclic component is caught', () => {
+  it('a checker that tries only the first cyclic component is caught', async () => {
     const rule = {
       cycles: (cycles: Letter[][]) => cycles.filter((cycle) => cycle.includes(cycles[0]?.[0] ?? [0, 0])),
     };
-    expect(mistakes((model, violation) => hasBehaviour(model, violation, rule))).toBeGreaterThan(5);
+    expect(await mistakes((model, violation) => hasBehaviour(model, violation, rule))).toBeGreaterThan(5);
   });
 });

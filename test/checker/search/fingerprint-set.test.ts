@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FingerprintSet, newFingerprintMemory } from '../../../checker/search/fingerprint-set.ts';
 import { itInBulk } from '../../bulk.ts';
@@ -11,8 +11,8 @@ const word = fc.oneof(
 );
 
 describe('a fingerprint set', () => {
-  it('keeps every fingerprint and its number as it grows', () => {
-    fc.assert(
+  it('keeps every fingerprint and its number as it grows', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(word, word), { maxLength: 600 }),
         fc.integer({ min: 1, max: 40 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { SearchOutcome } from '../../../checker/search/index.ts';
 import { OUTSIDE, search } from '../../../checker/search/index.ts';
@@ -41,8 +41,8 @@ function checkViolation(graph: RandomGraph, outcome: SearchOutcome): void {
 }
 
 describe('a search of a random graph', () => {
-  it('matches the reference search', () => {
-    fc.assert(
+  it('matches the reference search', async () => {
+    await fc.assert(
       fc.property(graphs(0.01), (graph) => {
         const expected = referenceSearch(graph);
         const outcome = search(toyModel(graphToy(graph)));
@@ -65,8 +65,8 @@ describe('a search of a random graph', () => {
     );
   });
 
-  it('finds the same states depth-first, and a violation if there is one', () => {
-    fc.assert(
+  it('finds the same states depth-first, and a violation if there is one', async () => {
+    await fc.assert(
       fc.property(graphs(0.01), (graph) => {
         const expected = referenceSearch(graph);
         const outcome = search(toyModel(graphToy(graph)), { order: 'depth-first' });
@@ -82,8 +82,8 @@ describe('a search of a random graph', () => {
     );
   });
 
-  it('visits exactly the states within a bound, in both orders', () => {
-    fc.assert(
+  it('visits exactly the states within a bound, in both orders', async () => {
+    await fc.assert(
       fc.property(graphs(0), fc.integer({ min: 1, max: 8 }), (random, maximumDepth) => {
         const graph = { ...random, terminated: new Set(random.edges.keys()) };
         const { distinct } = referenceSearch(graph, maximumDepth);
@@ -96,8 +96,8 @@ describe('a search of a random graph', () => {
     );
   });
 
-  it('records the graph: every state inside the constraints, every edge once', () => {
-    fc.assert(
+  it('records the graph: every state inside the constraints, every edge once', async () => {
+    await fc.assert(
       fc.property(graphs(0), fc.boolean(), (random, isDepthFirst) => {
         const graph = { ...random, terminated: new Set(random.edges.keys()) };
         const order = isDepthFirst ? 'depth-first' : 'breadth-first';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { search } from '../../../checker/search/index.ts';
 import type { BlockStore } from '../../../checker/search/index.ts';
@@ -42,8 +42,8 @@ describe('state encoding', () => {
 });
 
 describe('StateDeque', () => {
-  it('queue and stack order hold with and without spilling', () => {
-    fc.assert(
+  it('queue and stack order hold with and without spilling', async () => {
+    await fc.assert(
       fc.property(fc.integer(), fc.boolean(), fc.boolean(), (seed, isStack, isShort) => {
         const random = seededRandom(seed);
         const store = new MemoryStore();

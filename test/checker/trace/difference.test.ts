@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { differences, elementChange } from '../../../checker/trace/index.ts';
 import { exceptPath, makeTuple, parseTlaValue, sameValue, toTlaString } from '../../../runtime/index.ts';
@@ -38,11 +38,11 @@ describe('the difference of two states', () => {
     expect(changed(before, after)).toEqual(expected);
   });
 
-  it('applying the diff to the old value gives the new one', () => {
+  it('applying the diff to the old value gives the new one', async () => {
     const leaf = fc.oneof(fc.integer({ min: 0, max: 3 }).map(String), fc.constant('{1}'));
     const record = fc.tuple(leaf, leaf).map(([a, b]) => `[a |-> ${a}, b |-> ${b}]`);
     const value = fc.array(record, { minLength: 2, maxLength: 2 }).map((items) => `<<${items.join(', ')}>>`);
-    fc.assert(
+    await fc.assert(
       fc.property(value, value, (before, after) => {
         const old = new Map([['v', parseTlaValue(before)]]);
         const changes = differences(old, new Map([['v', parseTlaValue(after)]]));
@@ -57,14 +57,14 @@ describe('the difference of two states', () => {
   });
 });
 
-it('the edits of a sequence keep a longest common subsequence', () => {
+it('the edits of a sequence keep a longest common subsequence', async () => {
   const longest = (a: readonly number[], b: readonly number[]): number => {
     if (a.length === 0 || b.length === 0) return 0;
     if (a[0] === b[0]) return 1 + longest(a.slice(1), b.slice(1));
     return Math.max(longest(a.slice(1), b), longest(a, b.slice(1)));
   };
   const sequence = fc.array(fc.integer({ min: 0, max: 2 }), { maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(sequence, sequence, (old, now) => {
       const change = elementChange({ path: 'q', before: makeTuple(...old), after: makeTuple(...now) });
       const [lost = [], gained = []] = change?.indices ?? [];

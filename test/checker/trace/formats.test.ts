@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   TraceFormatError,
@@ -245,7 +245,7 @@ describe('a value in ITF', () => {
     expect(toTlaString(fromItf(new JsonReader([1, 2])))).toBe('<<1, 2>>');
   });
 
-  it('values round-trip through ITF', () => {
+  it('values round-trip through ITF', async () => {
     const { value } = fc.letrec<{ value: string; leaf: string; set: string }>((tie) => ({
       leaf: fc.oneof(fc.integer({ min: -5, max: 5 }).map(String), fc.constant('1..3')),
       // Elements of one set must be comparable.
@@ -260,7 +260,7 @@ describe('a value in ITF', () => {
         fc.constantFrom('TRUE', '"x y"', '"__proto__"', '[__proto__ |-> 1]', 'model', '{}'),
       ),
     }));
-    fc.assert(
+    await fc.assert(
       fc.property(value, (text) => {
         const original = parseTlaValue(text);
         const written: unknown = JSON.parse(JSON.stringify(toItf(original)));

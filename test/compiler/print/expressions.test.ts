@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { print } from '../../../compiler/print/index.ts';
 import { Source } from '../../../compiler/source/index.ts';
@@ -7,8 +7,8 @@ import { sized } from '../../bulk.ts';
 import { expressions } from './expressions.ts';
 import { shapeOf } from './trees.ts';
 
-test('any printed expression parses back to the same tree, ignoring parentheses', () => {
-  fc.assert(
+test('any printed expression parses back to the same tree, ignoring parentheses', async () => {
+  await fc.assert(
     fc.property(expressions, (tree) => {
       const text = print(tree);
       const { value, diagnostics } = parseExpression(new Source('printed', text));

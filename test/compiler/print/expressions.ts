@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Source } from '../../../compiler/source/index.ts';
 import type { Argument, Definition, Expression, Name, Pattern } from '../../../compiler/syntax/index.ts';
 import { infixOperators, postfixOperators, prefixOperators } from '../../../compiler/syntax/index.ts';

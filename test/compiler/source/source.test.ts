@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decodeText, encodeText, Source, spanning, spanText } from '../../../compiler/source/index.ts';
 
@@ -37,10 +37,10 @@ describe('a source', () => {
     expect(source.lineText(5)).toBe('');
   });
 
-  it('positions agree with counting characters one by one', () => {
+  it('positions agree with counting characters one by one', async () => {
     const characters = fc.constantFrom('a', 'ß', '∧', '😀', ' ', '\t', '\n', '\r', '\r\n');
     const texts = fc.array(characters, { maxLength: 60 }).map((parts) => parts.join(''));
-    fc.assert(
+    await fc.assert(
       fc.property(texts, fc.nat({ max: 80 }), (text, at) => {
         const offset = Math.min(at, text.length);
         expect(new Source('Test.tla', text).positionAt(offset)).toEqual(countedPosition(text, offset));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { formatAddress, parseAddress } from '../../../runtime/net/address.ts';
 import { Deque } from '../../../runtime/deque.ts';
@@ -32,14 +32,14 @@ describe('an address', () => {
 });
 
 describe('a deque', () => {
-  it('behaves like an array', () => {
+  it('behaves like an array', async () => {
     const operation = fc.oneof(
       fc.record({ kind: fc.constant('push' as const), item: fc.nat() }),
       fc.record({ kind: fc.constant('shift' as const), item: fc.nat() }),
       fc.record({ kind: fc.constant('drop' as const), item: fc.nat({ max: 3 }) }),
       fc.record({ kind: fc.constant('get' as const), item: fc.nat({ max: 40 }) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(operation, { maxLength: 300 }), (operations) => {
         const deque = new Deque<number>();
         const model = [] as number[];

@@ -61,7 +61,7 @@ class Proxy {
       this.sockets.delete(from);
       to.destroy();
     });
-    from.on('data', (bytes) => {
+    from.on('data', (bytes: Buffer) => {
       if (!this.breaks()) {
         to.write(bytes);
         return;

@@ -35,7 +35,7 @@ export async function startRelay(databaseUrl: string, latencyMilliseconds = 0): 
       const send = latencyMilliseconds === 0 ? action : () => setTimeout(action, latencyMilliseconds / 2);
       return held[what]?.push(send) ?? send();
     };
-    from.on('data', (bytes) => {
+    from.on('data', (bytes: Buffer) => {
       const at = tear !== undefined && what === 'requests' ? bytes.lastIndexOf(tear.text) + 1 : 0;
       if (at > 0) {
         pass(() => to.write(bytes.subarray(0, at)));

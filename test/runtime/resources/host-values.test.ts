@@ -1,5 +1,5 @@
 import { inspect } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import * as rt from '../../../runtime/index.ts';
 import type { Value } from '../../../runtime/index.ts';
@@ -94,7 +94,7 @@ it('every JavaScript value is either refused or read back equal', async () => {
   );
   const counts = { refused: 0, kept: 0 };
   await fc.assert(
-    fc.asyncProperty(anything, async (given) => void (counts[await outcomeOf(given)] += 1)),
+    fc.property(anything, async (given) => void (counts[await outcomeOf(given)] += 1)),
     { seed: 1, numRuns: sized(300, 1_000) },
   );
   expect(Math.min(counts.refused, counts.kept)).toBeGreaterThan(sized(90, 300));

@@ -1,5 +1,5 @@
 /** With strings in place of model values, each operator that follows an order gives what it gave in the check. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, expect, it } from 'vitest';
 import * as tla from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
@@ -67,7 +67,7 @@ function resultsFor(set: Value): readonly string[] {
 
 afterEach(() => void setStandIns(undefined));
 
-it.each(Object.entries(elements))('a set of %s with ids has the order of the check', (_, element) => {
+it.each(Object.entries(elements))('a set of %s with ids has the order of the check', async (_, element) => {
   const property = fc.property(fc.array(element, { minLength: 1, maxLength: 120, size: 'max' }), (some) => {
     setStandIns(undefined);
     const set = tla.makeSet(some);
@@ -75,7 +75,7 @@ it.each(Object.entries(elements))('a set of %s with ids has the order of the che
     setStandIns(newStandIns(names, ['b,n1']));
     expect(resultsFor(withStrings(set, names))).toEqual(expected);
   });
-  fc.assert(property, { seed: 63, numRuns: 25 });
+  await fc.assert(property, { seed: 63, numRuns: 25 });
 });
 
 it('CHOOSE does not list a huge set whose order is that of the check', () => {

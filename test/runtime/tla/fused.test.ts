@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Site, Value } from '../../../runtime/tla/index.ts';
 import {
@@ -61,13 +61,13 @@ const anyFunction: fc.Arbitrary<Value> = fc.oneof(
 const anyElement: fc.Arbitrary<Value> = fc.oneof(fc.integer({ min: -3, max: 40 }), anyValue);
 
 /** Checks that both forms return the same value, or throw the same error at the same site. */
-function agree<A, B>(
+async function agree<A, B>(
   first: fc.Arbitrary<A>,
   second: fc.Arbitrary<B>,
   fused: (a: A, b: B) => Value,
   pair: (a: A, b: B) => Value,
-): void {
-  fc.assert(
+): Promise<void> {
+  await fc.assert(
     fc.property(first, second, (a, b) => {
       expect(outcome(() => fused(a, b))).toEqual(outcome(() => pair(a, b)));
     }),
@@ -76,8 +76,8 @@ function agree<A, B>(
 }
 
 describe('a fused operator matches the unfused pair, including errors', () => {
-  it('S \\cup {x}', () => {
-    agree(
+  it('S \\cup {x}', async () => {
+    await agree(
       anySet,
       anyElement,
       (s, x) => unionWith(s, x, outer),
@@ -85,8 +85,8 @@ describe('a fused operator matches the unfused pair, including errors', () => {
     );
   });
 
-  it('S \\ {x}', () => {
-    agree(
+  it('S \\ {x}', async () => {
+    await agree(
       anySet,
       anyElement,
       (s, x) => differenceWith(s, x, outer),
@@ -94,8 +94,8 @@ describe('a fused operator matches the unfused pair, including errors', () => {
     );
   });
 
-  it('(key :> value) @@ f', () => {
-    agree(
+  it('(key :> value) @@ f', async () => {
+    await agree(
       anyElement,
       anyFunction,
       (key, f) => mergeWithPair(key, 7, f, outer),
@@ -103,9 +103,9 @@ describe('a fused operator matches the unfused pair, including errors', () => {
     );
   });
 
-  it('UNION {e : x \\in S}', () => {
+  it('UNION {e : x \\in S}', async () => {
     const sets = (x: Value): Value => interval(x, 5, inner);
-    agree(
+    await agree(
       anySet,
       fc.constant(sets),
       (s, e) => unionOfMap(s, e, inner, outer),
@@ -113,8 +113,8 @@ describe('a fused operator matches the unfused pair, including errors', () => {
     );
   });
 
-  it('x \\in DOMAIN f', () => {
-    agree(
+  it('x \\in DOMAIN f', async () => {
+    await agree(
       anyElement,
       anyFunction,
       (x, f) => inDomain(x, f, inner, outer),
@@ -122,8 +122,8 @@ describe('a fused operator matches the unfused pair, including errors', () => {
     );
   });
 
-  it('x \\in low..high', () => {
-    agree(
+  it('x \\in low..high', async () => {
+    await agree(
       anyElement,
       fc.tuple(anyElement, anyElement),
       (x, [low, high]) => inInterval(x, low, high, inner, outer),
@@ -131,7 +131,7 @@ describe('a fused operator matches the unfused pair, including errors', () => {
     );
   });
 
-  it('Cardinality({x \\in S : p})', () => {
+  it('Cardinality({x \\in S : p})', async () => {
     const predicates: readonly ((x: Value, at: Site) => Value)[] = [
       () => true,
       () => false,
@@ -139,7 +139,7 @@ describe('a fused operator matches the unfused pair, including errors', () => {
       (x, at) => equals(x, 1, at),
       (x) => typeof x === 'number' && x % 2 === 0,
     ];
-    agree(
+    await agree(
       anySet,
       fc.constantFrom(...predicates),
       (s, p) => countWhere(s, (x) => p(x, inner), inner, outer),

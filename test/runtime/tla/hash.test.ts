@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Value } from '../../../runtime/tla/index.ts';
 import {
@@ -37,9 +37,9 @@ describe('both hashes', () => {
     ['a record', makeRecordFromObject({ a: 1, b: 2, c: 3 })],
     ['a function on consecutive integers', makeFunction(interval(0, 2), (x) => x)],
     ['a function of many arguments', makeFunction(interval(-40, 40), (x) => x)],
-  ])('stay correct after each EXCEPT on %s', (_, base) => {
+  ])('stay correct after each EXCEPT on %s', async (_, base) => {
     const keys = elements(domain(base));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(), anyValue), { maxLength: 6 }), (updates) => {
         let f = base;
         hashes(f);
@@ -50,8 +50,8 @@ describe('both hashes', () => {
     );
   });
 
-  it('stay correct when a table gains keys', () => {
-    fc.assert(
+  it('stay correct when a table gains keys', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.integer(), anyValue), { maxLength: 6 }), (pairs) => {
         let f = makeFunction(interval(-40, 40), (x) => x);
         hashes(f);
@@ -62,8 +62,8 @@ describe('both hashes', () => {
     );
   });
 
-  it('stay correct after Tail', () => {
-    fc.assert(
+  it('stay correct after Tail', async () => {
+    await fc.assert(
       fc.property(fc.array(anyValue, { minLength: 1, maxLength: 8 }), (items) => {
         const whole = makeTupleFrom([...items]);
         hashes(whole);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   TlaEvaluationError,
@@ -88,8 +88,8 @@ describe('integers', () => {
     }
   });
 
-  it('satisfy a = b * (a \\div b) + a % b with 0 <= a % b < b', () => {
-    fc.assert(
+  it('satisfy a = b * (a \\div b) + a % b with 0 <= a % b < b', async () => {
+    await fc.assert(
       fc.property(integer, fc.integer({ min: 1, max: largest }), (a, b) => {
         const rest = modulo(a, b);
         expect(rest >= 0 && rest < b).toBe(true);
@@ -99,8 +99,8 @@ describe('integers', () => {
     );
   });
 
-  it('round \\div towards minus infinity for divisors of either sign', () => {
-    fc.assert(
+  it('round \\div towards minus infinity for divisors of either sign', async () => {
+    await fc.assert(
       fc.property(
         integer,
         integer.filter((b) => b !== 0),
@@ -114,8 +114,8 @@ describe('integers', () => {
     );
   });
 
-  it('have powers equal to repeated multiplication', () => {
-    fc.assert(
+  it('have powers equal to repeated multiplication', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: -20, max: 20 }), fc.integer({ min: 1, max: 12 }), (a, b) => {
         expect(BigInt(power(a, b))).toBe(BigInt(a) ** BigInt(b));
       }),

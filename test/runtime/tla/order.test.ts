@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   Int,
@@ -31,8 +31,8 @@ const parameters = { seed: 23, numRuns: sized(200, 500) };
 const record = makeRecordFromObject;
 
 describe('the total order', () => {
-  it('is antisymmetric', () => {
-    fc.assert(
+  it('is antisymmetric', async () => {
+    await fc.assert(
       fc.property(anyValue, anyValue, (a, b) => {
         expect(Math.sign(compare(a, b))).toBe(-Math.sign(compare(b, a)) + 0);
       }),
@@ -40,8 +40,8 @@ describe('the total order', () => {
     );
   });
 
-  it('is transitive', () => {
-    fc.assert(
+  it('is transitive', async () => {
+    await fc.assert(
       fc.property(fc.tuple(anyValue, anyValue, anyValue), (values) => {
         const [a, b, c] = values.sort(compare);
         expect(compare(a, c)).toBeLessThanOrEqual(0);
@@ -80,8 +80,8 @@ describe('the total order', () => {
 });
 
 describe('equality', () => {
-  it('agrees with the total order on comparable values', () => {
-    fc.assert(
+  it('agrees with the total order on comparable values', async () => {
+    await fc.assert(
       fc.property(anyValue, anyValue, (a, b) => {
         let equal: boolean | undefined;
         try {
@@ -96,7 +96,7 @@ describe('equality', () => {
     );
   });
 
-  it('fails for the same pairs in both directions', () => {
+  it('fails for the same pairs in both directions', async () => {
     const outcome = (f: () => boolean): boolean | 'error' => {
       try {
         return f();
@@ -104,7 +104,7 @@ describe('equality', () => {
         return 'error';
       }
     };
-    fc.assert(
+    await fc.assert(
       fc.property(anyValue, anyValue, (a, b) => {
         expect(outcome(() => equals(a, b))).toBe(outcome(() => equals(b, a)));
       }),
@@ -161,8 +161,8 @@ describe('equality', () => {
 });
 
 describe('hashes', () => {
-  it('equal values have equal hashes', () => {
-    fc.assert(
+  it('equal values have equal hashes', async () => {
+    await fc.assert(
       fc.property(anyValue, anyValue, (a, b) => {
         if (!sameValue(a, b)) return;
         expect(hashOf(a)).toBe(hashOf(b));

@@ -1,7 +1,7 @@
 import assert from 'node:assert';
 import { inspect } from 'node:util';
 import { runInNewContext } from 'node:vm';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import * as tla from '../../../runtime/tla/index.ts';
 import {
@@ -29,8 +29,8 @@ describe('plain data', () => {
     expect(inspect(fromValue(toValue(plain)), { sorted: true })).toBe(inspect(plain, { sorted: true }));
   });
 
-  it('every value survives the round trip', () => {
-    fc.assert(
+  it('every value survives the round trip', async () => {
+    await fc.assert(
       fc.property(anyValue, (value) => sameValue(toValue(fromValue(value)), value)),
       { seed: 1, numRuns: 300 },
     );
@@ -131,8 +131,8 @@ describe('values in tests and logs', () => {
     expect(actual).toStrictEqual(parseTlaValue(text));
   });
 
-  it('toEqual agrees with sameValue, whether or not a hash is cached', () => {
-    fc.assert(
+  it('toEqual agrees with sameValue, whether or not a hash is cached', async () => {
+    await fc.assert(
       fc.property(anyValue, anyValue, (a, b) => {
         const copy = toValue(fromValue(a));
         hashOf(a);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import {
   applyFunction,
@@ -15,7 +15,7 @@ import type { Value } from '../../../runtime/tla/index.ts';
 const key = fc.string({ unit: fc.constantFrom('a', 'b', 'é', '\uffff', '😀'), maxLength: 4 });
 const keys = fc.uniqueArray(key, { maxLength: 90, size: 'max' });
 
-it('@@ on strings agrees with a Map, for records, large functions and ranges in order', () => {
+it('@@ on strings agrees with a Map, for records, large functions and ranges in order', async () => {
   const property = fc.property(keys, keys, fc.boolean(), (first, second, isOrdered) => {
     const left = first.map((name) => [isOrdered ? `1${name}` : name, 1] as const);
     const right = second.map((name) => [isOrdered ? `2${name}` : name, 2] as const);
@@ -30,7 +30,7 @@ it('@@ on strings agrees with a Map, for records, large functions and ranges in 
       expect(String(merged)).toBe(String(makeFunctionFromEntries(expected)));
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
 });
 
 it('encoding more values does not overwrite earlier results', () => {

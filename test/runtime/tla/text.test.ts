@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   Nat,
@@ -55,8 +55,8 @@ describe('printing', () => {
 });
 
 describe('parsing', () => {
-  it('round-trips printed values', () => {
-    fc.assert(
+  it('round-trips printed values', async () => {
+    await fc.assert(
       fc.property(anyValue, (value) => {
         expect(sameValue(parseTlaValue(toTlaString(value)), value)).toBe(true);
       }),
@@ -105,7 +105,7 @@ describe('parsing', () => {
     expect(() => parseTlaValue('<<'.repeat(100_000))).toThrow(TlaParseError);
   });
 
-  it('returns a value or throws a TlaParseError for any text', () => {
+  it('returns a value or throws a TlaParseError for any text', async () => {
     const pieces = fc.constantFrom(
       '1',
       '"a"',
@@ -131,7 +131,7 @@ describe('parsing', () => {
       '-',
       ' ',
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(pieces, { maxLength: 12 }), (parts) => {
         try {
           parseTlaValue(parts.join(''));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { compare } from 'mpcal-ts/runtime';
 import { expect, it } from 'vitest';
 import { pairOf, rangeOf } from '../../../systems/raftkvs/client/pairs.ts';
@@ -30,41 +30,41 @@ const pieces = [
 ];
 const bytes = fc.array(fc.constantFrom(...pieces), { maxLength: 4 }).map((parts) => Buffer.concat(parts));
 
-it('all bytes survive their stored form, and text stands for itself', () => {
+it('all bytes survive their stored form, and text stands for itself', async () => {
   const survives = (given: Uint8Array): void => {
     const stored = storedForm(given);
     expect(bytesOf(stored).equals(given)).toBe(true);
     expect([byteLengthOf(stored), isStoredForm(stored)]).toEqual([given.length, true]);
     expect(keyBehind(stored)).toBe(storedForm(Buffer.of(...given, 0)));
   };
-  fc.assert(fc.property(fc.oneof(bytes, fc.uint8Array()), survives), runs);
+  await fc.assert(fc.property(fc.oneof(bytes, fc.uint8Array()), survives), runs);
   const text = fc
     .array(fc.integer({ min: 0, max: 0x10_ffff }))
     .map((points) => String.fromCodePoint(...points).toWellFormed())
     .map((rest) => `\ufeff${rest}`);
-  fc.assert(
+  await fc.assert(
     fc.property(text, (given) => storedForm(Buffer.from(given)) === given),
     runs,
   );
 });
 
-it('stored forms sort like their bytes', () => {
+it('stored forms sort like their bytes', async () => {
   const sortAlike = (start: Buffer, left: Buffer, right: Buffer): boolean => {
     const a = Buffer.concat([start, left]);
     const b = Buffer.concat([start, right]);
     return Math.sign(compare(storedForm(a), storedForm(b))) === a.compare(b);
   };
-  fc.assert(fc.property(bytes, bytes, bytes, sortAlike), { ...runs, numRuns: 5_000 });
+  await fc.assert(fc.property(bytes, bytes, bytes, sortAlike), { ...runs, numRuns: 5_000 });
 });
 
-it('no two strings are stored forms of the same bytes', () => {
+it('no two strings are stored forms of the same bytes', async () => {
   const unit = fc.constantFrom('a', '\x7f', '\x80', '\xff', '\u0100', '\ud800', '\udbff', '\udc00', '\udfff');
   const isUnique = (text: string): boolean => isStoredForm(text) === (storedForm(bytesOf(text)) === text);
-  fc.assert(fc.property(fc.string({ unit, maxLength: 5 }), isUnique), runs);
+  await fc.assert(fc.property(fc.string({ unit, maxLength: 5 }), isUnique), runs);
   expect(['\udfff', 'a\udfffb', '\ud800', '\x7f\udfff\u0180'].filter(isStoredForm)).toEqual([]);
 });
 
-it('the range of a prefix has exactly the keys that begin with its bytes', () => {
+it('the range of a prefix has exactly the keys that begin with its bytes', async () => {
   const matches = (start: Buffer, rest: Buffer, other: Buffer): boolean => {
     const prefix = Buffer.concat([start, rest]);
     const key = Buffer.concat([start, other]);
@@ -75,7 +75,7 @@ it('the range of a prefix has exactly the keys that begin with its bytes', () =>
     const isInside = compare(storedForm(key), from) >= 0 && (end === '' || compare(storedForm(key), end) < 0);
     return isInside === key.subarray(0, prefix.length).equals(prefix);
   };
-  fc.assert(fc.property(bytes, bytes, bytes, matches), { ...runs, numRuns: 3_000 });
+  await fc.assert(fc.property(bytes, bytes, bytes, matches), { ...runs, numRuns: 3_000 });
 });
 
 it('a misspelt or undefined bound is refused, and an empty upper bound selects nothing', () => {

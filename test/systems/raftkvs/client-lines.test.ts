@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseClientLine } from '../../../systems/raftkvs/command/lines.ts';
 import { quoteWord } from '../../../systems/raftkvs/command/words.ts';
@@ -59,9 +59,9 @@ describe('the command parser of the client', () => {
     expect(parseClientLine(line)).toEqual({ kind: 'unreadable', message });
   });
 
-  it('round-trips every key and value through quoteWord', () => {
+  it('round-trips every key and value through quoteWord', async () => {
     const word = fc.oneof(fc.string(), fc.string({ unit: 'binary' }));
-    fc.assert(
+    await fc.assert(
       fc.property(word, word, (key, value) => {
         expect(parseClientLine(`put ${quoteWord(key)} ${quoteWord(value)}`)).toEqual({
           kind: 'put',
@@ -73,8 +73,8 @@ describe('the command parser of the client', () => {
     );
   });
 
-  it('never throws', () => {
-    fc.assert(
+  it('never throws', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 50 }), (line) => {
         expect(parseClientLine(line).kind).toMatch(
           /^(get|put|delete|cas|list|(add|remove)-server|help|quit|nothing|unreadable)$/u,

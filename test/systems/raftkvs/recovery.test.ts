@@ -1,7 +1,7 @@
 /** "After a recovery" in docs/raftkvs/recovery.md, with clients that keep running. */
 import { cpSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { asTuple, emptyTuple, fieldOf } from 'mpcal-ts/runtime';
 import { expect, it, vi } from 'vitest';
 import type { TestContext } from 'vitest';
@@ -410,7 +410,7 @@ for (const seed of campaign(sized(0, 2)).seeds)
     const cluster = await TestCluster.during(context);
     const emptyAll = (): Promise<void> => start(cluster, 'empty', 1, 2, 3);
     const choices = fc.constantFrom(...Object.values(remedies), continueAlone, loseAll, emptyAll);
-    for (const remedy of fc.sample(fc.noBias(choices), { seed, numRuns: 4 })) {
+    for (const remedy of await fc.sample(fc.noBias(choices), { seed, numRuns: 4 })) {
       await expectNoticed(cluster, remedy);
       await start(cluster, 'empty', ...[1, 2, 3].filter((id) => !cluster.servers.has(id)));
       await until('three voters', () => cluster.statusOf(1).voters.length === 3);

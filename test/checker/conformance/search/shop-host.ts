@@ -75,5 +75,5 @@ export async function runProgram(compiled: Compiled): Promise<void> {
       runShop(compiled, { id, directory: `${folder}/${id}`, finished, random }),
     ),
   );
-  process.disconnect();
+  process.disconnect?.();
 }

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { RowLayout } from '../../../../checker/model/rows/row-layout.ts';
 import type { MutableRow } from '../../../../checker/model/rows/row.ts';
@@ -7,9 +7,9 @@ import { except, makeTuple, sameValue } from '../../../../runtime/index.ts';
 import { functionOn, heapOf, keys, states } from './generators.ts';
 
 describe('a row', () => {
-  it.each([256, 3])('a row returns its values (boxes above %i items)', (largest) => {
+  it.each([256, 3])('a row returns its values (boxes above %i items)', async (largest) => {
     const rows = new RowLayout(3, new Map([[1, keys]]), heapOf(largest));
-    fc.assert(
+    await fc.assert(
       fc.property(states, (values) => {
         const back = rows.valuesOf(rows.rowOf(values));
         values.forEach((expected, slot) => expect(sameValue(back[slot] as Value, expected)).toBe(true));
@@ -18,9 +18,9 @@ describe('a row', () => {
     );
   });
 
-  it('rows are equal exactly if their states are', () => {
+  it('rows are equal exactly if their states are', async () => {
     const rows = new RowLayout(3, new Map([[1, keys]]));
-    fc.assert(
+    await fc.assert(
       fc.property(states, states, (a, b) => {
         const equal = a.every((each, slot) => sameValue(each, b[slot] as Value));
         const left = rows.rowOf(a);
@@ -31,10 +31,10 @@ describe('a row', () => {
     );
   });
 
-  it.each([256, 3])('an updated fingerprint equals a fresh one (boxes above %i items)', (largest) => {
+  it.each([256, 3])('an updated fingerprint equals a fresh one (boxes above %i items)', async (largest) => {
     const rows = new RowLayout(3, new Map([[1, keys]]), heapOf(largest));
     const fresh = new RowLayout(3, new Map([[1, keys]]), heapOf(largest));
-    fc.assert(
+    await fc.assert(
       fc.property(states, states, (a, b) => {
         const before = rows.rowOf(a);
         const after = rows.rowOf(b);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Permutation } from '../../../../checker/model/machine/permutation.ts';
 import { RowLayout } from '../../../../checker/model/rows/row-layout.ts';
@@ -69,26 +69,29 @@ describe('the fingerprint of a row under a symmetry', () => {
     { what: 'functions by their elements', keys: names, largest: 256 },
     { what: 'elements for some of the arguments only', keys: [a, b], largest: 256 },
     { what: 'boxed values', keys: names, largest: 1 },
-  ])('rows share a fingerprint exactly if they are images of each other: $what', ({ keys, largest }) => {
-    const rows = new RowLayout(5, new Map(keys === undefined ? [] : [[1, keys]]), heapOf(largest));
-    const symmetry = new RowSymmetry(rows, others);
-    const classes = new Map<string, string>();
-    const check = (state: readonly Value[]): void => {
-      const members = images.map((image) => imageOf(image, state));
-      const prints = members.map((member, index) => {
-        const found = { low: 0, high: 0 };
-        symmetry.fingerprint(rows.rowOf(member), found);
-        if (index === 3) rows.heap.collect(0);
-        return `${found.low} ${found.high}`;
-      });
-      const [print = ''] = prints;
-      expect(prints).toEqual(images.map(() => print));
-      const [least = ''] = members.map((member) => toTlaString(makeTuple(...member))).sort();
-      expect(classes.get(print) ?? least).toBe(least);
-      classes.set(print, least);
-    };
-    // Rows that differ in one slot only are the likeliest to be confused.
-    const similar = value.map((only) => [only, 0, a, 0, 0]);
-    fc.assert(fc.property(fc.oneof(states, similar), check), { seed: 15, numRuns: sized(150, 400) });
-  });
+  ])(
+    'rows share a fingerprint exactly if they are images of each other: $what',
+    async ({ keys, largest }) => {
+      const rows = new RowLayout(5, new Map(keys === undefined ? [] : [[1, keys]]), heapOf(largest));
+      const symmetry = new RowSymmetry(rows, others);
+      const classes = new Map<string, string>();
+      const check = (state: readonly Value[]): void => {
+        const members = images.map((image) => imageOf(image, state));
+        const prints = members.map((member, index) => {
+          const found = { low: 0, high: 0 };
+          symmetry.fingerprint(rows.rowOf(member), found);
+          if (index === 3) rows.heap.collect(0);
+          return `${found.low} ${found.high}`;
+        });
+        const [print = ''] = prints;
+        expect(prints).toEqual(images.map(() => print));
+        const [least = ''] = members.map((member) => toTlaString(makeTuple(...member))).sort();
+        expect(classes.get(print) ?? least).toBe(least);
+        classes.set(print, least);
+      };
+      // Rows that differ in one slot only are the likeliest to be confused.
+      const similar = value.map((only) => [only, 0, a, 0, 0]);
+      await fc.assert(fc.property(fc.oneof(states, similar), check), { seed: 15, numRuns: sized(150, 400) });
+    },
+  );
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { BAILOUT } from '../../../../checker/model/words/bailout.ts';
 import * as functions from '../../../../checker/model/words/functions.ts';
@@ -96,7 +96,7 @@ describe.each([256, 1])('operators on words, with boxes above %i items', (larges
     },
   );
 
-  it('membership among nested values fails only where the runtime fails', () => {
+  it('membership among nested values fails only where the runtime fails', async () => {
     const heap = heapOf(largest);
     const { nested } = fc.letrec<{ nested: Value }>((tie) => ({
       nested: fc.oneof(
@@ -110,7 +110,7 @@ describe.each([256, 1])('operators on words, with boxes above %i items', (larges
           .map((pair) => tla.singletonFunction(...pair)),
       ),
     }));
-    const pool = fc.sample(nested, { seed: 5, numRuns: sized(120, 400) });
+    const pool = await fc.sample(nested, { seed: 5, numRuns: sized(120, 400) });
     for (const [index, a] of pool.entries()) {
       const set = attempt(() => tla.makeSet([a, pool.at(index - 1) as Value])) ?? tla.makeSet([a]);
       const onWords = pool.map((b) => attempt(() => sets.has(heap, pack(heap, set), pack(heap, b))));
@@ -118,13 +118,13 @@ describe.each([256, 1])('operators on words, with boxes above %i items', (larges
     }
   });
 
-  it('a set is the same word in whatever order its elements come', () => {
+  it('a set is the same word in whatever order its elements come', async () => {
     const heap = heapOf(largest);
     const elements = fc.oneof(
       fc.array(fc.constantFrom(...values), { maxLength: 3 }),
       fc.array(fc.integer({ min: -300, max: 300 }), { minLength: 250 }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(elements, (items: readonly Value[]) => {
         const start = heap.top;
         for (const item of items) heap.push(pack(heap, item));

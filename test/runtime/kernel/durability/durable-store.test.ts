@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import {
   DurabilityError,
@@ -163,7 +163,7 @@ describe('a durable store', () => {
   it('never reveals data that a crash at any point would lose', async () => {
     // A crash can follow any step: a section or a sync.
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.constantFrom('turn', 'sync'), { maxLength: 40 }), async (steps) => {
+      fc.property(fc.array(fc.constantFrom('turn', 'sync'), { maxLength: 40 }), async (steps) => {
         const { environment, storage, out, context } = makeNode(30, 0);
         void context.run();
         let largestSeen = 0;

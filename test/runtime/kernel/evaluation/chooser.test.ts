@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FairChooser } from '../../../../runtime/kernel/index.ts';
 
@@ -69,8 +69,8 @@ describe('the fair chooser', () => {
     expect(taken.filter((path) => path !== '1').slice(126)).toEqual(['0,0', '0,1', '0,1', '0,0']);
   });
 
-  it('tries every combination of a tree whose later choices depend on earlier ones', () => {
-    fc.assert(
+  it('tries every combination of a tree whose later choices depend on earlier ones', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 1, max: 4 }), { minLength: 1, maxLength: 4 }),
         fc.nat(),
@@ -97,10 +97,10 @@ describe('the fair chooser', () => {
     );
   });
 
-  it('takes every combination that stays enabled, whichever others are blocked', () => {
+  it('takes every combination that stays enabled, whichever others are blocked', async () => {
     const ceilingsAt = (path: readonly number[]): number | undefined => [2, 3, 2][path.length];
     const all = [0, 1].flatMap((a) => [0, 1, 2].flatMap((b) => [`${a},${b},0`, `${a},${b},1`]));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.subarray(all, { minLength: 1 }), fc.constantFrom(0, 0.4, 0.9), (enabled, start) => {
         const chooser = new FairChooser(() => start);
         const isEnabled = (path: readonly number[]): boolean => enabled.includes(path.join(','));
@@ -114,9 +114,9 @@ describe('the fair chooser', () => {
     );
   });
 
-  it('passes over an enabled branch of a fair either at most once for each other branch', () => {
+  it('passes over an enabled branch of a fair either at most once for each other branch', async () => {
     const round = fc.record({ enabled: fc.subarray([0, 1, 2]), inner: fc.integer({ min: 1, max: 5 }) });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(round, { minLength: 30, maxLength: 30 }),
         fc.constantFrom(0, 1),

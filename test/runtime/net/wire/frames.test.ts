@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ByteReader, MalformedBytes, integerSize, writeInteger } from '../../../../runtime/net/wire/bytes.ts';
 import { FrameBuilder, FrameDecoder, frameHeaderBytes } from '../../../../runtime/net/wire/frames.ts';
@@ -34,8 +34,8 @@ function decode(
 }
 
 describe('integers', () => {
-  it('round-trip in the predicted number of bytes', () => {
-    fc.assert(
+  it('round-trip in the predicted number of bytes', async () => {
+    await fc.assert(
       fc.property(fc.maxSafeNat(), (value) => {
         const bytes = new Uint8Array(16);
         const end = writeInteger(bytes, 3, value);
@@ -65,8 +65,8 @@ describe('blocks', () => {
 });
 
 describe('frames', () => {
-  it('are reassembled however the stream is split', () => {
-    fc.assert(
+  it('are reassembled however the stream is split', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.uint8Array({ maxLength: 300 }), { minLength: 1, maxLength: 8 }),
         fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 1, maxLength: 5 }),
@@ -159,8 +159,8 @@ describe('frames', () => {
     expect(copied).toBeLessThan(4 * frame.length);
   });
 
-  it('are decoded from random bytes without throwing', () => {
-    fc.assert(
+  it('are decoded from random bytes without throwing', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
         const [bodies, fault] = decode(bytes, [17]);
         expect(bodies.length === 0 || fault === undefined).toBe(true);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { newChannel } from '../../../../runtime/resources/channels/channel.ts';
 import { newInputChannel } from '../../../../runtime/resources/channels/input-channel.ts';
@@ -174,12 +174,12 @@ describe('a channel', () => {
     expect(parked.wakeUps).toBe(1);
   });
 
-  it('is first in, first out under any mix of sections', () => {
+  it('is first in, first out under any mix of sections', async () => {
     const action = fc.record({
       steps: fc.array(fc.constantFrom('read' as const, 'write' as const), { maxLength: 6 }),
       commits: fc.boolean(),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(action, { maxLength: 60 }),
         fc.integer({ min: 1, max: 8 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import * as rt from '../../../../runtime/index.ts';
 import type { Plain } from '../../../../runtime/index.ts';
@@ -41,7 +41,7 @@ describe.each<[string, () => Type, (choice: number) => unknown]>([
   ['a last-writer-wins set', rt.lastWriterWinsSet, setCommand],
 ])('the merge of %s', (_, make, commandOf) => {
   const { merge, read } = make();
-  const holds = (law: (a: Plain, b: Plain, c: Plain) => readonly [unknown, unknown]): void =>
+  const holds = (law: (a: Plain, b: Plain, c: Plain) => readonly [unknown, unknown]): Promise<void> =>
     fc.assert(
       fc.property(steps, fc.tuple(fc.nat(), fc.nat(), fc.nat()), (run, picks) => {
         const states = statesOf(make(), commandOf, run as Step[]);
@@ -56,9 +56,9 @@ describe.each<[string, () => Type, (choice: number) => unknown]>([
   it('is commutative', () => holds((a, b) => [merge(a, b), merge(b, a)]));
   it('is associative', () => holds((a, b, c) => [merge(merge(a, b), c), merge(a, merge(b, c))]));
   it('is idempotent', () => holds((a, b) => [merge(merge(a, b), merge(b, a)), merge(a, b)]));
-  it('gives the same value whichever state its replica read before', () => {
+  it('gives the same value whichever state its replica read before', async () => {
     const lattice = latticeOf(make());
-    holds((a, b) => [
+    await holds((a, b) => [
       lattice.read(lattice.parse(rt.toValue(merge(a, b)))),
       read(rt.parseTlaValue(text(merge(a, b)))),
     ]);
@@ -88,7 +88,7 @@ describe('the value of a set', () => {
       rt.lastWriterWinsSet(),
       (add, other) => other.stamp > add.stamp,
     ],
-  ])('follows from its history: %s', (_, type, beats) => {
+  ])('follows from its history: %s', async (_, type, beats) => {
     const follows = (run: readonly Step[]): void => {
       const replicas = [0, 1, 2].map(() => ({ state: type.initial, seen: new Set<Write>() }));
       for (const [index, action, choice] of run) {
@@ -111,7 +111,7 @@ describe('the value of a set', () => {
         expect(type.read(own.state)).toEqual(new Set(present));
       }
     };
-    fc.assert(
+    await fc.assert(
       fc.property(steps, (run) => follows(run as Step[])),
       settings,
     );

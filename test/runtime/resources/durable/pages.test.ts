@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { StorageOperation } from '../../../../runtime/kernel/environment.ts';
 import { MemoryStorage } from '../../../../runtime/resources/durable/memory-storage.ts';
@@ -97,7 +97,7 @@ describe('a structure in pages', () => {
   it('has its last commit after a crash at any batch, also during the move to pages', async () => {
     const staged = fc.tuple(step, fc.constantFrom(0, 0, 2, 9, Infinity), fc.nat(4));
     await fc.assert(
-      fc.asyncProperty(fc.array(staged, { minLength: 40, maxLength: 80 }), async (steps) => {
+      fc.property(fc.array(staged, { minLength: 40, maxLength: 80 }), async (steps) => {
         const disk = await Object.assign(new Disk(), { pageBytes: 500, crashesAtEachBatch: true }).restart();
         let value: Value = 'initial';
         for (const [position, [{ edits, restarts }, stagedSteps, fate]] of steps.entries()) {

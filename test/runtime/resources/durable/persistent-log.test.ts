@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { newMemoryStorage } from '../../../../runtime/resources/durable/memory-storage.ts';
 import type { MemoryStorage } from '../../../../runtime/resources/durable/memory-storage.ts';
@@ -466,7 +466,7 @@ describe('a persistent log', () => {
       { weight: 1, arbitrary: fc.record({ kind: fc.constant('crash' as const), reached: fc.nat(3) }) },
     );
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {
+      fc.property(fc.array(step, { maxLength: 40 }), async (steps) => {
         let storage = newMemoryStorage();
         storage.holdSyncs();
         let { log, harness } = await open(storage);

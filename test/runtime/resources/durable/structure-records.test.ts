@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { StructureRecovery } from '../../../../runtime/resources/durable/structure-records.ts';
 import type { RecoveredStructure as Recovered } from '../../../../runtime/resources/durable/structure-records.ts';
@@ -32,10 +32,10 @@ function recovered(disk: Disk): Recovered {
 }
 
 describe('the records of a structure', () => {
-  it('hold the value after any batch and any restart', () => {
+  it('hold the value after any batch and any restart', async () => {
     let batchesWithDeletions = 0;
     let largest = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 30, maxLength: 120 }), (steps) => {
         let disk: Disk = new Map();
         let state = recovered(disk);

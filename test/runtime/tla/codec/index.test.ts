@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Value } from '../../../../runtime/tla/index.ts';
 import {
@@ -50,8 +50,8 @@ function decodeAnything(bytes: Uint8Array): 'value' | 'error' {
 }
 
 describe('the codec', () => {
-  it('round-trips every value in canonical form', () => {
-    fc.assert(
+  it('round-trips every value in canonical form', async () => {
+    await fc.assert(
       fc.property(anyValue, (value) => {
         const decoded = roundTrip(value);
         expect(sameValue(decoded, value)).toBe(true);
@@ -189,9 +189,9 @@ describe('decoding untrusted bytes', () => {
     expect(elements(set).length).toBe(1);
   });
 
-  it('returns a value or throws a TlaCodecError for random bytes', () => {
+  it('returns a value or throws a TlaCodecError for random bytes', async () => {
     const bytes = fc.uint8Array({ maxLength: 40 }).map((tail) => Uint8Array.from([version, ...tail]));
-    fc.assert(
+    await fc.assert(
       fc.property(bytes, (input) => {
         decodeAnything(input);
       }),
@@ -199,10 +199,10 @@ describe('decoding untrusted bytes', () => {
     );
   });
 
-  it('returns a value or throws a TlaCodecError for corrupted bytes', () => {
+  it('returns a value or throws a TlaCodecError for corrupted bytes', async () => {
     const changes = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { minLength: 1, maxLength: 3 });
     const outcomes = new Set<string>();
-    fc.assert(
+    await fc.assert(
       fc.property(anyValue, changes, (value, places) => {
         const bytes = Uint8Array.from(encodeValue(value));
         for (const [index, byte] of places) bytes[index % bytes.length] = byte;
@@ -213,8 +213,8 @@ describe('decoding untrusted bytes', () => {
     expect([...outcomes].sort()).toEqual(['error', 'value']);
   });
 
-  it('rejects every proper prefix of an encoded value', () => {
-    fc.assert(
+  it('rejects every proper prefix of an encoded value', async () => {
+    await fc.assert(
       fc.property(anyValue, (value) => {
         const bytes = encodeValue(value);
         for (let end = 0; end < bytes.length; end++) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { changesBetween } from '../../../../runtime/tla/functions/function-changes.ts';
 import { withoutKey } from '../../../../runtime/tla/functions/function-merge.ts';
@@ -43,9 +43,9 @@ function updated(f: Value, key: number, kind: 'set' | 'remove'): Value {
 }
 
 describe('the changes between two functions', () => {
-  it('match a comparison of every key', () => {
+  it('match a comparison of every key', async () => {
     const update = fc.tuple(fc.nat(1_999), fc.constantFrom('set' as const, 'remove' as const));
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.constantFrom(0, 3, 30, 40, 900),
         fc.array(update, { maxLength: 12 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Value } from '../../../../runtime/tla/index.ts';
 import {
@@ -260,10 +260,10 @@ describe('the canonical form of a function', () => {
     expect(makeFunction(strings(33), () => 0)).toBeInstanceOf(TlaFunction);
   });
 
-  it('does not depend on the order of the pairs', () => {
+  it('does not depend on the order of the pairs', async () => {
     const keys = fc.uniqueArray(fc.oneof(fc.integer({ min: 1, max: 60 })), { maxLength: 70 });
     const names = keys.map((numbers) => numbers.map((n) => `key${n}`));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof<fc.Arbitrary<Value[]>[]>(keys, names), (arguments_) => {
         let grown: Value = emptyTuple;
         for (const x of arguments_) grown = merge(pair(x, toTlaString(x)), grown);
@@ -278,9 +278,9 @@ describe('the canonical form of a function', () => {
     );
   });
 
-  it('matches a merged Map after @@', () => {
+  it('matches a merged Map after @@', async () => {
     const pairs = fc.array(fc.tuple(fc.integer({ min: 1, max: 50 }), fc.nat(9)), { maxLength: 60 });
-    fc.assert(
+    await fc.assert(
       fc.property(pairs, pairs, (left, right) => {
         const of = (entries: readonly [number, number][]): Value => makeFunctionFromEntries(new Map(entries));
         const expected = new Map([...right, ...left]);
@@ -290,8 +290,8 @@ describe('the canonical form of a function', () => {
     );
   });
 
-  it('keeps correct hashes across updates', () => {
-    fc.assert(
+  it('keeps correct hashes across updates', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.integer({ min: 0, max: 49 }), anyValue), { maxLength: 20 }),
         fc.constantFrom(0, 1),
@@ -315,8 +315,8 @@ describe('the canonical form of a function', () => {
     );
   });
 
-  it('returns the new value after an update', () => {
-    fc.assert(
+  it('returns the new value after an update', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 200 }), fc.nat(), anyValue, (size, n, value) => {
         const f = makeFunction(i(0, size), (x) => x);
         const key = n % (size + 1);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Value } from '../../../../runtime/tla/index.ts';
 import {
@@ -156,8 +156,8 @@ describe('sequences of any length', () => {
     }
   });
 
-  it('behave like arrays, and leave earlier versions unchanged', () => {
-    fc.assert(
+  it('behave like arrays, and leave earlier versions unchanged', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 25 }), (steps) => {
         let next = 0;
         const fresh = (): number => next++;
@@ -177,8 +177,8 @@ describe('sequences of any length', () => {
     );
   });
 
-  it('are equal and hash alike however they were built', () => {
-    fc.assert(
+  it('are equal and hash alike however they were built', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 15 }), (steps) => {
         let next = 0;
         let array: number[] = [];

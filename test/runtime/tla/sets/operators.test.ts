@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Value } from '../../../../runtime/tla/index.ts';
 import {
@@ -236,8 +236,8 @@ describe('sets', () => {
     expect(() => s(modelValue('m1'), 1, modelValue('m2'), 'a')).toThrow(TlaEvaluationError);
   });
 
-  it('are the same however they were built', () => {
-    fc.assert(
+  it('are the same however they were built', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.integer({ min: 0, max: 120 }), { maxLength: 150 }), (xs) => {
         let grown: Value = emptySet;
         for (const x of xs) grown = union(grown, s(x));
@@ -249,9 +249,9 @@ describe('sets', () => {
     );
   });
 
-  it('combine as JavaScript sets do', () => {
+  it('combine as JavaScript sets do', async () => {
     const numbers = fc.array(fc.integer({ min: 0, max: 90 }), { maxLength: 80 });
-    fc.assert(
+    await fc.assert(
       fc.property(numbers, numbers, (xs, ys) => {
         const ascending = (items: Iterable<number>): number[] => [...new Set(items)].sort((a, b) => a - b);
         const a = makeSet(xs);
@@ -265,8 +265,8 @@ describe('sets', () => {
     );
   });
 
-  it('keep cached hashes correct across insertions and removals', () => {
-    fc.assert(
+  it('keep cached hashes correct across insertions and removals', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.integer({ min: 0, max: 60 }), { maxLength: 60 }), (xs) => {
         let set: Value = emptySet;
         for (const x of xs) {
@@ -336,8 +336,8 @@ describe('a lazy set and its enumeration', () => {
       .map(([xs, ys]) => makeRecordSet(['b', 'a'], [makeSet(xs), makeSet(ys)])),
   );
 
-  it('are equal, with the same hashes and element order', () => {
-    fc.assert(
+  it('are equal, with the same hashes and element order', async () => {
+    await fc.assert(
       fc.property(lazySets, (lazy) => {
         const enumerated = makeSet(elements(lazy));
         expect(equals(lazy, enumerated)).toBe(true);
@@ -350,8 +350,8 @@ describe('a lazy set and its enumeration', () => {
     );
   });
 
-  it('have the same members at the same positions', () => {
-    fc.assert(
+  it('have the same members at the same positions', async () => {
+    await fc.assert(
       fc.property(lazySets, fc.nat(), (lazy, n) => {
         const listed = elements(lazy);
         if (listed.length === 0) return;
