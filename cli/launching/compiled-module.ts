@@ -1,6 +1,6 @@
 /** Loads a compiled spec that is in no file, in the supervisor and in each node. */
-import { createRequire, register } from 'node:module';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { createRequire } from 'node:module';
+import { fileURLToPath } from 'node:url';
 import * as generated from '../../runtime/generated.ts';
 import type { Constants } from '../../runtime/launch/planning/constants.ts';
 import type { DataFolder } from '../../runtime/launch/planning/data-folder.ts';
@@ -14,6 +14,7 @@ import type { StandInNames } from '../../runtime/launch/planning/stand-ins.ts';
 import { decodeValue } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { withMixedKinds } from '../../runtime/tla/stand-ins.ts';
+import type * as Hooks from './hooks.ts';
 
 /** Values by name, in the binary format. */
 export type Encoded = Readonly<Record<string, Uint8Array>>;
@@ -37,6 +38,12 @@ export function entryPath(name: 'node' | 'hooks'): string {
     : createRequire(url).resolve(`#launching/${name}`);
 }
 
+/** The hooks are a module of their own, because they resolve `mpcal-ts` from their place in the package. */
+export function prepareForUserModules(): void {
+  const { installHooks } = createRequire(import.meta.url)(entryPath('hooks')) as typeof Hooks;
+  installHooks();
+}
+
 export function exportsOf(commonJs: string): object {
   const exports = {};
   new Function('exports', 'require', commonJs)(exports, () => generated);
@@ -48,7 +55,7 @@ export function decoded(values: Encoded): Record<string, Value> {
 }
 
 export function settingsFrom(sources: Sources): Promise<Settings> {
-  return loadSettings(sources, {}, () => register(pathToFileURL(entryPath('hooks'))));
+  return loadSettings(sources, {}, prepareForUserModules);
 }
 
 export function deploymentOf(inputs: Inputs, settings: Settings): Deployment {

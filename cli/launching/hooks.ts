@@ -1,10 +1,11 @@
-/** Module hooks for a user's module. It gets the runtime of this command, and may be TypeScript on any Node. */
+/** Module hooks for a user's module. It gets the runtime of this command, and may be TypeScript that Node cannot run itself. */
 import { existsSync, readFileSync } from 'node:fs';
-import type { LoadHook, ResolveHook } from 'node:module';
+import * as nodeModule from 'node:module';
+import type { LoadHookSync, ResolveHookSync } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { transform } from 'sucrase';
 
-export const resolve: ResolveHook = (specifier, context, next) => {
+const resolve: ResolveHookSync = (specifier, context, next) => {
   if (/^mpcal-ts(?:\/|$)/.test(specifier)) return next(specifier, { ...context, parentURL: import.meta.url });
   const isThere = (name: string): boolean => existsSync(new URL(name, context.parentURL));
   // TypeScript imports `x.ts` as `x.js`.
@@ -12,7 +13,7 @@ export const resolve: ResolveHook = (specifier, context, next) => {
   return next(source !== specifier && !isThere(specifier) && isThere(source) ? source : specifier, context);
 };
 
-export const load: LoadHook = (url, context, next) => {
+const load: LoadHookSync = (url, context, next) => {
   if (!/^file:.*\.m?ts$/.test(url)) return next(url, context);
   const filePath = fileURLToPath(url);
   const { code } = transform(readFileSync(filePath, 'utf8'), {
@@ -22,3 +23,8 @@ export const load: LoadHook = (url, context, next) => {
   });
   return { format: 'module', source: code, shortCircuit: true };
 };
+
+/** Bun has no hooks, and loads TypeScript itself. */
+export function installHooks(): void {
+  if ('registerHooks' in nodeModule) nodeModule.registerHooks({ resolve, load });
+}

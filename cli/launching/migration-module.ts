@@ -1,12 +1,11 @@
 /** Loads the module in which a host keeps its `version` and `migrate`, for `check` and `state`. */
 import { Console } from 'node:console';
 import { existsSync } from 'node:fs';
-import { register } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { reasonOf } from '../../runtime/kernel/errors.ts';
 import type { DurableStateOptions } from '../../runtime/kernel/index.ts';
 import { migrationIn, noMigrate } from '../../runtime/launch/planning/migration.ts';
-import { entryPath } from './compiled-module.ts';
+import { prepareForUserModules } from './compiled-module.ts';
 
 export interface MigrationModule extends DurableStateOptions {
   /** The named exports, and the fields of the default export. */
@@ -22,7 +21,7 @@ export async function loadMigration(
     return {
       problem: `cannot read ${name}: no such file. Name the module that exports version and migrate.`,
     };
-  register(pathToFileURL(entryPath('hooks')));
+  prepareForUserModules();
   // The standard output may be JSON.
   globalThis.console = new Console(process.stderr);
   let loaded: Record<string, unknown>;

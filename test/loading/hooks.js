@@ -42,13 +42,13 @@ export function resolve(specifier, context, next) {
   return url === undefined ? next(specifier, context) : { url: url.href, shortCircuit: true };
 }
 
-export async function load(url, context, next) {
+export function load(url, context, next) {
   if (!url.endsWith('.ts')) return next(url, context);
   const text = replacements[fileURLToPath(url)] ?? readFileSync(new URL(url), 'utf8');
   const name = url.slice(url.lastIndexOf('/') + 1);
   const cached = cache + createHash('sha256').update(`${settings}\0${name}\0${text}`).digest('hex');
   if (!existsSync(cached)) {
-    const { code } = await require('esbuild').transform(text, { ...options, sourcefile: name });
+    const { code } = require('esbuild').transformSync(text, { ...options, sourcefile: name });
     // Another worker must never read half a file.
     writeFileSync(`${cached}.${process.pid}`, code);
     renameSync(`${cached}.${process.pid}`, cached);
