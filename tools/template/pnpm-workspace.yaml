@@ -2,5 +2,3 @@
 allowBuilds:
   # LevelDB. The script compiles it on systems for which the package has no binary.
   classic-level: true
-  # The package works without its script.
-  protobufjs: false

@@ -144,8 +144,8 @@ describe('a parallel search', () => {
       options,
       supervision,
     ).catch((error: unknown) => error);
-    expect(String(failure)).toContain('Array buffer allocation failed');
-    expect((failure as WorkerFailure).isForeseen).toBe(true);
+    // Node ends a thread that cannot allocate a buffer, and throws nothing there.
+    expect(failure as WorkerFailure).toMatchObject({ code: 'OUT_OF_MEMORY', isForeseen: true });
   });
 
   it('stops on request and reports its progress', async () => {
