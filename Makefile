@@ -68,7 +68,7 @@ playground: $(MODULES) ## Build site/ with only the playground, which edits, che
 # vsce is no devDependency, because one of its dependencies downloads a program in an install script.
 vsix: $(DIST) ## Build the VS Code extension, mpcal-ts.vsix
 	npx tsx tools/bundling/vsix.ts
-	cd tmp/vsix && npx --yes --ignore-scripts @vscode/vsce@3.9.2 package --no-dependencies --allow-missing-repository -o ../../mpcal-ts.vsix
+	cd tmp/vsix && npx --yes --ignore-scripts @vscode/vsce@4.1.1 package --no-dependencies --allow-missing-repository -o ../../mpcal-ts.vsix
 
 pack: $(DIST) ## Make the npm package
 	npm pack --ignore-scripts
