@@ -5,7 +5,12 @@ import type { LoadHookSync, ResolveHookSync } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { transform } from 'sucrase';
 
+/** The hooks also see `require`, which has rules of its own. */
+const isImport = ({ conditions }: { readonly conditions: readonly string[] }): boolean =>
+  conditions.includes('import');
+
 const resolve: ResolveHookSync = (specifier, context, next) => {
+  if (!isImport(context)) return next(specifier, context);
   if (/^mpcal-ts(?:\/|$)/.test(specifier)) return next(specifier, { ...context, parentURL: import.meta.url });
   const isThere = (name: string): boolean => existsSync(new URL(name, context.parentURL));
   // TypeScript imports `x.ts` as `x.js`.
@@ -14,7 +19,7 @@ const resolve: ResolveHookSync = (specifier, context, next) => {
 };
 
 const load: LoadHookSync = (url, context, next) => {
-  if (!/^file:.*\.m?ts$/.test(url)) return next(url, context);
+  if (!isImport(context) || !/^file:.*\.m?ts$/.test(url)) return next(url, context);
   const filePath = fileURLToPath(url);
   const { code } = transform(readFileSync(filePath, 'utf8'), {
     transforms: ['typescript'],
