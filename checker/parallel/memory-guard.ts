@@ -1,11 +1,12 @@
 /** Keeps a search within the memory and the disk that the process can get. */
-import { existsSync, readFileSync, statSync, statfsSync } from 'node:fs';
+import { existsSync, statSync, statfsSync } from 'node:fs';
 import { freemem, tmpdir, totalmem } from 'node:os';
 import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
 import { grouped } from '../../compiler/internals.ts';
 import { flaggedHeapBytes } from '../../runtime/heap-limit.ts';
 import { OutOfMemory } from '../search/index.ts';
 import type { BlockStore, Spill } from '../search/index.ts';
+import { addressSpaceLimit, mappedBytes } from './address-space.ts';
 import { BlockStoreFailure, FileBlockStore } from './file-block-store.ts';
 import type { SpillPlan } from './messages.ts';
 
@@ -62,13 +63,6 @@ function freeDiskBytes(directory: string): number {
   return bavail * bsize;
 }
 
-/** A number from one of Linux's files about this process. Undefined on other systems, and for "unlimited". */
-function processFigure(file: 'limits' | 'status', pattern: RegExp): number | undefined {
-  const path = `/proc/self/${file}`;
-  const digits = existsSync(path) ? pattern.exec(readFileSync(path, 'utf8'))?.[1] : undefined;
-  return digits === undefined ? undefined : Number(digits);
-}
-
 const megabytes = (bytes: number): string => `${grouped(bytes / MEGABYTE)} MB`;
 
 /** One thread's spill file, which is created on first use, and its watch on the memory. */
@@ -80,8 +74,7 @@ export class MemoryGuard implements Spill {
   /** Left free for stopping and saving, whose garbage takes about 100 MB. */
   readonly #reserve = Math.min(this.#capacity / 3, 100 * MEGABYTE + this.#capacity / 50);
   readonly #heapLimit = heapLimitBytes();
-  /** The limit of `ulimit -v`, which batch systems set. */
-  readonly #addressSpace = processFigure('limits', /^Max address space +(\d+)/m);
+  readonly #addressSpace = addressSpaceLimit();
   #file: FileBlockStore | undefined;
   #diskFailure: string | undefined;
   /** The blocks that the disk did not take, under negative handles. */
@@ -147,7 +140,7 @@ export class MemoryGuard implements Spill {
   #freeBytes(resident: number): number {
     // Only Linux counts its caches as free. A small search is not to blame for a full machine.
     const isLarge = process.platform === 'linux' && resident > this.#capacity / 10;
-    const mapped = this.#addressSpace && 1024 * (processFigure('status', /^VmSize:\s+(\d+)/m) ?? 0);
+    const mapped = this.#addressSpace && mappedBytes();
     // The reserve grows with the machine, but this limit does not.
     const unmapped = (this.#addressSpace ?? Infinity) - (mapped ?? 0) + this.#capacity / 50;
     return Math.min(this.#capacity - resident, isLarge ? freemem() : Infinity, unmapped);

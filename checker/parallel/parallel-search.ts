@@ -30,6 +30,7 @@ import type {
   Supervision,
   Verdict,
 } from '../search/index.ts';
+import { reservableBytes } from './address-space.ts';
 import { Control, newControlMemory } from './control.ts';
 import type { Members } from './main-share.ts';
 import { MainShare } from './main-share.ts';
@@ -81,7 +82,9 @@ export async function parallelSearch(
 ): Promise<SearchOutcome> {
   const assumption = model.violatedAssumption();
   const recordsGraph = options.recordGraph === true;
-  const visitedMemory = newFingerprintMemory(recordsGraph);
+  const visitedMemory = newFingerprintMemory(recordsGraph, {
+    mostBytes: reservableBytes(options.workers - 1),
+  });
   const visited = new FingerprintSet({ memory: visitedMemory, numbered: recordsGraph });
   if (assumption !== undefined) {
     const statistics = statisticsOf(new Counters(model.steps.length), visited, 0, 0, false);

@@ -10,6 +10,7 @@ import type {
   WorkerQuestion,
   WorkerTask,
 } from './messages.ts';
+import { CODE_MEGABYTES_PER_THREAD } from './address-space.ts';
 import { WorkerFailure, newThread } from './thread.ts';
 
 const YOUNG_GENERATION_MEGABYTES = 64;
@@ -38,7 +39,10 @@ export class WorkerHandle {
   constructor(worker: number) {
     this.worker = worker;
     this.thread = newThread('worker', {
-      resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MEGABYTES },
+      resourceLimits: {
+        maxYoungGenerationSizeMb: YOUNG_GENERATION_MEGABYTES,
+        codeRangeSizeMb: CODE_MEGABYTES_PER_THREAD,
+      },
     });
     const fail = (message: string, options?: ConstructorParameters<typeof WorkerFailure>[2]): void => {
       this.failure ??= new WorkerFailure(worker, message, options);

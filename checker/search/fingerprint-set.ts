@@ -70,9 +70,10 @@ const LARGEST_RESERVATION_BYTES = 2 ** 35;
 const SMALLEST_RESERVATION_BYTES = 2 ** 28;
 
 /** Reserves address space. Memory is committed only as the set grows. */
-function reserve(bytes: number): GrowableBuffer {
+function reserve(bytes: number, mostBytes: number): GrowableBuffer {
   const Growable = Memory as unknown as GrowableConstructor;
   for (let reservation = LARGEST_RESERVATION_BYTES; ; reservation /= 2) {
+    if (reservation > Math.max(mostBytes, SMALLEST_RESERVATION_BYTES)) continue;
     try {
       return new Growable(bytes, { maxByteLength: reservation });
     } catch (error) {
@@ -104,12 +105,12 @@ function put(
   return false;
 }
 
+/** `mostBytes` limits the address space that the table reserves for its growth. */
 export function newFingerprintMemory(
   numbered: boolean,
-  homes = FIRST_HOMES,
-  overflowPlaces = OVERFLOW_PLACES,
+  { homes = FIRST_HOMES, overflowPlaces = OVERFLOW_PLACES, mostBytes = Infinity } = {},
 ): FingerprintMemory {
-  const table = reserve((homes + overflowPlaces) * wordsPerPlace(numbered) * WORD_BYTES);
+  const table = reserve((homes + overflowPlaces) * wordsPerPlace(numbered) * WORD_BYTES, mostBytes);
   const header = new Memory(HEADER_WORDS * WORD_BYTES);
   new Int32Array(header)[HEADER_HOMES] = homes;
   new Int32Array(header)[HEADER_GAP] = NEAR;

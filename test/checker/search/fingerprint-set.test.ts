@@ -17,7 +17,10 @@ describe('a fingerprint set', () => {
         fc.array(fc.tuple(word, word), { maxLength: 600 }),
         fc.integer({ min: 1, max: 40 }),
         (words, homes) => {
-          const set = new FingerprintSet({ numbered: true, memory: newFingerprintMemory(true, homes, 3) });
+          const set = new FingerprintSet({
+            numbered: true,
+            memory: newFingerprintMemory(true, { homes, overflowPlaces: 3 }),
+          });
           const reference = new Map<string, number>();
           for (const [number, [low, high]] of words.entries()) {
             const key = `${low || 1} ${high || 1}`;
