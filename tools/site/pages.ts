@@ -68,7 +68,8 @@ function parse(markdown: string): { readonly blocks: readonly Block[]; readonly 
   });
   const links = tokens
     .flatMap(({ children }) => children ?? [])
-    .flatMap((token) => token.attrGet('href') ?? token.attrGet('src') ?? []);
+    .flatMap((token) => token.attrGet('href') ?? token.attrGet('src') ?? [])
+    .map(String);
   return { blocks, links };
 }
 
