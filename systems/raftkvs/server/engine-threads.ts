@@ -21,6 +21,6 @@ export function lowerEngineThreads(): void {
 
 function engineThreads(): readonly number[] {
   return readdirSync('/proc/self/task')
-    .filter((id) => readFileSync(`/proc/self/task/${id}/comm`, 'utf8') === 'V8Worker\n')
+    .filter((id) => readFileSync(`/proc/self/task/${id}/comm`, 'utf8').includes('V8Worker'))
     .map(Number);
 }
