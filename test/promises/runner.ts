@@ -46,7 +46,6 @@ export class MutantRunner {
     const texts = new Map<string, string>();
     const { projects: _, project: __, ...test } = config.test as TestUserConfig;
     const vitest = await createVitest(
-      'test',
       { config: false, root, watch: false, reporters: [{}], maxWorkers: 1, silent: true },
       {
         ...config,
@@ -55,6 +54,8 @@ export class MutantRunner {
           ...test,
           testTimeout: testMilliseconds,
           isolate: true,
+          // That cache knows a module by its text on disk, so it would hide the mutant.
+          fsModuleCache: false,
           dangerouslyIgnoreUnhandledErrors: true,
         },
         plugins: [{ name: 'mutant', enforce: 'pre', load: (path) => texts.get(path) }],
