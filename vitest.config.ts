@@ -131,7 +131,7 @@ export default defineConfig({
     hookTimeout: 120_000,
     expect: { poll: { timeout: 60_000, interval: 10 } },
     globalSetup: 'test/global-setup.ts',
-    // chevrotain has some 700 small files, which take half a second to load.
+    // chevrotain's many small files are slow to load.
     deps: { optimizer: { ssr: { enabled: true, include: ['chevrotain'] } } },
     coverage: {
       include: ['{runtime,checker/conformance,systems/raftkvs/client}/**/*.ts'],

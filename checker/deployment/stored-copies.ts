@@ -49,18 +49,17 @@ export function storedCopiesOf(release: Release): readonly StoredCopy[] {
   const { placement } = release.model;
   if (placement === undefined) return [];
   const uses = placement.resources.flatMap((resource) => useOf(resource, placement, release) ?? []);
-  return [...Map.groupBy(uses, ({ binding }) => binding.slot).values()].flatMap(
-    (all): readonly StoredCopy[] => {
-      if (all.some(({ isOwnElement }) => isOwnElement)) return all;
-      const byNode = [...Map.groupBy(all, ({ node }) => node).values()];
-      const isSplit = byNode.length > 1 && all.every(({ keys }) => keys !== undefined);
-      return (isSplit ? byNode : [all]).map((group) => ({
-        ...(group[0] as StoredCopy),
-        users: group.flatMap(({ users }) => users),
-        keys: isSplit ? group.flatMap(({ keys = [] }) => keys) : undefined,
-      }));
-    },
-  );
+  const bySlot = Map.groupBy(uses, ({ binding }) => binding.slot);
+  return [...bySlot.values()].flatMap((all): readonly StoredCopy[] => {
+    if (all.some(({ isOwnElement }) => isOwnElement)) return all;
+    const byNode = [...Map.groupBy(all, ({ node }) => node).values()];
+    const isSplit = byNode.length > 1 && all.every(({ keys }) => keys !== undefined);
+    return (isSplit ? byNode : [all]).map((group) => ({
+      ...(group[0] as StoredCopy),
+      users: group.flatMap(({ users }) => users),
+      keys: isSplit ? group.flatMap(({ keys = [] }) => keys) : undefined,
+    }));
+  });
 }
 
 /** Undefined unless the resource is stored under a name. */

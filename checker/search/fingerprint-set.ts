@@ -34,12 +34,9 @@ export interface FingerprintMemory {
 }
 
 interface GrowableBuffer extends SharedArrayBuffer {
-  readonly maxByteLength: number;
-  grow(bytes: number): void;
   /** The equivalent of `grow` for unshared memory. */
   resize?(bytes: number): void;
 }
-type GrowableConstructor = new (bytes: number, options: { maxByteLength: number }) => GrowableBuffer;
 
 const HEADER_COUNT = 0;
 const HEADER_HOMES = 1;
@@ -71,11 +68,10 @@ const SMALLEST_RESERVATION_BYTES = 2 ** 28;
 
 /** Reserves address space. Memory is committed only as the set grows. */
 function reserve(bytes: number, mostBytes: number): GrowableBuffer {
-  const Growable = Memory as unknown as GrowableConstructor;
   for (let reservation = LARGEST_RESERVATION_BYTES; ; reservation /= 2) {
     if (reservation > Math.max(mostBytes, SMALLEST_RESERVATION_BYTES)) continue;
     try {
-      return new Growable(bytes, { maxByteLength: reservation });
+      return new Memory(bytes, { maxByteLength: reservation });
     } catch (error) {
       if (reservation <= SMALLEST_RESERVATION_BYTES) throw new FingerprintSetFull(bytes, error);
     }
@@ -151,7 +147,7 @@ export class FingerprintSet {
   ) {
     const numbered = options.numbered ?? false;
     this.memory = options.memory ?? newFingerprintMemory(numbered);
-    this.#table = this.memory.table as GrowableBuffer;
+    this.#table = this.memory.table;
     this.#header = new Int32Array(this.memory.header);
     this.#stride = wordsPerPlace(numbered);
     this.#exclusion = options.exclusion;

@@ -25,7 +25,7 @@ const replacements = replacementsFile === undefined ? {} : require(replacementsF
 
 const aliases = new Map([
   ...Object.entries(tsconfig.compilerOptions.paths).map(([name, [path]]) => [name, new URL(path, root)]),
-  // Its 700 small files take half a second to load, and it ships a bundle of them.
+  // Its many small files are slow to load, and it ships a bundle of them.
   ['chevrotain', new URL('../chevrotain.mjs', pathToFileURL(require.resolve('chevrotain')))],
 ]);
 
