@@ -335,6 +335,20 @@ export function namedToyModel(argument: unknown): Model {
         variables: lattice(b, 1).variables,
         steps: [{ label: 'take', next: () => [[new ArrayBuffer(2 ** 50).byteLength]] }],
       });
+    case 'refused':
+      // The checker's own heap throws such an error when it is full.
+      return toyModel({
+        ...counter(a),
+        variables: lattice(b, 1).variables,
+        steps: [
+          {
+            label: 'take',
+            next: () => {
+              throw new RangeError('Array buffer allocation failed');
+            },
+          },
+        ],
+      });
     case 'broken':
       // Use as many variables as the states that this worker receives.
       return toyModel({

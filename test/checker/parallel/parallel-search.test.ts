@@ -135,16 +135,17 @@ describe('a parallel search', () => {
     expect((failure as WorkerFailure).isForeseen).toBe(false);
   });
 
-  it('distinguishes a worker running out of memory from a bug', async () => {
+  it.each([
+    // Node ends a thread that cannot allocate a buffer, and throws nothing there.
+    ['greedy', 'JS heap out of memory'],
+    ['refused', 'Array buffer allocation failed'],
+  ])('distinguishes a worker running out of memory from a bug: %s', async (toy, message) => {
     const model = namedToyModel(['lattice', 6, 30]);
     const options = { workers: 2, waitsForAll: true };
-    const failure: unknown = await parallelSearch(
-      model,
-      toyRecipe('greedy', 0, 6),
-      options,
-      supervision,
-    ).catch((error: unknown) => error);
-    // Node ends a thread that cannot allocate a buffer, and throws nothing there.
+    const failure: unknown = await parallelSearch(model, toyRecipe(toy, 0, 6), options, supervision).catch(
+      (error: unknown) => error,
+    );
+    expect(String(failure)).toContain(message);
     expect(failure as WorkerFailure).toMatchObject({ code: 'OUT_OF_MEMORY', isForeseen: true });
   });
 
