@@ -1,19 +1,19 @@
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { describe, it } from 'vitest';
+import { builtCommand } from '../built-command.ts';
 import { expectedReport, oracleEntries } from './oracle-entries.ts';
 import { constantsOf, plainEntries, plainRoot, recordedPart } from './plain-entries.ts';
 
 // Runs the built command on every entry of the oracle. The build rewrites the code, and the optimisations compile
 // TLA+ a second time, so each can be wrong where the other tests pass.
 
-const main = fileURLToPath(new URL('../../dist/cli/main.js', import.meta.url));
 const algorithmsRoot = fileURLToPath(new URL('../oracle/', import.meta.url));
 
 function reportOf(folder: string, args: readonly string[]): Promise<Record<string, unknown>> {
   return new Promise((resolve, reject) => {
     const options = { cwd: folder, maxBuffer: Infinity };
-    execFile(process.execPath, [main, 'check', ...args, '--json'], options, (_, out, error) => {
+    execFile(process.execPath, [builtCommand, 'check', ...args, '--json'], options, (_, out, error) => {
       if (out === '') reject(new Error(error));
       else resolve(JSON.parse(out) as Record<string, unknown>);
     });

@@ -3,11 +3,10 @@ import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { builtCommand } from '../built-command.ts';
 import { folderWith } from './check-spec.ts';
 
-const main = fileURLToPath(new URL('../../dist/cli/main.js', import.meta.url));
 const announcesHandler = `data:text/javascript,process.on('newListener', (name) => name === 'SIGTERM' && setImmediate(() => console.error('listening')))`;
 
 const files = {
@@ -45,7 +44,9 @@ interface Command {
 }
 
 function start(args: readonly string[], cwd = folderWith(files)): Command {
-  const child = spawn(process.execPath, ['--import', announcesHandler, main, ...args, '--json'], { cwd });
+  const child = spawn(process.execPath, ['--import', announcesHandler, builtCommand, ...args, '--json'], {
+    cwd,
+  });
   onTestFinished(() => void child.kill('SIGKILL'));
   let out = '';
   let error = '';

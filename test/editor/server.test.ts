@@ -2,21 +2,20 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { pathToFileURL } from 'node:url';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { builtCommand } from '../built-command.ts';
 import { createMessageConnection, LSPErrorCodes } from 'vscode-languageserver/node';
 import type { PublishDiagnosticsParams } from 'vscode-languageserver/node';
 import { runIn, temporaryFolder } from '../cli/harness.ts';
 import { module } from './project.ts';
-
-const main = fileURLToPath(new URL('../../dist/cli/main.js', import.meta.url));
 
 describe('mpcal-ts lsp', () => {
   it('serves a session on its standard streams, and then exits with 0', async () => {
     const folder = temporaryFolder();
     mkdirSync(join(folder, 'my lib'));
     writeFileSync(join(folder, 'my lib', 'Base.tla'), module('Base', 'Limit == 3'));
-    const server = spawn(process.execPath, [main, 'lsp', '--stdio', '--module-path', 'my lib'], {
+    const server = spawn(process.execPath, [builtCommand, 'lsp', '--stdio', '--module-path', 'my lib'], {
       cwd: folder,
     });
     onTestFinished(() => void server.kill());
@@ -81,7 +80,7 @@ describe('mpcal-ts lsp', () => {
       symbols: [{ name: 'M', children: [{ name: 'Limit' }, { name: 'A' }] }],
     },
   ])('answers in the forms that the client announces: $contents.kind', async (expected) => {
-    const server = spawn(process.execPath, [main, 'lsp', '--stdio']);
+    const server = spawn(process.execPath, [builtCommand, 'lsp', '--stdio']);
     onTestFinished(() => void server.kill());
     const client = createMessageConnection(server.stdout, server.stdin);
     client.listen();
@@ -105,7 +104,7 @@ describe('mpcal-ts lsp', () => {
 
   it('is in no script that other verbs load', () => {
     const hasServer = (name: string): boolean =>
-      readFileSync(join(main, '../../programs', name), 'utf8').includes('textDocument/');
+      readFileSync(join(builtCommand, '../../programs', name), 'utf8').includes('textDocument/');
     expect(['lsp.cjs', 'main.cjs', 'check.cjs'].filter(hasServer)).toEqual(['lsp.cjs']);
   });
 

@@ -5,14 +5,13 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Endpoint, MPCalContext, MPCalContextConfig, Plain, SystemNode } from '../../runtime/index.ts';
 import { openNode } from '../../runtime/index.ts';
+import { builtCommand } from '../built-command.ts';
 import type { Site } from './subject.ts';
 
 export type Factory = (
   bindings: { self: Plain; params: object },
   ...configs: MPCalContextConfig[]
 ) => MPCalContext;
-
-export const builtCommand = fileURLToPath(new URL('../../dist/cli/main.js', import.meta.url));
 
 /** The text of the module `subject`. */
 export function moduleOf(algorithm: string): string {

@@ -1,9 +1,7 @@
 import { spawnSync } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
+import { builtCommand } from '../built-command.ts';
 import { folderWith } from '../cli/check-spec.ts';
-
-const main = fileURLToPath(new URL('../../dist/cli/main.js', import.meta.url));
 
 /** The model is large enough for the threads to start. */
 const torus = String.raw`---- MODULE Torus ----
@@ -19,7 +17,7 @@ it.runIf(process.platform === 'linux').each([4, 6, 10])(
   (gibibytes) => {
     const cwd = folderWith({ 'Torus.tla': torus, 'Torus.cfg': 'INIT Init NEXT Next' });
     const script = `ulimit -c 0; ulimit -v ${gibibytes * 2 ** 20}; exec "$@"`;
-    const command = [process.execPath, main, 'check', 'Torus.tla', '--json', '--workers', '2'];
+    const command = [process.execPath, builtCommand, 'check', 'Torus.tla', '--json', '--workers', '2'];
     const { status, stdout } = spawnSync('sh', ['-c', script, 'sh', ...command], { cwd, encoding: 'utf8' });
     expect(status).toBe(0);
     expect(JSON.parse(stdout)).toMatchObject({ result: 'ok', distinct: 30 ** 4 });

@@ -1,10 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
+import { builtCommand } from '../built-command.ts';
 import { counterConfig, counterSpec, folderWith } from '../cli/check-spec.ts';
-
-const main = fileURLToPath(new URL('../../dist/cli/main.js', import.meta.url));
 
 /** Takes from Node what the command would use and Bun 1.3 lacks. */
 const likeBun = `
@@ -20,7 +18,7 @@ it.each([
   const args = [
     '--require',
     join(cwd, 'bun.cjs'),
-    main,
+    builtCommand,
     'check',
     'Counter.tla',
     '--json',

@@ -1,9 +1,7 @@
 import { spawnSync } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
+import { builtCommand } from '../built-command.ts';
 import { folderWith } from '../cli/check-spec.ts';
-
-const main = fileURLToPath(new URL('../../dist/cli/main.js', import.meta.url));
 
 /** A walk through a cube. `Slow` lets it outlast the first checkpoint. */
 const cube = String.raw`---- MODULE Cube ----
@@ -31,7 +29,7 @@ it.each([
     'Cube.tla': cube,
     'Cube.cfg': `SPECIFICATION Spec INVARIANT Slow CHECK_DEADLOCK FALSE ${property}`,
   });
-  const check = [main, 'check', 'Cube.tla', '--json', '--workers'];
+  const check = [builtCommand, 'check', 'Cube.tla', '--json', '--workers'];
   const saving = ['--checkpoint', 'saved', '--checkpoint-every', '0.1s'];
   const search = spawnSync(process.execPath, ['--import', killer, ...check, before, ...saving], { cwd });
   expect([search.status, search.signal]).toEqual([null, 'SIGKILL']);

@@ -2,11 +2,9 @@
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
+import { builtCommand } from '../built-command.ts';
 import { folderWith, from, steps } from '../cli/deployment-fixture.ts';
-
-const main = fileURLToPath(new URL('../../dist/cli/main.js', import.meta.url));
 
 const migration = 'export const migrate = (stored: unknown) => stored; export { version };';
 
@@ -29,7 +27,7 @@ it.each<[string, Record<string, string>]>([
 ])('a migration may use %s, without a warning of Node', (_what, files) => {
   const cwd = folderWith(steps);
   for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, name), text);
-  const args = [main, ...from, '--from-version', '1', '--module', 'm.ts'];
+  const args = [builtCommand, ...from, '--from-version', '1', '--module', 'm.ts'];
   const { status, stderr } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' });
   expect([status, stderr]).toEqual([0, expect.not.stringContaining('(node:')]);
 });

@@ -5,7 +5,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { chooseSize, repeat } from '../load.ts';
-import { builtCommand, moduleOf } from '../specs.ts';
+import { builtCommand } from '../../built-command.ts';
+import { moduleOf } from '../specs.ts';
 import type { Subject } from '../subject.ts';
 
 const files = {
