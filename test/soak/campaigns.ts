@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { globSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join, sep } from 'node:path';
 
 /** Tests that take their random choices from SEED, and their size from COUNT. */
@@ -120,7 +120,9 @@ const projectsOf = (file: string): readonly string[] =>
 
 /** The named campaigns, and one for each other test file that takes a seed, so that none is forgotten. */
 export function campaignsIn(root: string): Campaign[] {
-  const others = readdirSync(join(root, 'test'), { recursive: true, encoding: 'utf8' })
+  // The pattern skips hidden folders, which other tests create and delete meanwhile.
+  const others = globSync('**/*.ts', { cwd: join(root, 'test') })
+    .toSorted()
     .map((path) => `test/${path.replaceAll(sep, '/')}`)
     .filter((file) => projectsOf(file).length > 0 && !named.some(({ files }) => files.includes(file)))
     .filter((file) => /process\.env\['SEED'\]|\bcampaign\(/u.test(readFileSync(join(root, file), 'utf8')))
