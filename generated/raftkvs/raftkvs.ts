@@ -23,7 +23,7 @@ import type {
 /** Metadata shared by the archetypes of raftkvs. */
 export const mpcalModule: MPCalModule = {
   name: 'raftkvs',
-  digest: 'e9d8bfff',
+  digest: 'd795a675',
   constantNames: [
     'NumServers',
     'NumClients',
@@ -4243,7 +4243,7 @@ const line$ = {
   IsLongRevision: 19, HasShortScale: 21, ShortTime: 24, RecoveryTerm: 30, SkipCommand: 33, SureRevision: 36, HasDoubt: 41, WithDoubt: 43, RecoveryCommand: 46, WillRenumber: 51,
   ServerId: 7, ClientId: 8, AtMostOne: 10, FiniteMap: 11, Configuration: 14, LeaseId: 22, Comparison: 26, KeyRead: 30, KeyWrite: 37, LeaseRead: 41, LeaseWrite: 43, TransactionOf: 47, KeyOperation: 50, Nested1: 51, Nested2: 52, Nested3: 53, Nested4: 54, Nested5: 55, Nested6: 56, Nested7: 57, ReadOperation: 59, AnyOperation: 61, StoredPair: 67, Change: 68, KeyResult: 70, TransactionResultOf: 74, NestedResult1: 76, NestedResult2: 77, NestedResult3: 78, NestedResult4: 79, NestedResult5: 80, NestedResult6: 81, NestedResult7: 82, OtherResult: 84, AnyResult: 93, SimpleCommand: 97, Version1Command: 99, Version2Command: 102, Once: 107, KeyedCommand: 109, Batched: 114, RevisionsCommand: 116, ChangeRequest: 123, LeaderCommand: 125, LogEntry: 136, SessionTable: 140, ReceiptTable: 141, ResultTable: 142, ReceiptsPart: 144, HistoryRow: 146, StorePart: 150, SnapshotContent: 161, ElectionMessage: 171, ReplicationMessage: 185, SnapshotMessage: 199, JoinMessage: 210, RequestOf: 219, RequestMessage: 223, SimpleResult: 228, CommandResult: 230, ResponseOf: 236, MessageToServer: 242, MessageToClient: 247,
   PerServer: 17, OtherServers: 79, InitialRoles: 87, InitialMatchIndex: 88, InitialSignals: 90, InitialPersistentLogs: 91, InitialConfigurations: 92, InitialIncarnations: 93, InitialLevels: 94, KeySet: 103, ModelRequest: 107, Keyed: 120, AsGuest: 125, Sent: 130, Received: 132, Persisted: 135, ModelFitting: 144, ModelPart: 147, ModelListing: 155, ModelRank: 162, ModelKeyAt: 165, DivergedLogs: 172, FoundedLogs: 183, LogsAfterLoss: 188, LogsAfterCopy: 198, SurvivingLogs: 204, LogsAfterGrowth: 215,
-  isLearner: 81, network: 86, requests: 91, debug: 97, StopIfCrashed: 99, Send: 102, SendToPeer: 108, Release: 127, ReleaseClients: 134, UpdateTerm: 143, AcceptLeader: 163, StepDown: 172, CheckQuorum: 180, SeekSuccessor: 192, Nominate: 201, OnTimeoutNow: 213, AwaitEligible: 215, serverRequestVoteLoop: 239, requestVoteLoop: 284, OnRequestVoteRequest: 300, RecordLearnerVote: 312, OnRequestVoteResponse: 319, OnPreVoteRequest: 336, OnPreVoteResponse: 345, AppendFirstEntry: 354, serverBecomeLeaderLoop: 377, AppendCommand: 404, Replicate: 421, serverAppendEntriesLoop: 462, appendEntriesLoop: 473, OnAppendEntriesRequest: 498, OnAppendEntriesResponse: 535, SetApplied: 569, serverAdvanceCommitIndexLoop: 580, applyLoop: 599, ApplyCommitted: 626, AppendAtLevel: 640, StartObserving: 649, Advance: 657, Observe: 670, AwaitTurn: 689, OnWatch: 696, AnswerWatcher: 715, ServeWatchers: 729, ServeBacklog: 736, OnClientRequest: 759, Redirect: 798, Settle: 811, clientLoop: 836, sendRequest: 841, receiveResponse: 861, serverExpireLeasesLoop: 905, serverTakeSnapshotLoop: 952, Restore: 976, OnInstallSnapshotRequest: 985, OnInstallSnapshotResponse: 1006, AwaitNoPendingChange: 1023, AppendMembers: 1029, AppendLevel: 1040, ReviewLevel: 1047, serverReconfigureLoop: 1069, TrackLearner: 1138, RecordOrigin: 1155, RecordCluster: 1163, RecordOldCandidate: 1166, OnJoinResponse: 1172, SendJoin: 1179, Trust: 1192, ContinueAlone: 1196, restore: 1209, serverJoinLoop: 1223, OnLeaderRequest: 1271, OnFollowerResponse: 1292, OnPeerMessage: 1306, serverLoop: 1351, askLoop: 1379, answerLoop: 1392, serverCrash: 1500, detectCrash: 1501, server: 1506, serverRequestVote: 1520, serverAppendEntries: 1532, serverAdvanceCommitIndex: 1542, serverBecomeLeader: 1549, serverReconfigure: 1559, serverJoin: 1567, serverTakeSnapshot: 1576, serverExpireLeases: 1583, crasher: 1588, operator: 1591, client: 1595, guest: 1601,
+  isLearner: 81, network: 86, requests: 91, debug: 97, StopIfCrashed: 99, Send: 102, SendToPeer: 108, Release: 127, ReleaseClients: 134, UpdateTerm: 143, AcceptLeader: 163, StepDown: 172, CheckQuorum: 180, SeekSuccessor: 192, Nominate: 201, OnTimeoutNow: 213, AwaitEligible: 215, serverRequestVoteLoop: 242, requestVoteLoop: 287, OnRequestVoteRequest: 303, RecordLearnerVote: 315, OnRequestVoteResponse: 322, OnPreVoteRequest: 339, OnPreVoteResponse: 348, AppendFirstEntry: 357, serverBecomeLeaderLoop: 380, AppendCommand: 407, Replicate: 424, serverAppendEntriesLoop: 465, appendEntriesLoop: 476, OnAppendEntriesRequest: 501, OnAppendEntriesResponse: 538, SetApplied: 572, serverAdvanceCommitIndexLoop: 583, applyLoop: 602, ApplyCommitted: 629, AppendAtLevel: 643, StartObserving: 652, Advance: 660, Observe: 673, AwaitTurn: 692, OnWatch: 699, AnswerWatcher: 718, ServeWatchers: 732, ServeBacklog: 739, OnClientRequest: 762, Redirect: 801, Settle: 814, clientLoop: 839, sendRequest: 844, receiveResponse: 864, serverExpireLeasesLoop: 908, serverTakeSnapshotLoop: 955, Restore: 979, OnInstallSnapshotRequest: 988, OnInstallSnapshotResponse: 1009, AwaitNoPendingChange: 1026, AppendMembers: 1032, AppendLevel: 1043, ReviewLevel: 1050, serverReconfigureLoop: 1072, TrackLearner: 1141, RecordOrigin: 1158, RecordCluster: 1166, RecordOldCandidate: 1169, OnJoinResponse: 1175, SendJoin: 1182, Trust: 1195, ContinueAlone: 1199, restore: 1212, serverJoinLoop: 1226, OnLeaderRequest: 1274, OnFollowerResponse: 1295, OnPeerMessage: 1309, serverLoop: 1354, askLoop: 1382, answerLoop: 1395, serverCrash: 1503, detectCrash: 1504, server: 1509, serverRequestVote: 1523, serverAppendEntries: 1535, serverAdvanceCommitIndex: 1545, serverBecomeLeader: 1552, serverReconfigure: 1562, serverJoin: 1570, serverTakeSnapshot: 1579, serverExpireLeases: 1586, crasher: 1591, operator: 1594, client: 1598, guest: 1604,
   RevisionsOf: 123, ValueOf: 204,
 };
 
@@ -17444,13 +17444,14 @@ function AServerRequestVote_serverRequestVoteLoop(iface: ArchetypeInterface, fra
       const currentTerm = iface.readAt(frame.currentTerm, srvId);
       if (currentTerm === undefined) return BLOCKED;
       if (equals(nomination, add(currentTerm, 1, $serverRequestVoteLoop_4361), $serverRequestVoteLoop_e8dc)) {
-        // if (~IsMember(config, srvId)) { await srvId \in config.leaving /\ com...  (macro AwaitEligible)
+        // if (~IsMember(config, srvId))  (macro AwaitEligible)
         if (!isMember(iface, config, srvId)) {
-          // await srvId \in config.leaving /\ commitIndex[srvId] < config.index
+          // await (srvId \in config.leaving /\ commitIndex[srvId] < config.index)...
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
-          if (!(memberOf(srvId, fieldOf(config, 'leaving', $AwaitEligible_8828), $AwaitEligible_0416) &&
-            lessThan(commitIndex, fieldOf(config, 'index', $AwaitEligible_3553), $AwaitEligible_568d)))
+          if (!((memberOf(srvId, fieldOf(config, 'leaving', $AwaitEligible_8828), $AwaitEligible_0416) &&
+            lessThan(commitIndex, fieldOf(config, 'index', $AwaitEligible_3553), $AwaitEligible_568d)) ||
+            (learns() && isRemoved(iface, config, srvId))))
             return BLOCKED;
         }
         // if (learns)
@@ -17485,13 +17486,14 @@ function AServerRequestVote_serverRequestVoteLoop(iface: ArchetypeInterface, fra
         // either { \* The timer has expired, and no message from a leader is wa...
         switch (iface.choose(1, 2)) {
           case 0: {
-            // if (~IsMember(config, srvId)) { await srvId \in config.leaving /\ com...  (macro AwaitEligible)
+            // if (~IsMember(config, srvId))  (macro AwaitEligible)
             if (!isMember(iface, config, srvId)) {
-              // await srvId \in config.leaving /\ commitIndex[srvId] < config.index
+              // await (srvId \in config.leaving /\ commitIndex[srvId] < config.index)...
               const commitIndex = iface.readAt(frame.commitIndex, srvId);
               if (commitIndex === undefined) return BLOCKED;
-              if (!(memberOf(srvId, fieldOf(config, 'leaving', $AwaitEligible_8828), $AwaitEligible_0416) &&
-                lessThan(commitIndex, fieldOf(config, 'index', $AwaitEligible_3553), $AwaitEligible_568d)))
+              if (!((memberOf(srvId, fieldOf(config, 'leaving', $AwaitEligible_8828), $AwaitEligible_0416) &&
+                lessThan(commitIndex, fieldOf(config, 'index', $AwaitEligible_3553), $AwaitEligible_568d)) ||
+                (learns() && isRemoved(iface, config, srvId))))
                 return BLOCKED;
             }
             // if (learns)
@@ -29408,17 +29410,17 @@ const $CheckQuorum_a726 = site('raftkvs.tla', line$.CheckQuorum + 2, 9, 'netLen[
 const $CheckQuorum_b599 = site('raftkvs.tla', line$.CheckQuorum + 3, 34, 'heard[srvId] \\cup {srvId}');
 const $CheckQuorum_48e5 = site('raftkvs.tla', line$.CheckQuorum + 4, 13, 'srvId');
 const $StepDown_4361 = site('raftkvs.tla', line$.StepDown, 51, 'currentTerm[srvId] + 1');
-const $AwaitEligible_8828 = site('raftkvs.tla', line$.AwaitEligible + 2, 51, 'config.leaving');
-const $AwaitEligible_0416 = site('raftkvs.tla', line$.AwaitEligible + 2, 41, 'srvId \\in config.leaving');
-const $AwaitEligible_3553 = site('raftkvs.tla', line$.AwaitEligible + 2, 90, 'config.index');
-const $AwaitEligible_568d = site('raftkvs.tla', line$.AwaitEligible + 2, 69, 'commitIndex[srvId] < config.index');
-const $AwaitEligible_ee64 = site('raftkvs.tla', line$.AwaitEligible + 4, 11, 'LastIndex(log[srvId]) > 0');
-const $AwaitEligible_108b = site('raftkvs.tla', line$.AwaitEligible + 6, 23, 'config.voters');
-const $AwaitEligible_b848 = site('raftkvs.tla', line$.AwaitEligible + 6, 9, 'Contacts \\cup config.voters');
-const $AwaitEligible_f86c = site('raftkvs.tla', line$.AwaitEligible + 6, 39, '{srvId}');
-const $AwaitEligible_ef12 = site('raftkvs.tla', line$.AwaitEligible + 6, 9, 'Contacts \\cup config.voters = {srvId}');
-const $AwaitEligible_16dd = site('raftkvs.tla', line$.AwaitEligible + 6, 56, 'foundingTimeout');
-const $AwaitEligible_6b24 = site('raftkvs.tla', line$.AwaitEligible + 6, 75, 'origins[srvId] = <<>>');
+const $AwaitEligible_8828 = site('raftkvs.tla', line$.AwaitEligible + 4, 22, 'config.leaving');
+const $AwaitEligible_0416 = site('raftkvs.tla', line$.AwaitEligible + 4, 12, 'srvId \\in config.leaving');
+const $AwaitEligible_3553 = site('raftkvs.tla', line$.AwaitEligible + 4, 61, 'config.index');
+const $AwaitEligible_568d = site('raftkvs.tla', line$.AwaitEligible + 4, 40, 'commitIndex[srvId] < config.index');
+const $AwaitEligible_ee64 = site('raftkvs.tla', line$.AwaitEligible + 7, 11, 'LastIndex(log[srvId]) > 0');
+const $AwaitEligible_108b = site('raftkvs.tla', line$.AwaitEligible + 9, 23, 'config.voters');
+const $AwaitEligible_b848 = site('raftkvs.tla', line$.AwaitEligible + 9, 9, 'Contacts \\cup config.voters');
+const $AwaitEligible_f86c = site('raftkvs.tla', line$.AwaitEligible + 9, 39, '{srvId}');
+const $AwaitEligible_ef12 = site('raftkvs.tla', line$.AwaitEligible + 9, 9, 'Contacts \\cup config.voters = {srvId}');
+const $AwaitEligible_16dd = site('raftkvs.tla', line$.AwaitEligible + 9, 56, 'foundingTimeout');
+const $AwaitEligible_6b24 = site('raftkvs.tla', line$.AwaitEligible + 9, 75, 'origins[srvId] = <<>>');
 const $debug_2a61 = site('raftkvs.tla', line$.debug, 22, 'Debug');
 const $requestVoteLoop_07e5 = site('raftkvs.tla', line$.requestVoteLoop + 1, 12, 'idx <= Max(Electorate(members[srvId]))');
 const $requestVoteLoop_096b = site('raftkvs.tla', line$.requestVoteLoop + 3, 11, 'idx # srvId');

@@ -214,7 +214,10 @@ macro OnTimeoutNow() { nomination[srvId] := m.mterm + 1; }
 
 macro AwaitEligible(config, learns) {
   \* Thesis 4.2.2: a removed server may still be needed to commit its own removal.
-  if (~IsMember(config, srvId)) { await srvId \in config.leaving /\ commitIndex[srvId] < config.index; };
+  \* It may also have the best log that is left after a loss of data. An operator then makes it a learner (part 8).
+  if (~IsMember(config, srvId)) {
+    await (srvId \in config.leaving /\ commitIndex[srvId] < config.index) \/ (learns /\ IsRemoved(config, srvId));
+  };
   if (learns) {
     await LastIndex(log[srvId]) > 0;
     \* A server restored from a backup may wrongly believe that it is alone. It gives others time to call.

@@ -39,6 +39,7 @@ const named: readonly Campaign[] = [
   },
   { name: 'raftkvs-neighbours', files: [`${raftkvs}/neighbours.long.ts`], count: 1 },
   { name: 'raftkvs-recoveries', files: [`${raftkvs}/recovery.test.ts`], count: 10 },
+  { name: 'raftkvs-survivors', files: [`${raftkvs}/random-survivors.test.ts`], count: 30 },
   { name: 'raftkvs-outages', files: [`${raftkvs}/outages.test.ts`], count: 40 },
   { name: 'raftkvs-locks', files: [`${raftkvs}/lock-conformance.test.ts`], count: 300 },
   {

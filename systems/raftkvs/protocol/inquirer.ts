@@ -19,7 +19,9 @@ export interface Sighting {
   readonly description: Description | undefined;
   /** False if the server could describe itself, but has not done so lately. */
   readonly isCurrent: boolean;
-  /** True if an inquiry has been open for too long, and the connection is lost. A slow disk only causes the first. */
+  /** True if an inquiry has been open for too long. */
+  readonly isOverdue?: boolean;
+  /** True if it is overdue, and the connection is lost. A slow disk only causes the first. */
   readonly isCutOff?: boolean;
   /** Says why, if the last attempt to connect failed over either side's credentials. */
   readonly refusal?: string | undefined;
@@ -96,7 +98,8 @@ export class Inquirer {
     const refusal = this.hub.refusalAt(address);
     const isCutOff = isOverdue && this.hub.isLostAt(address);
     const isCurrent = description !== undefined && !isOverdue && refusal === undefined;
-    return { version: features === undefined ? undefined : 3, description, isCurrent, isCutOff, refusal };
+    const version = features === undefined ? undefined : 3;
+    return { version, description, isCurrent, isOverdue, isCutOff, refusal };
   }
 
   /** Asks all addresses at once. Returns a test of whether one has answered since. */

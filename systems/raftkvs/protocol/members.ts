@@ -57,6 +57,12 @@ export function serversOf(members: Value): Map<number, string> {
   return new Map(all.filter(([, text]) => text !== removedServer));
 }
 
+/** The ids that have left, and those that an addition has skipped. A larger id has never been a member. */
+export function removedIn(members: Value): number[] {
+  const servers = [...asTuple(fieldOf(members, 'servers'))];
+  return servers.flatMap((text, index) => (text === removedServer ? [index + 1] : []));
+}
+
 /** Decodes the field `servers` of a membership. It has addresses only for the members that were added. */
 export function addressesIn(servers: Value): Map<number, ServerAddresses> {
   return new Map(

@@ -1,6 +1,7 @@
 /** The data directories that the cluster has accepted, as far as a server knows. See part 8 of raftkvs.tla. */
 import { asTuple, fieldOf } from 'mpcal-ts/runtime';
 import type { DurableStore, Value } from 'mpcal-ts/runtime';
+import { serversOf } from '../protocol/members.ts';
 
 /** An element of the spec's `members.incarnations`. */
 export interface Acceptance {
@@ -16,6 +17,21 @@ export function acceptanceOf(members: Value, id: number): Acceptance {
   if (id < 1 || id > all.length) return { name: '', index: 0 };
   const acceptance = all.valueAt(id - 1);
   return { name: fieldOf(acceptance, 'name') as string, index: fieldOf(acceptance, 'index') as number };
+}
+
+/** With two members, every majority includes the other one, which remembers all that a replaced directory lacks. */
+export function needsOwnMemory(members: Value): boolean {
+  return serversOf(members).size > 2;
+}
+
+/** The acceptances up to a committed index, if they rule out the earlier directories of those members. */
+export function bindingAcceptances(
+  members: Value,
+  committed: number,
+): (Acceptance & { readonly id: number })[] {
+  if (!needsOwnMemory(members)) return [];
+  const all = [...serversOf(members).keys()].map((id) => ({ id, ...acceptanceOf(members, id) }));
+  return all.filter(({ index }) => index > 0 && index <= committed);
 }
 
 /** Releases up to 0.3.0 neither read nor write this key. */

@@ -5,6 +5,14 @@ import type { Description } from '../protocol/descriptions.ts';
 import { Inquirer } from '../protocol/inquirer.ts';
 
 /**
+ * - `answers`: it has described itself lately, or is too old for that.
+ * - `silent`: it listens but does not answer, for example because it is loading its data.
+ * - `absent`: nobody listens at its address, or another server does.
+ * - `unknown`: it is too early to say.
+ */
+export type Presence = 'answers' | 'silent' | 'absent' | 'unknown';
+
+/**
  * The addresses that a server knows, from its configuration file and from the membership.
  *
  * If the two differ, either may be right: the file may name another route or a server that has moved, and the id may
@@ -21,7 +29,8 @@ export class AddressBook {
   /** The addresses of the servers on which the file and the membership disagree. */
   private disputed: ReadonlySet<string> = new Set();
   private askedServers: readonly number[] = [];
-  private askedLeader: number | undefined = undefined;
+  private doubtedServers: readonly number[] = [];
+  private readonly listeners: (() => void)[] = [];
 
   /** `cluster` returns the name of this server's cluster, which is empty at first. */
   constructor(
@@ -36,11 +45,22 @@ export class AddressBook {
     this.self = self;
     this.onChange = onChange;
     this.chosen = new Map(config.servers);
-    this.inquirer = new Inquirer(hub, config, self, () => this.choose());
+    this.inquirer = new Inquirer(hub, config, self, () => {
+      this.choose();
+      for (const listener of this.listeners) listener();
+    });
   }
 
   server(id: number): ServerAddresses | undefined {
     return this.chosen.get(id);
+  }
+
+  /** Those of these servers whose addresses are known. */
+  locate(ids: readonly number[]): Description['members'] {
+    return ids.flatMap((id) => {
+      const addresses = this.server(id);
+      return addresses === undefined ? [] : [{ id, ...addresses }];
+    });
   }
 
   mailboxOf(node: Value): string | undefined {
@@ -69,10 +89,15 @@ export class AddressBook {
     this.watch();
   }
 
-  /** Keeps asking this leader too, instead of that of the last call. */
-  askLeader(id: number | undefined): void {
-    this.askedLeader = id;
+  /** Keeps asking these servers too, instead of those of the last call. */
+  askDoubted(ids: Iterable<number>): void {
+    this.doubtedServers = [...ids];
     this.watch();
+  }
+
+  /** Calls `listener` after each description, and after each round of inquiries. */
+  onNews(listener: () => void): void {
+    this.listeners.push(listener);
   }
 
   /** The last description from the address at which we reach a server. That server may be gone. */
@@ -88,6 +113,16 @@ export class AddressBook {
     if (addresses === undefined) return false;
     const { version, isCutOff, description } = this.inquirer.at(addresses.mailboxAddr);
     return version !== undefined && isCutOff !== true && (description?.id ?? id) === id;
+  }
+
+  /** The situation of a server that we keep asking. */
+  presenceOf(id: number): Presence {
+    const addresses = this.server(id);
+    if (addresses === undefined) return 'absent';
+    const { description, isCurrent, isOverdue, isCutOff } = this.inquirer.at(addresses.mailboxAddr);
+    if (isCurrent) return (description?.id ?? id) === id ? 'answers' : 'absent';
+    if (isOverdue !== true) return 'unknown';
+    return isCutOff === true ? 'absent' : 'silent';
   }
 
   close(): void {
@@ -108,7 +143,7 @@ export class AddressBook {
   }
 
   private watch(): void {
-    const ids = this.askedServers.concat(this.askedLeader ?? []);
+    const ids = this.askedServers.concat(this.doubtedServers);
     const asked = ids.flatMap((id) => this.server(id)?.mailboxAddr ?? []);
     this.inquirer.watch(new Set([...this.disputed, ...asked]));
   }

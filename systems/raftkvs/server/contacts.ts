@@ -2,9 +2,10 @@ import { fieldOf } from 'mpcal-ts/runtime';
 import type { Value } from 'mpcal-ts/runtime';
 import type { RaftkvsConfig, ServerAddresses } from '../config/config.ts';
 import { NodeIds } from '../config/node-ids.ts';
-import { addressesIn } from '../protocol/members.ts';
+import { addressesIn, removedIn } from '../protocol/members.ts';
 import { lastIndexOf } from '../protocol/server-variables.ts';
 import type { Circumstances } from './founding.ts';
+import type { RemovalNote } from './removal-note.ts';
 import type { ServerStorage } from './storage.ts';
 
 /**
@@ -37,10 +38,21 @@ export class Contacts {
     return new Map([...(this.isLearner ? this.remembered : []), ...addressesIn(fieldOf(members, 'servers'))]);
   }
 
-  /** Updates the member note. Throws if it cannot be written. */
+  /** Updates the notes on members and removals. Throws if one cannot be written. */
   remember(members: Value): void {
     if (this.isLearner && this.circumstances.hasLostMembers) return;
     this.storage.memberNote?.write(this.added(members));
+    if (this.storage.removalNote !== undefined) this.rememberRemovals(this.storage.removalNote, members);
+  }
+
+  /** A learner passes through earlier memberships as it catches up, so it keeps a later note. */
+  private rememberRemovals(removalNote: RemovalNote, members: Value): void {
+    const cluster = fieldOf(members, 'cluster') as string;
+    const index = fieldOf(members, 'index') as number;
+    if (index === 0) return;
+    const noted = removalNote.remembered;
+    if (this.isLearner && noted?.cluster === cluster && noted.index > index) return;
+    removalNote.write({ cluster, index, removed: removedIn(members) });
   }
 
   private get isLearner(): boolean {

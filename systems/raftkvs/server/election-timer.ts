@@ -1,6 +1,13 @@
 import { TimerResource } from 'mpcal-ts/runtime';
-import type { Environment } from 'mpcal-ts/runtime';
+import type { Attempt, Environment, Value } from 'mpcal-ts/runtime';
 import type { RaftkvsConfig } from '../config/config.ts';
+
+/** A reason to put off an election. The model allows a timer any delay. */
+export interface ElectionHold {
+  mayStand(): boolean;
+  /** Calls `listener` whenever `mayStand` may have become true. */
+  onChange(listener: () => void): void;
+}
 
 /**
  * The spec's `leaderTimeout`. A server has heard no leader while it loaded its data, so that time counts towards the first
@@ -13,10 +20,26 @@ export function newLeaderTimeout(
   }: Pick<RaftkvsConfig, 'leaderElection' | 'appendEntriesSendInterval'>,
   loadingMilliseconds: number,
   environment: Environment,
+  hold: ElectionHold,
 ): TimerResource {
   let credit = loadingMilliseconds;
   // The base class draws in its constructor, before a field could hold the credit.
   class LeaderTimeout extends TimerResource {
+    private isHeld = false;
+
+    constructor() {
+      super(leaderElection.timeout, leaderElection.timeoutOffset, environment);
+      hold.onChange(() => {
+        if (this.isHeld) this.wake();
+      });
+    }
+
+    protected override readValue(attempt: Attempt): Value {
+      const hasExpired = super.readValue(attempt) === true;
+      this.isHeld = hasExpired && !hold.mayStand();
+      return hasExpired && !this.isHeld;
+    }
+
     protected override drawMilliseconds(): number {
       const drawn = super.drawMilliseconds();
       if (credit === 0) return drawn;
@@ -26,5 +49,5 @@ export function newLeaderTimeout(
       return rest;
     }
   }
-  return new LeaderTimeout(leaderElection.timeout, leaderElection.timeoutOffset, environment);
+  return new LeaderTimeout();
 }

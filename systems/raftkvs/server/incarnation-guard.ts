@@ -5,24 +5,27 @@
  *
  * A directory is *replaced* if the cluster has committed the acceptance of another, and its own log lacks that entry.
  * A different name alone proves nothing: a learner that wins an election or is trusted votes without being accepted.
- * Such a server has the entry, though. Two checks work together:
+ * Such a server has the entry, though. Three checks work together:
  *
  * - A voter stops when it is offered such an entry, before it stores it. So a replaced directory never gets the entry.
  * - Each connection announces its server's directory. If that is not the accepted one, the receiver drops the votes and
  *   acknowledgements until the sender's description shows that it has the entry. Nor does a voter follow such a sender,
  *   which leads only if a majority has come back with replaced directories.
+ * - Such a majority needs no leader that has the entry. So a voter also stops when a member with a later log describes it.
  *
- * Both only drop messages, which Raft tolerates. An acceptance that may be uncommitted is no evidence, because its
- * directory may never have voted. Servers up to release 0.3.0 announce nothing, and pass.
+ * They only drop messages and stop servers, which Raft tolerates. An acceptance that may be uncommitted is no evidence,
+ * because its directory may never have voted. Servers up to release 0.3.0 announce nothing, and pass.
  */
 import { asFunction, asTuple, fieldOf } from 'mpcal-ts/runtime';
 import type { TlaFunctionLike, Value } from 'mpcal-ts/runtime';
 import type { Logger } from '../../shared/log.ts';
 import { messageOf } from '../../shared/text.ts';
+import type { Description } from '../protocol/descriptions.ts';
+import { endOfLog, isLater } from '../protocol/log-ends.ts';
 import { serversOf } from '../protocol/members.ts';
 import { isFromLeader } from '../protocol/message-senders.ts';
 import type { ServerVariables } from '../protocol/server-variables.ts';
-import { acceptanceOf } from './acceptances.ts';
+import { acceptanceOf, needsOwnMemory } from './acceptances.ts';
 import type { Acceptance } from './acceptances.ts';
 import type { AddressBook } from './address-book.ts';
 import { isForeign, isIgnoredRequest } from './ignored-messages.ts';
@@ -41,11 +44,6 @@ function directoryOf(incarnation: string): string {
   return incarnation.replace(/-\d+$/u, '');
 }
 
-/** With two members, every majority includes the other one, which remembers all that a replaced directory lacks. */
-function needsOwnMemory(members: Value): boolean {
-  return serversOf(members).size > 2;
-}
-
 function remedy(id: number, { name }: Acceptance): string {
   return (
     `If server ${id} runs elsewhere, keep this copy stopped. Otherwise start it with the dataDir of ${name}, ` +
@@ -53,11 +51,15 @@ function remedy(id: number, { name }: Acceptance): string {
   );
 }
 
+function replacement(id: number, successor: Acceptance): string {
+  return `the cluster has since accepted ${successor.name} as that of server ${id}. ${remedy(id, successor)}`;
+}
+
 export interface IncarnationGuardParts {
   readonly id: number;
   readonly storage: ServerStorage;
   readonly variables: Pick<ServerVariables, 'members' | 'commitIndex' | 'log'>;
-  readonly addresses: Pick<AddressBook, 'askServers' | 'descriptionOf'>;
+  readonly addresses: Pick<AddressBook, 'askDoubted' | 'descriptionOf' | 'presenceOf' | 'onNews'>;
   readonly logger: Logger;
   /** Stops the server. */
   readonly refuse: (message: string) => void;
@@ -66,7 +68,7 @@ export interface IncarnationGuardParts {
 /** Checks the directory of a running server, and those of its peers. */
 export class IncarnationGuard {
   private readonly parts: IncarnationGuardParts;
-  /** The members that have announced another directory than the accepted one. We keep asking for their descriptions. */
+  /** The servers that have announced another directory than the accepted one. They may be no members as far as we know. */
   private readonly doubted = new Set<number>();
   /** The reports about the directories of peers that have been logged. */
   private readonly reported = new Set<string>();
@@ -74,6 +76,7 @@ export class IncarnationGuard {
   constructor(parts: IncarnationGuardParts) {
     this.parts = parts;
     this.observe();
+    parts.addresses.onNews(() => this.readDescriptions());
   }
 
   /** Call whenever the membership or the commit index has changed. */
@@ -83,7 +86,7 @@ export class IncarnationGuard {
     for (const id of this.doubted) {
       if (serversOf(variables.members.value).has(id)) continue;
       this.doubted.delete(id);
-      addresses.askServers(this.doubted);
+      addresses.askDoubted(this.doubted);
     }
   }
 
@@ -96,6 +99,39 @@ export class IncarnationGuard {
     const defect = this.defectShownBy(message);
     if (defect !== undefined) this.stopForGood(defect);
     return defect === undefined;
+  }
+
+  /** Stops the server if the description of a member shows that it is replaced. */
+  readDescriptions(): void {
+    const { id, storage, variables, addresses } = this.parts;
+    if (storage.isLearner.value === true) return;
+    for (const member of serversOf(variables.members.value).keys()) {
+      const description = addresses.descriptionOf(member);
+      const accepted = description?.accepted?.find((one) => one.id === id);
+      if (description === undefined || accepted === undefined || !this.isSuccessor(accepted)) continue;
+      if (addresses.presenceOf(member) !== 'answers' || !this.isWitness(description)) continue;
+      return this.stopForGood(replacement(id, accepted));
+    }
+  }
+
+  /**
+   * A directory from before a recovery also names acceptances that this log lacks, because the recovery has lost them. But
+   * its log is earlier, unless it has been part of a majority of replaced directories since.
+   */
+  private isWitness({ id, cluster, logEnd, incarnation, acceptanceIndex }: Description): boolean {
+    const { storage, variables } = this.parts;
+    if (cluster !== storage.cluster.value || logEnd === undefined) return false;
+    const accepted = acceptanceOf(variables.members.value, id);
+    const isAccepted = accepted.index === 0 || directoryOf(incarnation) === directoryOf(accepted.name);
+    const isReplaced = !isAccepted && (acceptanceIndex ?? Infinity) < accepted.index;
+    return !isReplaced && isLater(logEnd, endOfLog(variables.log.value));
+  }
+
+  /** True for the acceptance of another directory for this server, if its log lacks that. */
+  private isSuccessor(accepted: Acceptance): boolean {
+    const { id, storage, variables } = this.parts;
+    const isNews = accepted.index > acceptanceOf(variables.members.value, id).index;
+    return isNews && accepted.name !== storage.incarnation;
   }
 
   private stopForGood(defect: string): void {
@@ -113,8 +149,7 @@ export class IncarnationGuard {
   private defectShownBy(message: TlaFunctionLike): string | undefined {
     const { id, storage, variables } = this.parts;
     const successor = this.successorIn(message);
-    if (successor !== undefined)
-      return `the cluster has since accepted ${successor.name} as that of server ${id}. ${remedy(id, successor)}`;
+    if (successor !== undefined) return replacement(id, successor);
     if (message.get('mentries') === undefined || isIgnoredRequest(message, storage)) return undefined;
     return contradictsCommitted(message, variables.log.value, variables.commitIndex.value as number)
       ? `it has writes that the cluster lost in a recovery. Keep it if you need those, and move the directory server-${id} away so that the server rejoins empty`
@@ -123,14 +158,13 @@ export class IncarnationGuard {
 
   /** The last committed acceptance of another directory for this voter, if a leader offers one that its log lacks. */
   private successorIn(message: TlaFunctionLike): Acceptance | undefined {
-    const { id, storage, variables } = this.parts;
+    const { id, storage } = this.parts;
     if (storage.isLearner.value === true || isIgnoredRequest(message, storage)) return undefined;
     // A snapshot has only committed entries.
     const commitIndex = (message.get('mcommitIndex') ?? Infinity) as number;
     for (const members of membershipsIn(message).filter(needsOwnMemory).toReversed()) {
       const accepted = acceptanceOf(members, id);
-      const isNews = accepted.index > acceptanceOf(variables.members.value, id).index;
-      if (isNews && accepted.name !== storage.incarnation && accepted.index <= commitIndex) return accepted;
+      if (this.isSuccessor(accepted) && accepted.index <= commitIndex) return accepted;
     }
     return undefined;
   }
@@ -152,7 +186,7 @@ export class IncarnationGuard {
   private hasEntry(message: TlaFunctionLike, directory: string, accepted: Acceptance): boolean {
     const { addresses } = this.parts;
     const sender = message.get('msource') as number;
-    if (!this.doubted.has(sender)) addresses.askServers(this.doubted.add(sender));
+    if (!this.doubted.has(sender)) addresses.askDoubted(this.doubted.add(sender));
     const description = addresses.descriptionOf(sender);
     if (description === undefined || directoryOf(description.incarnation) !== directory) {
       if (this.isLeaderToResist(message)) this.reportUnknownLeader(sender, directory);

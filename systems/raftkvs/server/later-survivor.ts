@@ -1,77 +1,197 @@
 /**
- * The winner of a recovery needs the votes of all servers that may have data, as far as its own membership shows. That
- * membership may be outdated: a server that it calls removed may have been added again, and have later writes.
+ * The winner of a recovery needs the votes of all servers that may have data, as far as its own log and its own
+ * configuration file show: its `Electorate`. Both may be outdated. An *outsider* is a server that the candidate does not
+ * ask, and it may have later writes. For example, it was added, or added again, while the candidate was down.
  *
- * Such a server stands for election itself, and its requests show its log. From then on, this server takes no votes of
- * learners, so that it cannot win the recovery. That only drops messages, which Raft tolerates.
+ * So every server that takes part in a recovery looks for outsiders among the servers that it knows. It objects to the
+ * candidate while an outsider has a later log, or might have one and has not answered. An objection only drops messages
+ * or delays a timer, which Raft tolerates. An ordinary election needs no learner, so it never waits for an objection.
  */
+import { asFunction, fieldOf } from 'mpcal-ts/runtime';
 import type { TlaFunctionLike } from 'mpcal-ts/runtime';
 import type { Logger } from '../../shared/log.ts';
-import { serversOf } from '../protocol/members.ts';
-import { lastIndexOf, lastTermOf } from '../protocol/server-variables.ts';
+import type { Description } from '../protocol/descriptions.ts';
+import { endOfCandidate, endOfLog, isLater } from '../protocol/log-ends.ts';
+import type { LogEnd } from '../protocol/log-ends.ts';
+import { everybody, removedIn } from '../protocol/members.ts';
 import type { ServerVariables } from '../protocol/server-variables.ts';
-import { isForeign } from './ignored-messages.ts';
+import type { AddressBook } from './address-book.ts';
+import type { ElectionHold } from './election-timer.ts';
 import type { ServerStorage } from './storage.ts';
 
-interface LogEnd {
-  readonly term: number;
-  readonly index: number;
+const preVoteRequest = 'pvq';
+
+interface SurvivorGuardParts {
+  readonly id: number;
+  /** The spec's `Contacts`. */
+  readonly contacts: readonly number[];
+  readonly isVouchedFor: boolean;
+  readonly variables: Pick<ServerVariables, 'members' | 'log' | 'origins'>;
+  readonly storage: Pick<ServerStorage, 'cluster' | 'isLearner' | 'removalNote'>;
+  readonly addresses: Pick<AddressBook, 'server' | 'descriptionOf' | 'presenceOf' | 'onNews'>;
+  readonly logger: Logger;
 }
 
-/** The order of section 5.4.1 of the Raft paper. */
-function isLater(one: LogEnd, other: LogEnd): boolean {
-  return one.term > other.term || (one.term === other.term && one.index > other.index);
+/** A log, and the name of the cluster that it belongs to. The name is empty until the cluster has committed it. */
+interface NamedLog {
+  readonly cluster: string;
+  readonly end: LogEnd;
 }
 
-type Variables = Pick<ServerVariables, 'members' | 'log'>;
+interface Candidate extends NamedLog {
+  readonly id: number;
+  /** The servers whose votes it is known to need. */
+  readonly electorate: readonly number[];
+  /** The index of its membership, and the ids that this has removed. Undefined if it has not said so. */
+  readonly membership: { readonly index: number; readonly removed: readonly number[] } | undefined;
+}
 
-/** Keeps a server from winning a recovery while a server outside its membership has a later log. */
-export class LaterSurvivorGuard {
-  private readonly variables: Variables;
-  private readonly storage: ServerStorage;
-  private readonly logger: Logger;
-  /** The candidate with the latest log among those that were no members. */
-  private rival: (LogEnd & { readonly id: number }) | undefined = undefined;
-  private isReported = false;
+/** The opposite of `AwaitEligible` in the spec, for a removed server. Only a learner describes no `acceptanceIndex`. */
+function neverStands({ id, removed = [], acceptanceIndex, index, progress }: Description): boolean {
+  return removed.includes(id) && acceptanceIndex !== undefined && (progress?.commitIndex ?? 0) >= index;
+}
 
-  constructor(variables: Variables, storage: ServerStorage, logger: Logger) {
-    this.variables = variables;
-    this.storage = storage;
-    this.logger = logger;
+/** Keeps a candidate from winning a recovery without the writes of a server that it does not ask. */
+export class LaterSurvivorGuard implements ElectionHold {
+  private readonly parts: SurvivorGuardParts;
+  /** The logs of the servers that have asked for a vote. It covers those that cannot be asked for a description. */
+  private readonly candidateLogs = new Map<number, NamedLog>();
+  private readonly reported = new Set<string>();
+
+  constructor(parts: SurvivorGuardParts) {
+    this.parts = parts;
   }
 
   /** False if a message must not reach the archetypes. */
   admits(message: TlaFunctionLike): boolean {
-    if (message.get('mlastLogIndex') !== undefined) this.noteCandidate(message);
-    const { rival } = this;
-    if (rival === undefined || !isLater(rival, this.ownEnd)) return true;
-    if (message.get('mvoteGranted') !== true || (message.get('mlearner') ?? '') === '') return true;
-    if (!this.isReported)
-      this.logger.warn(
-        { event: 'laterSurvivor', server: rival.id },
-        `leaves a recovery to server ${rival.id}, which has later entries, but is no member as far as this server knows. ` +
-          `To go on without those entries, stop server ${rival.id}, and restart this one`,
-      );
-    this.isReported = true;
-    return false;
+    const end = endOfCandidate(message);
+    if (end !== undefined) return this.admitsRequest(message, end);
+    if (message.get('mvoteGranted') !== true) return true;
+    const needsLearner = this.isLearner || (message.get('mlearner') ?? '') !== '';
+    return !needsLearner || this.supports(this.ownCandidacy());
   }
 
-  private get ownEnd(): LogEnd {
-    const log = this.variables.log.value;
-    return { term: lastTermOf(log), index: lastIndexOf(log) };
+  /** False if the election timer must wait. A learner that asks nobody would win with its own vote alone. */
+  mayStand(): boolean {
+    if (!this.isLearner) return true;
+    const candidacy = this.ownCandidacy();
+    return candidacy.electorate.some((id) => id !== candidacy.id) || this.supports(candidacy);
   }
 
-  /** A server with an empty log knows no membership, so its configuration file says whom it waits for. */
-  private noteCandidate(request: TlaFunctionLike): void {
+  onChange(listener: () => void): void {
+    this.parts.addresses.onNews(listener);
+  }
+
+  /** The server with the latest log, if it is removed and never stands. Without its vote, no recovery succeeds. */
+  removedSurvivor(): number | undefined {
+    const { contacts, addresses } = this.parts;
+    const { cluster, end } = this.ownCandidacy();
+    const descriptions = contacts
+      .flatMap((id) => addresses.descriptionOf(id) ?? [])
+      .filter((description) => cluster === '' || description.cluster === cluster);
+    let latest = end;
+    let found: number | undefined = undefined;
+    for (const description of descriptions) {
+      if (description.logEnd === undefined || !isLater(description.logEnd, latest)) continue;
+      latest = description.logEnd;
+      found = neverStands(description) ? description.id : undefined;
+    }
+    return found;
+  }
+
+  private get isLearner(): boolean {
+    return this.parts.storage.isLearner.value === true;
+  }
+
+  private admitsRequest(request: TlaFunctionLike, end: LogEnd): boolean {
     const id = request.get('msource') as number;
-    if (this.ownEnd.index === 0 || isForeign(request, this.storage)) return;
-    if (serversOf(this.variables.members.value).has(id)) return;
-    const end = {
-      term: request.get('mlastLogTerm') as number,
-      index: request.get('mlastLogIndex') as number,
+    const log = { cluster: (request.get('mcluster') ?? '') as string, end };
+    this.candidateLogs.set(id, log);
+    if (!this.isLearner) return true;
+    // The spec must learn that the sender has data, or it could found a second cluster. A PreVote elects nobody.
+    const isNews = asFunction(this.parts.variables.origins.value).get(id) !== 'data';
+    if (isNews && request.get('mtype') === preVoteRequest) return true;
+    return this.supports(this.describedCandidate(id, log));
+  }
+
+  private ownCandidacy(): Candidate {
+    const { id, contacts, storage, variables } = this.parts;
+    const members = variables.members.value;
+    return {
+      id,
+      cluster: storage.cluster.value as string,
+      end: endOfLog(variables.log.value),
+      electorate: everybody(members, contacts),
+      membership: { index: fieldOf(members, 'index') as number, removed: removedIn(members) },
     };
-    if (!isLater(end, this.rival ?? this.ownEnd)) return;
-    this.rival = { ...end, id };
-    this.isReported = false;
+  }
+
+  private describedCandidate(id: number, log: NamedLog): Candidate {
+    const description = this.parts.addresses.descriptionOf(id);
+    if (description?.cluster !== log.cluster) return { id, ...log, electorate: [], membership: undefined };
+    const members = description.members.map((member) => member.id);
+    // Releases up to 0.3.0 describe only their members.
+    const { electorate = members, removed = this.parts.contacts.filter((one) => !members.includes(one)) } =
+      description;
+    return { id, ...log, electorate, membership: { index: description.index, removed } };
+  }
+
+  private supports(candidate: Candidate): boolean {
+    const { id: self, contacts, isVouchedFor } = this.parts;
+    // A cluster without a name has never changed its members. An operator's trust accepts the loss of writes.
+    if (candidate.cluster === '' || (isVouchedFor && this.isLearner)) return true;
+    const known = new Set([...contacts, ...this.candidateLogs.keys()]);
+    const outsiders = known.difference(new Set([self, candidate.id, ...candidate.electorate]));
+    return [...outsiders].filter((outsider) => this.mayBeLater(outsider, candidate)).length === 0;
+  }
+
+  /** Logs the cause, if an operator has to act. */
+  private mayBeLater(outsider: number, candidate: Candidate): boolean {
+    const { addresses, contacts } = this.parts;
+    const log = this.logOf(outsider);
+    if (log?.cluster === candidate.cluster && isLater(log.end, candidate.end)) {
+      this.report(
+        'laterSurvivor',
+        outsider,
+        `leaves a recovery to server ${outsider}, which has later entries, but is no member as far as server ${candidate.id} knows. ` +
+          `To go on without those entries, stop server ${outsider}, and restart this one`,
+      );
+      return true;
+    }
+    if (!contacts.includes(outsider)) return false;
+    const presence = addresses.presenceOf(outsider);
+    if (presence === 'answers') return false;
+    if (presence === 'unknown') return true;
+    if (presence === 'absent' && this.countsAsRemoved(outsider, candidate)) return false;
+    const server = `server ${outsider} at ${addresses.server(outsider)?.mailboxAddr}`;
+    this.report(
+      'awaitsSurvivor',
+      outsider,
+      `waits for ${server}, which may have later entries than server ${candidate.id}. ` +
+        (presence === 'absent'
+          ? 'Start it, with an empty directory if its own is lost. If it never was a member, delete it from addedServers and restart this server'
+          : 'It listens, but does not answer. If it is not loading its data, give it the current configuration file, or stop it'),
+    );
+    return true;
+  }
+
+  /** The last known log of a server, which may have stopped since. */
+  private logOf(id: number): NamedLog | undefined {
+    const description = this.parts.addresses.descriptionOf(id);
+    if (description?.logEnd === undefined) return this.candidateLogs.get(id);
+    return { cluster: description.cluster, end: description.logEnd };
+  }
+
+  /** The later of two memberships decides: the candidate's, or the one that this server knew before it lost its data. */
+  private countsAsRemoved(outsider: number, { cluster, membership }: Candidate): boolean {
+    if (membership === undefined) return true;
+    const noted = this.isLearner ? this.parts.storage.removalNote?.remembered : undefined;
+    const latest = noted?.cluster === cluster && noted.index > membership.index ? noted : membership;
+    return latest.removed.includes(outsider);
+  }
+
+  private report(event: string, server: number, text: string): void {
+    if (!this.reported.has(text)) this.parts.logger.warn({ event, server }, text);
+    this.reported.add(text);
   }
 }

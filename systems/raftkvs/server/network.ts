@@ -3,6 +3,7 @@ import type { Mailboxes, SystemNode, TlaFunctionLike, Value } from 'mpcal-ts/run
 import type { MessageToServer } from '../../../generated/raftkvs/raftkvs.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
 import type { CompiledSpec } from '../module/compiled-spec.ts';
+import { descriptionFeature } from '../protocol/descriptions.ts';
 import type { Description } from '../protocol/descriptions.ts';
 import { linkOptions, mailboxesOptions } from '../protocol/links.ts';
 import { senderOf, serverMessageSchema, suitsServer } from '../protocol/messages.ts';
@@ -82,6 +83,13 @@ export class ServerNetwork {
 
   isCurrent(server: number): boolean {
     return this.net.featuresOf(server)?.includes(currentFeature) === true;
+  }
+
+  /** Keeps asking these servers for their descriptions, except those that are known to be too old for that. */
+  askServers(ids: readonly number[]): void {
+    const mayDescribe = (id: number): boolean =>
+      this.net.featuresOf(id)?.includes(descriptionFeature) !== false;
+    this.addresses.askServers(ids.filter(mayDescribe));
   }
 
   /** Call when a server has become leader. Its detector may not have polled since it restarted. */

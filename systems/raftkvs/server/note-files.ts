@@ -27,7 +27,7 @@ export const realNoteFiles: NoteFiles = {
 
 export function notePath(
   directory: string,
-  kind: 'last' | 'members' | 'deletes' | 'scale' | 'outdated',
+  kind: 'last' | 'members' | 'removed' | 'deletes' | 'scale' | 'outdated',
 ): string {
   return join(dirname(directory), `.${basename(directory)}.${kind}`);
 }

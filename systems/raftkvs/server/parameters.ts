@@ -26,6 +26,7 @@ import type { Interpose } from '../protocol/interpose.ts';
 import type { ServerVariables } from '../protocol/server-variables.ts';
 import { spareMilliseconds } from './bulk-timer.ts';
 import { newLeaderTimeout } from './election-timer.ts';
+import type { ElectionHold } from './election-timer.ts';
 import type { Circumstances } from './founding.ts';
 import type { ServerNetwork } from './network.ts';
 import type { ServerStorage } from './storage.ts';
@@ -41,6 +42,7 @@ interface Parts extends Record<
   readonly network: ServerNetwork;
   readonly storage: ServerStorage;
   readonly circumstances: Circumstances;
+  readonly electionHold: ElectionHold;
   readonly interpose: Interpose | undefined;
 }
 
@@ -60,6 +62,7 @@ export async function runArchetypes(
   const { self: srvId, environment } = node;
   const { timeout } = config.leaderElection;
   const hasPreVote = fieldOf(variables.members.value, 'index') !== 0;
+  const creditMilliseconds = hasPreVote ? storage.loadingMilliseconds : 0;
   const heartbeat = config.appendEntriesSendInterval;
   const signals = newChannel(signalCapacity);
   const resources = {
@@ -88,7 +91,7 @@ export async function runArchetypes(
     fd: network.fd,
     versions: network.versions,
     bulkTimeout: parts.bulkTimeout,
-    leaderTimeout: newLeaderTimeout(config, hasPreVote ? storage.loadingMilliseconds : 0, environment),
+    leaderTimeout: newLeaderTimeout(config, creditMilliseconds, environment, parts.electionHold),
     // Longer than the gap between heartbeats, and over before the first follower stands for election.
     leaseTimeout: node.timer(timeout - (timeout - heartbeat) / 4),
     quorumTimeout: node.timer(Math.max(shortestQuorumMilliseconds, 2 * timeout)),

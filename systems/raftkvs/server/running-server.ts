@@ -1,4 +1,4 @@
-import { asFunction, asSet, fieldOf } from 'mpcal-ts/runtime';
+import { asFunction, fieldOf } from 'mpcal-ts/runtime';
 import type { Environment, Monitor, SystemNode, Timer, TlaFunctionLike, Value } from 'mpcal-ts/runtime';
 import type { Logger } from '../../shared/log.ts';
 import { codeOf, isStorageFailure, messageOf } from '../../shared/text.ts';
@@ -6,7 +6,6 @@ import { packageVersion } from '../../shared/version.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
 import { defaultSnapshotEntries } from '../config/schema.ts';
 import { RaftkvsError } from '../errors.ts';
-import { shippedSpec } from '../module/compiled-spec.ts';
 import type { CompiledSpec } from '../module/compiled-spec.ts';
 import { constantsOf } from '../protocol/constants.ts';
 import type { Description } from '../protocol/descriptions.ts';
@@ -15,7 +14,6 @@ import { linkOptions } from '../protocol/links.ts';
 import { everybody, serversOf, votersOf } from '../protocol/members.ts';
 import { loggedLevel } from '../protocol/peer-versions.ts';
 import { commandsByType } from '../protocol/request-kinds.ts';
-import { shippedName } from '../protocol/rules-names.ts';
 import {
   historyExtentOf,
   lastIndexOf,
@@ -26,7 +24,6 @@ import {
   revisionOf,
 } from '../protocol/server-variables.ts';
 import type { HistoryExtent, ServerVariables } from '../protocol/server-variables.ts';
-import { acceptanceOf } from './acceptances.ts';
 import { BackupSource } from './backup-source.ts';
 import { BulkTimer } from './bulk-timer.ts';
 import { CompactionPolicy, staggered } from './compaction-policy.ts';
@@ -52,6 +49,8 @@ import { RequestTimes } from './request-times.ts';
 import { RulesGuard } from './rules-guard.ts';
 import type { Rules } from './rules-guard.ts';
 import type { ServerSecurity } from './security.ts';
+import { describeServer, progressOf } from './self-description.ts';
+import type { DescribedParts } from './self-description.ts';
 import type { Observable, ServerHealth, ServerStatus } from './status.ts';
 import type { ServerStorage } from './storage.ts';
 import { TombstoneNote } from './tombstone-note.ts';
@@ -134,6 +133,7 @@ export class Server implements RunningServer {
   private readonly quota: Quota;
   private readonly compaction: CompactionPolicy;
   private readonly checkup: Health;
+  private readonly described: DescribedParts;
   private readonly succession: HandOver;
   private readonly log: ServerLog;
   private readonly waitReport: WaitReport;
@@ -189,13 +189,10 @@ export class Server implements RunningServer {
     this.compaction = compaction;
     const bulkTimeout = new BulkTimer((index) => compaction.bytesAfter(index), environment);
     this.variables = this.newVariables(compaction, bulkTimeout);
-    this.survivorGuard = new LaterSurvivorGuard(this.variables, storage, logger);
+    const guarded = { id, storage, logger, variables: this.variables, addresses: this.network.addresses };
+    this.survivorGuard = new LaterSurvivorGuard({ ...guarded, contacts: this.contacts.ids, isVouchedFor });
     this.incarnationGuard = new IncarnationGuard({
-      id,
-      storage,
-      logger,
-      variables: this.variables,
-      addresses: this.network.addresses,
+      ...guarded,
       refuse: (message) => this.refuse('outdatedDirectory', message),
     });
     if (storage.directory !== undefined && environment.simulation === undefined)
@@ -204,6 +201,7 @@ export class Server implements RunningServer {
     this.observeApplied();
     this.quota = new Quota(config.quota ?? budget.quotaBytes, this.variables);
     this.checkup = new Health(id, this.variables, storage, this.network.addresses);
+    this.described = { ...parts, ...guarded, contacts: this.contacts.ids, health: this.checkup };
     // In the mode allow, nobody needs the certificate yet.
     if (config.tls?.mode !== 'allow') this.requireForReadiness(() => this.security.certificateFault());
     this.backups = new BackupSource(id, {
@@ -242,6 +240,7 @@ export class Server implements RunningServer {
       compaction,
       circumstances,
       hadCluster,
+      electionHold: this.survivorGuard,
       interpose,
     });
     this.failed = new Promise((_resolve, reject) => (this.rejectFailed = reject));
@@ -267,7 +266,7 @@ export class Server implements RunningServer {
     const members = this.variables.members.value;
     return {
       id: this.id,
-      ...this.progress(),
+      ...progressOf(this.described),
       leader: this.glance().leader,
       logLength: lastIndexOf(this.variables.log.value),
       lastTerm: lastTermOf(this.variables.log.value),
@@ -411,6 +410,7 @@ export class Server implements RunningServer {
         queueMicrotask(() => {
           this.log.leader(leader, this.id);
           this.network.trust(leader as number);
+          this.askPeers();
           this.succession.leaderChanged();
           this.reads?.onChange();
           this.network.describer.announce();
@@ -456,47 +456,12 @@ export class Server implements RunningServer {
   }
 
   description(): Description {
-    const { storage } = this.parts;
-    const members = this.variables.members.value;
-    return {
-      id: this.id,
-      incarnation: storage.incarnation,
-      cluster: storage.cluster.value as string,
-      hasLeader: this.variables.leader.value !== nil,
-      index: fieldOf(members, 'index') as number,
-      acceptanceIndex: storage.isLearner.value === true ? undefined : acceptanceOf(members, this.id).index,
-      members: this.located([...serversOf(members).keys()]),
-      etcdUrl: this.etcdUrl,
-      progress: this.checkup.isStalled ? { ...this.progress(), role: 'candidate' } : this.progress(),
-    };
-  }
-
-  private progress(): NonNullable<Description['progress']> {
-    const { state, commitIndex, sm, smDomain } = this.variables;
-    const revision = revisionOf(sm.value);
-    return {
-      version: packageVersion,
-      module: this.spec === shippedSpec ? shippedName : this.spec.mpcalModule.digest,
-      rules: this.parts.rules.name,
-      role: state.value as ServerStatus['role'],
-      isLearner: this.checkup.isLearner,
-      term: Number(this.parts.storage.currentTerm.value),
-      commitIndex: Number(commitIndex.value),
-      keys: asSet(smDomain.value).size,
-      ...(revision === undefined ? {} : { revision }),
-      followers: this.checkup.followers(),
-    };
-  }
-
-  private located(ids: readonly number[]): Description['members'] {
-    return ids.flatMap((id) => {
-      const addresses = this.network.addresses.server(id);
-      return addresses === undefined ? [] : [{ id, ...addresses }];
-    });
+    return describeServer(this.described, this.etcdUrl);
   }
 
   private learn(members: Value): void {
     this.network.addresses.learn(this.contacts.added(members));
+    this.askPeers();
     try {
       this.contacts.remember(members);
     } catch (error) {
@@ -544,25 +509,30 @@ export class Server implements RunningServer {
     // A learner that was accepted no longer needs the servers that it only remembered.
     this.learn(members);
     this.parts.storage.remembered.noteRevision(this.variables.sm.value);
-    this.askLeader();
     this.log.standing();
     this.log.followers(this.checkup.followers());
     if (this.security.review()) this.network.describer.announce();
     this.compaction.observeUsage(this.quota.lastMeasuredBytes);
     if (this.quota.wasFull) this.reportUsage();
     else this.followUsage();
-    const others = this.located(everybody(members, this.contacts.ids).filter((id) => id !== this.id));
+    const others = this.network.addresses.locate(
+      everybody(members, this.contacts.ids).filter((id) => id !== this.id),
+    );
     for (const { id, mailboxAddr } of others)
       if (this.config.servers.get(id)?.mailboxAddr !== mailboxAddr) this.log.unlisted(id, mailboxAddr);
-    if (this.variables.leader.value !== nil || !serversOf(members).has(this.id)) this.waitReport.end();
-    else this.waitReport.wait(new Map(others.map(({ id, mailboxAddr }) => [id, mailboxAddr])), isLearner);
+    if (this.variables.leader.value !== nil || !serversOf(members).has(this.id)) return this.waitReport.end();
+    const addresses = new Map(others.map(({ id, mailboxAddr }) => [id, mailboxAddr]));
+    this.waitReport.wait(addresses, isLearner, this.survivorGuard.removedSurvivor());
   }
 
-  /** A follower's health depends on its leader's description. */
-  private askLeader(): void {
-    const { leader } = this.glance();
-    const canAsk = leader !== null && leader !== this.id && this.network.isCurrent(leader);
-    this.network.addresses.askLeader(canAsk ? leader : undefined);
+  /**
+   * A follower's health depends on its leader's description, and the guards read those of the other members. A server
+   * that may take part in a recovery also needs those of its other contacts.
+   */
+  private askPeers(): void {
+    const mayRecover = this.parts.storage.isLearner.value === true || this.variables.leader.value === nil;
+    const ids = [...serversOf(this.variables.members.value).keys(), ...(mayRecover ? this.contacts.ids : [])];
+    this.network.askServers(ids.filter((id) => id !== this.id));
   }
 
   private reportDrops(): void {

@@ -34,6 +34,7 @@ import { realNoteFiles } from './note-files.ts';
 import type { NoteFiles } from './note-files.ts';
 import { OutdatedNote } from './outdated-note.ts';
 import { Remembered } from './remembered.ts';
+import { RemovalNote } from './removal-note.ts';
 import { marks, RevisionsMark } from './revisions-mark.ts';
 import { ScaleNote } from './scale-note.ts';
 import { StoredRules } from './stored-rules.ts';
@@ -60,6 +61,7 @@ export interface ServerStorage {
   /** Undefined if persistence is off. */
   readonly directory: string | undefined;
   readonly memberNote: MemberNote | undefined;
+  readonly removalNote: RemovalNote | undefined;
   readonly scaleNote: ScaleNote | undefined;
   readonly outdatedNote: OutdatedNote | undefined;
   readonly remembered: Remembered;
@@ -98,6 +100,7 @@ export async function openServerNode(
     node = await open(disk, await hasRecords(disk));
     const exchanges = directory === undefined ? 0 : countExchanges(notes, directory, disk.incarnation);
     const memberNote = directory === undefined ? undefined : new MemberNote(notes, directory);
+    const removalNote = directory === undefined ? undefined : new RemovalNote(notes, directory);
     const revisionsMark = new RevisionsMark(disk, identity);
     const store = node.store as DurableStore;
     const snapshot = newPersistentStructure('snapshot', store, emptySnapshot(config.numServers), {
@@ -119,6 +122,7 @@ export async function openServerNode(
       storage: {
         directory,
         memberNote,
+        removalNote,
         scaleNote,
         outdatedNote,
         remembered,
@@ -170,6 +174,7 @@ async function recover(
     ServerStorage,
     | 'directory'
     | 'memberNote'
+    | 'removalNote'
     | 'scaleNote'
     | 'outdatedNote'
     | 'remembered'

@@ -35,19 +35,33 @@ export class WaitReport {
   /**
    * Call every second otherwise.
    * @param others The addresses of all other servers that may have data.
+   * @param removedSurvivor The server with the latest log, if it is removed and never stands for election.
    */
-  wait(others: ReadonlyMap<number, string>, isLearner: boolean): void {
+  wait(others: ReadonlyMap<number, string>, isLearner: boolean, removedSurvivor: number | undefined): void {
     const { timeout, timeoutOffset } = this.config.leaderElection;
     this.isWaiting = true;
     this.seconds += 1;
     if (1_000 * (this.seconds - 2) < timeout + timeoutOffset) return;
+    const needsAll = isLearner || [...this.heard.values()].includes(true);
+    if (needsAll && removedSurvivor !== undefined) return this.reportRemoved(removedSurvivor);
     const silent = [...others.keys()].filter((id) => !this.heard.has(id));
     if (silent.length === 0) return;
     const names = silent.map((id) => `server ${id} at ${others.get(id)}`).join(', ');
-    const needsAll = isLearner || [...this.heard.values()].includes(true);
     const text = `has no leader, and hears nothing from ${names}. ${this.remedy(silent, needsAll)}`;
+    this.report({ event: 'waiting', silent }, text);
+  }
+
+  private reportRemoved(server: number): void {
+    this.report(
+      { event: 'removedSurvivor', server },
+      `has no leader, because server ${server} has the latest entries, but was removed. ` +
+        'To keep those entries, stop it, delete the file ANCHOR in its directory, and start it again',
+    );
+  }
+
+  private report(fields: object, text: string): void {
     if (text !== this.reported || this.seconds % secondsBetweenReminders === 0)
-      this.logger.warn({ event: 'waiting', silent }, text);
+      this.logger.warn(fields, text);
     this.reported = text;
   }
 

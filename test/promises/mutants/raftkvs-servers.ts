@@ -268,6 +268,67 @@ export const raftkvsServerMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'unknown-survivor-ignored',
+    promise: 'New servers elect no survivor that has never heard of a server in their files.',
+    file: 'systems/raftkvs/server/later-survivor.ts',
+    edit: ['return this.supports(this.describedCandidate(id, log));', 'return true;'],
+    caughtBy: [
+      [
+        'systems/raftkvs/later-survivor.test.ts',
+        'new servers do not elect a survivor that has never heard of an added one',
+      ],
+    ],
+  },
+  {
+    name: 'removals-forgotten',
+    promise:
+      'An emptied server waits for one that was added again, even if a survivor calls that one removed.',
+    file: 'systems/raftkvs/server/contacts.ts',
+    edit: ['if (index === 0) return;', 'if (index >= 0) return;'],
+    caughtBy: [
+      [
+        'systems/raftkvs/later-survivor.test.ts',
+        'emptied servers wait for a survivor that was added again, even if it starts last',
+      ],
+    ],
+  },
+  {
+    name: 'only-voter-never-waits',
+    promise: 'A copy of the only voter waits for a server that was added again.',
+    file: 'systems/raftkvs/server/election-timer.ts',
+    edit: ['hasExpired && !hold.mayStand();', 'false;'],
+    caughtBy: [
+      [
+        'systems/raftkvs/later-survivor.test.ts',
+        'a copy of the only voter waits for a server that was added again',
+      ],
+    ],
+  },
+  {
+    name: 'replaced-majority-serves',
+    promise: 'A majority of replaced directories stops once a server with the later data is up.',
+    file: 'systems/raftkvs/server/incarnation-guard.ts',
+    edit: ['parts.addresses.onNews(() => this.readDescriptions());', ''],
+    caughtBy: [
+      [
+        'systems/raftkvs/incarnation-guard.test.ts',
+        'stops with the rest of its majority, if the survivor starts %s them',
+      ],
+    ],
+  },
+  {
+    name: 'lost-acceptance-stops-server',
+    promise: 'A directory from before a recovery cannot stop the servers that have the later data.',
+    file: 'systems/raftkvs/server/incarnation-guard.ts',
+    edit: [' || !this.isWitness(description)', ''],
+    caughtBy: [
+      [
+        'systems/raftkvs/incarnation-guard.test.ts',
+        'stops no server with its word on an acceptance that the recovery has lost',
+      ],
+    ],
+  },
+  {
     name: 'ready-with-one-way-link',
     promise: 'A follower that its leader does not hear is not ready.',
     file: 'systems/raftkvs/server/address-book.ts',

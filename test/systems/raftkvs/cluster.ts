@@ -99,7 +99,8 @@ export class TestCluster {
 
   /** Deletes the directory of a stopped server, and the notes beside it. */
   replaceDisk(id: number): void {
-    for (const name of [`server-${id}`, `.server-${id}.last`, `.server-${id}.members`])
+    const notes = ['last', 'members', 'removed'].map((kind) => `.server-${id}.${kind}`);
+    for (const name of [`server-${id}`, ...notes])
       rmSync(join(this.config.dataDir, name), { recursive: true });
   }
 

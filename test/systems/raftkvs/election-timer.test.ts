@@ -8,11 +8,9 @@ function twoTimeoutsAfter(loadingMilliseconds: number): number[] {
   const clock = new ManualClock();
   const attempt = { touch: () => true } as unknown as Attempt;
   const config = { leaderElection: { timeout: 100, timeoutOffset: 100 }, appendEntriesSendInterval: 10 };
-  const timer = newLeaderTimeout(config, loadingMilliseconds, {
-    ...nodeEnvironment(),
-    clock,
-    random: () => 0.5,
-  });
+  const environment = { ...nodeEnvironment(), clock, random: () => 0.5 };
+  const noHold = { mayStand: () => true, onChange: () => undefined };
+  const timer = newLeaderTimeout(config, loadingMilliseconds, environment, noHold);
   return [1, 2].map(() => {
     const start = clock.nowMilliseconds();
     for (; timer.read(attempt) === false; timer.abort()) clock.advance(1);

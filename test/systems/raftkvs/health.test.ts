@@ -99,7 +99,7 @@ describe('the log of a server that cannot serve', () => {
       const report = new WaitReport(logger, stubConfig(3));
       report.message(messageOf({ msource: 2, mterm: 1, mlearner }));
       for (let second = 0; second < 9; second += 1)
-        report.wait(new Map<number, string>().set(2, 'b').set(3, 'c'), false);
+        report.wait(new Map<number, string>().set(2, 'b').set(3, 'c'), false, undefined);
       return text();
     };
     expect(textAfter('')).toBe(

@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { asFunction, toValue } from '../../../runtime/index.ts';
 import type { Plain } from '../../../runtime/index.ts';
 import type { RaftkvsConfig, ServerAddresses } from '../../../systems/raftkvs/config/config.ts';
@@ -24,6 +24,17 @@ function inOtherFolder({ config }: TestCluster): RaftkvsConfig {
   return { ...config, dataDir: `${config.dataDir}-other` };
 }
 
+/** Release 0.3.0 stops only when a leader shows it the evidence. So must a server whose inquiries get no answer. */
+function ignoreDescriptions(ids: readonly number[] = [1, 2, 3]): void {
+  const { readDescriptions } = IncarnationGuard.prototype;
+  const spy = vi.spyOn(IncarnationGuard.prototype, 'readDescriptions');
+  spy.mockImplementation(function (this: IncarnationGuard) {
+    const { parts } = this as unknown as { readonly parts: IncarnationGuardParts };
+    if (!ids.includes(parts.id)) readDescriptions.call(this);
+  });
+  onTestFinished(() => spy.mockRestore());
+}
+
 /** Runs server 2 on another `dataDir` until the cluster has accepted that. */
 async function replaceDataDir(cluster: TestCluster): Promise<void> {
   await cluster.stopServer(2);
@@ -33,6 +44,7 @@ async function replaceDataDir(cluster: TestCluster): Promise<void> {
 
 describe('a server that returns to its former dataDir', () => {
   it('elects nobody who lacks a write, stops, and rejoins without its anchor', async (context) => {
+    ignoreDescriptions();
     const cluster = await TestCluster.during(context);
     await replaceDataDir(cluster);
     await cluster.stopServer(3);
@@ -66,6 +78,7 @@ describe('a server that returns to its former dataDir', () => {
   });
 
   it('stops if it is offered a snapshot', async (context) => {
+    ignoreDescriptions();
     const cluster = await TestCluster.during(context);
     await replaceDataDir(cluster);
     const store = await cluster.connect();
@@ -76,6 +89,7 @@ describe('a server that returns to its former dataDir', () => {
   });
 
   it('stops if the entry lies several batches ahead of its log', async (context) => {
+    ignoreDescriptions();
     const cluster = await TestCluster.during(context);
     await cluster.stopServer(2);
     const store = await cluster.connect();
@@ -170,6 +184,7 @@ describe('a directory from before a recovery', () => {
   });
 
   it('is not followed by the survivor if it makes a majority with another', async (context) => {
+    ignoreDescriptions();
     const cluster = await TestCluster.during(context);
     const survivor = (await cluster.leader()).id;
     const lost = [1, 2, 3].filter((id) => id !== survivor);
@@ -186,6 +201,48 @@ describe('a directory from before a recovery', () => {
     for (const id of lost) await cluster.startServer(id, {}, inOtherFolder(cluster));
     await cluster.settled();
     expect([1, 2, 3].map((each) => cluster.statusOf(each).keys)).toEqual([30, 30, 30]);
+  });
+
+  it.for(['before', 'after'])(
+    'stops with the rest of its majority, if the survivor starts %s them',
+    async (order, context) => {
+      const cluster = await TestCluster.during(context);
+      const survivor = (await cluster.leader()).id;
+      const lost = [1, 2, 3].filter((id) => id !== survivor);
+      await afterRecovery(cluster);
+      await cluster.stopServers();
+      if (order === 'before') await cluster.startServer(survivor);
+      const formers = await Promise.all(lost.map((id) => cluster.startServer(id)));
+      if (order === 'after') await cluster.leader().then(() => cluster.startServer(survivor));
+      for (const { failed } of formers)
+        await expect(Promise.race([failed, pause(5_000)])).rejects.toMatchObject(outdated);
+
+      for (const id of lost) await cluster.stopServer(id);
+      for (const id of lost) await cluster.startServer(id, {}, inOtherFolder(cluster));
+      await cluster.settled();
+      expect([1, 2, 3].map((each) => cluster.statusOf(each).keys)).toEqual([30, 30, 30]);
+    },
+  );
+
+  it('stops no server with its word on an acceptance that the recovery has lost', async (context) => {
+    const cluster = await TestCluster.during(context, { servers: 5 });
+    // Servers 1 to 3 accept another directory for server 5, and server 4 misses that.
+    await Promise.all([cluster.stopServer(4), cluster.stopServer(5)]);
+    await cluster.startServer(5, {}, inOtherFolder(cluster));
+    await cluster.settled();
+    await cluster.stopServers();
+    for (const id of [2, 3]) cluster.replaceDisk(id);
+    const kept = [await cluster.startServer(4), await cluster.startServer(5)];
+    for (const id of [2, 3]) await cluster.startServer(id);
+    await cluster.startServer(1, {}, inOtherFolder(cluster));
+    await cluster.settled();
+
+    // The former directory of server 1 meets no leader, so it keeps running.
+    ignoreDescriptions([1]);
+    for (const id of [1, 2, 3]) await cluster.stopServer(id);
+    await pause(5_000);
+    await cluster.startServer(1);
+    await expect(Promise.race([...kept.map(({ failed }) => failed), pause(5_000)])).resolves.toBeUndefined();
   });
 
   it('stops even as a learner if its snapshot has lost entries', async (context) => {
@@ -327,7 +384,8 @@ describe('if the directory "new" was accepted for server 2 at index 5, server 1'
       },
       variables: { members: { value: members }, commitIndex: { value: commitIndex } },
       addresses: {
-        askServers: vi.fn(),
+        askDoubted: vi.fn(),
+        onNews: vi.fn(),
         descriptionOf: () => ({ incarnation: 'old', acceptanceIndex: 0, ...described }),
       },
       logger,

@@ -1,14 +1,20 @@
+import { cpSync, renameSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
 import type { ServerAddresses } from '../../../systems/raftkvs/config/config.ts';
 import { useVirtualTime } from '../../virtual-time.ts';
-import { silentLogger, TestCluster, until } from './cluster.ts';
+import { silentLogger, TestCluster, until, watchedLogger } from './cluster.ts';
 
 useVirtualTime();
 
 const pause = (milliseconds: number): Promise<void> => new Promise((done) => setTimeout(done, milliseconds));
 
-it('a survivor that calls another removed leaves the recovery to it, if that has later writes', async (context) => {
-  const cluster = await TestCluster.during(context, { servers: 5 });
+async function colorIn(cluster: TestCluster, config = cluster.config): Promise<string | undefined> {
+  return (await cluster.connect({ clientIds: [] }, config)).get('color');
+}
+
+/** Server 1 misses that server 5 is added again, and the write that follows. Then all five stop. */
+async function addAgainBehindItsBack(cluster: TestCluster): Promise<void> {
   const store = await cluster.connect({ clientIds: [] });
   await cluster.stopServer(5);
   await store.removeServer(5);
@@ -21,6 +27,11 @@ it('a survivor that calls another removed leaves the recovery to it, if that has
   await store.put('color', 'blue');
   await pause(1_000);
   await cluster.stopServers();
+}
+
+it('a survivor that calls another removed leaves the recovery to it, if that has later writes', async (context) => {
+  const cluster = await TestCluster.during(context, { servers: 5 });
+  await addAgainBehindItsBack(cluster);
   for (const id of [2, 3, 4]) cluster.replaceDisk(id);
 
   // Server 1 hears from server 5. Without it, server 1 would have all the votes that it asks for.
@@ -36,5 +47,109 @@ it('a survivor that calls another removed leaves the recovery to it, if that has
 
   await cluster.startServer(5);
   await cluster.settled();
-  expect(await (await cluster.connect({ clientIds: [] })).get('color')).toBe('blue');
+  expect(await colorIn(cluster)).toBe('blue');
+});
+
+it('emptied servers wait for a survivor that was added again, even if it starts last', async (context) => {
+  const cluster = await TestCluster.during(context, { servers: 5 });
+  await addAgainBehindItsBack(cluster);
+  for (const id of [2, 3, 4]) rmSync(cluster.directoryOf(id), { recursive: true });
+
+  const { logger, warning } = watchedLogger();
+  await cluster.startServer(1);
+  for (const id of [2, 3, 4]) await cluster.startServer(id, { logger });
+  await pause(5_000);
+  expect(cluster.statusOf(1).leader).toBeNull();
+  expect(await warning('awaitsSurvivor')).toMatch(/waits for server 5 at .* Start it/u);
+
+  await cluster.startServer(5);
+  expect(await colorIn(cluster)).toBe('blue');
+});
+
+it('new servers do not elect a survivor that has never heard of an added one', async (context) => {
+  const cluster = await TestCluster.during(context);
+  await cluster.stopServer(3);
+  const grown = await cluster.grow([4]);
+  const store = await cluster.connect({ clientIds: [] }, grown);
+  await store.removeServer(3);
+  await store.put('color', 'blue');
+  await cluster.settled();
+  await cluster.stopServers();
+  for (const id of [1, 2]) cluster.replaceDisk(id);
+
+  await cluster.startServer(3);
+  for (const id of [1, 2]) await cluster.startServer(id, {}, grown);
+  await pause(5_000);
+  expect(cluster.statusOf(3).leader).toBeNull();
+
+  await cluster.startServer(4, {}, grown);
+  expect(await colorIn(cluster, grown)).toBe('blue');
+});
+
+it('a copy of the only voter waits for a server that was added again', async (context) => {
+  const cluster = await TestCluster.during(context, { servers: 2 });
+  const store = await cluster.connect({ clientIds: [] });
+  await store.removeServer(2);
+  await cluster.stopServers();
+  const copy = `${cluster.directoryOf(1)}-copy`;
+  cpSync(cluster.directoryOf(1), copy, { recursive: true });
+  for (const id of [1, 2]) await cluster.startServer(id);
+  await store.addServer(2, cluster.config.servers.get(2) as ServerAddresses);
+  await until('server 2 votes again', () => cluster.statusOf(2).voters.includes(2));
+  await store.put('color', 'blue');
+  await cluster.stopServers();
+  rmSync(cluster.directoryOf(1), { recursive: true });
+  renameSync(copy, cluster.directoryOf(1));
+
+  await cluster.startServer(1);
+  await pause(5_000);
+  expect(cluster.statusOf(1).leader).toBeNull();
+
+  await cluster.startServer(2);
+  expect(await colorIn(cluster)).toBe('blue');
+});
+
+it.for([
+  { servers: 4, lost: [2, 3] },
+  { servers: 2, lost: [] },
+])('a recovery does not wait for the last of $servers servers, which was removed', async (sizes, context) => {
+  const { servers, lost } = sizes;
+  const cluster = await TestCluster.during(context, { servers });
+  const store = await cluster.connect({ clientIds: [] });
+  await store.removeServer(servers);
+  await cluster.stopServer(servers);
+  await store.put('color', 'blue');
+  await cluster.settled();
+  await cluster.stopServers();
+  rmSync(join(cluster.directoryOf(1), 'ANCHOR'));
+  for (const id of lost) cluster.replaceDisk(id);
+
+  for (const id of [1, ...lost]) await cluster.startServer(id);
+  expect(await colorIn(cluster)).toBe('blue');
+});
+
+it('a removed server with the latest writes passes them on, once its anchor is deleted', async (context) => {
+  const cluster = await TestCluster.during(context, { servers: 5 });
+  await cluster.stopServer(1);
+  const { id: removed } = await cluster.leader();
+  const store = await cluster.connect({ clientIds: [] });
+  await store.put('color', 'blue');
+  await store.removeServer(removed);
+  await until('it knows that its removal is committed', () => cluster.statusOf(removed).role !== 'leader');
+  for (const id of [2, 3, 4, 5].filter((one) => one !== removed)) {
+    await cluster.stopServer(id);
+    cluster.replaceDisk(id);
+  }
+
+  const { logger, warning } = watchedLogger();
+  for (const id of [1, 2, 3, 4, 5].filter((one) => one !== removed))
+    await cluster.startServer(id, { logger });
+  expect(await warning('removedSurvivor')).toMatch(
+    new RegExp(`server ${removed} has the latest.*ANCHOR`, 'u'),
+  );
+
+  await cluster.stopServer(removed);
+  rmSync(join(cluster.directoryOf(removed), 'ANCHOR'));
+  await cluster.startServer(removed);
+  expect(await colorIn(cluster)).toBe('blue');
 });

@@ -7,7 +7,10 @@ import type { Connection } from '../../../systems/raftkvs/client/connect.ts';
 import { parseConfig, RaftkvsError, startServer } from '../../../systems/raftkvs/index.ts';
 import type { RaftkvsClient, RaftkvsConfig, RunningServer } from '../../../systems/raftkvs/index.ts';
 import type { Interpose } from '../../../systems/raftkvs/protocol/interpose.ts';
+import { notePath } from '../../../systems/raftkvs/server/note-files.ts';
 import type { ServerStatus } from '../../../systems/raftkvs/server/status.ts';
+import { dataDirectory } from '../../../systems/raftkvs/server/storage.ts';
+import type { Logger } from '../../../systems/shared/log.ts';
 import { play } from '../../simulation/play.ts';
 import { ask, newHistory, randomRequest } from './random-requests.ts';
 import type { Request } from './random-requests.ts';
@@ -24,12 +27,14 @@ export const faults = [
   'fullDisk',
 ] as const;
 
-const logger = pino({ level: 'silent' });
+const silent = pino({ level: 'silent' });
 
 export const addressesOf = (id: number) => ({ mailboxAddr: `server${id}:1`, monitorAddr: `server${id}:2` });
 
 export interface SiteOptions {
   readonly hooks?: { readonly interpose?: Interpose };
+  /** The logger of all servers. Default: a silent one. */
+  readonly logger?: Logger;
   /** Runs first in each life of a server. */
   readonly beforeStart?: () => void;
   /** These servers run from the start, and may be added to the cluster later. */
@@ -45,6 +50,8 @@ export class Site {
   config: RaftkvsConfig;
   /** The longest time that `work` has waited for an answer. */
   longestMilliseconds = 0;
+  /** The servers that start with an earlier file. */
+  readonly outdatedConfigs = new Map<number, RaftkvsConfig>();
   readonly world: World;
   readonly servers = new Map<number, SimulatedNode<RunningServer>>();
   readonly clients: SimulatedNode<RaftkvsClient>[] = [];
@@ -137,10 +144,15 @@ export class Site {
     return (this.lastTask = this.lastTask.then(task));
   }
 
-  /** The steps of "Adding and removing servers" in docs/raftkvs/operations.md. */
-  async add(id: number, operator: SimulatedNode<RaftkvsClient>): Promise<void> {
+  /** Lists a new server in the configuration file, and starts it. */
+  provide(id: number): void {
     this.config = this.configWith([...this.servers.keys(), id].filter((one) => !this.founders.includes(one)));
     this.startServer(id);
+  }
+
+  /** The steps of "Adding and removing servers" in docs/raftkvs/operations.md. */
+  async add(id: number, operator: SimulatedNode<RaftkvsClient>): Promise<void> {
+    this.provide(id);
     let tries = 0;
     await operator.retry(async (store) => {
       const isRepeated = (tries += 1) > 1;
@@ -218,6 +230,13 @@ export class Site {
     if (isWholeDisk) this.notes.get(id)?.clear();
   }
 
+  /** Makes a server a learner at its next start, as a copy of its directory or a missing `ANCHOR` does. */
+  unanchor(id: number): void {
+    const notes = this.notes.get(id) as Map<string, string>;
+    const path = notePath(dataDirectory(this.config, id), 'last');
+    notes.set(path, (notes.get(path) as string).replace(/^\w+/u, 'another'));
+  }
+
   /** Restarts a server with `--trust-data`. */
   async trust(id: number): Promise<void> {
     const { incarnation } = await this.server(id).retry((running) => running.status());
@@ -230,8 +249,9 @@ export class Site {
     const noteFiles = { read: notes.get.bind(notes), write: notes.set.bind(notes) };
     const host = async (): Promise<RunningServer> => {
       this.options.beforeStart?.();
+      const { logger = silent } = this.options;
       const options = { logger, noteFiles, trustData: this.trusted.get(id), ...this.options.hooks };
-      const server = await startServer(this.config, id, options);
+      const server = await startServer(this.outdatedConfigs.get(id) ?? this.config, id, options);
       void server.failed.catch(() => server.stop());
       this.lives.set(id, server);
       return server;

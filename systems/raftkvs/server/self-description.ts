@@ -1,0 +1,69 @@
+/** What a server tells clients and other servers about itself. protocol/descriptions.ts explains the fields. */
+import { asSet, fieldOf } from 'mpcal-ts/runtime';
+import { packageVersion } from '../../shared/version.ts';
+import { shippedSpec } from '../module/compiled-spec.ts';
+import type { CompiledSpec } from '../module/compiled-spec.ts';
+import type { Description } from '../protocol/descriptions.ts';
+import { endOfLog } from '../protocol/log-ends.ts';
+import { everybody, removedIn, serversOf } from '../protocol/members.ts';
+import { shippedName } from '../protocol/rules-names.ts';
+import { nil, revisionOf } from '../protocol/server-variables.ts';
+import type { ServerVariables } from '../protocol/server-variables.ts';
+import { acceptanceOf, bindingAcceptances } from './acceptances.ts';
+import type { AddressBook } from './address-book.ts';
+import type { Health } from './health.ts';
+import type { Rules } from './rules-guard.ts';
+import type { ServerStatus } from './status.ts';
+import type { ServerStorage } from './storage.ts';
+
+export interface DescribedParts {
+  readonly id: number;
+  readonly spec: CompiledSpec;
+  readonly rules: Rules;
+  /** The spec's `Contacts`. */
+  readonly contacts: readonly number[];
+  readonly storage: ServerStorage;
+  readonly variables: ServerVariables;
+  readonly addresses: Pick<AddressBook, 'locate'>;
+  readonly health: Health;
+}
+
+export function describeServer(parts: DescribedParts, etcdUrl: string | undefined): Description {
+  const { id, contacts, storage, variables, addresses, health } = parts;
+  const members = variables.members.value;
+  const progress = progressOf(parts);
+  return {
+    id,
+    incarnation: storage.incarnation,
+    cluster: storage.cluster.value as string,
+    hasLeader: variables.leader.value !== nil,
+    index: fieldOf(members, 'index') as number,
+    acceptanceIndex: storage.isLearner.value === true ? undefined : acceptanceOf(members, id).index,
+    members: addresses.locate([...serversOf(members).keys()]),
+    removed: removedIn(members),
+    electorate: everybody(members, contacts),
+    logEnd: endOfLog(variables.log.value),
+    accepted: bindingAcceptances(members, storage.acceptances.index),
+    etcdUrl,
+    progress: health.isStalled ? { ...progress, role: 'candidate' } : progress,
+  };
+}
+
+/** The part of a description that `/status` has too. */
+export function progressOf(parts: DescribedParts): NonNullable<Description['progress']> {
+  const { spec, rules, storage, health } = parts;
+  const { state, commitIndex, sm, smDomain } = parts.variables;
+  const revision = revisionOf(sm.value);
+  return {
+    version: packageVersion,
+    module: spec === shippedSpec ? shippedName : spec.mpcalModule.digest,
+    rules: rules.name,
+    role: state.value as ServerStatus['role'],
+    isLearner: health.isLearner,
+    term: Number(storage.currentTerm.value),
+    commitIndex: Number(commitIndex.value),
+    keys: asSet(smDomain.value).size,
+    ...(revision === undefined ? {} : { revision }),
+    followers: health.followers(),
+  };
+}
