@@ -1,7 +1,13 @@
-/** Computes the lazy parts of a value whose expression reads a resource. Later, those reads would be outside their step. */
+/**
+ * Computes the lazy parts of a value whose expression reads a resource, while the resource still has the contents that the
+ * expression means. late-reads.ts handles the parts that cannot be computed.
+ */
 import { TlaEvaluationError } from './errors.ts';
+import { TlaFunctionLike } from './functions/function-like.ts';
 import { LazyFunction } from './functions/lazy-function.ts';
 import { DeferredSet } from './sets/deferred-set.ts';
+import { EnumeratedSet } from './sets/enumerated-set.ts';
+import { TlaSet } from './sets/set.ts';
 import type { Value } from './value.ts';
 import { isStackOverflow } from './value.ts';
 
@@ -11,20 +17,28 @@ const MOST_COMPLETED = 1 << 22;
 /** The values that the innermost call of `completed` still has to compute. Undefined outside such a call. */
 let pending: Value[] | undefined;
 
+export interface Completion {
+  readonly value: Value;
+  /** False if the value has a part that could not be computed, and so may read a resource when it is used. */
+  readonly isComplete: boolean;
+}
+
 /**
- * The value of `compute`, after computing all that it has passed to `mayOutlast`. The result itself is not searched for lazy
- * parts, because `Append(log, entry)` must not visit the whole log.
+ * The value of `compute`, after computing all that it has passed to `mayOutlast`. The result itself is searched for lazy
+ * parts only if one of those stays lazy, because `Append(log, entry)` must not visit the whole log.
  */
-export function completed(compute: () => Value): Value {
+export function completed(compute: () => Value): Completion {
   const outer = pending;
   pending = [];
   try {
     const value = compute();
     // A number, a string or a boolean has no parts.
-    if (typeof value !== 'object') return value;
+    if (typeof value !== 'object' || pending.length === 0) return { value, isComplete: true };
+    const computed = new Set<LazyFunction>();
+    let areAllComputed = true;
     // Completing a value may add others.
-    for (const each of pending) complete(each);
-    return value;
+    for (const each of pending) if (!complete(each, computed)) areAllComputed = false;
+    return { value, isComplete: areAllComputed || !hasLazyPart(value, computed) };
   } finally {
     pending = outer;
   }
@@ -36,24 +50,63 @@ export function mayOutlast<T extends Value>(value: T): T {
   return value;
 }
 
-/** A part that cannot be computed stays lazy, so that it fails only if it is used. */
-function complete(value: Value): void {
+/**
+ * Returns false if the value cannot be computed. It then stays lazy, so that it fails only if it is used.
+ * @param computed Receives each lazy function whose values are now all known.
+ */
+function complete(value: Value, computed: Set<LazyFunction>): boolean {
   try {
-    if (value instanceof LazyFunction) completeFunction(value);
-    else if (value instanceof DeferredSet) value.listIfAtMost(MOST_COMPLETED);
+    if (value instanceof LazyFunction) return completeFunction(value, computed);
+    if (value instanceof DeferredSet) value.listIfAtMost(MOST_COMPLETED);
+    return !isLazySet(value);
   } catch (error) {
-    if (!(error instanceof TlaEvaluationError || isStackOverflow(error))) throw error;
+    if (isFailureOfElement(error) || isStackOverflow(error)) return false;
+    throw error;
   }
 }
 
-function completeFunction(lazy: LazyFunction): void {
-  if (lazy.size > MOST_COMPLETED) return;
+function completeFunction(lazy: LazyFunction, computed: Set<LazyFunction>): boolean {
+  if (lazy.size > MOST_COMPLETED) return false;
+  let isComplete = true;
   for (let position = 0; position < lazy.size; position++) {
     try {
       // The rows of a recursive table are lazy too.
-      complete(lazy.valueAt(position));
+      if (!complete(lazy.valueAt(position), computed)) isComplete = false;
     } catch (error) {
-      if (!(error instanceof TlaEvaluationError)) throw error;
+      if (!isFailureOfElement(error)) throw error;
+      isComplete = false;
     }
   }
+  if (isComplete) computed.add(lazy);
+  return isComplete;
+}
+
+/** A map of resources reports a missing index with an error of its own. */
+function isFailureOfElement(error: unknown): boolean {
+  return error instanceof TlaEvaluationError || hasCode(error, 'RESOURCE_INDEX_OUTSIDE_DOMAIN');
+}
+
+/** Recognises an error of a resource, whose class this folder cannot import. */
+export function hasCode(error: unknown, code: string): boolean {
+  return error instanceof Error && 'code' in error && error.code === code;
+}
+
+function isLazySet(value: Value): boolean {
+  return value instanceof TlaSet && (value.isDeferred || value.size === Infinity);
+}
+
+/** Uses no recursion, since a value may be very deep. */
+function hasLazyPart(value: Value, computed: ReadonlySet<LazyFunction>): boolean {
+  const parts = [value];
+  for (let part = parts.pop(); part !== undefined; part = parts.pop()) {
+    if (isLazySet(part) || (part instanceof LazyFunction && !computed.has(part))) return true;
+    if (part instanceof TlaSet) {
+      const isListed = part instanceof EnumeratedSet || part instanceof DeferredSet;
+      for (const inner of isListed ? part.toArray() : part.parts) parts.push(inner);
+    } else if (part instanceof TlaFunctionLike) {
+      for (let position = 0; position < part.size; position++)
+        parts.push(part.keyAt(position), part.valueAt(position));
+    }
+  }
+  return false;
 }

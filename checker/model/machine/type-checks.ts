@@ -14,6 +14,7 @@ import {
   defaultInitValue,
   makeTupleFrom,
 } from '../../../runtime/tla/index.ts';
+import type { ParameterAsBuilt } from '../../../runtime/tla/late-reads.ts';
 import type { Reference, ReferenceMachine } from './reference.ts';
 
 /** The part of `Machine` that the checked accesses use. The generated code of the types uses all of it. */
@@ -104,6 +105,19 @@ export class TypeChecks {
   readNested(name: string, reference: Reference, indices: readonly Value[], site: Site): Value {
     const all = this.setsOf(name, reference, indices, site);
     const value = this.machine.readNested(reference, indices);
+    for (const sets of all) required(sets.reads, value, 'a read of', site);
+    return value;
+  }
+
+  /** Like `readNested`, in a value that may be lazy. */
+  readAsBuilt(
+    name: string,
+    parameter: ParameterAsBuilt<Reference>,
+    indices: readonly Value[],
+    site: Site,
+  ): Value {
+    const all = this.setsOf(name, parameter.reference, indices, site);
+    const value = parameter.read(indices, site);
     for (const sets of all) required(sets.reads, value, 'a read of', site);
     return value;
   }

@@ -38,6 +38,12 @@ export interface FunctionBinding {
 }
 export type Binding = ValueBinding | FunctionBinding;
 
+/** The object through which lazy values read `ref` parameters. It is declared only if something uses it. */
+export interface LateReadsBinding {
+  readonly within: 'section' | 'initial values';
+  isUsed: boolean;
+}
+
 /** The keys of bindings: symbols and temporaries, compared by identity. */
 export type Bindable = object | Temporary;
 
@@ -47,6 +53,10 @@ export class Block {
   statements: Doc[] = [];
   /** The binding of `@`, inside the new value of an EXCEPT. */
   atSign: ValueBinding | undefined;
+  /** The `LateReads` of the enclosing section or initial values. See late-reads.ts. */
+  lateReads: LateReadsBinding | undefined;
+  /** Inside a value that may be lazy, the name of the `ParameterAsBuilt` for each `ref` parameter that it reads. */
+  parametersAsBuilt: ReadonlyMap<object, string> | undefined;
   /** Most blocks declare and bind nothing, so these tables are created at first use. */
   private names: Set<string> | undefined;
   private nextNumbers: Map<string, number> | undefined;
@@ -60,6 +70,8 @@ export class Block {
     this.parent = parent;
     this.isTaken = isTaken ?? parent?.isTaken ?? (() => false);
     this.atSign = parent?.atSign;
+    this.lateReads = parent?.lateReads;
+    this.parametersAsBuilt = parent?.parametersAsBuilt;
     this.used = parent?.used ?? new Set();
   }
 

@@ -160,15 +160,8 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
         return this.name(core, block);
       case 'temporary':
         return this.bound(core.temporary, block, core.temporary.hint);
-      case 'nestedRead': {
-        const resource = this.bound(core.parameter, block, core.parameter.name).doc;
-        const args = [resource, list('[', this.values(core.indices, block), ']')];
-        return atom(
-          module.checked.has(core.parameter)
-            ? checkedCall('readNested', core.parameter, args, core.span, block, module)
-            : callOf(`${block.use('iface')}.readNested`, args),
-        );
-      }
+      case 'nestedRead':
+        return atom(this.nestedRead(core, block));
       case 'apply': {
         const call = fusedApplication(core, this, block) ?? this.calls.apply(core, block);
         const isRecursive = core.operator.kind === 'operator' && core.operator.recursive;
@@ -291,6 +284,22 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
       default:
         return this.bound(symbol, block, symbol.name);
     }
+  }
+
+  /** A read that is part of its expression. In a value that may be lazy, it sees the parameter as it was (late-reads.ts). */
+  private nestedRead({ parameter, indices, span }: Extract<Core, { kind: 'nestedRead' }>, block: Block): Doc {
+    const { module } = this;
+    const keys = list('[', this.values(indices, block), ']');
+    const isChecked = module.checked.has(parameter);
+    const asBuilt = block.parametersAsBuilt?.get(parameter);
+    if (asBuilt !== undefined)
+      return isChecked
+        ? checkedCall('readAsBuilt', parameter, [asBuilt, keys], span, block, module)
+        : callOf(`${asBuilt}.read`, [keys, module.site(span)]);
+    const args = [this.bound(parameter, block, parameter.name).doc, keys];
+    return isChecked
+      ? checkedCall('readNested', parameter, args, span, block, module)
+      : callOf(`${block.use('iface')}.readNested`, args);
   }
 
   /** A name that has a binding in the block. `name` serves only the error message. */

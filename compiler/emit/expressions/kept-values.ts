@@ -13,7 +13,7 @@ import { anyCore, definitionUsedBy, hasNestedRead } from '../../lower/index.ts';
 import type { Block } from './block.ts';
 import { atLeast, level } from './emitted.ts';
 import type { ExpressionEmitting } from './emitted.ts';
-import { lastingValue } from './lazy-values.ts';
+import { lastingValue } from './late-reads.ts';
 import type { Doc } from '../../layout/index.ts';
 import { callOf } from '../../layout/index.ts';
 

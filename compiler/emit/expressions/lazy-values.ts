@@ -4,7 +4,7 @@
  *
  *     plan := Plan(Head(queue)); queue := Tail(queue);
  *
- * So generated code copies the variables that such a body may read, and completes a value whose body may read a resource.
+ * So generated code copies the variables that such a body may read. late-reads.ts handles a body that may read a resource.
  */
 import type { Core, CoreArgument, CoreDefinition, CoreLet, DefinitionSymbol } from '../../lower/index.ts';
 import {
@@ -18,11 +18,11 @@ import {
   propagateReasons,
 } from '../../lower/index.ts';
 import type { Definitions } from '../definitions.ts';
-import type { Doc } from '../../layout/index.ts';
-import { callOf } from '../../layout/index.ts';
-import type { Block } from './block.ts';
-import type { ExpressionEmitting } from './emitted.ts';
+import { standardUsedBy } from './standard-operators.ts';
 import type { Strictness } from './strictness.ts';
+
+/** The standard operators whose result may be a lazy function that calls their operator argument. */
+const lazyOperators: ReadonlySet<string> = new Set(['pointwise', 'pointwiseWith']);
 
 /** Tells which expressions of a module may build a lazy value. */
 export class LazyValues {
@@ -65,17 +65,10 @@ export class LazyValues {
     );
   }
 
-  /** True if the value may still have to read a resource, which no copy can keep as it was. */
+  /** True if the value may still have to read a resource after its expression has been evaluated. */
   mayReadLate(core: Core): boolean {
     return hasNestedRead(core) && anyCore(core, (node) => this.closuresIn(node).some(hasNestedRead));
   }
-}
-
-/** Emits a value that outlives its statement. */
-export function lastingValue(core: Core, emitter: ExpressionEmitting, block: Block): Doc {
-  const { module } = emitter;
-  if (!module.lazyValues.mayReadLate(core)) return emitter.value(core, block);
-  return callOf(module.use('completed'), [emitter.closure([], core, block)]);
 }
 
 /** True for a function of a LET that may be lazy, if the value of the LET may contain it, or a lazy row of it. */
@@ -104,5 +97,6 @@ function buildsLazyValue(core: CoreArgument, builders: ReadonlyMap<DefinitionSym
 
 function isLazyForm(node: CoreArgument): boolean {
   if (node.kind === 'let') return node.definitions.some(({ kind }) => kind === 'function');
+  if (node.kind === 'apply') return lazyOperators.has(standardUsedBy(node)?.function ?? '');
   return node.kind === 'function' || node.kind === 'setFilter';
 }

@@ -16,6 +16,7 @@ import type { CoreArgument, LoweredArchetype, LoweredVariable } from '../../lowe
 import { anyCore, coreNodes } from '../../lower/index.ts';
 import { Block } from '../expressions/block.ts';
 import type { ExpressionEmitter } from '../expressions/expressions.ts';
+import { withLateReads } from '../expressions/late-reads.ts';
 import { keptValue } from '../expressions/kept-values.ts';
 import type { Doc } from '../../layout/index.ts';
 import { blockOf, callOf, list } from '../../layout/index.ts';
@@ -184,7 +185,7 @@ export class AlgorithmEmitter {
   /** `(iface) => { ... }`, which puts initial values into `iface.next`. */
   private initialisation(emitBody: (block: Block) => void): Doc {
     const block = new Block(undefined, this.module.isTaken);
-    emitBody(block);
+    withLateReads('initial values', block, this.module, () => emitBody(block));
     return [`(${block.parameterName('iface')}) => `, blockOf(block.statements)];
   }
 

@@ -27,11 +27,11 @@ import { StaticTypes } from '../expressions/static-types.ts';
 
 /** Names of the runtime that the emitter itself uses. */
 const runtimeValues = [
-  'BLOCKED', 'DONE', 'applyFunction', 'asBoolean', 'asSet', 'bigUnion', 'Bool', 'cartesianProduct', 'choose', 'completed', 'countWhere',
+  'BLOCKED', 'DONE', 'applyFunction', 'asBoolean', 'asSet', 'bigUnion', 'Bool', 'cartesianProduct', 'choose', 'countWhere',
   'defaultInitValue', 'difference', 'differenceWith', 'domain', 'elementAt', 'elementCount', 'elements', 'emptySet', 'emptyTuple', 'environmentVariable', 'equals',
   'evaluatedEarly', 'except', 'exceptPath', 'exists', 'fail', 'failAssertion', 'fieldOf', 'forAll', 'Frame', 'functionSet', 'inDomain',
   'inFiltered', 'inInterval',
-  'intersection', 'lazy', 'makeFunction', 'makeFunctionMany', 'makeRecord', 'makeRecordSet', 'makeRecursiveFunction', 'makeSet', 'mayOutlast',
+  'intersection', 'LateReads', 'lazy', 'makeFunction', 'makeFunctionMany', 'makeRecord', 'makeRecordSet', 'makeRecursiveFunction', 'makeSet', 'mayOutlast',
   'makeTuple', 'memberOf', 'mergeWithPair', 'notEquals', 'notMemberOf', 'powerSet', 'recordMaker', 'recordShape', 'setFilter', 'setMap',
   'setMapMany', 'setOnDemand', 'site', 'Str', 'subsetOf', 'tupleComponents', 'union', 'unionOfMap', 'unionWith',
   'filterWithout', 'makeRestriction', 'narrowChoice', 'timedComparison', 'timedDivision', 'timedExists', 'timedFilter', 'timedForAll',

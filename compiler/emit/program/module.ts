@@ -32,7 +32,7 @@ import { unavailableOperators } from './availability.ts';
 import { Block } from '../expressions/block.ts';
 import { archetypeExpressions, collectDefinitions, expressionsIn } from '../definitions.ts';
 import { ExpressionEmitter } from '../expressions/expressions.ts';
-import { lastingValue } from '../expressions/lazy-values.ts';
+import { lastingValue, withLateReads } from '../expressions/late-reads.ts';
 import { FactoryEmitter, factoryNames } from './factories.ts';
 import { ModelFunctionEmitter } from './model-function.ts';
 import type { Doc } from '../../layout/index.ts';
@@ -465,13 +465,15 @@ class ModuleEmitter {
     };
     body.params.forEach(bindField);
     let choices = 0;
-    for (const variable of body.variables) {
-      if (variable.initial !== undefined) {
-        this.initialise(variable, choices, block);
-        if (variable.initial.relation === '\\in') choices += 1;
+    withLateReads('initial values', block, module, () => {
+      for (const variable of body.variables) {
+        if (variable.initial !== undefined) {
+          this.initialise(variable, choices, block);
+          if (variable.initial.relation === '\\in') choices += 1;
+        }
+        bindField(variable.symbol);
       }
-      bindField(variable.symbol);
-    }
+    });
     return [
       `function ${preAmble}`,
       list(

@@ -14,7 +14,7 @@ import type { ArchetypeParameterSymbol } from '../../resolve/index.ts';
 import type { Span } from '../../source/index.ts';
 import type { Block } from '../expressions/block.ts';
 import type { ExpressionEmitting } from '../expressions/emitted.ts';
-import { lastingValue } from '../expressions/lazy-values.ts';
+import { lastingValue } from '../expressions/late-reads.ts';
 import type { Doc } from '../../layout/index.ts';
 import { blockOf, callOf, list } from '../../layout/index.ts';
 import type { ModuleContext } from './module-context.ts';

@@ -38,7 +38,7 @@ import { checkedCall, checkedValue } from '../types/checked-accesses.ts';
 import { expressionsIn, stepsWithin } from '../definitions.ts';
 import { atLeast, level } from '../expressions/emitted.ts';
 import type { Emitted, ExpressionEmitting } from '../expressions/emitted.ts';
-import { lastingValue } from '../expressions/lazy-values.ts';
+import { expireLateReads, lastingValue, withLateReads } from '../expressions/late-reads.ts';
 import { keptValue } from '../expressions/kept-values.ts';
 import type { Doc } from '../../layout/index.ts';
 import { blockOf, callOf, group, indent, line, list, mark } from '../../layout/index.ts';
@@ -122,7 +122,9 @@ class SectionEmitter implements Caller {
   emit(): Doc {
     const { module, root, section } = this;
     this.loadVariables();
-    this.steps(section.body, root, new Set());
+    withLateReads('section', root, module, () => {
+      this.steps(section.body, root, new Set());
+    });
     const parameter = (name: 'iface' | 'frame', type: string): Doc => [
       root.parameterName(name),
       module.typed ? `: ${type}` : '',
@@ -323,6 +325,7 @@ class SectionEmitter implements Caller {
           this.access('write', step.parameter, step.indices, step.value, block, step.span),
         );
         block.add(unless(call, this.blockedByResource(step.span)));
+        if (step.indices.length > 0) expireLateReads(block);
         assigned.add(step.parameter);
         return;
       }
@@ -600,9 +603,12 @@ class SectionEmitter implements Caller {
     // A copy can keep the old value of a local, but not that of a resource. Even a read may change that, as at a mailbox.
     const mustNotWait = hasNestedRead(value) && (outlivesBody || hasAccess(body));
     const emit = (): Doc => {
-      const compute = module.lazyValues.mayReadLate(value)
-        ? ['() => ', lastingValue(value, emitter, block)]
-        : emitter.closure([], value, block);
+      const inner = new Block(block);
+      const lasting = module.lazyValues.mayReadLate(value) ? lastingValue(value, emitter, inner) : undefined;
+      const compute =
+        lasting === undefined
+          ? emitter.closure([], value, block)
+          : ['() => ', blockOf([...inner.statements, ['return ', lasting, ';']])];
       return callOf(module.use(mustNotWait ? 'evaluatedEarly' : 'lazy'), [compute]);
     };
     const inBody = assignedIn(body);

@@ -371,7 +371,21 @@ export const checkerMutants: readonly CodeMutant[] = [
     name: 'lazy-value-reads-resource-late',
     promise: 'A lazy value reads resources in the statement that builds it.',
     file: 'runtime/tla/completion.ts',
-    edit: ['for (const each of pending) complete(each);', ''],
-    caughtBy: [['compiler/emit/program/lazy-values.test.ts', 'in %s']],
+    edit: ['if (!complete(each, computed))', 'if (each !== undefined)'],
+    caughtBy: [['compiler/emit/program/late-reads.test.ts', 'gives the right result in %s']],
+  },
+  {
+    name: 'infinite-value-keeps-no-copy',
+    promise: 'A lazy value that cannot be computed sees a ref parameter as it was.',
+    file: 'runtime/tla/late-reads.ts',
+    edit: ['if (!isComplete) for', 'if (isComplete) for'],
+    caughtBy: [['compiler/emit/program/late-reads.test.ts', 'sees the parameter as it was in %s']],
+  },
+  {
+    name: 'lazy-value-reads-changed-map',
+    promise: 'A lazy value fails rather than read a map of resources that may have changed.',
+    file: 'runtime/tla/late-reads.ts',
+    edit: ['this.version += 1;', ''],
+    caughtBy: [['compiler/emit/program/late-reads.test.ts', 'fails if it is used after %s']],
   },
 ];

@@ -1,0 +1,92 @@
+/**
+ * A lazy value must see a `ref` parameter as it was when the value was built:
+ *
+ *     with (old = [k \in Nat |-> balance[k]]) { balance[1] := 0; paid := old[1]; }
+ *
+ * The first of these that is possible ensures that:
+ *
+ * 1. The statement computes all elements of the value (completion.ts). That works with every resource.
+ * 2. The statement reads the whole parameter, and the value keeps that *copy*. Values are immutable, so this copies nothing.
+ * 3. A map of resources cannot be read as a whole. The value reads it while it cannot have changed, and fails after that.
+ */
+import { completed, hasCode } from './completion.ts';
+import { fail } from './errors.ts';
+import { applyFunction } from './functions/operators.ts';
+import type { Site } from './site.ts';
+import type { Value } from './value.ts';
+
+/** The `iface` of generated code. A reference is a resource in a program, and a variable in a model. */
+interface Reader<Reference> {
+  readNested(reference: Reference, indices: readonly Value[]): Value;
+}
+
+/** The reads of the lazy values that one attempt builds. Generated code makes one in each section that needs it. */
+export class LateReads<Reference> {
+  readonly reader: Reader<Reference>;
+  /** Increases whenever a map of resources may have changed. */
+  version = 0;
+
+  constructor(reader: Reader<Reference>) {
+    this.reader = reader;
+  }
+
+  /**
+   * A parameter for one expression to read.
+   * @param mayCopy False if a mapping macro may apply to its elements, so that the whole has no meaning.
+   */
+  parameter(reference: Reference, mayCopy = true): ParameterAsBuilt<Reference> {
+    return new ParameterAsBuilt(this, reference, mayCopy);
+  }
+
+  /** The value of an expression that reads `parameters`. It no longer depends on their future. */
+  lasting(parameters: readonly ParameterAsBuilt<Reference>[], compute: () => Value): Value {
+    const { value, isComplete } = completed(compute);
+    if (!isComplete) for (const parameter of parameters) parameter.takeCopy();
+    return value;
+  }
+
+  /** Follows the end of the attempt, and each write to a parameter with indices, since two parameters may share a map. */
+  expire(): void {
+    this.version += 1;
+  }
+}
+
+/** A `ref` parameter, as the lazy values of one expression see it. */
+export class ParameterAsBuilt<Reference> {
+  readonly reference: Reference;
+  readonly #reads: LateReads<Reference>;
+  /** The version of `#reads` at which the expression was evaluated. */
+  readonly #version: number;
+  readonly #mayCopy: boolean;
+  #copy: Value | undefined = undefined;
+
+  constructor(reads: LateReads<Reference>, reference: Reference, mayCopy: boolean) {
+    this.reference = reference;
+    this.#reads = reads;
+    this.#version = reads.version;
+    this.#mayCopy = mayCopy;
+  }
+
+  /** Keeps the whole value of the parameter, if its resource has one. */
+  takeCopy(): void {
+    try {
+      if (this.#mayCopy) this.#copy = this.#reads.reader.readNested(this.reference, []);
+    } catch (error) {
+      if (!hasCode(error, 'RESOURCE_UNSUPPORTED_OPERATION')) throw error;
+    }
+  }
+
+  read(indices: readonly Value[], at: Site): Value {
+    if (this.#copy !== undefined)
+      return indices.reduce((value, index) => applyFunction(value, index, at), this.#copy);
+    if (this.#version === this.#reads.version) return this.#reads.reader.readNested(this.reference, indices);
+    return fail(
+      'late-read',
+      'A lazy function or set reads a ref parameter that may have changed since the value was built. ' +
+        'The value could not be computed in advance, and the parameter cannot be read as a whole.\n' +
+        '  Read the elements that you need into a local first, and build the value from that.',
+      [],
+      at,
+    );
+  }
+}

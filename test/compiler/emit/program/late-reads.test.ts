@@ -1,0 +1,120 @@
+/** A lazy value that cannot be computed in advance still sees a `ref` parameter as it was, or else it fails. */
+import { describe, expect, it } from 'vitest';
+import { newHashMap, newLocalSharedVariable, toValue } from '../../../../runtime/index.ts';
+import type { Resource } from '../../../../runtime/index.ts';
+import { checked } from '../../../checker/checked.ts';
+import { load, outcome, run, spec, typescriptOf } from '../harness.ts';
+
+const tla = String.raw;
+
+const parts = {
+  extends: 'Integers, Sequences, FiniteSets, TLC, Functions',
+  before: tla`Evens == {k \in Nat : k % 2 = 0}`,
+};
+
+/** Each is a value `old`, with an expression that gives 30 if `old` sees `bal[1] = 30`. */
+const lazyValues: readonly (readonly [string, string])[] = [
+  [tla`[k \in Nat |-> bal[k]]`, 'old[1]'],
+  [tla`[k \in 1..5000000 |-> bal[k]]`, 'old[1]'],
+  [tla`{k \in Nat : bal[k] = 30}`, tla`IF 1 \in old THEN 30 ELSE 0`],
+  [tla`{k \in 1..70000 : bal[k] = 30}`, tla`IF 1 \in old THEN 30 ELSE 0`],
+  [tla`LET f[k \in 1..50000] == IF k = 50000 THEN bal[1 + (k % 2)] ELSE f[k + 1] IN f`, 'old[49999]'],
+  [tla`<<[k \in Nat |-> bal[k]]>>`, 'old[1][1]'],
+  [tla`Seq({k \in Nat : bal[k] = 30})`, tla`IF <<1>> \in old THEN 30 ELSE 0`],
+  [tla`[[k \in Nat |-> bal[k]] EXCEPT ![2] = 0]`, 'old[1]'],
+  [tla`LET f[i \in 1..2] == [k \in Nat |-> IF i = 1 THEN bal[k] ELSE f[1][k]] IN f`, 'old[2][1]'],
+  [tla`Pointwise([k \in Nat |-> k], [k \in Nat |-> 0], LAMBDA a, b : bal[a] + b)`, 'old[1]'],
+];
+
+function bank(statements: string, locals = 'kept = 0'): string {
+  return spec(
+    tla`procedure Clear(ref cells[_]) { clear: cells[1] := 0; return; }
+    archetype A(ref bal[_], ref alias[_], ref paid) variables ${locals}; { pay: ${statements} }
+    variables money = <<30, 12>>, payment = 0;
+    process (P = 1) == instance A(ref money[_], ref money[_], ref payment);`,
+    { ...parts, after: 'Paid == pc[1] = "Done" => payment = 30\nUnpaid == payment = 0' },
+  );
+}
+
+const variable = (): Resource => newLocalSharedVariable([30, 12]);
+const map = (): Resource =>
+  newHashMap([
+    [1, newLocalSharedVariable(30)],
+    [2, newLocalSharedVariable(12)],
+  ]);
+
+/** The payment of a program, or its error. */
+async function paymentOf(text: string, money: Resource): Promise<unknown> {
+  const { refs, error } = await run(load(text), 'A', { refs: { bal: money, alias: money, paid: 0 } });
+  return error ?? refs['paid'];
+}
+
+describe('a lazy value that cannot be computed in advance', () => {
+  it.each(lazyValues)('ignores a later write, in a model and in a program: %s', async (value, use) => {
+    const text = bank(`with (old = ${value}) { bal[1] := 0; paid := ${use} }`);
+    expect((await checked(text, 'INVARIANT Unpaid')).result).toBe('invariant');
+    expect((await checked(text, 'INVARIANT Paid')).result).toBe('ok');
+    expect(await paymentOf(text, variable())).toBe(30);
+  });
+
+  it.each([
+    tla`kept := [k \in Nat |-> bal[k]]; alias[1] := 0; paid := kept[1]; kept := 0`,
+    tla`bal[1] := 15; kept := [k \in Nat |-> bal[k]]; bal[1] := 0; paid := 2 * kept[1]; kept := 0`,
+    tla`with (old = [k \in Nat |-> bal[k]]) { bal[1] := 0; if (bal[1] = 0) { paid := old[1] } }`,
+    tla`with (old = [k \in Nat |-> bal[k]], n \in 1..2) { bal[1] := n; await n = 2; paid := old[1] }`,
+    tla`with (old \in {[k \in Nat |-> bal[k]]}) { bal[1] := 0; paid := old[1] }`,
+  ])('sees the parameter as it was in %s', async (statements) => {
+    expect((await checked(bank(statements), 'INVARIANT Paid')).result).toBe('ok');
+    expect(await paymentOf(bank(statements), variable())).toBe(30);
+  });
+
+  it.each([
+    [tla`kept := [k \in Nat |-> bal[k]]; later: paid := kept[1]`, 'kept'],
+    [tla`kept := [k \in Nat |-> bal[k]]; call Clear(ref bal[_]); later: paid := kept[1]`, 'kept'],
+    ['bal[1] := 0; paid := kept[1]', tla`kept = [k \in Nat |-> bal[k]]`],
+    ['paid := 1; paid := kept[30]', tla`kept = [k \in Nat |-> paid + k]`],
+  ])('serves a later section of a program in %s, with %s', async (statements, locals) => {
+    expect(await paymentOf(bank(statements, locals), variable())).toBe(30);
+  });
+
+  it('is tested against the annotation of its parameter', async () => {
+    const text = spec(
+      tla`\* @reads A.bal: 0..20
+      archetype A(ref bal[_], ref paid) { pay: with (old = [k \in Nat |-> bal[k]]) { bal[1] := 0; paid := old[1] } }
+      variables money = <<30, 12>>, payment = 0;
+      process (P = 1) == instance A(ref money[_], ref payment);`,
+    );
+    expect(JSON.stringify(await checked(text, ''))).toContain('a read of');
+  });
+});
+
+describe('a lazy value that reads a map of resources', () => {
+  it.each([
+    tla`with (old = [k \in Nat |-> bal[k]]) { paid := 1; paid := old[1]; bal[1] := 0 }`,
+    tla`bal[2] := 0; kept := [k \in Nat |-> bal[k]]; bal[2] := kept[1]; paid := bal[2]`,
+    tla`kept := LET f[k \in 1..3] == IF k = 0 THEN f[1] ELSE bal[k] IN f; bal[1] := 0; later: paid := kept[1]`,
+  ])('gives the right result in %s', async (statements) => {
+    expect(await paymentOf(bank(statements), map())).toBe(30);
+  });
+
+  it.each(['bal[1] := 0;', 'alias[1] := 0;', 'later:'])('fails if it is used after %s', async (between) => {
+    const text = bank(tla`kept := [k \in Nat |-> bal[k]]; ${between} paid := kept[1]`);
+    expect(await paymentOf(text, map())).toMatchObject({
+      cause: {
+        code: 'late-read',
+        site: { text: 'bal[k]' },
+        message: expect.stringContaining('into a local'),
+      },
+    });
+  });
+});
+
+it('a value without lazy parts reads only its own elements, though it uses an infinite set', async () => {
+  const block = tla`archetype A(ref bal[_], ref out) { a: out := {k \in 1..2 : bal[k] \in Evens} }`;
+  const bal = Object.assign(variable(), { read: () => expect.unreachable('the whole variable was read') });
+  expect(await outcome(block, { ...parts, refs: { bal } })).toEqual(toValue(new Set([1, 2])));
+});
+
+it('a section without a lazy value has no code for late reads', () => {
+  expect(typescriptOf(bank(tla`bal[1] := 0; await \E k \in 1..2 : bal[k] > 0`))).not.toContain('LateReads');
+});
