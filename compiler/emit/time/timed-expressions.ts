@@ -186,6 +186,8 @@ export class TimedExpressions {
     // A value with a rate is an integer at all times.
     if (kindOfSet === 'Int') return { core, growth: typeof parts[0] === 'string' ? growth : 'none' };
     if (kindOfSet !== 'interval') return { core, growth };
+    // The comparisons repeat the operands, and a repeated read may take another message.
+    if (this.hasLazyReads || hasNestedRead(original)) return { core, growth };
     const inside = asComparisons(element, set, span);
     return this.analyse(
       operator === '\\in' ? inside : { kind: 'primitive', operator: '~', args: [inside], span },
@@ -280,8 +282,8 @@ export class TimedExpressions {
 }
 
 /**
- * `x \in a..b` as `x \in Int /\ a <= x /\ x <= b`. The first conjunct is for a source that is no clock: its value may be a
- * model value, which is in no interval, but cannot be compared.
+ * `x \in a..b` as `a <= b /\ x \in Int /\ a <= x /\ x <= b`. The first two conjuncts protect the others from an `x` that is
+ * no integer. An empty interval may be tested for any value, and any interval for a model value.
  */
 function asComparisons(element: Core, interval: CoreApply, span: Span): Core {
   const [low, high] = interval.args as readonly [Core, Core];
@@ -292,6 +294,7 @@ function asComparisons(element: Core, interval: CoreApply, span: Span): Core {
     span,
   });
   const conjuncts: readonly Core[] = [
+    standard('Naturals', '<=', [low, high]),
     { kind: 'primitive', operator: '\\in', args: [element, standard('Integers', 'Int', [])], span },
     standard('Naturals', '<=', [low, element]),
     standard('Naturals', '<=', [element, high]),

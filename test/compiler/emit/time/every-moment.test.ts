@@ -35,6 +35,8 @@ const bounded = [
   'await clock \\div 20 >= 2 \\/ clock \\div 3 >= 4;',
   'await clock \\notin 5..d;',
   'await d \\in clock..2 * clock;',
+  'await d \\in (20 - clock)..clock;',
+  'await d \\in (clock \\div 5)..(clock \\div 2);',
   'await (IF d > 0 THEN 3 * clock ELSE clock) >= d;',
   'await (IF d > 0 THEN d - clock ELSE clock) < 2;',
   'await (CASE d = 0 -> 0 [] OTHER -> 2 * clock) >= d;',

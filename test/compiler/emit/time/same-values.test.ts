@@ -7,7 +7,7 @@ import { Random } from '../../../../checker/model/index.ts';
 import * as rt from '../../../../runtime/index.ts';
 import { ManualClock } from '../../../../runtime/testing/index.ts';
 import { sized } from '../../../bulk.ts';
-import { load, run, spec } from '../harness.ts';
+import { load, outcome, run, spec } from '../harness.ts';
 
 const tla = String.raw;
 
@@ -135,6 +135,25 @@ describe('a parameter that may be a clock changes no value', () => {
     const tests = tla`<<TIME \in 1..3, TIME \notin 1..3, Within(TIME, 0)>>`;
     const nil = rt.modelValue('Nil');
     expect(await valuesOf(tests, 'source', nil)).toBe(await valuesOf(tests, 'copy', nil));
+  });
+
+  it.each([
+    tla`<<"a" \notin 1..TIME, "a" \in 1..TIME, <<1>> \in (TIME + 1)..0, Nil \in 1..TIME>>`,
+    tla`\A x \in {"a", "b"} : x \notin 1..TIME`,
+  ])('of %s, whose intervals are empty', async (tests) => {
+    const plain = await valuesOf(tests, 'copy', 0);
+    expect(await valuesOf(tests, 'source', 0)).toBe(plain);
+    expect(await valuesOf(tests, 'source', clockAt(0))).toBe(plain);
+  });
+
+  it('of a test for an interval, if its operand takes a message', async () => {
+    const inbox = rt.newInputChannel();
+    for (const message of [2, 7, 8, 9]) inbox.push(message);
+    const block = tla`archetype A(ref inbox[_], ref limit, ref out) {
+      a: await \E i \in {0} : inbox[i] \in 1..limit;
+      b: out := inbox[0];
+    }`;
+    expect(await outcome(block, { refs: { inbox: rt.newHashMap([[0, inbox]]), limit: 100 } })).toBe(7);
   });
 
   it('of a deep tail recursion', async () => {
