@@ -135,3 +135,8 @@ export function changedIn({ sections }: LoweredArchetype): ReadonlySet<object> {
 export function hasInitialReads({ variables }: Pick<LoweredArchetype, 'variables'>): boolean {
   return variables.some(({ initial }) => initial && hasNestedRead(initial.value));
 }
+
+/** True if a local is declared with `\in`. A call of such a procedure chooses its value, and blocks if the set is empty. */
+export function hasInitialChoices({ variables }: Pick<LoweredArchetype, 'variables'>): boolean {
+  return variables.some(({ initial }) => initial?.relation === '\\in');
+}

@@ -95,22 +95,9 @@ export function missingFromRuntime(core: CoreArgument): Obstacle | undefined {
 
 /** Reports the constructs in an archetype or procedure that cannot run. */
 export function unsupportedInBody(body: LoweredArchetype, unavailable: Unavailable): readonly Diagnostic[] {
-  const diagnostics = bodyExpressions(body.variables, body.sections)
+  return bodyExpressions(body.variables, body.sections)
     .filter((core) => anyCore(core, (node) => bodyObstacle(node, unavailable) !== undefined))
     .flatMap((core) => unsupported(core, unavailable));
-  if (body.kind === 'archetype') return diagnostics;
-  const choosing = body.variables.filter(({ initial }) => initial?.relation === '\\in');
-  return [
-    ...diagnostics,
-    ...choosing.map(({ symbol }) =>
-      errorAt(
-        'MP801',
-        symbol.span ?? body.span,
-        `The variable ${symbol.name} of procedure ${body.name} is initialised with \\in.`,
-        { hint: 'Initialise it with =, and choose the value in a `with` statement.' },
-      ),
-    ),
-  ];
 }
 
 /** Reports why a constant expression cannot be compiled. Unbounded quantifiers fail only when evaluated, as in TLC. */

@@ -26,11 +26,17 @@ import type {
   LoweredVariable,
   Section,
 } from '../../lower/index.ts';
-import { definitionChildren, hasNestedRead } from '../../lower/index.ts';
+import { definitionChildren } from '../../lower/index.ts';
 import type { ConstantSymbol, VariableSymbol } from '../../resolve/index.ts';
 import { unavailableOperators } from './availability.ts';
 import { Block } from '../expressions/block.ts';
-import { archetypeExpressions, collectDefinitions, expressionsIn } from '../definitions.ts';
+import {
+  archetypeExpressions,
+  collectDefinitions,
+  expressionsIn,
+  hasInitialChoices,
+  hasInitialReads,
+} from '../definitions.ts';
 import { ExpressionEmitter } from '../expressions/expressions.ts';
 import { lastingValue, withLateReads } from '../expressions/late-reads.ts';
 import { FactoryEmitter, factoryNames } from './factories.ts';
@@ -422,9 +428,8 @@ class ModuleEmitter {
     return {
       frameClass: names.frameClass,
       preAmble: names.preAmble,
-      readsInPreAmble: names.body.variables.some(
-        ({ initial }) => initial !== undefined && hasNestedRead(initial.value),
-      ),
+      readsInPreAmble: hasInitialReads(names.body),
+      choosesInPreAmble: hasInitialChoices(names.body),
       params: names.body.params,
       entry: names.sectionNames[0] ?? '',
     };
@@ -446,7 +451,10 @@ class ModuleEmitter {
     return [`class ${frameClass} extends ${module.use('Frame')} `, blockOf(fields)];
   }
 
-  /** The function that gives a new frame's variables their initial values. Each may read the variables before it. */
+  /**
+   * The function that gives a new frame's variables their initial values. Each may read the variables before it. If a
+   * procedure chooses one, the function returns false for an empty set, and the call then blocks.
+   */
   private preAmble({ body, frameClass, preAmble }: BodyNames): Doc | undefined {
     if (preAmble === undefined) return undefined;
     const { module } = this;
@@ -468,12 +476,14 @@ class ModuleEmitter {
     withLateReads('initial values', block, module, () => {
       for (const variable of body.variables) {
         if (variable.initial !== undefined) {
-          this.initialise(variable, choices, block);
+          this.initialise(body, variable, choices, block);
           if (variable.initial.relation === '\\in') choices += 1;
         }
         bindField(variable.symbol);
       }
     });
+    const mayBlock = body.kind === 'procedure' && hasInitialChoices(body);
+    if (mayBlock) block.add('return true;');
     return [
       `function ${preAmble}`,
       list(
@@ -481,7 +491,7 @@ class ModuleEmitter {
         [`${block.parameterName('iface')}: ${module.useType('ArchetypeInterface')}`, `frame: ${frameClass}`],
         ')',
       ),
-      ': void ',
+      mayBlock ? ': boolean ' : ': void ',
       blockOf(block.statements),
     ];
   }
@@ -489,7 +499,7 @@ class ModuleEmitter {
   /**
    * Assigns an initial value. `x \in S` is a choice like that of a `with`, and `choice` is its number in the preamble.
    */
-  private initialise(variable: LoweredVariable, choice: number, block: Block): void {
+  private initialise(body: LoweredArchetype, variable: LoweredVariable, choice: number, block: Block): void {
     const { module } = this;
     const { symbol, initial } = variable;
     if (initial === undefined) return;
@@ -505,13 +515,16 @@ class ModuleEmitter {
     const count = block.declare(`${symbol.name}_count`);
     block.add([`const ${set} = `, value, ';']);
     block.add([`const ${count} = `, callOf(module.use('elementCount'), [set, site]), ';']);
-    const failure = callOf(module.use('fail'), [
-      quote('empty-initial-set'),
-      quote(`${symbol.name} has no initial value: its set is empty`),
-      '[]',
-      site,
-    ]);
-    block.add([`if (${count} === 0) `, failure, ';']);
+    const ifEmpty =
+      body.kind === 'procedure'
+        ? 'return false'
+        : callOf(module.use('fail'), [
+            quote('empty-initial-set'),
+            quote(`${symbol.name} has no initial value: its set is empty`),
+            '[]',
+            site,
+          ]);
+    block.add([`if (${count} === 0) `, ifEmpty, ';']);
     const choose = `${block.use('iface')}.choose(${choice}, ${count})`;
     block.add(mark(span, [`${field} = `, callOf(module.use('elementAt'), [set, choose, site]), ';']));
   }

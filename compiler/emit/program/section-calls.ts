@@ -113,7 +113,7 @@ function callArgument(
 
 /**
  * Initialises the callee. Initial values may read the caller's variables through references, so those are stored first.
- * If a read blocks, the section is abandoned and must restore them.
+ * If a read blocks, or a set to choose from is empty, the section is abandoned and must restore them.
  */
 function preAmble(
   caller: Caller,
@@ -122,19 +122,19 @@ function preAmble(
   assigned: Set<StateSymbol>,
   block: Block,
 ): void {
-  const iface = block.use('iface');
+  const { readsInPreAmble, choosesInPreAmble } = procedure;
   const changed = [...caller.locals].filter(([symbol]) => assigned.has(symbol));
-  const call = `${procedure.preAmble ?? ''}(${iface}, ${callee});`;
-  if (!procedure.readsInPreAmble || changed.length === 0) {
-    caller.store(assigned, block);
-    block.add(call);
-    return;
-  }
-  const saved = changed.map(([symbol, local]) => {
+  const restorations = (readsInPreAmble || choosesInPreAmble ? changed : []).map(([symbol, local]) => {
     const name = block.declare(`${local}_before`);
     block.add(`const ${name} = ${caller.field(symbol)};`);
     return `${caller.field(symbol)} = ${name};`;
   });
   caller.store(assigned, block);
-  block.add(['try ', blockOf([call]), ' catch (error) ', blockOf([...saved, 'throw error;'])]);
+  const call = `${procedure.preAmble ?? ''}(${block.use('iface')}, ${callee})`;
+  const statement: Doc = choosesInPreAmble
+    ? [`if (!${call}) `, blockOf([...restorations, `return ${caller.module.use('BLOCKED')};`])]
+    : `${call};`;
+  if (restorations.length === 0) block.add(statement);
+  else
+    block.add(['try ', blockOf([statement]), ' catch (error) ', blockOf([...restorations, 'throw error;'])]);
 }

@@ -21,6 +21,8 @@ export interface ProcedureNames {
   readonly preAmble: string | undefined;
   /** True if an initial value reads a resource, so that the preamble can block. */
   readonly readsInPreAmble: boolean;
+  /** True if the preamble chooses a value. It then returns false if the set is empty. */
+  readonly choosesInPreAmble: boolean;
   readonly params: readonly ArchetypeParameterSymbol[];
   /** The name of the function of its first section. */
   readonly entry: string;

@@ -16,7 +16,13 @@
 import type { ArchetypeParameterSymbol } from '../../resolve/index.ts';
 import type { Core, CoreDefinition, LoweredArchetype, ReadStep, Section, Step } from '../../lower/index.ts';
 import { endsPath, hasNestedRead } from '../../lower/index.ts';
-import { bodyExpressions, collectDefinitions, expressionsIn, stepsWithin } from '../definitions.ts';
+import {
+  collectDefinitions,
+  expressionsIn,
+  hasInitialChoices,
+  hasInitialReads,
+  stepsWithin,
+} from '../definitions.ts';
 import { hasEffects, impureDefinitions } from '../impurity.ts';
 import { ofClock, oneOf, Quotients } from './growth.ts';
 import type { Growth } from './growth.ts';
@@ -42,10 +48,8 @@ export function timedSections(
 ): ReadonlyMap<Section, TimedSection> {
   const definitions = collectDefinitions(topLevel, []);
   const impure = impureDefinitions(definitions);
-  const readingProcedures = new Set(
-    bodies
-      .filter(({ variables }) => bodyExpressions(variables, []).some(hasNestedRead))
-      .map(({ name }) => name),
+  const blockingProcedures = new Set(
+    bodies.filter((body) => hasInitialReads(body) || hasInitialChoices(body)).map(({ name }) => name),
   );
   const found = new Map<Section, TimedSection>();
   for (const { sections } of bodies) {
@@ -67,7 +71,7 @@ export function timedSections(
         const marker = (marksLoops: boolean): TimedSteps =>
           new TimedSteps(
             source,
-            readingProcedures,
+            blockingProcedures,
             new TimedExpressions(source, definitions, quotients, marksLoops),
           );
         let marked: readonly Step[] = body;
@@ -117,12 +121,12 @@ const blocking: ReadonlySet<Step['kind']> = new Set(['read', 'write', 'await', '
 /**
  * True if the step, or a step inside it, can block.
  *
- * @param readingProcedures The procedures whose initial values read a resource.
+ * @param blockingProcedures The procedures whose initial values read a resource, or choose from a set.
  */
-function mayBlock(outer: Step, readingProcedures: ReadonlySet<string>): boolean {
+function mayBlock(outer: Step, blockingProcedures: ReadonlySet<string>): boolean {
   return (
     stepsWithin([outer]).some(
-      (step) => blocking.has(step.kind) || (step.kind === 'call' && readingProcedures.has(step.procedure)),
+      (step) => blocking.has(step.kind) || (step.kind === 'call' && blockingProcedures.has(step.procedure)),
     ) || expressionsIn([outer]).some(hasNestedRead)
   );
 }
@@ -130,15 +134,15 @@ function mayBlock(outer: Step, readingProcedures: ReadonlySet<string>): boolean 
 /** Follows one parameter along all paths of a section. */
 class TimedSteps {
   private readonly source: ArchetypeParameterSymbol;
-  private readonly readingProcedures: ReadonlySet<string>;
+  private readonly blockingProcedures: ReadonlySet<string>;
   readonly values: TimedExpressions;
 
   constructor(
     source: ArchetypeParameterSymbol,
-    readingProcedures: ReadonlySet<string>,
+    blockingProcedures: ReadonlySet<string>,
     values: TimedExpressions,
   ) {
-    this.readingProcedures = readingProcedures;
+    this.blockingProcedures = blockingProcedures;
     this.source = source;
     this.values = values;
   }
@@ -156,7 +160,7 @@ class TimedSteps {
     const continues = blocksAfter && !endsPath(steps);
     const last = continues
       ? steps.length
-      : steps.findLastIndex((step) => mayBlock(step, this.readingProcedures));
+      : steps.findLastIndex((step) => mayBlock(step, this.blockingProcedures));
     return steps.map((step, position) =>
       position > last || this.values.obstacle !== undefined ? step : this.step(step, position < last),
     );
@@ -210,7 +214,7 @@ class TimedSteps {
         return { ...guarded, set: chosen, body: this.steps(step.body, blocksAfter) };
       }
       case 'call':
-        // The initial values of a procedure may read with its arguments as indices.
+        // The initial values of a procedure may use its arguments, as indices or in a set to choose from.
         return {
           ...step,
           args: step.args.map((each) =>
