@@ -23,8 +23,10 @@ interface Reader<Reference> {
 /** The reads of the lazy values that one attempt builds. Generated code makes one in each section that needs it. */
 export class LateReads<Reference> {
   readonly reader: Reader<Reference>;
-  /** Increases whenever a map of resources may have changed. */
-  version = 0;
+  /** Counts the events that may have changed a variable. Two parameters may share one, so any write counts. */
+  variableVersion = 0;
+  /** The same for a map of resources, which only a write with indices can change. */
+  mapVersion = 0;
 
   constructor(reader: Reader<Reference>) {
     this.reader = reader;
@@ -45,9 +47,15 @@ export class LateReads<Reference> {
     return value;
   }
 
-  /** Follows the end of the attempt, and each write to a parameter with indices, since two parameters may share a map. */
+  /** Follows a write to a parameter without indices. */
+  expireVariables(): void {
+    this.variableVersion += 1;
+  }
+
+  /** Follows any other write, and the end of the attempt. */
   expire(): void {
-    this.version += 1;
+    this.variableVersion += 1;
+    this.mapVersion += 1;
   }
 }
 
@@ -55,15 +63,17 @@ export class LateReads<Reference> {
 export class ParameterAsBuilt<Reference> {
   readonly reference: Reference;
   readonly #reads: LateReads<Reference>;
-  /** The version of `#reads` at which the expression was evaluated. */
-  readonly #version: number;
+  /** The versions of `#reads` at which the expression was evaluated. */
+  readonly #variableVersion: number;
+  readonly #mapVersion: number;
   readonly #mayCopy: boolean;
   #copy: Value | undefined = undefined;
 
   constructor(reads: LateReads<Reference>, reference: Reference, mayCopy: boolean) {
     this.reference = reference;
     this.#reads = reads;
-    this.#version = reads.version;
+    this.#variableVersion = reads.variableVersion;
+    this.#mapVersion = reads.mapVersion;
     this.#mayCopy = mayCopy;
   }
 
@@ -76,10 +86,12 @@ export class ParameterAsBuilt<Reference> {
     }
   }
 
+  /** Prefers the resource to the copy. Validation then sees the same reads in the model as in a program with a map. */
   read(indices: readonly Value[], at: Site): Value {
-    if (this.#copy !== undefined)
+    const { reader, variableVersion, mapVersion } = this.#reads;
+    if (this.#copy !== undefined && this.#variableVersion !== variableVersion)
       return indices.reduce((value, index) => applyFunction(value, index, at), this.#copy);
-    if (this.#version === this.#reads.version) return this.#reads.reader.readNested(this.reference, indices);
+    if (this.#mapVersion === mapVersion) return reader.readNested(this.reference, indices);
     return fail(
       'late-read',
       'A lazy function or set reads a ref parameter that may have changed since the value was built. ' +

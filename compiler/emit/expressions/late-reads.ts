@@ -41,9 +41,10 @@ export function withLateReads(
   block.add(['try ', blockOf(statements), ' finally ', blockOf([`${readsName}.expire();`])]);
 }
 
-/** Follows a write to a parameter with indices. It emits nothing unless an earlier statement may have built a lazy value. */
-export function expireLateReads(block: Block): void {
-  if (block.lateReads?.isUsed === true) block.add(`${readsName}.expire();`);
+/** Follows a write. It emits nothing unless the statements so far may have built a lazy value. */
+export function expireLateReads(hasIndices: boolean, block: Block): void {
+  if (block.lateReads?.isUsed === true)
+    block.add(`${readsName}.${hasIndices ? 'expire' : 'expireVariables'}();`);
 }
 
 /** Emits a value that outlives its statement. */

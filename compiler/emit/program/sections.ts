@@ -325,7 +325,7 @@ class SectionEmitter implements Caller {
           this.access('write', step.parameter, step.indices, step.value, block, step.span),
         );
         block.add(unless(call, this.blockedByResource(step.span)));
-        if (step.indices.length > 0) expireLateReads(block);
+        expireLateReads(step.indices.length > 0, block);
         assigned.add(step.parameter);
         return;
       }

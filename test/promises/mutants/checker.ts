@@ -385,7 +385,7 @@ export const checkerMutants: readonly CodeMutant[] = [
     name: 'lazy-value-reads-changed-map',
     promise: 'A lazy value fails rather than read a map of resources that may have changed.',
     file: 'runtime/tla/late-reads.ts',
-    edit: ['this.version += 1;', ''],
+    edit: ['this.mapVersion += 1;', ''],
     caughtBy: [['compiler/emit/program/late-reads.test.ts', 'fails if it is used after %s']],
   },
 ];

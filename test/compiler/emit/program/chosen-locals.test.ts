@@ -42,7 +42,8 @@ it('a call whose set depends on the time goes ahead once the set has an element'
   const variables = { other: newLocalSharedVariable(0), many: newLocalSharedVariable([0]) };
   const context = stage.start(archetype!, variables);
   await stage.environment.runUntilIdle();
+  stage.runUntil(20, 1);
   expect(context.currentLabel).toBe('A0.wait');
-  for (let now = 0; now < 25; now += 1) await stage.environment.advance(1);
+  stage.runUntil(21);
   expect(context.currentLabel).toBeUndefined();
 });

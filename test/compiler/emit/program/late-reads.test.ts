@@ -77,6 +77,19 @@ describe('a lazy value that cannot be computed in advance', () => {
     expect(await paymentOf(bank(statements, locals), variable())).toBe(30);
   });
 
+  it('ignores a write to the whole variable through another parameter', async () => {
+    const text = spec(
+      tla`archetype A(ref bal[_], ref alias, ref paid) {
+        pay: with (old = [k \in Nat |-> bal[k]]) { alias := <<0, 0>>; paid := old[1] }
+      }
+      variables money = <<30, 12>>, payment = 0;
+      process (P = 1) == instance A(ref money[_], ref money, ref payment);`,
+      { after: 'Paid == pc[1] = "Done" => payment = 30' },
+    );
+    expect((await checked(text, 'INVARIANT Paid')).result).toBe('ok');
+    expect(await paymentOf(text, variable())).toBe(30);
+  });
+
   it('is tested against the annotation of its parameter', async () => {
     const text = spec(
       tla`\* @reads A.bal: 0..20
