@@ -7,10 +7,11 @@ import { changesBetween } from './functions/function-changes.ts';
 import { EAGER_DOMAIN_LIMIT, makeFunction } from './functions/function-literals.ts';
 import { ARRAY_LIMIT, TlaFunction } from './functions/function.ts';
 import { isCutFrom } from './sets/cuts.ts';
+import { isCostly } from './sets/deferred-set.ts';
 import { EnumeratedSet } from './sets/enumerated-set.ts';
 import { IntervalSet } from './sets/interval.ts';
 import { MERGE_FACTOR, difference, setFilter } from './sets/operators.ts';
-import type { TlaSet } from './sets/set.ts';
+import { TlaSet } from './sets/set.ts';
 import type { Site } from './site.ts';
 import type { TreeNode } from './sorted-tree.ts';
 import { cutKeys, cutRange, rankIn } from './tree-cuts.ts';
@@ -60,7 +61,8 @@ export function filterWithout(
   at?: Site,
 ): TlaSet {
   try {
-    const others = isLarge(set) ? excluded() : undefined;
+    // A loop would otherwise nest one deferred filter in another.
+    const others = isLarge(set) || (set instanceof TlaSet && isCostly(set)) ? excluded() : undefined;
     if (others instanceof EnumeratedSet) return difference(set, others, at);
   } catch (error) {
     if (!(error instanceof TlaEvaluationError)) throw error;

@@ -7,10 +7,10 @@ import { TlaRecord } from './record.ts';
 import type { TlaSet } from '../sets/set.ts';
 import type { Site } from '../site.ts';
 import type { Tree } from '../sorted-tree.ts';
-import { insertKey, lookUp } from '../sorted-tree.ts';
+import { insertKey, lookUp, replaceValue } from '../sorted-tree.ts';
 import { TlaTuple } from './tuple.ts';
 import type { Lane, Value } from '../value.ts';
-import { Kind, sameValue } from '../value.ts';
+import { Kind } from '../value.ts';
 
 let created = 0;
 
@@ -27,6 +27,8 @@ export class LazyFunction extends TlaFunctionLike {
   #knownAtObjects: Tree;
   #evaluated: TlaFunctionLike | null;
   readonly #site: Site | undefined;
+  /** Set if EXCEPT has built it from an infinite function. One table has all changes, so that a loop builds no chain. */
+  #update: { readonly original: LazyFunction; readonly changes: Tree } | undefined;
 
   constructor(domainSet: TlaSet, body: (self: LazyFunction) => (x: Value) => Value, at?: Site) {
     super(Kind.LazyFunction);
@@ -106,7 +108,11 @@ export class LazyFunction extends TlaFunctionLike {
     if (evaluated instanceof TlaTuple) return evaluated.with((key as number) - 1, value);
     if (evaluated instanceof TlaRecord) return evaluated.with(evaluated.shape.indexOf(key as string), value);
     if (evaluated instanceof TlaFunction) return evaluated.with(key, value);
-    return new LazyFunction(this.domainSet, () => (x) => (sameValue(x, key) ? value : this.compute(x)), at);
+    const { original, changes } = this.#update ?? { original: this, changes: null };
+    const all = (changes && replaceValue(changes, key, value)) ?? insertKey(changes, key, value);
+    const updated = new LazyFunction(this.domainSet, () => (x) => lookUp(all, x) ?? original.compute(x), at);
+    updated.#update = { original, changes: all };
+    return updated;
   }
 
   override evaluated(): TlaFunctionLike {

@@ -8,7 +8,7 @@ import { Kind } from '../value.ts';
 /** Combining or filtering a larger set is deferred until something needs more than a membership test. */
 const DEFERRED_ABOVE = 1 << 16;
 
-/** A loop such as `free := free \ {n}` defers one set on top of another. A much longer chain would overflow the stack. */
+/** A loop that filters a large set again and again defers one set on top of another. A much longer chain would overflow the stack. */
 const MOST_LEVELS = 256;
 /** Such a chain is listed, unless that would take too much time and memory. */
 const MOST_LISTED_IN_CHAIN = 1 << 20;

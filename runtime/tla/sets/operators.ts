@@ -3,6 +3,7 @@ import { mayOutlast } from '../completion.ts';
 import { noteCombinations, noteEnumeration } from '../enumeration-meter.ts';
 import { cutOut } from './cuts.ts';
 import { ComposedSet, DeferredSet, areCostly, isCostly, isKnownEmpty } from './deferred-set.ts';
+import { longChainOf } from './edits.ts';
 import { EnumeratedSet, emptySet, makeSet, makeSetFrom } from './enumerated-set.ts';
 import { TlaEvaluationError, fail } from '../errors.ts';
 import { CombinedSet, FilteredSet } from './infinite-sets.ts';
@@ -92,8 +93,8 @@ export function unionOfSets(a: Value, b: Value, at?: Site, onDemand = false): Tl
   const t = operand(b, 'S \\cup T', at);
   if (isKnownEmpty(t) || s === t) return s;
   if (isKnownEmpty(s)) return t;
-  if (isInfinite(s) || isInfinite(t)) return new CombinedSet('\\cup', s, t);
-  if (onDemand || isCostly(s) || isCostly(t)) return deferredUnion(s, t, at);
+  if (isInfinite(s) || isInfinite(t)) return shortened(new CombinedSet('\\cup', s, t), at);
+  if (onDemand || isCostly(s) || isCostly(t)) return shortened(deferredUnion(s, t, at), at);
   return s instanceof ComposedSet || t instanceof ComposedSet ? unionOfTypes(s, t, at) : merged(s, t, at);
 }
 
@@ -165,14 +166,36 @@ export function difference(a: Value, b: Value, at?: Site, onDemand = false): Tla
   const s = operand(a, 'S \\ T', at);
   const t = operand(b, 'S \\ T', at);
   if (isKnownEmpty(t) || isKnownEmpty(s)) return s;
-  if (isInfinite(s)) return new CombinedSet('\\', s, t);
+  if (isInfinite(s)) return shortened(new CombinedSet('\\', s, t), at);
   if (!onDemand && !isCostly(s)) return without(s, t, at);
+  return shortened(deferredDifference(s, t, at), at);
+}
+
+function deferredDifference(s: TlaSet, t: TlaSet, at?: Site): TlaSet {
   return new DeferredSet({
     combines: ['\\', s, t],
     has: (x, place) => s.has(x, place) && !t.has(x, place),
     list: () => without(enumerated(s, at), t, at),
     describe: () => `(${s.toString()} \\ ${t.toString()})`,
   });
+}
+
+/** The same set, as `(base \ removed) \cup added` if a long chain of edits has built it. See edits.ts. */
+function shortened(set: TlaSet, at?: Site): TlaSet {
+  const edits = longChainOf(set);
+  if (edits === undefined) return set;
+  let removed: TlaSet = emptySet;
+  let added: TlaSet = emptySet;
+  try {
+    for (const { isRemoval, elements: changed } of edits) {
+      if (isRemoval) removed = unionOfSets(removed, changed, at);
+      added = isRemoval ? difference(added, changed, at) : unionOfSets(added, changed, at);
+    }
+  } catch (error) {
+    if (error instanceof TlaEvaluationError && error.code === 'incomparable') return set;
+    throw error;
+  }
+  return unionOfSets(difference(edits[0].base, removed, at, true), added, at, true);
 }
 
 /** By large set, the tree of what was last subtracted from it, and the result. */

@@ -1,0 +1,47 @@
+/**
+ * A loop such as `free := free \ {n}` over an infinite or very large set builds one lazy set on top of another. A test of
+ * membership descends through them all, and would overflow the stack. This file finds such a chain, so that it can be
+ * replaced by one removal and one addition.
+ */
+import { DeferredSet, isCostly } from './deferred-set.ts';
+import { CombinedSet } from './infinite-sets.ts';
+import type { TlaSet } from './set.ts';
+
+/** Shorter chains keep their form, and so the order in which a test of membership meets their operands. */
+const LONG_CHAIN = 32;
+
+/** `base \ elements` or `base \cup elements`, where the elements are few, or are listed already. */
+interface Edit {
+  readonly base: TlaSet;
+  readonly isRemoval: boolean;
+  readonly elements: TlaSet;
+}
+
+/** The last edits that have built a set, the earliest first. Undefined unless they form a long chain. */
+export function longChainOf(set: TlaSet): readonly [Edit, ...Edit[]] | undefined {
+  const edits: Edit[] = [];
+  for (let edit = lastEditOf(set); edit !== undefined; edit = lastEditOf(edit.base)) {
+    if (edits.length === LONG_CHAIN - 1) return [edit, ...edits.reverse()];
+    edits.push(edit);
+  }
+  return undefined;
+}
+
+function lastEditOf(set: TlaSet): Edit | undefined {
+  const [operator, left, right] = operationOf(set) ?? [];
+  if (left === undefined || right === undefined || (operator !== '\\' && operator !== '\\cup'))
+    return undefined;
+  if (isCheap(right)) return { base: left, isRemoval: operator === '\\', elements: right };
+  return operator === '\\cup' && isCheap(left)
+    ? { base: right, isRemoval: false, elements: left }
+    : undefined;
+}
+
+function operationOf(set: TlaSet): readonly [operator: string, ...operands: TlaSet[]] | undefined {
+  if (set instanceof CombinedSet) return [set.constructedBy, ...(set.parts as readonly TlaSet[])];
+  return set instanceof DeferredSet ? set.combines : undefined;
+}
+
+function isCheap(set: TlaSet): boolean {
+  return !isCostly(set) && set.size !== Infinity;
+}

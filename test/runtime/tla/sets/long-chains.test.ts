@@ -1,0 +1,68 @@
+/** A loop that changes a set or function which is never listed must not nest one level deeper in each round. */
+import { expect, it } from 'vitest';
+import { Random } from '../../../../checker/model/index.ts';
+import { toValue } from '../../../../runtime/index.ts';
+import * as tla from '../../../../runtime/tla/index.ts';
+import { checked } from '../../../checker/checked.ts';
+import { evaluate, outcome, spec } from '../../../compiler/emit/harness.ts';
+
+const raw = String.raw;
+
+function loop(initial: string, change: string, result: string, rounds = 20000): string {
+  return `archetype A(ref out) variables s = ${initial}, n = 0; {
+    a: while (n < ${rounds}) { n := n + 1; s := ${change}; };
+    b: out := ${result};
+  }`;
+}
+
+it.each([
+  ['Nat', raw`s \ {n}`],
+  ['0..5000000', raw`s \ {n}`],
+  ['Nat', raw`s \ (n..n)`],
+  ['Nat', raw`(s \ {n}) \cup {-n}`],
+  ['0..5000000', raw`{-n} \cup (s \ {n})`],
+  ['0..5000000', raw`{k \in s : k # n}`],
+])('a loop may change %s by %s thousands of times', async (initial, change) => {
+  const block = loop(initial, change, raw`<<0 \in s, 1 \in s, 20000 \in s, 20001 \in s>>`);
+  expect(await outcome(block)).toEqual(toValue([true, false, false, true]));
+});
+
+it('a loop may update a function on Nat thousands of times', async () => {
+  const block = loop(raw`[k \in Nat |-> 0]`, '[s EXCEPT ![n % 15000] = n]', '<<s[1], s[14999], s[15000]>>');
+  expect(await outcome(block)).toEqual(toValue([15001, 14999, 0]));
+});
+
+it('a model may remove thousands of elements from Nat', async () => {
+  const block = loop('Nat', raw`s \ {n}`, raw`12000 \in s \/ 0 \notin s`, 12000);
+  const text = spec(`${block} variables wrong = FALSE; process (P = 1) == instance A(ref wrong);`, {
+    after: 'Right == ~wrong',
+  });
+  expect((await checked(text, 'INVARIANT Right')).result).toBe('ok');
+});
+
+it.each(['Nat', '0..70000'])('random changes of %s leave the right elements', (initial) => {
+  const random = new Random(1);
+  const candidates = Array.from({ length: 40 }, (_, position) => position - 20);
+  const expected = new Set(candidates.filter((element) => element >= 0));
+  let set = evaluate(initial);
+  for (let round = 0; round < 500; round += 1) {
+    const low = random.below(38) - 20;
+    const changed = tla.interval(low, low + random.below(3));
+    const kind = random.below(4);
+    if (kind < 2) set = tla.difference(set, changed);
+    else set = kind === 2 ? tla.union(set, changed) : tla.union(changed, set);
+    for (const element of tla.elements(changed) as readonly number[]) {
+      if (kind < 2) expected.delete(element);
+      else expected.add(element);
+    }
+    expect(new Set(candidates.filter((element) => tla.memberOf(element, set)))).toEqual(expected);
+  }
+  if (initial !== 'Nat') expect(tla.cardinality(set)).toBe(70001 - 20 + expected.size);
+});
+
+it('a long union whose operands cannot be compared still answers', () => {
+  let set: tla.Value = tla.Nat;
+  for (let round = 0; round < 100; round += 1)
+    set = tla.union(set, tla.makeSet([round % 2 === 0 ? 'a' : true]));
+  expect(tla.memberOf(1, set)).toBe(true);
+});
