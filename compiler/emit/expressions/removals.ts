@@ -74,6 +74,8 @@ export function removal(core: Core, emitter: ExpressionEmitting, block: Block): 
 /** The set of the elements that the predicate rejects, if it names them. */
 function excludedBy(predicate: Core, pattern: CorePattern): Core | undefined {
   if (predicate.kind !== 'primitive' || isPatternTuple(pattern)) return undefined;
+  // A comparison with the time must run, because it reports when its result changes.
+  if (predicate.rates !== undefined) return undefined;
   const { operator, args, span } = predicate;
   if (operator === '\\notin') return passesOn(args[0], pattern) ? args[1] : undefined;
   const side = args.findIndex((operand) => passesOn(operand, pattern));

@@ -28,6 +28,7 @@ const bounded = [
   'await ((clock \\div 6) % 4) * 3 + ((clock \\div 2) % 3) = 7;',
   'await (IF d > 0 THEN clock \\div 2 ELSE clock \\div 9) % 5 = 3;',
   'await (3 * clock) \\div 7 >= 15;',
+  'x := IF d > 0 THEN clock ELSE 2 * clock; x := {k \\in {n : n \\in 0..70} : k # x}; await 8 \\notin x;',
   'await (5 * clock) \\div 2 >= d;',
   'await clock \\div (-3) < -5;',
   'await -(clock \\div 4) * 2 < -9;',
