@@ -1,6 +1,7 @@
 /** A procedure's local `x \in S` is chosen at each call, in a program as in a model. */
 import { expect, it } from 'vitest';
 import { newLocalSharedVariable, toValue } from '../../../../runtime/index.ts';
+import type { MPCalArchetype } from '../../../../runtime/kernel/index.ts';
 import { checked } from '../../../checker/checked.ts';
 import { load, outcome, run, spec } from '../harness.ts';
 import { archetypesOf, Stage } from '../time/waits.ts';
@@ -37,10 +38,10 @@ it('a blocked call restores the locals of its caller, and another choice is trie
 
 it('a call whose set depends on the time goes ahead once the set has an element', async () => {
   const procedure = tla`procedure Wait(late) variables k \in 1..late; { go: return; }`;
-  const [archetype] = archetypesOf(['call Wait(clock - d);'], 'd = 20;', procedure);
+  const [archetype] = archetypesOf(['call Wait(clock - d);'], 'd = 20;', procedure) as [MPCalArchetype];
   const stage = new Stage();
   const variables = { other: newLocalSharedVariable(0), many: newLocalSharedVariable([0]) };
-  const context = stage.start(archetype!, variables);
+  const context = stage.start(archetype, variables);
   await stage.environment.runUntilIdle();
   stage.runUntil(20, 1);
   expect(context.currentLabel).toBe('A0.wait');

@@ -9,7 +9,8 @@ const tla = String.raw;
 
 const parts = {
   extends: 'Integers, Sequences, FiniteSets, TLC, Functions',
-  before: tla`Evens == {k \in Nat : k % 2 = 0}`,
+  before: tla`Evens == {k \in Nat : k % 2 = 0}
+  Twice(f) == <<f, f>>`,
 };
 
 /** Each is a value `old`, with an expression that gives 30 if `old` sees `bal[1] = 30`. */
@@ -104,6 +105,7 @@ describe('a lazy value that cannot be computed in advance', () => {
 describe('a lazy value that reads a map of resources', () => {
   it.each([
     tla`with (old = [k \in Nat |-> bal[k]]) { paid := 1; paid := old[1]; bal[1] := 0 }`,
+    tla`with (old = [k \in Nat |-> bal[k]], pair = Twice(old)) { kept := pair; with (n \in 1..50) { paid := pair[1][IF n = 50 THEN 1 ELSE 2]; await n = 50 } }`,
     tla`bal[2] := 0; kept := [k \in Nat |-> bal[k]]; bal[2] := kept[1]; paid := bal[2]`,
     tla`kept := LET f[k \in 1..3] == IF k = 0 THEN f[1] ELSE bal[k] IN f; bal[1] := 0; later: paid := kept[1]`,
   ])('gives the right result in %s', async (statements) => {
