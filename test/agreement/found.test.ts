@@ -284,3 +284,28 @@ it.each([
   onTestFinished(() => spy.mockRestore());
   expect((await compare(system, seed)).difference?.kind).toBe('fails');
 });
+
+it.each([
+  ['OutputChannel', 4],
+  ['Dummy', 11],
+] as const)(
+  'validation lets a crash lose a write to a shared %s, although another process has written to it since',
+  async (kind, seed) => {
+    const stamped = (id: number): string =>
+      `serial${id} := serial${id} + 1; r1 := Stamp(serial${id}, self, 0);`;
+    const processes = [
+      withStep(1, 'r0 := 1; r1 := 1;', `r0 := 1; ${stamped(1)}`),
+      withStep(2, 'r0 := 1; r1 := 1;', `r0 := 1; ${stamped(2)}`),
+    ];
+    const system: System = {
+      ...systemWith('ElectionTimer', 'volatile'),
+      processes: processes.map((one) => ({ ...one, isNeighbour: true })),
+      variables: [
+        { name: 'r0', kind: 'ElectionTimer', variant: 0, form: 'global' },
+        { name: 'r1', kind, variant: 0, form: 'global' },
+      ],
+      stress: { ...plainStress, durableIds: [1] },
+    };
+    expect((await compare(system, seed)).difference).toBeUndefined();
+  },
+);

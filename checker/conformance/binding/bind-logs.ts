@@ -68,6 +68,12 @@ interface SortedAccesses {
  */
 const neverLocked = new Set<string | undefined>(['Clock', 'Timer', 'ElectionTimer', 'FailureDetector']);
 
+function passesNothingOn(model: string | undefined, kind: LoggedAccess['kind']): boolean {
+  return neverLocked.has(model) || model === 'Dummy' || (model === 'Crdt' && kind === 'read');
+}
+
+const outputChannels = new Set<string | undefined>(['OutputChannel', 'SingleOutputChannel']);
+
 /** The models of these resources yield whatever the log says that a read gave, so they need that value in full. */
 const fedByHost = new Set<string | undefined>(['Endpoint', 'Task', 'InputChannel']);
 
@@ -302,8 +308,8 @@ class Binder {
           facts: this.isSetBack && macro?.name === 'Clock' ? { isSetBack: true } : replica,
           isModelled,
           isOutput: isOutput && kind === 'write',
-          isSend: kind === 'write' && isMailbox(macro?.name),
-          passesNothingOn: neverLocked.has(macro?.name) || (kind === 'read' && macro?.name === 'Crdt'),
+          isSend: kind === 'write' && (isMailbox(macro?.name) || outputChannels.has(macro?.name)),
+          passesNothingOn: passesNothingOn(macro?.name, kind),
           isUnsent: kind === 'write' && macro?.unsent !== undefined && this.unsent.has(access),
         };
       },

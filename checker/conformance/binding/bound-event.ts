@@ -19,7 +19,7 @@ export interface SharedAccess {
   readonly isModelled?: boolean;
   /** A write that the world outside the spec sees. */
   readonly isOutput: boolean;
-  /** A write to a built-in mailbox. It adds a message, and learns nothing of the others. */
+  /** A write to a built-in mailbox or output channel. It adds a message, and learns nothing of the others. */
   readonly isSend?: boolean;
   /** It changes the model of its resource, but no later access waits until its step is on disk. */
   readonly passesNothingOn?: boolean;

@@ -10,9 +10,9 @@
  * - Its context has since ended normally.
  *
  * An event depends on the earlier events of its process, and on those that wrote what it uses. It does not depend on an
- * earlier reader of its variable, although its clock names that reader. Nor does a send depend on another process's
- * earlier message to that mailbox, which may still wait for the disk. And clocks, timers and the reads of a CRDT
- * pass nothing on, although each access changes their models.
+ * earlier reader of its variable, although its clock names that reader. Nor does a send or an output depend on another
+ * process's earlier one to that mailbox or channel, which may still wait for the disk. And clocks, timers, dummies and the
+ * reads of a CRDT pass nothing on, although each access changes their models.
  *
  * The disk takes writes in order, so a stored step that was seen also protects all earlier ones.
  */
