@@ -7,13 +7,19 @@
  *
  * 1. The statement computes all elements of the value (completion.ts). That works with every resource.
  * 2. The statement reads the whole parameter, and the value keeps that *copy*. Values are immutable, so this copies nothing.
- * 3. A map of resources cannot be read as a whole. The value reads it while it cannot have changed, and fails after that.
+ * 3. A map of resources cannot be read as a whole. The value reads it when it is used, and warns if it may have changed.
+ *    A refusal would break the released programs whose map does not change.
  */
 import { completed, hasCode } from './completion.ts';
-import { fail } from './errors.ts';
 import { applyFunction } from './functions/operators.ts';
+import { warn } from './hooks.ts';
 import type { Site } from './site.ts';
 import type { Value } from './value.ts';
+
+const lateReadWarning =
+  'A lazy function or set reads a ref parameter that may have changed since the value was built, so it may differ from ' +
+  'the spec. The value could not be computed in advance, and the parameter cannot be read as a whole. Read the elements ' +
+  'that you need into a local first, and build the value from that.';
 
 /** The `iface` of generated code. A reference is a resource in a program, and a variable in a model. */
 interface Reader<Reference> {
@@ -91,14 +97,7 @@ export class ParameterAsBuilt<Reference> {
     const { reader, variableVersion, mapVersion } = this.#reads;
     if (this.#copy !== undefined && this.#variableVersion !== variableVersion)
       return indices.reduce((value, index) => applyFunction(value, index, at), this.#copy);
-    if (this.#mapVersion === mapVersion) return reader.readNested(this.reference, indices);
-    return fail(
-      'late-read',
-      'A lazy function or set reads a ref parameter that may have changed since the value was built. ' +
-        'The value could not be computed in advance, and the parameter cannot be read as a whole.\n' +
-        '  Read the elements that you need into a local first, and build the value from that.',
-      [],
-      at,
-    );
+    if (this.#mapVersion !== mapVersion) warn(() => lateReadWarning, at);
+    return reader.readNested(this.reference, indices);
   }
 }

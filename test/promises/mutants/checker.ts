@@ -383,9 +383,9 @@ export const checkerMutants: readonly CodeMutant[] = [
   },
   {
     name: 'lazy-value-reads-changed-map',
-    promise: 'A lazy value fails rather than read a map of resources that may have changed.',
+    promise: 'A lazy value warns if it reads a map of resources that may have changed.',
     file: 'runtime/tla/late-reads.ts',
     edit: ['this.mapVersion += 1;', ''],
-    caughtBy: [['compiler/emit/program/late-reads.test.ts', 'fails if it is used after %s']],
+    caughtBy: [['compiler/emit/program/late-reads.test.ts', 'warns if it is used after %s']],
   },
 ];

@@ -1,7 +1,8 @@
-/** A lazy value that cannot be computed in advance still sees a `ref` parameter as it was, or else it fails. */
-import { describe, expect, it } from 'vitest';
+/** A lazy value that cannot be computed in advance still sees a `ref` parameter as it was, or else it warns. */
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { newHashMap, newLocalSharedVariable, toValue } from '../../../../runtime/index.ts';
 import type { Resource } from '../../../../runtime/index.ts';
+import { setWarningHook } from '../../../../runtime/tla/hooks.ts';
 import { checked } from '../../../checker/checked.ts';
 import { load, outcome, run, spec, typescriptOf } from '../harness.ts';
 
@@ -48,6 +49,14 @@ const map = (): Resource =>
 async function paymentOf(text: string, money: Resource): Promise<unknown> {
   const { refs, error } = await run(load(text), 'A', { refs: { bal: money, alias: money, paid: 0 } });
   return error ?? refs['paid'];
+}
+
+/** Collects the warnings until the end of the test, each with the text of its place. */
+function collectWarnings(): readonly string[] {
+  const warnings: string[] = [];
+  setWarningHook((message, at) => warnings.push(`${at?.text}: ${message}`));
+  onTestFinished(() => setWarningHook(undefined));
+  return warnings;
 }
 
 describe('a lazy value that cannot be computed in advance', () => {
@@ -109,18 +118,16 @@ describe('a lazy value that reads a map of resources', () => {
     tla`bal[2] := 0; kept := [k \in Nat |-> bal[k]]; bal[2] := kept[1]; paid := bal[2]`,
     tla`kept := LET f[k \in 1..3] == IF k = 0 THEN f[1] ELSE bal[k] IN f; bal[1] := 0; later: paid := kept[1]`,
   ])('gives the right result in %s', async (statements) => {
+    const warnings = collectWarnings();
     expect(await paymentOf(bank(statements), map())).toBe(30);
+    expect(warnings).toEqual([]);
   });
 
-  it.each(['bal[1] := 0;', 'alias[1] := 0;', 'later:'])('fails if it is used after %s', async (between) => {
+  it.each(['bal[2] := 0;', 'alias[2] := 0;', 'later:'])('warns if it is used after %s', async (between) => {
+    const warnings = collectWarnings();
     const text = bank(tla`kept := [k \in Nat |-> bal[k]]; ${between} paid := kept[1]`);
-    expect(await paymentOf(text, map())).toMatchObject({
-      cause: {
-        code: 'late-read',
-        site: { text: 'bal[k]' },
-        message: expect.stringContaining('into a local'),
-      },
-    });
+    expect(await paymentOf(text, map())).toBe(30);
+    expect(warnings).toEqual([expect.stringMatching(/^bal\[k\]: .* may have changed .* into a local/u)]);
   });
 });
 
