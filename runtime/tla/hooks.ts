@@ -1,4 +1,4 @@
-import { displayed } from './printed.ts';
+import { printed } from './printed.ts';
 import type { Site } from './site.ts';
 import type { Value } from './value.ts';
 
@@ -194,7 +194,7 @@ export function printLine(line: string): void {
 
 /** The PlusCal `print` statement. */
 export function printValue(v: Value): void {
-  printLine(displayed(v));
+  printLine(printed(v));
 }
 
 export function random(): number {

@@ -4,7 +4,7 @@ import { isExpression } from '../../../compiler/internals.ts';
 import * as tla from '../../../runtime/tla/index.ts';
 import type { RuntimeOperator } from '../words/lazy.ts';
 import { packLazily } from '../words/lazy.ts';
-import { BASE, SEQUENCE } from '../words/word.ts';
+import { BASE, SEQUENCE, STRING } from '../words/word.ts';
 import { cached } from './caching.ts';
 import { closureOf, invoke } from './calls.ts';
 import { elementOf } from './functions.ts';
@@ -146,6 +146,11 @@ const fastPaths: Readonly<Partial<Record<keyof typeof tla, FastPath>>> = {
     lazyOf(message, scope);
     scope.code.bailIf(`!${boolOf(condition, scope)}`, 'error');
     return bool('true');
+  },
+  // A word does not know whether its set was written as 1..2 or as {1, 2}.
+  toStringOf: (args, scope) => {
+    scope.code.bailIf(`heap.kindOf(${lazyOf(args[0], scope)}) > ${STRING}`);
+    return callRuntime(tla.toStringOf, args, scope);
   },
 };
 

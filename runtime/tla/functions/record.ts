@@ -248,11 +248,8 @@ export class TlaRecord extends TlaFunctionLike {
 
 const FIELD_NAME = /^(?=.*[A-Za-z])[A-Za-z0-9_]+$/;
 
-/**
- * Prints a function other than a tuple in TLC's notation. Uses record syntax if every key is a valid field name.
- * @param show Prints a key or a value.
- */
-export function showFunction(f: TlaFunctionLike, show: (part: Value) => string = toTlaString): string {
+/** Prints a function other than a tuple in TLC's notation. Uses record syntax if every key is a valid field name. */
+export function showFunction(f: TlaFunctionLike): string {
   const parts: string[] = [];
   let isRecord = true;
   for (let i = 0; isRecord && i < f.size; i++) {
@@ -260,8 +257,8 @@ export function showFunction(f: TlaFunctionLike, show: (part: Value) => string =
     isRecord = typeof key === 'string' && FIELD_NAME.test(key);
   }
   for (let i = 0; i < f.size; i++) {
-    const value = show(f.valueAt(i));
-    parts.push(isRecord ? `${String(f.keyAt(i))} |-> ${value}` : `${show(f.keyAt(i))} :> ${value}`);
+    const value = toTlaString(f.valueAt(i));
+    parts.push(isRecord ? `${String(f.keyAt(i))} |-> ${value}` : `${toTlaString(f.keyAt(i))} :> ${value}`);
   }
   return isRecord ? `[${parts.join(', ')}]` : `(${parts.join(' @@ ')})`;
 }

@@ -1,5 +1,5 @@
 /** The community module CSV. As in TLC, fields are not quoted. */
-import { printed } from '../printed.ts';
+import { textAsChecked } from '../printed.ts';
 import { asBoolean, asString, asTuple } from '../coerce.ts';
 import { fail } from '../errors.ts';
 import { makeFunctionFromEntries } from '../functions/function-literals.ts';
@@ -35,7 +35,7 @@ export function csvWrite(template: Value, values: Value, path: Value, at?: Site)
       const field =
         fields.get(position) ??
         fail('not-in-domain', `CSVWrite has no value for ${whole} in {0}`, [values], at);
-      text = printed(field).slice(0, Number(precision));
+      text = textAsChecked(field).slice(0, Number(precision));
     }
     if (conversion === 'S') text = text.toUpperCase();
     return left === undefined ? text.padStart(Number(width)) : text.padEnd(Number(width));
@@ -53,7 +53,7 @@ export function csvWriteRecord(
   at?: Site,
 ): boolean {
   const names = keysAsChecked(record, at).map((name) => asString(name, at));
-  const lines = [...(asBoolean(header, at) ? [names] : []), valuesOf(record, at).map(printed)];
+  const lines = [...(asBoolean(header, at) ? [names] : []), valuesOf(record, at).map(textAsChecked)];
   const text = lines.map((fields) => `${fields.join(asString(delimiter, at))}\n`).join('');
   writeText(asString(path, at), text, 'append', at);
   return true;

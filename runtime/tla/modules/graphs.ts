@@ -10,7 +10,7 @@ import type { Site } from '../site.ts';
 import { TlaTuple } from '../functions/tuple.ts';
 import { ValueMap } from '../value-map.ts';
 import type { Value } from '../value.ts';
-import { printed } from '../printed.ts';
+import { textAsChecked } from '../printed.ts';
 import { elementsAsChecked } from '../checked-order.ts';
 import type { Operator1 } from './folds.ts';
 
@@ -125,11 +125,11 @@ export function dotDiGraph(graph: Value, nodeLabel: Operator1, edgeLabel: Operat
     return numbers.get(node) as number;
   };
   const nodes = membersOf(graph, 'node', at).map(
-    (node) => `${numberOf(node)}[label=${printed(nodeLabel(node))}];`,
+    (node) => `${numberOf(node)}[label=${textAsChecked(nodeLabel(node))}];`,
   );
   const edges = membersOf(graph, 'edge', at).map((edge) => {
     const ends = [1, 2].map((end) => numberOf(applyFunction(edge, end, at)));
-    return `${ends.join('->')}[label=${printed(edgeLabel(edge))}];`;
+    return `${ends.join('->')}[label=${textAsChecked(edgeLabel(edge))}];`;
   });
   return `digraph MyGraph {${nodes.join('')}${edges.join('')}}`;
 }

@@ -8,11 +8,11 @@ import { TlaFunctionLike } from '../functions/function-like.ts';
 import { makeRecordFromObject } from '../functions/function-literals.ts';
 import { TlaFunction } from '../functions/function.ts';
 import { ModelValue, modelValue } from '../model-value.ts';
-import { printed } from '../printed.ts';
 import { TlaSet } from '../sets/set.ts';
 import type { Site } from '../site.ts';
 import { TlaTuple } from '../functions/tuple.ts';
 import type { Value } from '../value.ts';
+import { toTlaString } from '../value.ts';
 
 /** `ToJson(v)`: sets and sequences become arrays, other functions objects whose names are the printed arguments. */
 export function toJson(v: Value, at?: Site): string {
@@ -41,7 +41,7 @@ export function toJsonObject(v: Value, at?: Site): string {
   const members: string[] = [];
   for (let i = 0; i < f.size; i++) {
     const key = f instanceof TlaTuple ? i : f.keyAt(i);
-    const name = typeof key === 'string' ? key : printed(key);
+    const name = typeof key === 'string' ? key : toTlaString(key);
     members.push(`${JSON.stringify(name)}:${toJson(f.valueAt(i), at)}`);
   }
   return `{${members.join(',')}}`;

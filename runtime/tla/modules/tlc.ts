@@ -11,7 +11,7 @@ import { applyFunction, fieldOf } from '../functions/operators.ts';
 import { hashOf } from '../hash.ts';
 import { currentRegisters, printLine, printValue, random, statistic, warn } from '../hooks.ts';
 import { modelValue } from '../model-value.ts';
-import { displayed, printed } from '../printed.ts';
+import { printed } from '../printed.ts';
 import type { TlaSet } from '../sets/set.ts';
 import { elementAt, elementCount } from '../sets/operators.ts';
 import type { Site } from '../site.ts';
@@ -22,7 +22,7 @@ import type { Operator2 } from './folds.ts';
 
 /** `Print(out, v)` prints both arguments and returns v. */
 export function print(out: Value, v: Value): Value {
-  printLine(`${displayed(out)}  ${displayed(v)}`);
+  printLine(`${printed(out)}  ${printed(v)}`);
   return v;
 }
 

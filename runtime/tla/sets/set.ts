@@ -8,7 +8,7 @@ import type { Lane, Value } from '../value.ts';
 import { TlaObject, compare, isListable, toTlaString } from '../value.ts';
 
 /** A set with more elements is never turned into an array, and is hashed by its size, first element and `factors`. */
-export const ENUMERATION_LIMIT = 1 << 26;
+const ENUMERATION_LIMIT = 1 << 26;
 /** Size estimates: the minimum for a structured value, and the cost of each component. */
 const BYTES_PER_OBJECT = 100;
 const BYTES_PER_COMPONENT = 8;
