@@ -32,6 +32,7 @@ const doubts = {
   majority: 'a replicated variable may lose its majority',
   'fewer-calls': 'a property fails if the host makes fewer calls',
   'output-order': 'outputs may come in another order',
+  'moved-instance': 'an instance that moves may overtake its own outputs or messages',
   'late-start': 'a process may start later than in the model',
   race: 'a loop may always miss or move a deadline',
   'clock-skew': 'the clocks of the nodes may differ',

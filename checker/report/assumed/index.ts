@@ -35,11 +35,12 @@ import type { SearchExtent } from './load-sources.ts';
 import { lockedResourceNotes } from './locked-resources.ts';
 import { majorityNotes } from './majorities.ts';
 import { mixedIdNotes } from './mixed-ids.ts';
+import { movedInstanceNotes } from './moved-instances.ts';
 import { obstacleNotes } from './obstacles.ts';
 import { opaqueResultNotes } from './opaque-results.ts';
 import { openRequestNotes } from './open-requests.ts';
 import { openTransactionNotes } from './open-transactions.ts';
-import { doubledOutputNotes, movedOutputNotes, outputOrderNotes } from './output-order.ts';
+import { doubledOutputNotes, outputOrderNotes } from './output-order.ts';
 import { passedVariableNotes } from './passed-variables.ts';
 import { powerNotes } from './powers.ts';
 import { raceNotes } from './races.ts';
@@ -81,7 +82,7 @@ const rules: readonly Rule[] = [
   passedVariableNotes,
   outputOrderNotes,
   doubledOutputNotes,
-  movedOutputNotes,
+  movedInstanceNotes,
   errorTextNotes,
   collectedErrorNotes,
   untypedInputNotes,

@@ -43,21 +43,6 @@ export function doubledOutputNotes(program: CheckedProgram): readonly Note[] {
   });
 }
 
-/**
- * An instance on PostgreSQL can resume in another process while the former one still has its outputs. No setting tells an
- * instance from another durable archetype, whose outputs keep their order. So this is no doubt.
- */
-export function movedOutputNotes(program: CheckedProgram): readonly Note[] {
-  for (const output of program.parametersWith('OutputChannel')) {
-    if (!program.isDurable(output.declaration) || !output.mapping.uses.includes('w')) continue;
-    const use = useOfOrder(program, observersOf(program, true), output);
-    if (use === undefined) continue;
-    const text = `Assumed: the outputs in ${output.variable.name} keep their order across a restart, which a formula reads (${placeTextOf(use)}). If an instance moves to another process, its later outputs may overtake earlier ones. Then number them, or use a task or statements`;
-    return [note('host', text)];
-  }
-  return [];
-}
-
 export function outputOrderNotes(program: CheckedProgram): readonly Note[] {
   const answers = answersOf(program, program.parametersWith('Endpoint'));
   const { broken, isComplete } = viewsOf(program, answers, wholeClaimsOf(program, answers.variables));
@@ -116,15 +101,22 @@ function ordersReadBy(program: CheckedProgram, formulas: readonly Core[]): reado
 }
 
 /** The first place at which a formula can see the order of an output. */
-function useOfOrder(
+export function useOfOrder(
   { model }: CheckedProgram,
   formulas: readonly Core[],
-  { argument, parameter }: ProgramParameter,
+  output: ProgramParameter,
 ): Span | undefined {
-  if (argument.kind !== 'name') return undefined;
+  const { instance, parameter, variable } = output;
+  // Each process of a set has its own copy of an argument such as `<<>>`, which a formula reads as `out[id]`.
+  const arity = parameter.arity + Number(variable.place.kind !== 'shared' && instance.relation === '\\in');
   const { bound } = model.spec;
   const definitions = [...bound.spec.operators, ...bound.added].map(({ definition }) => definition);
-  return firstUseOfOrder(formulas, definitions, argument.symbol, parameter.arity);
+  return firstUseOfOrder(formulas, definitions, symbolInFormulas(output), arity);
+}
+
+/** Formulas know an output as the global variable that is passed, or else as the parameter. */
+export function symbolInFormulas({ argument, parameter, variable }: ProgramParameter): object {
+  return variable.place.kind === 'shared' && argument.kind === 'name' ? argument.symbol : parameter;
 }
 
 /**
@@ -222,12 +214,17 @@ function viewsOf(program: CheckedProgram, answers: Answers, claims: Claims): Vie
 }
 
 /** The properties, the code of the processes that stand for the environment, and perhaps the invariants. */
-function observersOf({ model }: CheckedProgram, withInvariants: boolean): readonly Core[] {
+export function observersOf(program: CheckedProgram, withInvariants: boolean): readonly Core[] {
+  const { model } = program;
   const { bound } = model.spec;
   const claims = bound.added.filter((_, position) => {
     const role = model.lowered.roles[position]?.role;
     return role === 'property' || (role === 'invariant' && withInvariants);
   });
-  const environment = (bound.spec.algorithm?.processes ?? []).flatMap(allStepsOf);
-  return [...claims.map(bodyOf), ...environment.flatMap(stepExpressions)];
+  return [...claims.map(bodyOf), ...environmentExpressionsOf(program)];
+}
+
+/** The expressions in the processes that stand for the environment. */
+export function environmentExpressionsOf({ model }: CheckedProgram): readonly Core[] {
+  return (model.spec.bound.spec.algorithm?.processes ?? []).flatMap(allStepsOf).flatMap(stepExpressions);
 }

@@ -227,17 +227,3 @@ it.each([
     ),
   );
 });
-
-it('names the order of a durable archetype, which an instance may lose when it moves', async () => {
-  const counting = (claim: string, durable: readonly string[]): Case => ({
-    algorithm: tla`archetype A(ref out) { a: out := 1; b: out := 2; } variables lines = <<>>;
-      process (P = 1) == instance A(ref lines) mapping lines via OutputChannel;`,
-    options: { invariants: [claim], restarts: 1, durable },
-  });
-  const ordered = tla`lines # <<2, 1>>`;
-  expect(await notesOf('host', counting(ordered, ['A']))).toEqual([
-    expect.stringContaining('the outputs in lines keep their order across a restart'),
-  ]);
-  expect(await notesOf('host', counting(ordered, []))).toEqual([]);
-  expect(await notesOf('host', counting('Len(lines) <= 2', ['A']))).toEqual([]);
-});
