@@ -23,7 +23,7 @@ import { Exemptions } from './exemptions.ts';
 import type { History } from '../logs/history.ts';
 import { historiesOf } from '../logs/histories.ts';
 import type { Log, LogPlace, LoggedAccess, LoggedEvent } from '../logs/log.ts';
-import { Digest, LogProblem, isLogged, splitName } from '../logs/log.ts';
+import { Digest, LogProblem, adoptingParameterOf, isLogged, splitName } from '../logs/log.ts';
 import { unsentAccesses } from './lost-outputs.ts';
 import { Parts } from './parts.ts';
 import type { ProcessVariable, SharedVariable } from './process-variables.ts';
@@ -218,7 +218,8 @@ class Binder {
         isCalling = true;
         continue;
       }
-      const variable = variables.get(name);
+      const adopting = adoptingParameterOf(name);
+      const variable = variables.get(adopting ?? name);
       if (variable === undefined)
         throw new LogProblem(
           logged.place,
@@ -227,7 +228,17 @@ class Binder {
       // Our recorder logs a local variable only when a procedure uses it by reference.
       const isDirect =
         logged.context.life === '' && (isCalling || !isInProcedure || splitName(name)[0] === owner);
-      if (variable.kind === 'local' && isDirect) {
+      if (adopting !== undefined) {
+        // The spec keeps such a variable on its stack, so the parameter's slot stands for all of it.
+        this.parts.note(variable.slot, []);
+        const target: SharedVariable = {
+          kind: 'shared',
+          slot: variable.slot,
+          names: [name],
+          isChangedByReads: false,
+        };
+        sorted.shared.push({ access, target });
+      } else if (variable.kind === 'local' && isDirect) {
         sorted.localAccesses.push({ ...access, slot: variable.slot });
       } else if (variable.kind === 'procedureReference' && isCalling) {
         if (kind === 'write')

@@ -7,6 +7,7 @@
  * Names are still text here, and nothing depends on a spec. docs/testing/recording.md and docs/testing/step-logs.md
  * describe the lines. Users can reach these types through `Log`, so their fields keep their names.
  */
+import { adoptedMark } from '../../../runtime/kernel/durable-state/migration.ts';
 import type { ResourceDescription } from '../../../runtime/kernel/assumptions/findings.ts';
 import type { StoredState } from '../../../runtime/kernel/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
@@ -49,6 +50,16 @@ export function accessName({ variable, indices }: Pick<LoggedAccess, 'variable' 
 export function splitName(qualified: string): readonly [owner: string, name: string] {
   const dot = qualified.lastIndexOf('.');
   return [qualified.slice(0, Math.max(dot, 0)), qualified.slice(dot + 1)];
+}
+
+/**
+ * A tail call may pass a variable of the procedure that it ends. A stored state does not keep that variable's name, so a
+ * resumed context logs it after the parameter that led to it, as `Count.&sum`. Returns that parameter, `Count.sum`, or
+ * undefined for any other name.
+ */
+export function adoptingParameterOf(qualified: string): string | undefined {
+  const [owner, name] = splitName(qualified);
+  return name.startsWith(adoptedMark) ? `${owner}.${name.slice(adoptedMark.length)}` : undefined;
 }
 
 /** A read or a write of one variable or resource. */

@@ -18,7 +18,7 @@ import { compare, elementAt, elementCount, sameValue } from '../../../runtime/tl
 import type { Machine, Odometer, Reference } from '../../model/internals.ts';
 import type { KnownDifference } from '../../config/assumptions.ts';
 import type { BoundEvent, SharedAccess } from '../binding/bound-event.ts';
-import { Digest, isLogged } from '../logs/log.ts';
+import { Digest, adoptingParameterOf, isLogged } from '../logs/log.ts';
 import type { Mismatch } from './mismatch.ts';
 
 /** One run of a section, with one combination of choices. */
@@ -221,6 +221,19 @@ export class Script {
     this.run.blamed = access.part;
     this.mismatch = { kind: 'value', access, found: undefined };
     return false;
+  }
+
+  /**
+   * The name under which the log has the next access to a variable that a tail call has left behind. After a restart, that
+   * is not the variable's own name, and only the order of the accesses tells two such variables apart.
+   */
+  nameOfAdopted(variable: string): string {
+    const next = this.accesses.find(
+      (access, at) =>
+        this.isDone[at] === false &&
+        (access.variable === variable || adoptingParameterOf(access.variable) !== undefined),
+    );
+    return next?.variable ?? variable;
   }
 
   /** The index of the next logged access to an element, or -1 if there is none. */

@@ -13,7 +13,7 @@ import type { Script } from './script.ts';
 /** A reference whose reads and writes must be those of the script. */
 class ScriptedReference implements Reference {
   private readonly reference: Reference;
-  private readonly script: Script;
+  protected readonly script: Script;
   readonly parameter: string;
   private readonly hasEffects: boolean;
 
@@ -25,15 +25,26 @@ class ScriptedReference implements Reference {
   }
 
   read(machine: Machine, indices: readonly Value[]): Value | undefined {
-    return this.script.read(machine, this.reference, this.parameter, indices, this.hasEffects);
+    return this.script.read(machine, this.reference, this.loggedName(), indices, this.hasEffects);
   }
 
   write(machine: Machine, indices: readonly Value[], value: Value, site?: Site): boolean {
-    return this.script.write(machine, this.reference, this.parameter, indices, value, site);
+    return this.script.write(machine, this.reference, this.loggedName(), indices, value, site);
   }
 
   whole(machine: Machine): Value {
     return this.reference.whole(machine);
+  }
+
+  protected loggedName(): string {
+    return this.parameter;
+  }
+}
+
+/** A reference to a variable that a tail call has left behind. */
+class AdoptedReference extends ScriptedReference {
+  protected override loggedName(): string {
+    return this.script.nameOfAdopted(this.parameter);
   }
 }
 
@@ -73,9 +84,12 @@ export class ScriptedMachine extends Machine {
 
   /** The reference behind a procedure's parameter, under the archetype's name for it. */
   protected override referenceTo(value: Value): Reference {
-    const [frame] = value instanceof TlaTuple ? value.toArray() : [];
+    const [frame, , , adoptedAt] = value instanceof TlaTuple ? value.toArray() : [];
     const name = typeof frame === 'number' ? this.names.get(frame) : `${this.archetype}.${String(value)}`;
-    return this.scripted(super.referenceTo(value), name ?? '');
+    const reference = super.referenceTo(value);
+    return adoptedAt === undefined
+      ? this.scripted(reference, name ?? '')
+      : new AdoptedReference(reference, this.script, name ?? '', false);
   }
 
   override choose(_site: number, ceiling: number): number {
