@@ -12,7 +12,6 @@ import { Progression, formulasOwedBy } from '../model/progression.ts';
 import { conjunctsOf, isOfEachStep } from '../search/index.ts';
 import type { Path } from '../trace/index.ts';
 import { holdsOn, lassoOf } from '../trace/lasso.ts';
-import { abandonedRead } from './dropped-tasks.ts';
 import { Refusal, failureOf } from './failures.ts';
 import { departureAt, studyInputs } from './history.ts';
 import type { Position, Stage } from './history.ts';
@@ -20,6 +19,7 @@ import { DeploymentProblem } from './processes.ts';
 import type { Release } from './release.ts';
 import { DeploymentStep } from './step.ts';
 import type { Departure, StepOptions } from './step.ts';
+import { hangAtTask } from './task-hangs.ts';
 
 /** A way to a position. `by` is the last move, if there is a `parent`. */
 interface Visit {
@@ -165,7 +165,7 @@ export class Arrivals {
         found.set(key, arrival);
         if (!arrival.ways.some((way) => way.debts.every((debt, at) => debt === debts[at])))
           arrival.ways.push({ visit, debts });
-        const error = this.abandoned ? undefined : abandonedRead(step, departure, resumed, values);
+        const error = this.abandoned ? undefined : hangAtTask(step, departure, resumed, values);
         if (error !== undefined) this.abandoned = { legs: this.legsTo(visit), error };
       }
     } catch (thrown) {

@@ -1,5 +1,5 @@
 /** The processes of a model as a program sees them: the state that each stores, and the spec that it must fit. */
-import { callSitesOf, errorAt, slotOf } from '../../compiler/internals.ts';
+import { callSitesOf, errorAt, slotOf, stepsWithin } from '../../compiler/internals.ts';
 import type {
   Diagnostic,
   LoweredArchetype,
@@ -9,6 +9,7 @@ import type {
 } from '../../compiler/internals.ts';
 import type { Resumer } from '../../runtime/kernel/durable-state/migration.ts';
 import { ReturnPoints } from '../../runtime/kernel/durable-state/return-points.ts';
+import type { MappedParameter } from '../../runtime/kernel/durable-state/unread-tasks.ts';
 import {
   applyFunction,
   domain,
@@ -27,6 +28,7 @@ import type { ProcessPlace, SlotValues } from '../model/internals.ts';
 import { framesIn, setFrames, variablesOf, writtenLabel } from '../model/machine/frames.ts';
 import type { Frames } from '../model/machine/frames.ts';
 import type { Node } from '../model/machine/nodes.ts';
+import { programParameters } from '../model/plan/program-plan.ts';
 import { stepName } from '../trace/index.ts';
 
 /** The two specs cannot be checked together. */
@@ -115,6 +117,15 @@ export class Process {
     return state[this.model.engine.stepping.pcSlots[this.number] as number] as string;
   }
 
+  /** True if its next step has an `either`. */
+  hasBranchesIn(state: SlotValues): boolean {
+    const label = this.labelIn(state);
+    return [this.declaration.body, ...this.model.parts.layout.procedures]
+      .flatMap(({ sections }) => sections)
+      .filter((section) => section.label === label)
+      .some(({ body }) => stepsWithin(body).some(({ kind }) => kind === 'either'));
+  }
+
   framesIn(state: SlotValues): Frames {
     const frames = framesIn(state, this.model.parts.layout, this.place);
     if (frames !== undefined) return frames;
@@ -165,6 +176,16 @@ export class Process {
     return [...this.tasksIn(state)].flatMap(([name, { value }]) => (isIdle(value) ? [] : name));
   }
 
+  /** The names of the tasks that no other process uses. */
+  unsharedTasksIn(state: SlotValues): readonly string[] {
+    const shared = this.mappings().flatMap(({ parameter, mapping }) =>
+      mapping.isShared === true ? parameter : [],
+    );
+    return [...this.tasksIn(state)].flatMap(([name, { parameter }]) =>
+      shared.includes(parameter) ? [] : name,
+    );
+  }
+
   /** Afterwards, just these of its tasks are under way. A crash has already interrupted those that were. */
   setTasks(state: Value[], names: readonly string[]): void {
     for (const [name, { slot, indices, value }] of this.tasksIn(state)) {
@@ -200,7 +221,16 @@ export class Process {
       // A model tests each assignment, so its values fit the types that have not changed.
       types: undefined,
       tasks: { named: (name) => tasks.get(name) },
+      mappings: () => this.mappings(),
     };
+  }
+
+  /** The mappings of its archetype, as the compiler would write them into a module. */
+  private mappings(): readonly MappedParameter[] {
+    const { spec, lowered } = this.model;
+    return programParameters(spec.bound.spec, spec.layout, lowered.settings)
+      .filter(({ instance }) => instance.archetype === this.declaration.body.name)
+      .map(({ parameter, mapping }) => ({ parameter: parameter.name, mapping }));
   }
 
   /** The tasks that it may use, by the names under which a program stores them. */

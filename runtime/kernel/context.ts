@@ -598,7 +598,9 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
       if (this.phase !== 'parked') return;
       resource.park(this);
     }
-    if (this.phase === 'parked' && !this.isStarting) this.keeper?.instance?.onParked(this.parkedOn);
+    if (this.phase !== 'parked' || this.isStarting) return;
+    this.keeper?.instance?.onParked(this.parkedOn);
+    this.keeper?.warnOfUnreadTask(this.parkedOn, this.scheduler, this);
   }
 
   private beginWait(): void {

@@ -171,6 +171,49 @@ describe('the check of a deployment', () => {
     expect((await dropping('a')).result).toBe('ok');
   });
 
+  it('resumes a process that migrate moves back to the start of its running task, as a program does', async () => {
+    const migrate = (stored: StoredState): StoredState =>
+      stored.label === 'b' ? { ...stored, label: 'a' } : stored;
+    const deployment = { fromVersion: 1, version: 2, migrate };
+    const folder = folderWith(task);
+    expect((await checkIn(folder, { properties: ['<>(pc[1] = "Done")'] }, deployment)).result).toBe('ok');
+    const once = { invariants: ['Len(Effects(work[1])) <= 1'] };
+    expect((await checkIn(folder, once, deployment)).result).toBe('invariant');
+  });
+
+  const inProcedure = `procedure Use(ref job) variables got; { open: job := 1; shut: got := job; return; }
+    archetype A(ref work) { a: call Use(ref work); }
+    fair process (P = 1) == instance A(NewTask({Ok(1)})) mapping @1 via Task;`;
+
+  it.each([
+    ['shut', 'open', 'migrate has kept work in tasks, but the label open starts a task'],
+    ['open', 'shut', 'the label shut waits for the result of work, which is not under way'],
+  ])(
+    'fails a migrate that moves a procedure from %s to %s, and leaves its tasks',
+    async (old, label, text) => {
+      const migrate = (stored: StoredState): StoredState => ({
+        ...stored,
+        calls: stored.calls.map((call) => (call.label === old ? { ...call, label } : call)),
+      });
+      const deployment = { fromVersion: 1, version: 2, migrate };
+      expect(await checkIn(folderWith(inProcedure), { deadlock: false }, deployment)).toMatchObject({
+        result: 'error',
+        message: expect.stringContaining(text),
+      });
+    },
+  );
+
+  it.each([
+    'a: while (TRUE) { either { work := 1 } or { with (c = api) { r := work } } }',
+    'a: while (TRUE) { either { r := work } or { with (c = api) { work := 1 } } }',
+    'a: work := 1; b: work := 2',
+  ])('does not blame a harmless migrate for a task that blocks in %s', async (body) => {
+    const algorithm = `archetype A(ref work, ref api) variables r; { ${body} }
+      process (P = 1) == instance A(NewTask({Ok(1)}), NewEndpoint({1}, 1)) mapping @1 via Task mapping @2 via Endpoint;`;
+    const deployment = { fromVersion: 1, version: 2, migrate: (stored: StoredState): StoredState => stored };
+    expect((await checkIn(folderWith(algorithm), { deadlock: false }, deployment)).result).toBe('ok');
+  });
+
   it('does not call a property vacuous whose premise held before the deployment', async () => {
     const migrate = (stored: StoredState): StoredState =>
       stored.label === 'a' ? { ...stored, label: 'b', variables: { n: 1 } } : stored;

@@ -25,6 +25,7 @@ import {
 import type { Value } from '../../tla/index.ts';
 import { referencesIn, Routines, valuesIn } from '../evaluation/activations.ts';
 import type { Activation, Routine } from '../evaluation/activations.ts';
+import type { Inspection } from '../dry-runs/inspection.ts';
 import { DONE } from '../archetype.ts';
 import type { ArchetypeInterface, Frame, MPCalArchetype, MPCalJumpTable } from '../archetype.ts';
 import { shortName } from '../setup/binding.ts';
@@ -44,6 +45,7 @@ import { specOf } from './stored-state.ts';
 import type { StoredCall, StoredState } from './stored-state.ts';
 import { taskIndexDoubts } from './task-indices.ts';
 import { Tasks } from './tasks.ts';
+import type { MappedParameter } from './unread-tasks.ts';
 
 /** The place of one archetype's state in a store. */
 export interface StateHome extends DurableStateOptions {
@@ -122,8 +124,16 @@ export function resumerOf(
     schemas: archetype.schemas?.(iface) ?? {},
     types: digestOfTypes(archetype.module, iface.constants),
     tasks: new Tasks(resources, iface.self),
+    mappings: () => mappingsOf(archetype),
     isInstance,
   };
+}
+
+function mappingsOf({ name, module }: MPCalArchetype): readonly MappedParameter[] {
+  return (module.system?.().processes ?? [])
+    .filter(({ archetype }) => archetype === name)
+    .flatMap(({ mappings }) => Object.entries(mappings))
+    .map(([parameter, mapping]) => ({ parameter, mapping }));
 }
 
 /** Adds an archetype's label, variables and call stack to each section's durable changes, and restores them. */
@@ -294,6 +304,28 @@ export class StateKeeper {
     const heading = `${this.routines.main.name} resumes process ${toTlaString(this.self)}, and any like it, at a point that is not verified:`;
     const remedy = 'If it must continue elsewhere, raise version and set the label in migrate.';
     scheduler.environment.warn?.(new StoredStateError(heading, fresh, remedy, { asksForMigrate: true }));
+  }
+
+  /**
+   * Called when a section has parked. Warns if it cannot start a task, because that still has the result of another spec's
+   * call. It is no failure, since another branch or process may yet read the result.
+   */
+  warnOfUnreadTask(
+    parkedOn: readonly Resource[],
+    scheduler: Scheduler,
+    context: { inspect(): Inspection },
+  ): void {
+    const { interrupted } = this.tasks;
+    if (interrupted.size === 0 || !(this.isMigrated || this.isOfOtherSpec)) return;
+    const task = parkedOn.find((resource) => interrupted.has(resource));
+    if (task === undefined) return;
+    const { label, place, blockedWrites } = context.inspect();
+    if (blockedWrites === undefined || unreported(scheduler, [`${label} blocks`]).length === 0) return;
+    const heading = `${this.routines.main.name} has resumed process ${toTlaString(this.self)}, and any like it, in a state that may hang:`;
+    const cause = `${label}${place === undefined ? '' : ` (${place})`} cannot write ${blockedWrites.join(', ')}, and the result of the interrupted task ${interrupted.get(task)} is unread`;
+    const remedy =
+      'Unless another step reads that result, raise version and drop the task from tasks in migrate.';
+    scheduler.environment.warn?.(new StoredStateError(heading, [cause], remedy, { asksForMigrate: true }));
   }
 
   /** `ReturnPoints.sitesOf` for indices of the jump table. */

@@ -30,6 +30,8 @@ import type { ReturnPoints, ReturnProblem } from './return-points.ts';
 import { storedStateOf } from './stored-state.ts';
 import type { StoredCall, StoredState } from './stored-state.ts';
 import { Interruptible } from './tasks.ts';
+import { withoutUnreadTasks } from './unread-tasks.ts';
+import type { MappedParameter } from './unread-tasks.ts';
 
 /**
  * Tells a durable archetype how to resume a state that another version of its spec has stored. See
@@ -61,6 +63,8 @@ export interface Resumer {
   /** See `digestOfTypes`. */
   readonly types: string | undefined;
   readonly tasks: { named(name: string): object | undefined };
+  /** The mappings of the archetype's `ref` parameters. Empty if its module does not have them. */
+  readonly mappings: () => readonly MappedParameter[];
   /**
    * True for one of a node's instances. All its value parameters are stored, and an older program may meet its state
    * during a rolling upgrade.
@@ -161,7 +165,7 @@ export function fittingState(
   if (refusal !== undefined) remaining.push(refusal);
   if (remaining.length === 0)
     return {
-      state: migrated,
+      state: withoutUnreadTasks(state, migrated, resumer.mappings),
       isMigrated: true,
       doubts: [...doubtsOf(migrated), ...droppedTasks(state, migrated)],
       ...(state.version > resumer.version && {

@@ -71,6 +71,8 @@ export class Tasks {
   private names: TlaTuple = emptyTuple;
   private readonly order: RunningTask[] = [];
   private readonly listed = new Map<Interruptible, RunningTask>();
+  /** The tasks that a restart has interrupted, with their names, until their results are read. */
+  readonly interrupted = new Map<Resource, string>();
 
   /** Undefined in a dry run, which stores nothing. */
   owner: TaskOwner | undefined = undefined;
@@ -130,10 +132,12 @@ export class Tasks {
     last.position = known.position;
     order.pop();
     this.listed.delete(task);
+    this.interrupted.delete(task);
     return undefined;
   }
 
   private noteTaken(task: Interruptible, name: string, taker: CommitScope): void {
+    this.interrupted.delete(task);
     // The step that takes the result may start the task again.
     if (task.isUnderWay) task.onceTaken?.((this.listed.get(task) as RunningTask).onTaken);
     else {
@@ -147,6 +151,7 @@ export class Tasks {
     const task = this.named(name);
     if (task === undefined) return;
     task.interrupt();
+    this.interrupted.set(task, name);
     // Another process that shares the task may have resumed first, and wait for this result.
     task.wake();
     this.update(task, name);
@@ -177,9 +182,14 @@ interface TaskName {
   readonly positions: string;
 }
 
+/** `pay` for `pay["a"]`. */
+export function parameterOfTask(name: string): string {
+  return /^[^ []*/.exec(name)?.[0] ?? '';
+}
+
 /** Throws if an index is no TLA+ value. */
 export function parseTaskName(name: string): TaskName {
-  const [parameter = ''] = /^[^ []*/.exec(name) ?? [];
+  const parameter = parameterOfTask(name);
   const indices: Value[] = [];
   let depth = 0;
   let start = parameter.length;

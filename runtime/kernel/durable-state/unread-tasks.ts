@@ -1,0 +1,49 @@
+/**
+ * A task takes no new call until the result of its last one has been read. So if `migrate` moves a process past that read,
+ * and keeps the task in its list, the next start of the task would block for ever:
+ *
+ *     start: pay := order;      \* `migrate` moves the process back here
+ *     wait:  result := pay;     \* it was stored here, with `pay` under way
+ *
+ * A result that no step can read has no other effect, so the task is dropped. The compiler lists the archetype's labels
+ * from which a read is possible. Wherever that list does not decide, the task stays.
+ */
+import type { Mapping } from '../../../catalogue/resource-models.ts';
+import type { Value } from '../../tla/index.ts';
+import type { StoredState } from './stored-state.ts';
+import { parameterOfTask } from './tasks.ts';
+
+/** A `ref` parameter with its mapping. An archetype with several process declarations has one for each. */
+export interface MappedParameter {
+  readonly parameter: string;
+  readonly mapping: Pick<Mapping, 'awaitedAt' | 'isShared' | 'variable'>;
+}
+
+/** The migrated state without the tasks whose results it has left behind. */
+export function withoutUnreadTasks(
+  before: StoredState<Value>,
+  after: StoredState<Value>,
+  mappings: () => readonly MappedParameter[],
+): StoredState<Value> {
+  // A process that stays in its place may rely on a blocked start, so as to make only one call.
+  if (after.tasks.length === 0 || positionOf(before) === positionOf(after)) return after;
+  const all = mappings();
+  return { ...after, tasks: after.tasks.filter((name) => mayRead(after, parameterOfTask(name), all)) };
+}
+
+function positionOf({ label, calls }: StoredState<Value>): string {
+  return [label, ...calls.map((call) => `${call.procedure}.${call.label}`)].join();
+}
+
+function mayRead(state: StoredState<Value>, parameter: string, all: readonly MappedParameter[]): boolean {
+  // The list has no labels of procedures.
+  if (state.calls.some(({ references }) => Object.values(references).includes(parameter))) return true;
+  const own = all.filter((one) => one.parameter === parameter);
+  if (own.length === 0) return true;
+  return own.some(({ mapping: { awaitedAt, isShared, variable } }) => {
+    const hasAlias =
+      variable !== undefined &&
+      all.some((other) => other.parameter !== parameter && other.mapping.variable === variable);
+    return isShared === true || hasAlias || awaitedAt === undefined || awaitedAt.includes(state.label);
+  });
+}
