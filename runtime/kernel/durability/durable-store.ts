@@ -141,6 +141,11 @@ export class DurableStore {
     return this.signal.failure;
   }
 
+  /** Kernel only: true until `close` is called. */
+  get isOpen(): boolean {
+    return this.closing === undefined;
+  }
+
   /** The time spent on the current batch so far, or 0 if none is being written. */
   get writingMilliseconds(): number {
     const { clock } = this.scheduler.environment;

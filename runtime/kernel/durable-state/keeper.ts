@@ -54,6 +54,11 @@ export interface StateHome extends DurableStateOptions {
   /** See `Resumer`. */
   readonly isLaunched?: boolean;
   /**
+   * True if `variable` may be written although its context has ended: the store is open, and nobody has opened the same
+   * place since. Default: never.
+   */
+  readonly isStillHome?: () => boolean;
+  /**
    * Set for one of a node's instances. Its value parameters and initial values are stored at its start. A value without
    * a stored form fails its section, and not the store that it shares with the others.
    */
@@ -140,6 +145,7 @@ function mappingsOf({ name, module }: MPCalArchetype): readonly MappedParameter[
 export class StateKeeper {
   readonly variable: StateHome['variable'];
   readonly instance: StateHome['instance'];
+  private readonly isStillHome: StateHome['isStillHome'];
   private readonly routines: Routines;
   private readonly sections: MPCalJumpTable;
   private readonly self: Value;
@@ -187,6 +193,7 @@ export class StateKeeper {
     const { value } = variable;
     const isInstance = instance !== undefined;
     this.instance = instance;
+    this.isStillHome = home.isStillHome;
     const resumer = resumerOf(archetype, iface, bindings.refParams, { version, isInstance });
     const { routines } = resumer;
     this.variable = variable;
@@ -381,10 +388,10 @@ export class StateKeeper {
 
   /**
    * Replaces the stored list of tasks, in the batch of another context's step. A restart would otherwise interrupt a call
-   * that has long ended. A context that has ended must not write, because a later one may have its place in the store.
+   * that has long ended. That holds for an archetype that has finished too, since each restart resumes it.
    */
   private saveTasks(tasks: Value, own: CommitScope & Attempt): void {
-    if (own.currentLabel === undefined) return;
+    if (own.currentLabel === undefined && this.isStillHome?.() !== true) return;
     this.variable.write(noAttempt, except(this.variable.value, 'tasks', tasks));
     void this.variable.commit(own);
     this.saved &&= { ...this.saved, tasks };

@@ -1,6 +1,7 @@
 import type { MPCalContextConfig } from '../../kernel/config.ts';
 import type { DurableStateOptions } from '../../kernel/durable-state/migration.ts';
 import type { DurableStore } from '../../kernel/durability/durable-store.ts';
+import type { Storage } from '../../kernel/environment.ts';
 import { ContextConfigError } from '../../kernel/errors.ts';
 import type { StateHome } from '../../kernel/durable-state/keeper.ts';
 import { guarded, rule } from '../../option-faults.ts';
@@ -15,6 +16,28 @@ export const durableStateRules: Rules<DurableStateOptions> = { version: rule.vit
 
 export const archetypePrefix = 'archetype ';
 
+/**
+ * By storage and name, the mark of the last opening of a state. An entry goes when nothing can ask for it any more, so a
+ * node may run any number of durable archetypes.
+ */
+const lastOpenings = new WeakMap<Storage, Map<string, symbol>>();
+const cleanups = new FinalizationRegistry<() => void>((cleanUp) => cleanUp());
+
+/** Returns the `isStillHome` of a state that is about to be opened. */
+function noteOpening(store: DurableStore, name: string): () => boolean {
+  const marks = lastOpenings.get(store.storage) ?? new Map<string, symbol>();
+  const mark = Symbol(name);
+  lastOpenings.set(store.storage, marks.set(name, mark));
+  const isStillHome = (): boolean => store.isOpen && marks.get(name) === mark;
+  cleanups.register(isStillHome, forget.bind(undefined, marks, name, mark));
+  return isStillHome;
+}
+
+/** It is bound, because a closure in `noteOpening` would keep the store in memory. */
+function forget(marks: Map<string, symbol>, name: string, mark: symbol): void {
+  if (marks.get(name) === mark) marks.delete(name);
+}
+
 export async function openStateHome(
   store: DurableStore,
   name: string,
@@ -23,6 +46,7 @@ export async function openStateHome(
   requireNumber('the version of a durable archetype', options.version ?? 1, 0, true);
   return {
     ...options,
+    isStillHome: noteOpening(store, name),
     variable: await openStructure(
       archetypePrefix + name,
       store,

@@ -264,6 +264,49 @@ export const kernelMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'unread-task-kept',
+    promise: 'A task whose result no step can read after migrate does not block its next start.',
+    file: 'runtime/kernel/durable-state/migration.ts',
+    edit: ['withoutUnreadTasks(state, migrated, resumer.mappings)', 'migrated'],
+    caughtBy: [['runtime/node/unread-tasks.test.ts', 'starts again if the process has moved %s']],
+  },
+  {
+    name: 'finished-starter-interrupts',
+    promise: 'A finished archetype forgets a shared task whose result another has taken.',
+    file: 'runtime/kernel/durable-state/keeper.ts',
+    edit: ['this.isStillHome?.() !== true', 'true'],
+    caughtBy: [
+      [
+        'runtime/node/resuming.test.ts',
+        'gives the waiter of a finished %s only %s, however often they restart',
+      ],
+    ],
+  },
+  {
+    name: 'finished-starter-overwrites',
+    promise: 'An archetype that has ended never writes over a later one with its name.',
+    file: 'runtime/resources/durable/durable-state.ts',
+    edit: ['store.isOpen && marks.get(name) === mark', 'store.isOpen'],
+    caughtBy: [
+      [
+        'runtime/node/resuming.test.ts',
+        'does not let a finished starter overwrite a later archetype with its name',
+      ],
+    ],
+  },
+  {
+    name: 'finished-starter-writes-closed-store',
+    promise: 'An archetype that has ended never writes to a closed store.',
+    file: 'runtime/resources/durable/durable-state.ts',
+    edit: ['store.isOpen && marks.get(name) === mark', 'marks.get(name) === mark'],
+    caughtBy: [
+      [
+        'runtime/node/resuming.test.ts',
+        'gives its result although the finished starter has closed its store',
+      ],
+    ],
+  },
+  {
     name: 'interrupted-element-forgotten',
     promise: 'A task whose result was not read counts as interrupted.',
     file: 'runtime/kernel/durable-state/tasks.ts',

@@ -39,6 +39,8 @@ describe('a task that durable archetypes share', () => {
     (* --mpcal desks {
       archetype AStart(ref work) { start: work := 1; idle: await FALSE }
       archetype AStartEach(ref work[_]) { start: work[1] := 1; idle: await FALSE }
+      archetype AFinish(ref work) { start: work := 1 }
+      archetype AFinishEach(ref work[_]) { start: work[1] := 1 }
       archetype ABystander(ref work, ref go) { ping: await go; idle: await FALSE }
       archetype ATake(ref work, ref out) { take: while (TRUE) { out := work } }
     } *)
@@ -65,6 +67,70 @@ describe('a task that durable archetypes share', () => {
       await run('newATake', { work, out: outputTo(results) });
       storage = storage.crash();
     }
+    expect(results).toEqual([{ ok: true, value: 7 }]);
+  });
+
+  /** One life of a node in which the starter finishes before the taker starts. Returns the disk after a crash. */
+  async function relay(
+    storage: rt.MemoryStorage,
+    starter: string,
+    work: rt.Resource,
+    results: rt.Plain[],
+  ): Promise<rt.MemoryStorage> {
+    const desks = (await loadCompiled('desks', text)) as Record<string, Factory>;
+    const node = await testNode({ storage });
+    const given = starter === 'newAFinishEach' ? rt.newHashMap([[1, work]]) : work;
+    void node.run(desks[starter] as Factory, { durable: { name: 'starter' }, params: { work: given } });
+    await settle();
+    void node.run(desks['newATake'] as Factory, { durable: true, params: { work, out: outputTo(results) } });
+    await settle();
+    return storage.crash();
+  }
+
+  it.each([
+    ['newAFinish', 'the result', () => rt.newTask(() => 7), [{ ok: true, value: 7 }]],
+    ['newAFinishEach', 'the result', () => rt.newTask(() => 7), [{ ok: true, value: 7 }]],
+    ['newAFinish', 'one interruption', endless, interrupted],
+  ])(
+    'gives the waiter of a finished %s only %s, however often they restart',
+    async (name, _, task, expected) => {
+      const results: rt.Plain[] = [];
+      let storage = rt.newMemoryStorage();
+      for (let life = 0; life < 3; life += 1) storage = await relay(storage, name, task(), results);
+      expect(results).toEqual(expected);
+    },
+  );
+
+  it('does not let a finished starter overwrite a later archetype with its name', async () => {
+    const desks = (await loadCompiled('desks', text)) as Record<string, Factory>;
+    const storage = rt.newMemoryStorage();
+    const node = await testNode({ storage });
+    const work = rt.newTask(() => 7);
+    await node.run(desks['newAFinish'] as Factory, { durable: true, params: { work } });
+    const durable = { version: 2, migrate: (state: rt.StoredState): rt.StoredState => state };
+    await node.run(desks['newAFinish'] as Factory, { durable, params: { work: endless() } });
+    const stored = await storage.entries('');
+    const results: rt.Plain[] = [];
+    void node.run(desks['newATake'] as Factory, { params: { work, out: outputTo(results) } });
+    await settle();
+    expect([results, await storage.entries('')]).toEqual([[{ ok: true, value: 7 }], stored]);
+  });
+
+  it('gives its result although the finished starter has closed its store', async () => {
+    const desks = (await loadCompiled('desks', text)) as Record<string, Factory>;
+    const scheduler = new rt.Scheduler(rt.nodeEnvironment());
+    const store = new rt.DurableStore(rt.newMemoryStorage(), scheduler);
+    const work = rt.newTask(() => 7);
+    const results: rt.Plain[] = [];
+    const taker = (desks['newATake'] as Factory)({ self: 2, params: { work, out: outputTo(results) } });
+    const durable = [rt.withDurability(store), await rt.withDurableState(store, 'starter')];
+    const starter = (desks['newAFinish'] as Factory)({ self: 1, params: { work } }, ...durable);
+    await starter.run();
+    await starter.close();
+    const running = taker.run();
+    await settle();
+    await taker.close();
+    await running;
     expect(results).toEqual([{ ok: true, value: 7 }]);
   });
 });
