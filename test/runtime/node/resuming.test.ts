@@ -131,7 +131,7 @@ describe('a task that durable archetypes share', () => {
     await settle();
     await taker.close();
     await running;
-    expect(results).toEqual([{ ok: true, value: 7 }]);
+    expect([results, store.failure]).toEqual([[{ ok: true, value: 7 }], undefined]);
   });
 });
 
