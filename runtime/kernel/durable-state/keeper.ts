@@ -13,15 +13,7 @@
  * migration.ts decides whether it still fits. Names cannot show that the meaning of a label has changed: see
  * other-spec.ts.
  */
-import {
-  emptyTuple,
-  except,
-  makeRecordFromObject,
-  makeTupleFrom,
-  recordMaker,
-  sameValue,
-  toTlaString,
-} from '../../tla/index.ts';
+import { emptyTuple, except, recordMaker, sameValue, toTlaString } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { referencesIn, Routines, valuesIn } from '../evaluation/activations.ts';
 import type { Activation, Routine } from '../evaluation/activations.ts';
@@ -34,13 +26,14 @@ import { resourceBehind } from '../recording/named-resource.ts';
 import type { Attempt, CommitScope, Resource } from '../resource.ts';
 import type { Scheduler } from '../scheduling/scheduler.ts';
 import { FrameVariable } from '../contract/variable-resource.ts';
-import { adoptedMark, digestOfTypes, fittingState } from './migration.ts';
+import { digestOfTypes, fittingState } from './migration.ts';
 import type { DurableStateOptions, Resumer } from './migration.ts';
 import { lackingLocalsOf, lackingTableWarning } from './missing-keys.ts';
 import type { LackingTable } from './missing-keys.ts';
 import { isOfOtherSpec, otherSpecWarning } from './other-spec.ts';
 import { ownerOf, ReturnPoints } from './return-points.ts';
 import { requireEncoding } from './storable.ts';
+import { StoredStack } from './stored-stack.ts';
 import { specOf } from './stored-state.ts';
 import type { StoredCall, StoredState } from './stored-state.ts';
 import { taskIndexDoubts } from './task-indices.ts';
@@ -84,6 +77,12 @@ interface Bindings {
   readonly scope?: CommitScope & Attempt;
 }
 
+/** A variable whose value has no stored form. `label` is the step or the routine to blame. */
+interface Unstorable {
+  readonly label: string;
+  readonly problem: Error;
+}
+
 /** Creates the reference to a variable of a frame. `owner` names its archetype or procedure. */
 type ReferenceMaker = (frame: Frame, field: string, owner: string) => Resource;
 
@@ -91,11 +90,6 @@ const stateFields = ['version', 'archetype', 'self', 'label', 'variables', 'call
 /** The makers of a state's record, prepared for each set of fields: without and with `types`, then likewise `stamp`. */
 const stateRecords = [stateFields, [...stateFields, 'types']].map(
   (fields) => [recordMaker(fields), recordMaker([...fields, 'stamp'])] as const,
-);
-const callFields = ['procedure', 'label', 'variables', 'references'];
-/** The same for a call: without and with `sites`, then likewise `from`. */
-const callRecords = [callFields, [...callFields, 'sites']].map(
-  (fields) => [recordMaker(fields), recordMaker([...fields, 'from'])] as const,
 );
 
 /** The doubts of which each node has warned. Thousands of instances may share one. */
@@ -183,6 +177,8 @@ export class StateKeeper {
   private readonly storable = new Map<string, Value>();
   /** Makes a record with the fields `variableNames`. */
   private variablesRecord!: Routines['variablesRecord'];
+  /** The calls as last saved. Undefined if there were none. */
+  private stack: StoredStack | undefined = undefined;
   /** The label, the tasks and the archetype's variables as last saved. Undefined if a procedure was running. */
   private saved:
     { readonly label: number; readonly tasks: Value; readonly values: readonly Value[] } | undefined;
@@ -354,8 +350,11 @@ export class StateKeeper {
 
   /** Called after the resources of a section have committed. A section that changed nothing costs no write. */
   save(top: Frame, label: number, scope: CommitScope & Attempt): void {
-    const stack = top.caller === undefined ? undefined : this.routines.stackOf(top, label);
-    const values = this.variablesIn(stack?.[0]?.frame ?? top);
+    if (top.caller === undefined) this.stack = undefined;
+    else this.stack ??= new StoredStack(this.routines, (at) => this.labelName(at));
+    const { stack } = this;
+    stack?.update(top, label);
+    const values = this.variablesIn(stack?.bottom ?? top);
     const tasks = this.tasks.underWay();
     const { saved } = this;
     const isSame = saved?.label === label && saved.tasks === tasks && saved.values.length === values.length;
@@ -369,9 +368,9 @@ export class StateKeeper {
       this.version,
       this.routines.main.name,
       this.self,
-      this.labelName(stack?.[0]?.label ?? label),
+      this.labelName(stack?.labelAt(0, label) ?? label),
       this.variablesRecord([...values]),
-      stack === undefined ? emptyTuple : callsOf(stack, (at) => this.labelName(at)),
+      stack?.calls ?? emptyTuple,
       tasks,
       this.spec,
     ];
@@ -400,13 +399,18 @@ export class StateKeeper {
   /**
    * Finds a variable whose value has no stored form, such as an infinite set. The search costs time, so only instances
    * make it at each section. Other archetypes make it after their store has failed.
-   * @param known These values are skipped.
    */
-  variableWithoutEncoding(
-    top: Frame,
-    known: readonly Value[] = [],
-  ): { readonly label: string; readonly problem: Error } | undefined {
-    for (const { routine, frame } of this.routines.stackOf(top, DONE)) {
+  variableWithoutEncoding(top: Frame): Unstorable | undefined {
+    return this.unstorableIn(
+      this.routines.stackOf(top, DONE).map(({ frame }) => frame),
+      [],
+    );
+  }
+
+  /** @param known These values are skipped. */
+  private unstorableIn(frames: readonly Frame[], known: readonly Value[]): Unstorable | undefined {
+    for (const frame of frames) {
+      const routine = this.routines.routineOf(frame);
       const isMain = routine === this.routines.main;
       for (const name of isMain ? this.variableNames : routine.variables) {
         const value = valuesIn(frame)[routine.fieldOf(name)] as Value;
@@ -424,7 +428,9 @@ export class StateKeeper {
    */
   requireStorable(top: Frame, touched: readonly Resource[] = []): void {
     if (this.instance === undefined) return;
-    let problem = this.variableWithoutEncoding(top, this.lastValues)?.problem;
+    // The step has run in one of these. It reaches a lower frame only through a reference.
+    const frames = top.caller === undefined ? [top] : [top.caller, top];
+    let problem = this.unstorableIn(frames, this.lastValues)?.problem;
     // After a tail call, only a reference leads to a variable of the caller.
     const fields: unknown[] = top.caller === undefined ? [] : Object.values(top);
     for (const field of [...touched, ...fields]) {
@@ -487,40 +493,4 @@ export class StateKeeper {
   private labelName(label: number): string {
     return shortName(this.sections[label]?.name ?? 'Done');
   }
-}
-
-/** The stored form of the procedures on a stack. */
-function callsOf(stack: readonly Activation[], labelName: (label: number) => string): Value {
-  const bottom = stack[0] as Activation;
-  // The stored name of each reference: a parameter of the archetype, or a variable at some level of the stack.
-  const targets = new Map<Resource | undefined, string>(
-    bottom.routine.references.map((name) => [referencesIn(bottom.frame)[bottom.routine.fieldOf(name)], name]),
-  );
-  const callOf = ({ routine, frame, label }: Activation, level: number): Value => {
-    const variables = routine.variables.map((name) => [name, valuesIn(frame)[routine.fieldOf(name)]]);
-    const references = routine.references.map((name) => {
-      const reference = referencesIn(frame)[routine.fieldOf(name)] as Resource;
-      if (!targets.has(reference)) {
-        const { frame: home, field } = resourceBehind(reference) as FrameVariable;
-        const homeLevel = stack.findIndex((activation) => activation.frame === home);
-        const owner = stack[homeLevel]?.routine;
-        const variable = owner?.variables.find((each) => owner.fieldOf(each) === field);
-        // A tail call has dropped the frame that has the variable, so this call stores the value as its own.
-        if (variable === undefined) variables.push([adoptedMark + name, valuesIn(home)[field]]);
-        targets.set(
-          reference,
-          variable === undefined ? `${level}.${adoptedMark}${name}` : `${homeLevel}.${variable}`,
-        );
-      }
-      return [name, targets.get(reference)];
-    });
-    const recordOf = (entries: unknown[][]): Value =>
-      makeRecordFromObject(Object.fromEntries(entries) as Record<string, Value>);
-    const fields = [routine.name, labelName(label), recordOf(variables), recordOf(references)];
-    const { calledFrom, $sites: sites } = frame;
-    const [callRecord, lastCallRecord] = callRecords[sites === undefined ? 0 : 1] as (typeof callRecords)[0];
-    if (sites !== undefined) fields.push(makeTupleFrom([...sites]));
-    return calledFrom === undefined ? callRecord(fields) : lastCallRecord([...fields, labelName(calledFrom)]);
-  };
-  return makeTupleFrom(stack.slice(1).map((activation, position) => callOf(activation, position + 1)));
 }

@@ -61,13 +61,17 @@ export class Routines {
     this.byClass = new Map(this.procedures.map((routine) => [routine.newFrame().constructor, routine]));
   }
 
+  routineOf(frame: Frame): Routine {
+    return frame.caller === undefined ? this.main : (this.byClass.get(frame.constructor) as Routine);
+  }
+
   /** The call stack that ends in `top`, from the archetype upwards. */
   stackOf(top: Frame, topLabel: number): readonly Activation[] {
     const stack: Activation[] = [];
     let frame = top;
     let label = topLabel;
     while (frame.caller !== undefined) {
-      stack.push({ routine: this.byClass.get(frame.constructor) as Routine, frame, label });
+      stack.push({ routine: this.routineOf(frame), frame, label });
       label = frame.returnLabel;
       frame = frame.caller;
     }
