@@ -16,7 +16,7 @@ import { parameterOfTask } from './tasks.ts';
 /** A `ref` parameter with its mapping. An archetype with several process declarations has one for each. */
 export interface MappedParameter {
   readonly parameter: string;
-  readonly mapping: Pick<Mapping, 'awaitedAt' | 'isShared' | 'variable'>;
+  readonly mapping: Pick<Mapping, 'awaitedAt' | 'isOwnMacro' | 'isShared' | 'variable'>;
 }
 
 /** The migrated state without the tasks whose results it has left behind. */
@@ -40,10 +40,11 @@ function mayRead(state: StoredState<Value>, parameter: string, all: readonly Map
   if (state.calls.some(({ references }) => Object.values(references).includes(parameter))) return true;
   const own = all.filter((one) => one.parameter === parameter);
   if (own.length === 0) return true;
-  return own.some(({ mapping: { awaitedAt, isShared, variable } }) => {
+  return own.some(({ mapping: { awaitedAt, isOwnMacro, isShared, variable } }) => {
     const hasAlias =
       variable !== undefined &&
       all.some((other) => other.parameter !== parameter && other.mapping.variable === variable);
-    return isShared === true || hasAlias || awaitedAt === undefined || awaitedAt.includes(state.label);
+    if (isOwnMacro === true || isShared === true || hasAlias) return true;
+    return awaitedAt?.includes(state.label) ?? true;
   });
 }
