@@ -78,7 +78,7 @@ interface Bindings {
 }
 
 /** A variable whose value has no stored form. `label` is the step or the routine to blame. */
-interface Unstorable {
+interface EncodingProblem {
   readonly label: string;
   readonly problem: Error;
 }
@@ -400,15 +400,15 @@ export class StateKeeper {
    * Finds a variable whose value has no stored form, such as an infinite set. The search costs time, so only instances
    * make it at each section. Other archetypes make it after their store has failed.
    */
-  variableWithoutEncoding(top: Frame): Unstorable | undefined {
-    return this.unstorableIn(
+  variableWithoutEncoding(top: Frame): EncodingProblem | undefined {
+    return this.encodingProblemIn(
       this.routines.stackOf(top, DONE).map(({ frame }) => frame),
       [],
     );
   }
 
   /** @param known These values are skipped. */
-  private unstorableIn(frames: readonly Frame[], known: readonly Value[]): Unstorable | undefined {
+  private encodingProblemIn(frames: readonly Frame[], known: readonly Value[]): EncodingProblem | undefined {
     for (const frame of frames) {
       const routine = this.routines.routineOf(frame);
       const isMain = routine === this.routines.main;
@@ -430,7 +430,7 @@ export class StateKeeper {
     if (this.instance === undefined) return;
     // The step has run in one of these. It reaches a lower frame only through a reference.
     const frames = top.caller === undefined ? [top] : [top.caller, top];
-    let problem = this.unstorableIn(frames, this.lastValues)?.problem;
+    let problem = this.encodingProblemIn(frames, this.lastValues)?.problem;
     // After a tail call, only a reference leads to a variable of the caller.
     const fields: unknown[] = top.caller === undefined ? [] : Object.values(top);
     for (const field of [...touched, ...fields]) {
