@@ -138,6 +138,10 @@ class StartedTasks {
     if (procedure === undefined || first === undefined || caller.calls.includes(call)) return started;
     if (!isPassed.includes(true)) return started;
     const parameters = new Set(procedure.params.filter((_, position) => isPassed[position]));
+    // The call evaluates the initial values of the procedure's locals.
+    for (const read of coreNodes(procedure.variables.flatMap(({ initial }) => initial?.value ?? [])))
+      if (read.kind === 'nestedRead' && parameters.has(read.parameter))
+        this.mayWait ||= !includes(started, elementAt(read.indices));
     const after = this.follow(procedure, first, started, { parameters, calls: [...caller.calls, call] });
     return after && withoutVariables(after);
   }

@@ -97,8 +97,10 @@ describe('a task stays interrupted after migrate', () => {
   it.each([
     ['a later label reads it', 'a: work := 1; b: out := work; c: skip; d: out := work'],
     ['a procedure reads it', 'a: work := 1; b: out := work; c: call Take(ref work, ref out)'],
+    ["a procedure's initial value reads it", 'a: work := 1; b: out := work; c: call Peek(ref work, ref out)'],
   ])('if %s', async (_, body) => {
-    const procedures = 'procedure Take(ref job, ref results) { take: results := job; return; }';
+    const procedures = `procedure Take(ref job, ref results) { take: results := job; return; }
+      procedure Peek(ref job, ref results) variables got = job; { peek: results := got; return; }`;
     const declarations = `${procedures} ${withOneTask(body)}`;
     expect(await deployed(declarations, moveTo('c'))).toEqual({ results: [interrupted], warnings: [] });
   });
