@@ -9,7 +9,8 @@
  * outputs that hosts rely on. Messages are in the same position, because A and B are two senders to their receiver.
  *
  * No spec or setting tells an instance from another durable archetype. So the doubt has a kind of its own, which a program
- * without such instances can accept without accepting anything else.
+ * without such instances can accept without accepting anything else. Released checks had no settings, and must keep
+ * their verdicts, so without settings it is only a note.
  */
 import { isMailbox } from '../../../compiler/internals.ts';
 import type { Core, CoreArgument, Span } from '../../../compiler/internals.ts';
@@ -22,7 +23,8 @@ import { environmentExpressionsOf, observersOf, symbolInFormulas, useOfOrder } f
 
 export function movedInstanceNotes(program: CheckedProgram): readonly Note[] {
   const notes = [...outputNotes(program), ...messageNotes(program)];
-  return [...new Set(notes)].map((text) => note('moved-instance', text));
+  const kind = program.hasSettings ? 'moved-instance' : 'host';
+  return [...new Set(notes)].map((text) => note(kind, text));
 }
 
 function outputNotes(program: CheckedProgram): readonly string[] {

@@ -3,7 +3,11 @@ import { notesOf, reportOf, withSettings } from './specs.ts';
 import type { Case } from './specs.ts';
 
 const tla = String.raw;
-const asInstances: Case['options'] = { restarts: 1, durable: ['A'] };
+const withDurable = async (archetype: string): Promise<Case['options']> => ({
+  ...(await withSettings(`archetypes: { ${archetype}: { durable: true } }`)),
+  restarts: 1,
+});
+const asInstances = await withDurable('A');
 const ordered: Case['options'] = { invariants: [tla`lines # <<2, 1>>`] };
 
 function counting(options: Case['options'], environment = ''): Case {
@@ -25,11 +29,12 @@ describe('the outputs of a durable archetype', () => {
     expect((await reportOf(counting({ ...options, accept: ['moved-instance'] }))).result).toBe('ok');
   });
 
-  it('are doubted if the settings make it durable, which is how a host checks its instances too', async () => {
-    const settings = await withSettings('archetypes: { A: { durable: true } }');
-    expect(await notesOf('moved-instance', counting({ ...settings, ...ordered, restarts: 1 }))).toEqual([
+  it('get only a note without settings, so that a released check keeps its verdict', async () => {
+    const given = counting({ ...ordered, restarts: 1, durable: ['A'], requireCoverage: true });
+    expect((await reportOf(given)).result).toBe('ok');
+    expect(await notesOf('host', given)).toContainEqual(
       expect.stringContaining('the outputs in lines keep their order across a restart'),
-    ]);
+    );
   });
 
   it.each([
@@ -90,7 +95,7 @@ it.each([
     variables network = NewMailboxes({2, 3});
     process (P = 1) == instance A(ref network[_]) mapping network[_] via ${macro};
     process (Q = 2) == instance B(ref network[_]) mapping network[_] via ${macro};`;
-  const options = { restarts: 1, durable: [durable] };
+  const options = await withDurable(durable);
   expect(await notesOf('moved-instance', { algorithm, options })).toEqual(
     new Array(count).fill(expect.stringContaining('the messages of A.net keep their order')),
   );
