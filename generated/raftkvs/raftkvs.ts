@@ -23,7 +23,7 @@ import type {
 /** Metadata shared by the archetypes of raftkvs. */
 export const mpcalModule: MPCalModule = {
   name: 'raftkvs',
-  digest: 'd795a675',
+  digest: '496f25bc',
   constantNames: [
     'NumServers',
     'NumClients',
@@ -3216,6 +3216,7 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       IsRemoved: [isRemoved, ['members', 'server'], schema.boolean],
       HasQuorum: [hasQuorum, ['members', 's'], schema.boolean],
       Electorate: [electorate, ['members']],
+      MayStandOutside: [mayStandOutside, ['members', 'server', 'committed', 'isLearner'], schema.boolean],
       Trusted: [trusted, [], schema.string],
       IsTrusted: [isTrusted, ['server', 'origins'], schema.boolean],
       WinsElection: [winsElection, ['members', 'granted', 'learners'], schema.boolean],
@@ -4224,7 +4225,7 @@ const line$ = {
   ClientRequests: 31, LeaderRequests: 32, FollowerResponses: 33, WithIdentity: 36, LearnerOf: 40, ClusterOf: 42, IsForeign: 45, InstallSnapshot: 79, InstallSnapshotReply: 85,
   ASSUME_696e: 34, ASSUME_58e9: 35, ASSUME_ab1d: 36, ASSUME_35b6: 37, ASSUME_d832: 38, ServerSet: 42, ServerRequestVoteSet: 43, ServerAppendEntriesSet: 44, ServerAdvanceCommitIndexSet: 45, ServerBecomeLeaderSet: 46, ServerCrasherSet: 47, ClientSet: 48, GuestSet: 49, ServerReconfigureSet: 50, ServerTakeSnapshotSet: 51, ServerJoinSet: 52, ServerExpireLeasesSet: 53, Contacts: 59, MaxServerId: 62, NodeSet: 65,
   NextBatch: 6, PersistAfter: 12, IsPending: 15, IsLong: 20, Affordable: 30, LastMatchingIndex: 37, LastOfOtherTerm: 46, RejectHint: 53, IsQuorum: 57, Spare: 61, VoterMatchIndex: 67, FindMaxAgreeIndexRec: 73,
-  InitialMembers: 12, IsMembersEntry: 20, HasMembers: 22, LastMembers: 25, IsMember: 28, IsRemoved: 29, HasQuorum: 32, Electorate: 35, IsTrusted: 40, WinsElection: 46, InitialLearnerVotes: 49, MayLackWrites: 54, LearnersThatVoted: 61, MayBeDeposed: 65, MayFound: 69, WithServer: 72, Working: 79, Refusal: 83, IsUpgraded: 91,
+  InitialMembers: 12, IsMembersEntry: 20, HasMembers: 22, LastMembers: 25, IsMember: 28, IsRemoved: 29, HasQuorum: 32, Electorate: 35, MayStandOutside: 39, IsTrusted: 45, WinsElection: 51, InitialLearnerVotes: 54, MayLackWrites: 59, LearnersThatVoted: 66, MayBeDeposed: 70, MayFound: 74, WithServer: 77, Working: 84, Refusal: 88, IsUpgraded: 96,
   InOrder: 18, RoomFor: 27, HasRevisions: 29, WithRevisions: 34, PairAt: 48, RowOf: 58, PairBefore: 63, ChangeOf: 67, RowWeight: 71, OffsetAfter: 72, OffsetAt: 74, Rows: 77, Search: 81, PositionOf: 88, RoomAfterTrimming: 91, KeptFrom: 93, IsWithinRoom: 98, FirstKept: 101, Trimmed: 104, TrimmedByRow: 110, WithRoom: 115, WithRows: 118, Reattached: 126, TablesAfter: 131, StoredFrom: 143, StoredAll: 154, DeletionRows: 164, WithDeletions: 172, AttachmentsOf: 179, WithoutKeys: 186, Deleted: 192,
   HasReceipts: 12, ReceiptsOf: 15, ReceiptFor: 18, IsRepeated: 24, IsReused: 27, RepeatedResult: 32, WithReceipt: 39,
   RevisionAt: 17, GapOf: 19, WithGap: 22, IsSkipped: 27, Unskipped: 30, ReachOf: 33, IsAtGap: 36, IsRenewable: 38,
@@ -4243,7 +4244,7 @@ const line$ = {
   IsLongRevision: 19, HasShortScale: 21, ShortTime: 24, RecoveryTerm: 30, SkipCommand: 33, SureRevision: 36, HasDoubt: 41, WithDoubt: 43, RecoveryCommand: 46, WillRenumber: 51,
   ServerId: 7, ClientId: 8, AtMostOne: 10, FiniteMap: 11, Configuration: 14, LeaseId: 22, Comparison: 26, KeyRead: 30, KeyWrite: 37, LeaseRead: 41, LeaseWrite: 43, TransactionOf: 47, KeyOperation: 50, Nested1: 51, Nested2: 52, Nested3: 53, Nested4: 54, Nested5: 55, Nested6: 56, Nested7: 57, ReadOperation: 59, AnyOperation: 61, StoredPair: 67, Change: 68, KeyResult: 70, TransactionResultOf: 74, NestedResult1: 76, NestedResult2: 77, NestedResult3: 78, NestedResult4: 79, NestedResult5: 80, NestedResult6: 81, NestedResult7: 82, OtherResult: 84, AnyResult: 93, SimpleCommand: 97, Version1Command: 99, Version2Command: 102, Once: 107, KeyedCommand: 109, Batched: 114, RevisionsCommand: 116, ChangeRequest: 123, LeaderCommand: 125, LogEntry: 136, SessionTable: 140, ReceiptTable: 141, ResultTable: 142, ReceiptsPart: 144, HistoryRow: 146, StorePart: 150, SnapshotContent: 161, ElectionMessage: 171, ReplicationMessage: 185, SnapshotMessage: 199, JoinMessage: 210, RequestOf: 219, RequestMessage: 223, SimpleResult: 228, CommandResult: 230, ResponseOf: 236, MessageToServer: 242, MessageToClient: 247,
   PerServer: 17, OtherServers: 79, InitialRoles: 87, InitialMatchIndex: 88, InitialSignals: 90, InitialPersistentLogs: 91, InitialConfigurations: 92, InitialIncarnations: 93, InitialLevels: 94, KeySet: 103, ModelRequest: 107, Keyed: 120, AsGuest: 125, Sent: 130, Received: 132, Persisted: 135, ModelFitting: 144, ModelPart: 147, ModelListing: 155, ModelRank: 162, ModelKeyAt: 165, DivergedLogs: 172, FoundedLogs: 183, LogsAfterLoss: 188, LogsAfterCopy: 198, SurvivingLogs: 204, LogsAfterGrowth: 215,
-  isLearner: 81, network: 86, requests: 91, debug: 97, StopIfCrashed: 99, Send: 102, SendToPeer: 108, Release: 127, ReleaseClients: 134, UpdateTerm: 143, AcceptLeader: 163, StepDown: 172, CheckQuorum: 180, SeekSuccessor: 192, Nominate: 201, OnTimeoutNow: 213, AwaitEligible: 215, serverRequestVoteLoop: 242, requestVoteLoop: 287, OnRequestVoteRequest: 303, RecordLearnerVote: 315, OnRequestVoteResponse: 322, OnPreVoteRequest: 339, OnPreVoteResponse: 348, AppendFirstEntry: 357, serverBecomeLeaderLoop: 380, AppendCommand: 407, Replicate: 424, serverAppendEntriesLoop: 465, appendEntriesLoop: 476, OnAppendEntriesRequest: 501, OnAppendEntriesResponse: 538, SetApplied: 572, serverAdvanceCommitIndexLoop: 583, applyLoop: 602, ApplyCommitted: 629, AppendAtLevel: 643, StartObserving: 652, Advance: 660, Observe: 673, AwaitTurn: 692, OnWatch: 699, AnswerWatcher: 718, ServeWatchers: 732, ServeBacklog: 739, OnClientRequest: 762, Redirect: 801, Settle: 814, clientLoop: 839, sendRequest: 844, receiveResponse: 864, serverExpireLeasesLoop: 908, serverTakeSnapshotLoop: 955, Restore: 979, OnInstallSnapshotRequest: 988, OnInstallSnapshotResponse: 1009, AwaitNoPendingChange: 1026, AppendMembers: 1032, AppendLevel: 1043, ReviewLevel: 1050, serverReconfigureLoop: 1072, TrackLearner: 1141, RecordOrigin: 1158, RecordCluster: 1166, RecordOldCandidate: 1169, OnJoinResponse: 1175, SendJoin: 1182, Trust: 1195, ContinueAlone: 1199, restore: 1212, serverJoinLoop: 1226, OnLeaderRequest: 1274, OnFollowerResponse: 1295, OnPeerMessage: 1309, serverLoop: 1354, askLoop: 1382, answerLoop: 1395, serverCrash: 1503, detectCrash: 1504, server: 1509, serverRequestVote: 1523, serverAppendEntries: 1535, serverAdvanceCommitIndex: 1545, serverBecomeLeader: 1552, serverReconfigure: 1562, serverJoin: 1570, serverTakeSnapshot: 1579, serverExpireLeases: 1586, crasher: 1591, operator: 1594, client: 1598, guest: 1604,
+  isLearner: 81, network: 86, requests: 91, debug: 97, StopIfCrashed: 99, Send: 102, SendToPeer: 108, Release: 127, ReleaseClients: 134, UpdateTerm: 143, AcceptLeader: 163, StepDown: 172, CheckQuorum: 180, SeekSuccessor: 192, Nominate: 201, OnTimeoutNow: 213, AwaitEligible: 215, serverRequestVoteLoop: 238, requestVoteLoop: 283, OnRequestVoteRequest: 299, RecordLearnerVote: 311, OnRequestVoteResponse: 318, OnPreVoteRequest: 335, OnPreVoteResponse: 344, AppendFirstEntry: 353, serverBecomeLeaderLoop: 376, AppendCommand: 403, Replicate: 420, serverAppendEntriesLoop: 461, appendEntriesLoop: 472, OnAppendEntriesRequest: 497, OnAppendEntriesResponse: 534, SetApplied: 568, serverAdvanceCommitIndexLoop: 579, applyLoop: 598, ApplyCommitted: 625, AppendAtLevel: 639, StartObserving: 648, Advance: 656, Observe: 669, AwaitTurn: 688, OnWatch: 695, AnswerWatcher: 714, ServeWatchers: 728, ServeBacklog: 735, OnClientRequest: 758, Redirect: 797, Settle: 810, clientLoop: 835, sendRequest: 840, receiveResponse: 860, serverExpireLeasesLoop: 904, serverTakeSnapshotLoop: 951, Restore: 975, OnInstallSnapshotRequest: 984, OnInstallSnapshotResponse: 1005, AwaitNoPendingChange: 1022, AppendMembers: 1028, AppendLevel: 1039, ReviewLevel: 1046, serverReconfigureLoop: 1068, TrackLearner: 1137, RecordOrigin: 1154, RecordCluster: 1162, RecordOldCandidate: 1165, OnJoinResponse: 1171, SendJoin: 1178, Trust: 1191, ContinueAlone: 1195, restore: 1208, serverJoinLoop: 1222, OnLeaderRequest: 1270, OnFollowerResponse: 1291, OnPeerMessage: 1305, serverLoop: 1350, askLoop: 1378, answerLoop: 1391, serverCrash: 1499, detectCrash: 1500, server: 1505, serverRequestVote: 1519, serverAppendEntries: 1531, serverAdvanceCommitIndex: 1541, serverBecomeLeader: 1548, serverReconfigure: 1558, serverJoin: 1566, serverTakeSnapshot: 1575, serverExpireLeases: 1582, crasher: 1587, operator: 1590, client: 1594, guest: 1600,
   RevisionsOf: 123, ValueOf: 204,
 };
 
@@ -6494,6 +6495,23 @@ function electorate_2(iface: ArchetypeInterface, members_2: Value): Value {
     $Electorate_d52c,
     true
   );
+}
+
+/**
+ * MayStandOutside, RaftMembership.tla
+ * Thesis 4.2.2: a server that is no member may still be needed to commit its own removal. It may also have the best log
+ * that is left after a loss of data. An operator then makes it a learner.
+ */
+export function mayStandOutside(
+  iface: ArchetypeInterface,
+  members_2: Value,
+  server: Value,
+  committed: Value,
+  isLearner: Value
+): boolean {
+  return (memberOf(server, fieldOf(members_2, 'leaving', $MayStandOutside_ce91), $MayStandOutside_6aa3) &&
+    lessThan(committed, fieldOf(members_2, 'index', $MayStandOutside_bebd), $MayStandOutside_83cd)) ||
+    (asBoolean(isLearner, $MayStandOutside_eb98) && isRemoved(iface, members_2, server));
 }
 
 /**
@@ -16304,6 +16322,19 @@ function appendToLog$lazy(_iface: ArchetypeInterface, xlog: Value, entry: () => 
   return except(xlog, 'entries', (old) => append(old, entry(), $AppendToLog_4d0b), $AppendToLog_8ca8);
 }
 
+/** MayStandOutside, with arguments that are evaluated only when needed. */
+function mayStandOutside$lazy(
+  iface: ArchetypeInterface,
+  members_2: Value,
+  server: Value,
+  committed: () => Value,
+  isLearner: () => Value
+): boolean {
+  return (memberOf(server, fieldOf(members_2, 'leaving', $MayStandOutside_ce91), $MayStandOutside_6aa3) &&
+    lessThan(committed(), fieldOf(members_2, 'index', $MayStandOutside_bebd), $MayStandOutside_83cd)) ||
+    (asBoolean(isLearner(), $MayStandOutside_eb98) && isRemoved(iface, members_2, server));
+}
+
 /** InitialLearnerVotes, with arguments that are evaluated only when needed. */
 function initialLearnerVotes$lazy(
   iface: ArchetypeInterface,
@@ -17444,15 +17475,12 @@ function AServerRequestVote_serverRequestVoteLoop(iface: ArchetypeInterface, fra
       const currentTerm = iface.readAt(frame.currentTerm, srvId);
       if (currentTerm === undefined) return BLOCKED;
       if (equals(nomination, add(currentTerm, 1, $serverRequestVoteLoop_4361), $serverRequestVoteLoop_e8dc)) {
-        // if (~IsMember(config, srvId))  (macro AwaitEligible)
+        // if (~IsMember(config, srvId)) { await MayStandOutside(config, srvId, ...  (macro AwaitEligible)
         if (!isMember(iface, config, srvId)) {
-          // await (srvId \in config.leaving /\ commitIndex[srvId] < config.index)...
+          // await MayStandOutside(config, srvId, commitIndex[srvId], learns)
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
-          if (!((memberOf(srvId, fieldOf(config, 'leaving', $AwaitEligible_8828), $AwaitEligible_0416) &&
-            lessThan(commitIndex, fieldOf(config, 'index', $AwaitEligible_3553), $AwaitEligible_568d)) ||
-            (learns() && isRemoved(iface, config, srvId))))
-            return BLOCKED;
+          if (!mayStandOutside$lazy(iface, config, srvId, () => commitIndex, learns)) return BLOCKED;
         }
         // if (learns)
         if (learns()) {
@@ -17486,15 +17514,12 @@ function AServerRequestVote_serverRequestVoteLoop(iface: ArchetypeInterface, fra
         // either { \* The timer has expired, and no message from a leader is wa...
         switch (iface.choose(1, 2)) {
           case 0: {
-            // if (~IsMember(config, srvId))  (macro AwaitEligible)
+            // if (~IsMember(config, srvId)) { await MayStandOutside(config, srvId, ...  (macro AwaitEligible)
             if (!isMember(iface, config, srvId)) {
-              // await (srvId \in config.leaving /\ commitIndex[srvId] < config.index)...
+              // await MayStandOutside(config, srvId, commitIndex[srvId], learns)
               const commitIndex = iface.readAt(frame.commitIndex, srvId);
               if (commitIndex === undefined) return BLOCKED;
-              if (!((memberOf(srvId, fieldOf(config, 'leaving', $AwaitEligible_8828), $AwaitEligible_0416) &&
-                lessThan(commitIndex, fieldOf(config, 'index', $AwaitEligible_3553), $AwaitEligible_568d)) ||
-                (learns() && isRemoved(iface, config, srvId))))
-                return BLOCKED;
+              if (!mayStandOutside$lazy(iface, config, srvId, () => commitIndex, learns)) return BLOCKED;
             }
             // if (learns)
             if (learns()) {
@@ -26654,6 +26679,11 @@ const $HasQuorum_ead3 = site('RaftMembership.tla', line$.HasQuorum, 26, 'Cardina
 const $Electorate_ef10 = site('RaftMembership.tla', line$.Electorate, 24, 'members.voters');
 const $Electorate_f1ba = site('RaftMembership.tla', line$.Electorate, 44, '{j \\in Contacts : ~IsRemoved(members, j)}');
 const $Electorate_d52c = site('RaftMembership.tla', line$.Electorate, 24, 'members.voters \\cup {j \\in Contacts : ~IsRemoved(members, j)}');
+const $MayStandOutside_ce91 = site('RaftMembership.tla', line$.MayStandOutside + 1, 15, 'members.leaving');
+const $MayStandOutside_6aa3 = site('RaftMembership.tla', line$.MayStandOutside + 1, 4, 'server \\in members.leaving');
+const $MayStandOutside_bebd = site('RaftMembership.tla', line$.MayStandOutside + 1, 46, 'members.index');
+const $MayStandOutside_83cd = site('RaftMembership.tla', line$.MayStandOutside + 1, 34, 'committed < members.index');
+const $MayStandOutside_eb98 = site('RaftMembership.tla', line$.MayStandOutside + 1, 65, 'isLearner');
 const $IsTrusted_6661 = site('RaftMembership.tla', line$.IsTrusted, 42, 'DOMAIN origins');
 const $IsTrusted_c5bf = site('RaftMembership.tla', line$.IsTrusted, 31, 'server \\in DOMAIN origins');
 const $IsTrusted_582a = site('RaftMembership.tla', line$.IsTrusted, 60, 'origins[server]');
@@ -29410,17 +29440,13 @@ const $CheckQuorum_a726 = site('raftkvs.tla', line$.CheckQuorum + 2, 9, 'netLen[
 const $CheckQuorum_b599 = site('raftkvs.tla', line$.CheckQuorum + 3, 34, 'heard[srvId] \\cup {srvId}');
 const $CheckQuorum_48e5 = site('raftkvs.tla', line$.CheckQuorum + 4, 13, 'srvId');
 const $StepDown_4361 = site('raftkvs.tla', line$.StepDown, 51, 'currentTerm[srvId] + 1');
-const $AwaitEligible_8828 = site('raftkvs.tla', line$.AwaitEligible + 4, 22, 'config.leaving');
-const $AwaitEligible_0416 = site('raftkvs.tla', line$.AwaitEligible + 4, 12, 'srvId \\in config.leaving');
-const $AwaitEligible_3553 = site('raftkvs.tla', line$.AwaitEligible + 4, 61, 'config.index');
-const $AwaitEligible_568d = site('raftkvs.tla', line$.AwaitEligible + 4, 40, 'commitIndex[srvId] < config.index');
-const $AwaitEligible_ee64 = site('raftkvs.tla', line$.AwaitEligible + 7, 11, 'LastIndex(log[srvId]) > 0');
-const $AwaitEligible_108b = site('raftkvs.tla', line$.AwaitEligible + 9, 23, 'config.voters');
-const $AwaitEligible_b848 = site('raftkvs.tla', line$.AwaitEligible + 9, 9, 'Contacts \\cup config.voters');
-const $AwaitEligible_f86c = site('raftkvs.tla', line$.AwaitEligible + 9, 39, '{srvId}');
-const $AwaitEligible_ef12 = site('raftkvs.tla', line$.AwaitEligible + 9, 9, 'Contacts \\cup config.voters = {srvId}');
-const $AwaitEligible_16dd = site('raftkvs.tla', line$.AwaitEligible + 9, 56, 'foundingTimeout');
-const $AwaitEligible_6b24 = site('raftkvs.tla', line$.AwaitEligible + 9, 75, 'origins[srvId] = <<>>');
+const $AwaitEligible_ee64 = site('raftkvs.tla', line$.AwaitEligible + 3, 11, 'LastIndex(log[srvId]) > 0');
+const $AwaitEligible_108b = site('raftkvs.tla', line$.AwaitEligible + 5, 23, 'config.voters');
+const $AwaitEligible_b848 = site('raftkvs.tla', line$.AwaitEligible + 5, 9, 'Contacts \\cup config.voters');
+const $AwaitEligible_f86c = site('raftkvs.tla', line$.AwaitEligible + 5, 39, '{srvId}');
+const $AwaitEligible_ef12 = site('raftkvs.tla', line$.AwaitEligible + 5, 9, 'Contacts \\cup config.voters = {srvId}');
+const $AwaitEligible_16dd = site('raftkvs.tla', line$.AwaitEligible + 5, 56, 'foundingTimeout');
+const $AwaitEligible_6b24 = site('raftkvs.tla', line$.AwaitEligible + 5, 75, 'origins[srvId] = <<>>');
 const $debug_2a61 = site('raftkvs.tla', line$.debug, 22, 'Debug');
 const $requestVoteLoop_07e5 = site('raftkvs.tla', line$.requestVoteLoop + 1, 12, 'idx <= Max(Electorate(members[srvId]))');
 const $requestVoteLoop_096b = site('raftkvs.tla', line$.requestVoteLoop + 3, 11, 'idx # srvId');

@@ -34,6 +34,11 @@ HasQuorum(members, s) == Cardinality({k \in members.voters : k \in s}) * 2 > Car
 \* The servers that a candidate asks: all that may have data, as far as its configuration shows.
 Electorate(members) == members.voters \cup {j \in Contacts : ~IsRemoved(members, j)}
 
+\* Thesis 4.2.2: a server that is no member may still be needed to commit its own removal. It may also have the best log
+\* that is left after a loss of data. An operator then makes it a learner.
+MayStandOutside(members, server, committed, isLearner) ==
+  (server \in members.leaving /\ committed < members.index) \/ (isLearner /\ IsRemoved(members, server))
+
 \* The origin that a learner notes for itself once it acts on an operator's trust. Its votes carry this as their name.
 Trusted == "trusted"
 

@@ -213,11 +213,7 @@ macro Nominate(j) {
 macro OnTimeoutNow() { nomination[srvId] := m.mterm + 1; }
 
 macro AwaitEligible(config, learns) {
-  \* Thesis 4.2.2: a removed server may still be needed to commit its own removal.
-  \* It may also have the best log that is left after a loss of data. An operator then makes it a learner (part 8).
-  if (~IsMember(config, srvId)) {
-    await (srvId \in config.leaving /\ commitIndex[srvId] < config.index) \/ (learns /\ IsRemoved(config, srvId));
-  };
+  if (~IsMember(config, srvId)) { await MayStandOutside(config, srvId, commitIndex[srvId], learns); };
   if (learns) {
     await LastIndex(log[srvId]) > 0;
     \* A server restored from a backup may wrongly believe that it is alone. It gives others time to call.

@@ -49,11 +49,13 @@ const descriptionSchema = z.object({
   /** The last entry in the server's log that accepted a directory for its id, or 0. Absent while its directory is a learner's. */
   acceptanceIndex: z.int().optional(),
   members: z.array(z.object({ id, mailboxAddr: address, monitorAddr: address })).max(1_000),
-  /** The ids that the membership has removed. Releases up to 0.3.0 omit this field and the next three. */
+  /** The ids that the membership has removed. Releases up to 0.3.0 omit this field and the next four. */
   removed: z.array(id).max(1_000).optional(),
   /** The servers whose votes this one needs in a recovery. */
   electorate: z.array(id).max(1_000).optional(),
   logEnd: z.object({ term: z.int(), index: z.int() }).optional(),
+  /** True if the server knows that it was removed, and no longer stands for election. */
+  isRetired: z.boolean().optional(),
   /** The committed acceptances, if they rule out the earlier directories of those servers. */
   accepted: z
     .array(z.object({ id, name: z.string(), index: z.int() }))

@@ -6,11 +6,10 @@ import { Inquirer } from '../protocol/inquirer.ts';
 
 /**
  * - `answers`: it has described itself lately, or is too old for that.
- * - `silent`: it listens but does not answer, for example because it is loading its data.
- * - `absent`: nobody listens at its address, or another server does.
+ * - `silent`: an inquiry is overdue, or another server answers at its address.
  * - `unknown`: it is too early to say.
  */
-export type Presence = 'answers' | 'silent' | 'absent' | 'unknown';
+export type Presence = 'answers' | 'silent' | 'unknown';
 
 /**
  * The addresses that a server knows, from its configuration file and from the membership.
@@ -118,11 +117,10 @@ export class AddressBook {
   /** The situation of a server that we keep asking. */
   presenceOf(id: number): Presence {
     const addresses = this.server(id);
-    if (addresses === undefined) return 'absent';
-    const { description, isCurrent, isOverdue, isCutOff } = this.inquirer.at(addresses.mailboxAddr);
-    if (isCurrent) return (description?.id ?? id) === id ? 'answers' : 'absent';
-    if (isOverdue !== true) return 'unknown';
-    return isCutOff === true ? 'absent' : 'silent';
+    if (addresses === undefined) return 'silent';
+    const { description, isCurrent, isOverdue } = this.inquirer.at(addresses.mailboxAddr);
+    if (isCurrent) return (description?.id ?? id) === id ? 'answers' : 'silent';
+    return isOverdue === true ? 'silent' : 'unknown';
   }
 
   close(): void {

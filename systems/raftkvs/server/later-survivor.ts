@@ -10,13 +10,13 @@
 import { asFunction, fieldOf } from 'mpcal-ts/runtime';
 import type { TlaFunctionLike } from 'mpcal-ts/runtime';
 import type { Logger } from '../../shared/log.ts';
-import type { Description } from '../protocol/descriptions.ts';
 import { endOfCandidate, endOfLog, isLater } from '../protocol/log-ends.ts';
 import type { LogEnd } from '../protocol/log-ends.ts';
 import { everybody, removedIn } from '../protocol/members.ts';
 import type { ServerVariables } from '../protocol/server-variables.ts';
 import type { AddressBook } from './address-book.ts';
 import type { ElectionHold } from './election-timer.ts';
+import type { Removals } from './removal-note.ts';
 import type { ServerStorage } from './storage.ts';
 
 const preVoteRequest = 'pvq';
@@ -42,13 +42,8 @@ interface Candidate extends NamedLog {
   readonly id: number;
   /** The servers whose votes it is known to need. */
   readonly electorate: readonly number[];
-  /** The index of its membership, and the ids that this has removed. Undefined if it has not said so. */
-  readonly membership: { readonly index: number; readonly removed: readonly number[] } | undefined;
-}
-
-/** The opposite of `AwaitEligible` in the spec, for a removed server. Only a learner describes no `acceptanceIndex`. */
-function neverStands({ id, removed = [], acceptanceIndex, index, progress }: Description): boolean {
-  return removed.includes(id) && acceptanceIndex !== undefined && (progress?.commitIndex ?? 0) >= index;
+  /** Undefined if it has not described itself. */
+  readonly membership: Omit<Removals, 'cluster'> | undefined;
 }
 
 /** Keeps a candidate from winning a recovery without the writes of a server that it does not ask. */
@@ -82,10 +77,11 @@ export class LaterSurvivorGuard implements ElectionHold {
     this.parts.addresses.onNews(listener);
   }
 
-  /** The server with the latest log, if it is removed and never stands. Without its vote, no recovery succeeds. */
+  /** The server with the latest log, if it is retired and so holds up a recovery. Undefined while a server is silent. */
   removedSurvivor(): number | undefined {
-    const { contacts, addresses } = this.parts;
-    const { cluster, end } = this.ownCandidacy();
+    const { id: self, contacts, addresses } = this.parts;
+    const { cluster, end, electorate } = this.ownCandidacy();
+    if (electorate.some((id) => id !== self && addresses.presenceOf(id) !== 'answers')) return undefined;
     const descriptions = contacts
       .flatMap((id) => addresses.descriptionOf(id) ?? [])
       .filter((description) => cluster === '' || description.cluster === cluster);
@@ -94,7 +90,7 @@ export class LaterSurvivorGuard implements ElectionHold {
     for (const description of descriptions) {
       if (description.logEnd === undefined || !isLater(description.logEnd, latest)) continue;
       latest = description.logEnd;
-      found = neverStands(description) ? description.id : undefined;
+      found = description.isRetired === true ? description.id : undefined;
     }
     return found;
   }
@@ -148,13 +144,12 @@ export class LaterSurvivorGuard implements ElectionHold {
   /** Logs the cause, if an operator has to act. */
   private mayBeLater(outsider: number, candidate: Candidate): boolean {
     const { addresses, contacts } = this.parts;
-    const log = this.logOf(outsider);
-    if (log?.cluster === candidate.cluster && isLater(log.end, candidate.end)) {
+    if (this.hasLaterWrites(outsider, candidate)) {
       this.report(
         'laterSurvivor',
         outsider,
         `leaves a recovery to server ${outsider}, which has later entries, but is no member as far as server ${candidate.id} knows. ` +
-          `To go on without those entries, stop server ${outsider}, and restart this one`,
+          `To go on without those entries, start server ${outsider} with an empty directory, and restart this one`,
       );
       return true;
     }
@@ -162,32 +157,38 @@ export class LaterSurvivorGuard implements ElectionHold {
     const presence = addresses.presenceOf(outsider);
     if (presence === 'answers') return false;
     if (presence === 'unknown') return true;
-    if (presence === 'absent' && this.countsAsRemoved(outsider, candidate)) return false;
-    const server = `server ${outsider} at ${addresses.server(outsider)?.mailboxAddr}`;
+    if (this.countsAsRemoved(outsider, candidate)) return false;
     this.report(
       'awaitsSurvivor',
       outsider,
-      `waits for ${server}, which may have later entries than server ${candidate.id}. ` +
-        (presence === 'absent'
-          ? 'Start it, with an empty directory if its own is lost. If it never was a member, delete it from addedServers and restart this server'
-          : 'It listens, but does not answer. If it is not loading its data, give it the current configuration file, or stop it'),
+      `waits for server ${outsider} at ${addresses.server(outsider)?.mailboxAddr}, which may have later entries than server ${candidate.id}. ` +
+        'Start it with the current configuration file, and with an empty directory if its own is lost. ' +
+        'If it never was a member, delete it from addedServers and restart this server',
     );
     return true;
   }
 
-  /** The last known log of a server, which may have stopped since. */
-  private logOf(id: number): NamedLog | undefined {
+  /** Judges by the last news of a server, which may have stopped since. */
+  private hasLaterWrites(id: number, { cluster, end }: Candidate): boolean {
     const description = this.parts.addresses.descriptionOf(id);
-    if (description?.logEnd === undefined) return this.candidateLogs.get(id);
-    return { cluster: description.cluster, end: description.logEnd };
+    if (description?.logEnd === undefined) {
+      const log = this.candidateLogs.get(id);
+      return log?.cluster === cluster && isLater(log.end, end);
+    }
+    if (description.cluster !== cluster || !isLater(description.logEnd, end)) return false;
+    // A removed leader steps down with entries that nobody else has. Those are no reason to wait, since it never stands again.
+    return description.isRetired !== true || (description.progress?.commitIndex ?? 0) > end.index;
   }
 
   /** The later of two memberships decides: the candidate's, or the one that this server knew before it lost its data. */
-  private countsAsRemoved(outsider: number, { cluster, membership }: Candidate): boolean {
-    if (membership === undefined) return true;
-    const noted = this.isLearner ? this.parts.storage.removalNote?.remembered : undefined;
-    const latest = noted?.cluster === cluster && noted.index > membership.index ? noted : membership;
-    return latest.removed.includes(outsider);
+  private countsAsRemoved(outsider: number, { id, cluster, membership }: Candidate): boolean {
+    const { storage, addresses } = this.parts;
+    const noted = this.isLearner ? storage.removalNote?.remembered : undefined;
+    const isNoteLater = noted?.cluster === cluster && noted.index > (membership?.index ?? 0);
+    const latest = isNoteLater ? noted : membership;
+    if (latest !== undefined) return latest.removed.includes(outsider);
+    // A candidate that answers without a description is of a release that cannot say whom it has removed.
+    return addresses.presenceOf(id) === 'answers' && addresses.descriptionOf(id) === undefined;
   }
 
   private report(event: string, server: number, text: string): void {

@@ -1,5 +1,6 @@
 /** What a server tells clients and other servers about itself. protocol/descriptions.ts explains the fields. */
 import { asSet, fieldOf } from 'mpcal-ts/runtime';
+import { model } from '../../../generated/raftkvs/raftkvs.ts';
 import { packageVersion } from '../../shared/version.ts';
 import { shippedSpec } from '../module/compiled-spec.ts';
 import type { CompiledSpec } from '../module/compiled-spec.ts';
@@ -15,6 +16,8 @@ import type { Health } from './health.ts';
 import type { Rules } from './rules-guard.ts';
 import type { ServerStatus } from './status.ts';
 import type { ServerStorage } from './storage.ts';
+
+const { IsRemoved, MayStandOutside } = model().operators;
 
 export interface DescribedParts {
   readonly id: number;
@@ -43,10 +46,17 @@ export function describeServer(parts: DescribedParts, etcdUrl: string | undefine
     removed: removedIn(members),
     electorate: everybody(members, contacts),
     logEnd: endOfLog(variables.log.value),
+    isRetired: isRetired(parts),
     accepted: bindingAcceptances(members, storage.acceptances.index),
     etcdUrl,
     progress: health.isStalled ? { ...progress, role: 'candidate' } : progress,
   };
+}
+
+function isRetired({ id, storage, variables }: DescribedParts): boolean {
+  const members = variables.members.value;
+  if (IsRemoved(members, id) !== true) return false;
+  return MayStandOutside(members, id, variables.commitIndex.value, storage.isLearner.value) !== true;
 }
 
 /** The part of a description that `/status` has too. */

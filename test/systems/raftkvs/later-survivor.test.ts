@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
 import type { ServerAddresses } from '../../../systems/raftkvs/config/config.ts';
 import { useVirtualTime } from '../../virtual-time.ts';
-import { silentLogger, TestCluster, until, watchedLogger } from './cluster.ts';
+import { freeAddresses, silentLogger, TestCluster, until, watchedLogger } from './cluster.ts';
 
 useVirtualTime();
 
@@ -128,22 +128,39 @@ it.for([
   expect(await colorIn(cluster)).toBe('blue');
 });
 
-it('a removed server with the latest writes passes them on, once its anchor is deleted', async (context) => {
-  const cluster = await TestCluster.during(context, { servers: 5 });
-  await cluster.stopServer(1);
+/** Removes the leader of four servers, and empties the others. Returns the removed server, and then those. */
+async function leaveOnlyRemoved(cluster: TestCluster): Promise<readonly [number, ...number[]]> {
   const { id: removed } = await cluster.leader();
   const store = await cluster.connect({ clientIds: [] });
   await store.put('color', 'blue');
   await store.removeServer(removed);
-  await until('it knows that its removal is committed', () => cluster.statusOf(removed).role !== 'leader');
-  for (const id of [2, 3, 4, 5].filter((one) => one !== removed)) {
-    await cluster.stopServer(id);
-    cluster.replaceDisk(id);
-  }
+  await store.close();
+  await pause(500);
+  await cluster.stopServers();
+  const others = [1, 2, 3, 4].filter((id) => id !== removed);
+  for (const id of others) cluster.replaceDisk(id);
+  return [removed, ...others];
+}
+
+it('a removed server that is the only survivor passes its writes on, and steps down', async (context) => {
+  const cluster = await TestCluster.during(context, { servers: 4 });
+  for (const id of await leaveOnlyRemoved(cluster)) await cluster.startServer(id);
+  await pause(2_000);
+  expect(await colorIn(cluster)).toBe('blue');
+});
+
+it('a removed survivor that no longer stands does so once its anchor is deleted', async (context) => {
+  const cluster = await TestCluster.during(context, { servers: 4 });
+  const [removed, ...others] = await leaveOnlyRemoved(cluster);
+  // In this first recovery it logs another membership, so a restart no longer lets it stand to commit its removal.
+  for (const id of [removed, ...others]) await cluster.startServer(id);
+  await colorIn(cluster);
+  await cluster.stopServers();
+  for (const id of others) cluster.replaceDisk(id);
 
   const { logger, warning } = watchedLogger();
-  for (const id of [1, 2, 3, 4, 5].filter((one) => one !== removed))
-    await cluster.startServer(id, { logger });
+  await cluster.startServer(removed);
+  for (const id of others) await cluster.startServer(id, { logger });
   expect(await warning('removedSurvivor')).toMatch(
     new RegExp(`server ${removed} has the latest.*ANCHOR`, 'u'),
   );
@@ -151,5 +168,35 @@ it('a removed server with the latest writes passes them on, once its anchor is d
   await cluster.stopServer(removed);
   rmSync(join(cluster.directoryOf(removed), 'ANCHOR'));
   await cluster.startServer(removed);
+  await pause(2_000);
+  expect(await colorIn(cluster)).toBe('blue');
+});
+
+it('a removed server that still runs is not called a survivor while the members are down', async (context) => {
+  const cluster = await TestCluster.during(context, { servers: 4 });
+  await (await cluster.connect({ clientIds: [] })).removeServer(4);
+  await pause(500);
+  for (const id of [1, 2, 3]) await cluster.stopServer(id);
+  cluster.replaceDisk(2);
+
+  const warn = vi.fn();
+  await cluster.startServer(2, { logger: Object.assign(silentLogger(), { warn }) });
+  await pause(6_000);
+  expect(warn).toHaveBeenCalledWith({ event: 'waiting', silent: [1, 3] }, expect.any(String));
+  expect(warn).not.toHaveBeenCalledWith({ event: 'removedSurvivor', server: 4 }, expect.any(String));
+});
+
+it('a recovery does not wait for a removed server that runs, but cannot answer', async (context) => {
+  const cluster = await TestCluster.during(context);
+  const store = await cluster.connect({ clientIds: [] });
+  await store.removeServer(3);
+  await store.put('color', 'blue');
+  await pause(500);
+  await cluster.stopServers();
+  cluster.replaceDisk(2);
+
+  const outdated = new Map(cluster.config.servers).set(2, await freeAddresses());
+  await cluster.startServer(3, {}, { ...cluster.config, servers: outdated });
+  for (const id of [1, 2]) await cluster.startServer(id);
   expect(await colorIn(cluster)).toBe('blue');
 });

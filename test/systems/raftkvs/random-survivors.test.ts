@@ -14,6 +14,7 @@ import { silentLogger } from './cluster.ts';
 import { addressesOf, Site } from './simulated-site.ts';
 import { idsFrom } from './turmoil.ts';
 
+const founders = 3;
 const mostServers = 6;
 
 class History {
@@ -30,16 +31,17 @@ class History {
   private readonly operator: SimulatedNode<RaftkvsClient>;
   private writes = 0;
 
-  constructor(world: World, founders: readonly number[], random: () => number) {
+  constructor(world: World, random: () => number) {
     const logger = Object.assign(silentLogger(), {
       warn: ({ event, server }: { event: string; server: number }) => {
         if (event === 'removedSurvivor') this.removedSurvivors.add(server);
       },
     });
+    const ids = idsFrom(1, founders);
     this.random = random;
-    this.site = new Site(world, founders, { logger, settings: { snapshotEntries: pick(random, [10, 100]) } });
-    this.members = new Set(founders);
-    this.running = new Set(founders);
+    this.site = new Site(world, ids, { logger, settings: { snapshotEntries: pick(random, [10, 100]) } });
+    this.members = new Set(ids);
+    this.running = new Set(ids);
     this.operator = this.site.startClient('operator');
   }
 
@@ -109,23 +111,29 @@ class History {
 }
 
 async function recoverAfterChanges(world: World, random: () => number): Promise<void> {
-  const history = new History(world, idsFrom(1, 3), random);
+  const history = new History(world, random);
   const { site, members, running, writesOf, steps } = history;
   await site.allVote();
   await history.write();
   for (let left = 3 + Math.floor(8 * random()); left > 0 || members.size < 3; left -= 1) await history.step();
   for (const id of running) await history.stop(id);
 
-  // One member survives, and perhaps the server that has missed most.
+  // One server survives, and perhaps another, which is often the one that has missed most.
   const all = [...site.servers.keys()];
   const count = (id: number): number => writesOf.get(id) ?? 0;
   const oldest = all.toSorted((one, other) => count(one) - count(other))[0] as number;
   const anyOf = (ids: readonly number[]): number => pick(random, ids) as number;
-  const survivors = new Set([anyOf([...members]), random() < 0.7 ? oldest : anyOf(all)]);
+  const first = anyOf(random() < 0.7 ? [...members] : all);
+  const survivors = new Set([first, anyOf([oldest, oldest, oldest, first, anyOf(all)])]);
   const lost = all.filter((id) => !survivors.has(id));
   const keepsNotes = random() < 0.5;
+  // The operator may have deleted the removed servers from `addedServers`.
+  const isFileTidied = members.has(first) && random() < 0.5;
   for (const id of lost) {
-    site.outdatedConfigs.delete(id);
+    const listed = [...site.config.servers].filter(
+      ([one]) => one <= founders || one === id || members.has(one),
+    );
+    site.outdatedConfigs.set(id, isFileTidied ? { ...site.config, servers: new Map(listed) } : site.config);
     await site.loseData(id, !keepsNotes);
   }
 
@@ -133,9 +141,9 @@ async function recoverAfterChanges(world: World, random: () => number): Promise<
   for (const id of copies) site.unanchor(id);
 
   // Without the notes, nobody can know of a member that was added again, unless it is running.
-  const late = keepsNotes && survivors.size > 1 ? [...survivors].slice(0, 1) : [];
+  const late = keepsNotes && survivors.size > 1 && members.has(first) ? [first] : [];
   steps.push(`survivors ${[...survivors].join(' ')}`, `late ${late.join(' ')}`, `notes ${keepsNotes}`);
-  steps.push(`copies ${copies.join(' ')}`);
+  steps.push(`copies ${copies.join(' ')}`, `tidied ${isFileTidied}`);
   for (const id of survivors.difference(new Set(late))) {
     site.server(id).restart();
     await site.server(id).result();
