@@ -23,14 +23,24 @@ export const archetypePrefix = 'archetype ';
 const lastOpenings = new WeakMap<Storage, Map<string, symbol>>();
 const cleanups = new FinalizationRegistry<() => void>((cleanUp) => cleanUp());
 
-/** Returns the `isStillHome` of a state that is about to be opened. */
-function noteOpening(store: DurableStore, name: string): () => boolean {
+interface Opening {
+  readonly isStillHome: () => boolean;
+  /** Call if the opening has failed. The earlier one then still has the place. */
+  readonly withdraw: () => void;
+}
+
+/** Call before a state is opened, so that an earlier archetype cannot write what is being read. */
+function noteOpening(store: DurableStore, name: string): Opening {
   const marks = lastOpenings.get(store.storage) ?? new Map<string, symbol>();
+  const earlier = marks.get(name);
   const mark = Symbol(name);
   lastOpenings.set(store.storage, marks.set(name, mark));
   const isStillHome = (): boolean => store.isOpen && marks.get(name) === mark;
   cleanups.register(isStillHome, forget.bind(undefined, marks, name, mark));
-  return isStillHome;
+  const withdraw = (): void => {
+    if (earlier !== undefined && marks.get(name) === mark) marks.set(name, earlier);
+  };
+  return { isStillHome, withdraw };
 }
 
 /** It is bound, because a closure in `noteOpening` would keep the store in memory. */
@@ -44,16 +54,19 @@ export async function openStateHome(
   options: DurableStateOptions,
 ): Promise<StateHome> {
   requireNumber('the version of a durable archetype', options.version ?? 1, 0, true);
-  return {
-    ...options,
-    isStillHome: noteOpening(store, name),
-    variable: await openStructure(
+  const { isStillHome, withdraw } = noteOpening(store, name);
+  try {
+    const variable = await openStructure(
       archetypePrefix + name,
       store,
       false,
       (...parts) => new PersistentStructure(...parts, new SpreadVariables()),
-    ),
-  };
+    );
+    return { ...options, isStillHome, variable };
+  } catch (error) {
+    withdraw();
+    throw error;
+  }
 }
 
 /** True if a state is stored under this name. */

@@ -101,6 +101,23 @@ describe('a task that durable archetypes share', () => {
     },
   );
 
+  it('gives its result only once, although a second start under the name of its starter was refused', async () => {
+    const desks = (await loadCompiled('desks', text)) as Record<string, Factory>;
+    const results: rt.Plain[] = [];
+    const storage = rt.newMemoryStorage();
+    const node = await testNode({ storage });
+    const work = rt.newTask(() => 7);
+    const start = (): Promise<unknown> =>
+      node.run(desks['newAFinish'] as Factory, { durable: { name: 'starter' }, params: { work } });
+    const first = start();
+    await expect(start()).rejects.toThrow('is open already');
+    await first;
+    void node.run(desks['newATake'] as Factory, { durable: true, params: { work, out: outputTo(results) } });
+    await settle();
+    await relay(storage.crash(), 'newAFinish', endless(), results);
+    expect(results).toEqual([{ ok: true, value: 7 }]);
+  });
+
   it('does not let a finished starter overwrite a later archetype with its name', async () => {
     const desks = (await loadCompiled('desks', text)) as Record<string, Factory>;
     const storage = rt.newMemoryStorage();
