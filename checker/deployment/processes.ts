@@ -117,13 +117,13 @@ export class Process {
     return state[this.model.engine.stepping.pcSlots[this.number] as number] as string;
   }
 
-  /** True if its next step has an `either`. */
+  /** True if its next step has an `either`, or a `with` that chooses. */
   hasBranchesIn(state: SlotValues): boolean {
     const label = this.labelIn(state);
     return [this.declaration.body, ...this.model.parts.layout.procedures]
       .flatMap(({ sections }) => sections)
       .filter((section) => section.label === label)
-      .some(({ body }) => stepsWithin(body).some(({ kind }) => kind === 'either'));
+      .some(({ body }) => stepsWithin(body).some(({ kind }) => kind === 'either' || kind === 'choose'));
   }
 
   framesIn(state: SlotValues): Frames {

@@ -206,6 +206,7 @@ describe('the check of a deployment', () => {
   it.each([
     'a: while (TRUE) { either { work := 1 } or { with (c = api) { r := work } } }',
     'a: while (TRUE) { either { r := work } or { with (c = api) { work := 1 } } }',
+    'a: while (TRUE) { with (b \\in BOOLEAN) { if (b) { r := work } else { with (c = api) { work := 1 } } } }',
     'a: work := 1; b: work := 2',
   ])('does not blame a harmless migrate for a task that blocks in %s', async (body) => {
     const algorithm = `archetype A(ref work, ref api) variables r; { ${body} }
