@@ -52,7 +52,7 @@ function remedy(id: number, { name }: Acceptance): string {
 }
 
 function replacement(id: number, successor: Acceptance): string {
-  return `the cluster has since accepted ${successor.name} as that of server ${id}. ${remedy(id, successor)}`;
+  return `the cluster has since accepted ${successor.name} as that of server ${id}. ${remedy(id, successor)}. Keep the directory, because it may have writes that a recovery has lost`;
 }
 
 export interface IncarnationGuardParts {

@@ -25,6 +25,8 @@ interface SurvivorGuardParts {
   readonly id: number;
   /** The spec's `Contacts`. */
   readonly contacts: readonly number[];
+  /** Those of them that are in the configuration file. The others come from the note of members. */
+  readonly listed: ReadonlySet<number>;
   readonly isVouchedFor: boolean;
   readonly variables: Pick<ServerVariables, 'members' | 'log' | 'origins'>;
   readonly storage: Pick<ServerStorage, 'cluster' | 'isLearner' | 'removalNote'>;
@@ -163,7 +165,7 @@ export class LaterSurvivorGuard implements ElectionHold {
       outsider,
       `waits for server ${outsider} at ${addresses.server(outsider)?.mailboxAddr}, which may have later entries than server ${candidate.id}. ` +
         'Start it with the current configuration file, and with an empty directory if its own is lost. ' +
-        'If it never was a member, delete it from addedServers and restart this server',
+        `If it is no member, delete it from addedServers and from .server-${this.parts.id}.members, and restart this server`,
     );
     return true;
   }
@@ -182,8 +184,10 @@ export class LaterSurvivorGuard implements ElectionHold {
 
   /** The later of two memberships decides: the candidate's, or the one that this server knew before it lost its data. */
   private countsAsRemoved(outsider: number, { id, cluster, membership }: Candidate): boolean {
-    const { storage, addresses } = this.parts;
+    const { storage, addresses, listed } = this.parts;
     const noted = this.isLearner ? storage.removalNote?.remembered : undefined;
+    // A restored backup is another cluster, which the members of the former one have no part in.
+    if (noted !== undefined && noted.cluster !== cluster && !listed.has(outsider)) return true;
     const isNoteLater = noted?.cluster === cluster && noted.index > (membership?.index ?? 0);
     const latest = isNoteLater ? noted : membership;
     if (latest !== undefined) return latest.removed.includes(outsider);

@@ -190,7 +190,12 @@ export class Server implements RunningServer {
     const bulkTimeout = new BulkTimer((index) => compaction.bytesAfter(index), environment);
     this.variables = this.newVariables(compaction, bulkTimeout);
     const guarded = { id, storage, logger, variables: this.variables, addresses: this.network.addresses };
-    this.survivorGuard = new LaterSurvivorGuard({ ...guarded, contacts: this.contacts.ids, isVouchedFor });
+    this.survivorGuard = new LaterSurvivorGuard({
+      ...guarded,
+      contacts: this.contacts.ids,
+      listed: new Set(config.servers.keys()),
+      isVouchedFor,
+    });
     this.incarnationGuard = new IncarnationGuard({
       ...guarded,
       refuse: (message) => this.refuse('outdatedDirectory', message),

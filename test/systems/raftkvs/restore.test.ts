@@ -117,6 +117,18 @@ describe('a restore', () => {
     expect(cluster.statusOf(2)).toMatchObject({ revision: revision + 1, keys: 2, leases: 1 });
   });
 
+  it('does not wait for an added server of the former cluster, which the hidden files still name', async (context) => {
+    const cluster = await TestCluster.during(context);
+    await cluster.grow([4]);
+    await cluster.stopServers();
+    cluster.replaceDisk(1);
+    for (const emptied of [2, 3]) rmSync(cluster.directoryOf(emptied), { recursive: true });
+    await restoreBackup(cluster.config, 1, folderWith(backupBytes())[1]);
+    for (const server of [1, 2, 3]) await cluster.startServer(server);
+    await cluster.settled();
+    expect(cluster.statusOf(2).keys).toBe(pairs.length);
+  });
+
   it('lets the leases of the backup expire', async (context) => {
     const cluster = await TestCluster.during(context, { servers: 1, running: [] });
     await restoreBackup(cluster.config, 1, folderWith(revisedBytes([lease, ['lock', '', 5, 5, 1, id]]))[1]);
