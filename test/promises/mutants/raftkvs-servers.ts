@@ -293,6 +293,30 @@ export const raftkvsServerMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'unlisted-candidate-believed',
+    promise: 'New servers wait for every server in their files, even if they cannot ask the candidate.',
+    file: 'systems/raftkvs/server/later-survivor.ts',
+    edit: ["return addresses.presenceOf(id) === 'answers' &&", 'return'],
+    caughtBy: [
+      [
+        'systems/raftkvs/later-survivor.test.ts',
+        'new servers wait for the others in their file, although it lacks the candidate',
+      ],
+    ],
+  },
+  {
+    name: 'retired-leader-awaited',
+    promise: 'A removed survivor that has passed its writes on does not hold the next election up.',
+    file: 'systems/raftkvs/server/later-survivor.ts',
+    edit: ['return description.isRetired !== true ||', 'return id > 0 ||'],
+    caughtBy: [
+      [
+        'systems/raftkvs/later-survivor.test.ts',
+        'a removed server that is the only survivor passes its writes on, and steps down',
+      ],
+    ],
+  },
+  {
     name: 'only-voter-never-waits',
     promise: 'A copy of the only voter waits for a server that was added again.',
     file: 'systems/raftkvs/server/election-timer.ts',

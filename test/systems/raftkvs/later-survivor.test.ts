@@ -86,6 +86,27 @@ it('new servers do not elect a survivor that has never heard of an added one', a
   expect(await colorIn(cluster, grown)).toBe('blue');
 });
 
+it('new servers wait for the others in their file, although it lacks the candidate', async (context) => {
+  const cluster = await TestCluster.during(context);
+  const withFourth = await cluster.grow([4]);
+  await cluster.stopServer(4);
+  await (await cluster.connect({ clientIds: [] })).removeServer(4);
+  const withFifth = await cluster.grow([5]);
+  await (await cluster.connect({ clientIds: [] }, withFifth)).put('color', 'blue');
+  await cluster.settled();
+  await cluster.stopServers();
+  for (const id of [1, 2, 3]) cluster.replaceDisk(id);
+
+  await cluster.startServer(4, {}, withFourth);
+  await pause(1_000);
+  for (const id of [1, 2, 3]) await cluster.startServer(id, {}, withFifth);
+  await pause(5_000);
+  expect(cluster.statusOf(4).leader).toBeNull();
+
+  await cluster.startServer(5, {}, withFifth);
+  expect(await colorIn(cluster, withFifth)).toBe('blue');
+});
+
 it('a copy of the only voter waits for a server that was added again', async (context) => {
   const cluster = await TestCluster.during(context, { servers: 2 });
   const store = await cluster.connect({ clientIds: [] });
