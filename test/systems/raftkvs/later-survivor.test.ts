@@ -166,7 +166,8 @@ async function leaveOnlyRemoved(cluster: TestCluster): Promise<readonly [number,
 it('a removed server that is the only survivor passes its writes on, and steps down', async (context) => {
   const cluster = await TestCluster.during(context, { servers: 4 });
   for (const id of await leaveOnlyRemoved(cluster)) await cluster.startServer(id);
-  await pause(2_000);
+  await pause(5_000);
+  expect([...cluster.servers.values()].filter((server) => server.health().isReady)).toHaveLength(3);
   expect(await colorIn(cluster)).toBe('blue');
 });
 
