@@ -7,8 +7,9 @@
  *
  * 1. The statement computes all elements of the value (completion.ts). That works with every resource.
  * 2. The statement reads the whole parameter, and the value keeps that *copy*. Values are immutable, so this copies nothing.
- * 3. A map of resources cannot be read as a whole. The value reads it when it is used, and warns if it may have changed.
- *    A refusal would break the released programs whose map does not change.
+ * 3. The value reads the parameter when it is used, and warns if that may have changed. This is left for a map of resources,
+ *    which cannot be read as a whole, and for a parameter whose reads may have an effect. A refusal would break the
+ *    released programs whose parameter does not change.
  */
 import { completed, hasCode } from './completion.ts';
 import { applyFunction } from './functions/operators.ts';
@@ -18,8 +19,8 @@ import type { Value } from './value.ts';
 
 const lateReadWarning =
   'A lazy function or set reads a ref parameter that may have changed since the value was built, so it may differ from ' +
-  'the spec. The value could not be computed in advance, and the parameter cannot be read as a whole. Read the elements ' +
-  'that you need into a local first, and build the value from that.';
+  'the spec. The value could not be computed in advance, and cannot keep a copy of a map of resources, a mapped ' +
+  'parameter or a parameter without indices. Read what you need into a local first, and build the value from that.';
 
 /** The `iface` of generated code. A reference is a resource in a program, and a variable in a model. */
 interface Reader<Reference> {
@@ -40,7 +41,7 @@ export class LateReads<Reference> {
 
   /**
    * A parameter for one expression to read.
-   * @param mayCopy False if a mapping macro may apply to its elements, so that the whole has no meaning.
+   * @param mayCopy False if a read of the whole may have an effect, or would bypass a mapping macro.
    */
   parameter(reference: Reference, mayCopy = true): ParameterAsBuilt<Reference> {
     return new ParameterAsBuilt(this, reference, mayCopy);

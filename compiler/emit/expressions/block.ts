@@ -40,7 +40,6 @@ export type Binding = ValueBinding | FunctionBinding;
 
 /** The object through which lazy values read `ref` parameters. It is declared only if something uses it. */
 export interface LateReadsBinding {
-  readonly within: 'section' | 'initial values';
   isUsed: boolean;
 }
 

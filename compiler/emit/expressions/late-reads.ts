@@ -14,8 +14,8 @@
  */
 import type { Doc } from '../../layout/index.ts';
 import { blockOf, callOf, list } from '../../layout/index.ts';
-import type { Core, CoreArgument } from '../../lower/index.ts';
-import { anyCore, coreNodes } from '../../lower/index.ts';
+import type { Core } from '../../lower/index.ts';
+import { coreNodes } from '../../lower/index.ts';
 import type { ModuleContext } from '../program/module-context.ts';
 import type { LateReadsBinding } from './block.ts';
 import { Block } from './block.ts';
@@ -24,13 +24,8 @@ import type { ExpressionEmitting } from './emitted.ts';
 const readsName = 'reads$';
 
 /** Emits the statements of one attempt into the block of its function, with a `LateReads` if they need one. */
-export function withLateReads(
-  within: LateReadsBinding['within'],
-  block: Block,
-  module: ModuleContext,
-  emitStatements: () => void,
-): void {
-  const binding: LateReadsBinding = { within, isUsed: false };
+export function withLateReads(block: Block, module: ModuleContext, emitStatements: () => void): void {
+  const binding: LateReadsBinding = { isUsed: false };
   block.lateReads = binding;
   const { statements } = block.capture(emitStatements);
   if (!binding.isUsed) {
@@ -55,13 +50,11 @@ export function lastingValue(core: Core, emitter: ExpressionEmitting, block: Blo
   lateReads.isUsed = true;
   const reads = coreNodes([core]).filter((node) => node.kind === 'nestedRead');
   const names = new Map<object, string>();
-  for (const [parameter, own] of Map.groupBy(reads, (read) => read.parameter)) {
+  for (const parameter of new Set(reads.map((read) => read.parameter))) {
     const reference = block.lookup(parameter);
     if (reference === undefined) throw new Error(`emitting: ${parameter.name} is not in scope`);
-    // A read under a bound name is of an unmapped parameter (MP609). Only in an initial value do other reads stay nested.
-    const mayCopy =
-      lateReads.within === 'section' ||
-      own.some(({ indices }) => indices.length === 0 || indices.some(hasBoundName));
+    // A host may bind a channel to any parameter without indices. A macro applies to the elements, and not to the whole.
+    const mayCopy = parameter.arity > 0 && !emitter.module.withMacros.has(parameter);
     const name = block.declare(parameter.name);
     const args = mayCopy ? [reference.text] : [reference.text, 'false'];
     block.add([`const ${name} = `, callOf(`${readsName}.parameter`, args), ';']);
@@ -73,8 +66,4 @@ export function lastingValue(core: Core, emitter: ExpressionEmitting, block: Blo
     list('[', [...names.values()], ']'),
     emitter.closure([], core, inner),
   ]);
-}
-
-function hasBoundName(index: CoreArgument): boolean {
-  return anyCore(index, (node) => node.kind === 'name' && ['bound', 'parameter'].includes(node.symbol.kind));
 }

@@ -185,7 +185,7 @@ export class AlgorithmEmitter {
   /** `(iface) => { ... }`, which puts initial values into `iface.next`. */
   private initialisation(emitBody: (block: Block) => void): Doc {
     const block = new Block(undefined, this.module.isTaken);
-    withLateReads('initial values', block, this.module, () => emitBody(block));
+    withLateReads(block, this.module, () => emitBody(block));
     return [`(${block.parameterName('iface')}) => `, blockOf(block.statements)];
   }
 

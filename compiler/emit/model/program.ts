@@ -35,6 +35,7 @@ import type { ChoiceRecording, Transition } from './transitions.ts';
 import type { SectionNotes } from './algorithm.ts';
 import { AlgorithmEmitter } from './algorithm.ts';
 import { expressionFunction, arrayOf, quotedObjectOf, preamble } from './fragments.ts';
+import { parametersWithMacros } from '../system/processes.ts';
 import type { SpecTypes } from '../types/derive.ts';
 import { typesFunction } from '../types/checked-accesses.ts';
 import { checkedParameters, emitTypeSets, typeRoots } from './type-checks.ts';
@@ -192,6 +193,11 @@ class ProgramEmitter {
     this.module.state = this.state;
     if (request.defers !== undefined) this.module.recursionCounter = '$shared.$countCall()';
     if (request.types !== undefined) this.module.checked = checkedParameters(request.types, request.layout);
+    const { declarations, procedures } = request.layout;
+    this.module.withMacros = parametersWithMacros(
+      declarations.flatMap(({ instance }) => instance ?? []),
+      [...declarations.map(({ body }) => body), ...procedures],
+    );
   }
 
   emit(): ModelProgram {

@@ -87,6 +87,8 @@ export class ModuleContext {
    * annotation.
    */
   checked: ReadonlyMap<object, string> = new Map();
+  /** The parameters that a mapping macro may apply to. */
+  withMacros: ReadonlySet<object> = new Set();
   /** Hoisted values and record makers by key, in order of first use. */
   readonly hoisted = new Map<string, { readonly name: string; readonly initializer: Doc }>();
   readonly usedConstants = new Set<ConstantSymbol>();

@@ -56,6 +56,7 @@ import { emitSection } from './sections.ts';
 import type { ProcedureNames } from './section-context.ts';
 import { LineAnchors } from './line-anchors.ts';
 import { Computable } from '../system/computable.ts';
+import { parametersWithMacros } from '../system/processes.ts';
 import { SystemEmitter, systemName } from '../system/system.ts';
 import { lines, objectOf, stringList } from '../text/literals.ts';
 import { passageOf, plainPassage, textOf } from '../text/source-map.ts';
@@ -148,6 +149,10 @@ class ModuleEmitter {
     expressions.push(...[...this.timed.values()].flatMap(({ section }) => expressionsIn(section.body)));
     const definitions = collectDefinitions(topLevel, expressions);
     this.module = new ModuleContext(definitions, expressions, spec.constants, true, new LineAnchors(spec));
+    this.module.withMacros = parametersWithMacros(spec.algorithm?.instances ?? [], [
+      ...this.archetypes,
+      ...this.procedures,
+    ]);
     this.emitter = new ExpressionEmitter(this.module);
     this.operatorEmitter = new OperatorEmitter(this.emitter);
     // The order of the next declarations decides which name wins a clash.
@@ -473,7 +478,7 @@ class ModuleEmitter {
     };
     body.params.forEach(bindField);
     let choices = 0;
-    withLateReads('initial values', block, module, () => {
+    withLateReads(block, module, () => {
       for (const variable of body.variables) {
         if (variable.initial !== undefined) {
           this.initialise(body, variable, choices, block);

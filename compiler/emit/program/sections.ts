@@ -122,7 +122,7 @@ class SectionEmitter implements Caller {
   emit(): Doc {
     const { module, root, section } = this;
     this.loadVariables();
-    withLateReads('section', root, module, () => {
+    withLateReads(root, module, () => {
       this.steps(section.body, root, new Set());
     });
     const parameter = (name: 'iface' | 'frame', type: string): Doc => [

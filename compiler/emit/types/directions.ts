@@ -18,25 +18,35 @@ export interface Directions {
 export function directionsIn(bodies: readonly LoweredArchetype[]): Directions {
   const reads = new Set<object>();
   const writes = new Set<object>();
-  /** For each parameter of a procedure, those that are passed to it. */
-  const sources = new Map<object | undefined, object[]>();
-  const named = new Map(bodies.flatMap((body) => (body.kind === 'procedure' ? [[body.name, body]] : [])));
   for (const { variables, sections } of bodies) {
     for (const node of referencesIn(bodyExpressions(variables, sections)))
       if (node.kind === 'nestedRead') reads.add(node.parameter);
-    for (const step of sections.flatMap(({ body }) => stepsWithin(body))) {
+    for (const step of sections.flatMap(({ body }) => stepsWithin(body)))
       if (step.kind === 'read' || step.kind === 'write')
         (step.kind === 'read' ? reads : writes).add(step.parameter);
-      if (step.kind !== 'call') continue;
-      step.args.forEach((argument, position) => {
-        const target = named.get(step.procedure)?.params[position];
-        if (argument.kind === 'reference')
-          sources.set(target, [...(sources.get(target) ?? []), argument.parameter]);
-      });
-    }
   }
+  const passings = Map.groupBy(passingsIn(bodies), ({ to }) => to);
   // Iterating over a Set also visits the elements added on the way.
   for (const used of [reads, writes])
-    for (const parameter of used) for (const source of sources.get(parameter) ?? []) used.add(source);
+    for (const parameter of used) for (const { from } of passings.get(parameter) ?? []) used.add(from);
   return { reads, writes };
+}
+
+/** A call passes a ref parameter on to a parameter of a procedure. */
+interface Passing {
+  readonly from: object;
+  readonly to: object;
+}
+
+export function passingsIn(bodies: readonly LoweredArchetype[]): readonly Passing[] {
+  const named = new Map(bodies.flatMap((body) => (body.kind === 'procedure' ? [[body.name, body]] : [])));
+  return bodies
+    .flatMap(({ sections }) => sections.flatMap(({ body }) => stepsWithin(body)))
+    .filter((step) => step.kind === 'call')
+    .flatMap(({ procedure, args }) =>
+      args.flatMap((argument, position) => {
+        const to = named.get(procedure)?.params[position];
+        return argument.kind === 'reference' && to !== undefined ? [{ from: argument.parameter, to }] : [];
+      }),
+    );
 }

@@ -1,6 +1,6 @@
 /** A lazy value that cannot be computed in advance still sees a `ref` parameter as it was, or else it warns. */
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { newHashMap, newLocalSharedVariable, toValue } from '../../../../runtime/index.ts';
+import { newHashMap, newInputChannel, newLocalSharedVariable, toValue } from '../../../../runtime/index.ts';
 import type { Resource } from '../../../../runtime/index.ts';
 import { setWarningHook } from '../../../../runtime/tla/hooks.ts';
 import { checked } from '../../../checker/checked.ts';
@@ -82,7 +82,8 @@ describe('a lazy value that cannot be computed in advance', () => {
     [tla`kept := [k \in Nat |-> bal[k]]; later: paid := kept[1]`, 'kept'],
     [tla`kept := [k \in Nat |-> bal[k]]; call Clear(ref bal[_]); later: paid := kept[1]`, 'kept'],
     ['bal[1] := 0; paid := kept[1]', tla`kept = [k \in Nat |-> bal[k]]`],
-    ['paid := 1; paid := kept[30]', tla`kept = [k \in Nat |-> paid + k]`],
+    ['bal[1] := 0; paid := kept[0]', tla`kept = [k \in Nat |-> bal[1] + k]`],
+    ['paid := 1; paid := kept[30]', tla`before = paid, kept = [k \in Nat |-> before + k]`],
   ])('serves a later section of a program in %s, with %s', async (statements, locals) => {
     expect(await paymentOf(bank(statements, locals), variable())).toBe(30);
   });
@@ -128,6 +129,50 @@ describe('a lazy value that reads a map of resources', () => {
     const text = bank(tla`kept := [k \in Nat |-> bal[k]]; ${between} paid := kept[1]`);
     expect(await paymentOf(text, map())).toBe(30);
     expect(warnings).toEqual([expect.stringMatching(/^bal\[k\]: .* may have changed .* into a local/u)]);
+  });
+});
+
+describe('an initial value that stays lazy', () => {
+  const fifo = tla`mapping macro Fifo {
+    read { await $variable # <<>>; with (head = Head($variable)) { $variable := Tail($variable); yield head } }
+    write { yield Append($variable, $value) }
+  }`;
+
+  it.each([
+    tla`[first |-> inbox, table |-> [k \in Nat |-> bal[k]]]`,
+    tla`LET m == inbox IN IF m > 0 THEN {k \in Nat : k > m} ELSE Nat`,
+  ])('takes only one message from a channel: %s', async (value) => {
+    const inbox = newInputChannel();
+    for (const message of [1, 2, 3]) inbox.push(message);
+    const block = tla`archetype A(ref inbox, ref bal[_], ref out) variables v = ${value}; { a: out := inbox; }`;
+    expect(await outcome(block, { refs: { inbox, bal: variable() } })).toBe(2);
+  });
+
+  it.each([
+    ['inbox', 'inbox', '<<1, 2, 3>>'],
+    ['inbox[_]', 'inbox[1]', '<<<<1, 2, 3>>>>'],
+  ])('runs the mapping macro of %s only once', async (parameter, read, messages) => {
+    const text = spec(
+      tla`${fifo}
+      procedure Take(ref ${parameter}, ref bal[_], ref out)
+      variables v = [first |-> ${read}, rich |-> {k \in 1..2 : bal[k] \in Above(20)}, ids |-> Nat]; {
+        take: out := <<v.first, ${read}>>; return;
+      }
+      archetype A(ref ${parameter}, ref bal[_], ref out) { a: call Take(ref ${parameter}, ref bal[_], ref out); }
+      variables inbox = ${messages}, money = <<30, 12>>, taken = <<>>;
+      process (P = 1) == instance A(ref ${parameter}, ref money[_], ref taken) mapping ${parameter} via Fifo;`,
+      {
+        before: tla`Above(n) == {k \in Nat : k > n}`,
+        after: 'InOrder == pc[1] = "Done" => taken = <<1, 2>>',
+      },
+    );
+    expect((await checked(text, 'INVARIANT InOrder')).result).toBe('ok');
+  });
+
+  it('warns if it reads a parameter without indices later', async () => {
+    const warnings = collectWarnings();
+    await paymentOf(bank('paid := kept[30]', tla`kept = [k \in Nat |-> paid + k]`), variable());
+    expect(warnings).toEqual([expect.stringMatching(/^paid: .* a parameter without indices/u)]);
   });
 });
 
