@@ -14,6 +14,7 @@
 import { completed, hasCode } from './completion.ts';
 import { applyFunction } from './functions/operators.ts';
 import { warn } from './hooks.ts';
+import { makeSet } from './sets/enumerated-set.ts';
 import type { Site } from './site.ts';
 import type { Value } from './value.ts';
 
@@ -22,8 +23,12 @@ const lateReadWarning =
   'the spec. The value could not be computed in advance, and cannot keep a copy of a map of resources, a mapped ' +
   'parameter or a parameter without indices. Read what you need into a local first, and build the value from that.';
 
+/** Takes the place of a value that later attempts must compute again. It is recognised by its identity. */
+const notKept: Value = makeSet(['not kept']);
+
 /** The `iface` of generated code. A reference is a resource in a program, and a variable in a model. */
 interface Reader<Reference> {
+  readonly choices: { recall(): Value | undefined; keep(value: Value): Value };
   readNested(reference: Reference, indices: readonly Value[]): Value;
 }
 
@@ -34,6 +39,7 @@ export class LateReads<Reference> {
   variableVersion = 0;
   /** The same for a map of resources, which only a write with indices can change. */
   mapVersion = 0;
+  #hasIncompleteValue = false;
 
   constructor(reader: Reader<Reference>) {
     this.reader = reader;
@@ -51,6 +57,17 @@ export class LateReads<Reference> {
   lasting(parameters: readonly ParameterAsBuilt<Reference>[], compute: () => Value): Value {
     const { value, isComplete } = completed(compute);
     if (!isComplete) for (const parameter of parameters) parameter.takeCopy();
+    this.#hasIncompleteValue ||= !isComplete;
+    return value;
+  }
+
+  /** Like `recall() ?? keep(compute())`, but keeps nothing that may have a lazy part, whose reads expire with this attempt. */
+  kept(compute: () => Value): Value {
+    const { choices } = this.reader;
+    const known = choices.recall();
+    if (known !== undefined) return known === notKept ? compute() : known;
+    const value = compute();
+    choices.keep(this.#hasIncompleteValue ? notKept : value);
     return value;
   }
 

@@ -13,7 +13,7 @@ import { anyCore, definitionUsedBy, hasNestedRead } from '../../lower/index.ts';
 import type { Block } from './block.ts';
 import { atLeast, level } from './emitted.ts';
 import type { ExpressionEmitting } from './emitted.ts';
-import { lastingValue } from './late-reads.ts';
+import { keptAfterLateReads, lastingValue } from './late-reads.ts';
 import type { Doc } from '../../layout/index.ts';
 import { callOf } from '../../layout/index.ts';
 
@@ -23,9 +23,9 @@ const builders: ReadonlySet<string> = new Set(['setFilter', 'setMap', 'function'
 /** Emits a value that precedes a choice. It is kept if it is costly. */
 export function keptValue(core: Core, emitter: ExpressionEmitting, block: Block): Doc {
   const isCostly = anyCore(core, (node) => builders.has(node.kind) || definitionUsedBy(node) !== undefined);
-  // A nested read may go through a mapping macro that makes choices. That of an earlier lazy value expires with its attempt.
-  const mayRead = hasNestedRead(core) || block.lateReads?.isUsed === true;
-  if (!isCostly || mayRead) return lastingValue(core, emitter, block);
+  // A nested read may go through a mapping macro that makes choices.
+  if (!isCostly || hasNestedRead(core)) return lastingValue(core, emitter, block);
+  if (block.lateReads?.isUsed === true) return keptAfterLateReads(core, emitter, block);
   const choices = `${block.use('iface')}.choices`;
   const value = atLeast(emitter.emitSelfContained(core, block), level.conditional);
   return [`${choices}.recall() ?? `, callOf(`${choices}.keep`, [value])];

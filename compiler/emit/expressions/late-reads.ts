@@ -67,3 +67,8 @@ export function lastingValue(core: Core, emitter: ExpressionEmitting, block: Blo
     emitter.closure([], core, inner),
   ]);
 }
+
+/** Emits a kept value (kept-values.ts) that may contain a lazy value of an earlier statement. */
+export function keptAfterLateReads(core: Core, emitter: ExpressionEmitting, block: Block): Doc {
+  return callOf(`${readsName}.kept`, [emitter.closure([], core, block)]);
+}

@@ -1,5 +1,5 @@
 /** A lazy value that cannot be computed in advance still sees a `ref` parameter as it was, or else it warns. */
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { newHashMap, newInputChannel, newLocalSharedVariable, toValue } from '../../../../runtime/index.ts';
 import type { Resource } from '../../../../runtime/index.ts';
 import { setWarningHook } from '../../../../runtime/tla/hooks.ts';
@@ -180,6 +180,16 @@ it('a value without lazy parts reads only its own elements, though it uses an in
   const block = tla`archetype A(ref bal[_], ref out) { a: out := {k \in 1..2 : bal[k] \in Evens} }`;
   const bal = Object.assign(variable(), { read: () => expect.unreachable('the whole variable was read') });
   expect(await outcome(block, { ...parts, refs: { bal } })).toEqual(toValue(new Set([1, 2])));
+});
+
+it('the set of a `with` is not built again for each element, after a filter that reads a parameter', async () => {
+  const block = tla`archetype A(ref bal[_], ref out) variables rich = {}; {
+    a: rich := {k \in 1..2 : bal[k] > 20};
+       with (n \in {j \in 1..100 : IsFree(j)}) { await n = 0; out := n }
+  }`;
+  const IsFree = vi.fn((): boolean => true);
+  await outcome(block, { before: 'CONSTANT IsFree(_)', refs: { bal: map() }, constantOperators: { IsFree } });
+  expect(IsFree.mock.calls.length).toBeLessThan(1000);
 });
 
 it('a section without a lazy value has no code for late reads', () => {
