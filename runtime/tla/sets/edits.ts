@@ -3,14 +3,15 @@
  * membership descends through them all, and would overflow the stack. This file finds such a chain, so that it can be
  * replaced by one removal and one addition.
  */
-import { DeferredSet, isCostly } from './deferred-set.ts';
+import { DeferredSet } from './deferred-set.ts';
+import { EnumeratedSet } from './enumerated-set.ts';
 import { CombinedSet } from './infinite-sets.ts';
 import type { TlaSet } from './set.ts';
 
 /** Shorter chains keep their form, and so the order in which a test of membership meets their operands. */
 const LONG_CHAIN = 32;
 
-/** `base \ elements` or `base \cup elements`, where the elements are few, or are listed already. */
+/** `base \ elements` or `base \cup elements`, where the elements are listed already. A range is not. */
 interface Edit {
   readonly base: TlaSet;
   readonly isRemoval: boolean;
@@ -31,8 +32,8 @@ function lastEditOf(set: TlaSet): Edit | undefined {
   const [operator, left, right] = operationOf(set) ?? [];
   if (left === undefined || right === undefined || (operator !== '\\' && operator !== '\\cup'))
     return undefined;
-  if (isCheap(right)) return { base: left, isRemoval: operator === '\\', elements: right };
-  return operator === '\\cup' && isCheap(left)
+  if (right instanceof EnumeratedSet) return { base: left, isRemoval: operator === '\\', elements: right };
+  return operator === '\\cup' && left instanceof EnumeratedSet
     ? { base: right, isRemoval: false, elements: left }
     : undefined;
 }
@@ -40,8 +41,4 @@ function lastEditOf(set: TlaSet): Edit | undefined {
 function operationOf(set: TlaSet): readonly [operator: string, ...operands: TlaSet[]] | undefined {
   if (set instanceof CombinedSet) return [set.constructedBy, ...(set.parts as readonly TlaSet[])];
   return set instanceof DeferredSet ? set.combines : undefined;
-}
-
-function isCheap(set: TlaSet): boolean {
-  return !isCostly(set) && set.size !== Infinity;
 }

@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { Random } from '../../../../checker/model/index.ts';
 import { toValue } from '../../../../runtime/index.ts';
 import * as tla from '../../../../runtime/tla/index.ts';
+import { withEnumerationMeter } from '../../../../runtime/tla/enumeration-meter.ts';
 import { checked } from '../../../checker/checked.ts';
 import { evaluate, outcome, spec } from '../../../compiler/emit/harness.ts';
 
@@ -18,7 +19,6 @@ function loop(initial: string, change: string, result: string, rounds = 20000): 
 it.each([
   ['Nat', raw`s \ {n}`],
   ['0..5000000', raw`s \ {n}`],
-  ['Nat', raw`s \ (n..n)`],
   ['Nat', raw`(s \ {n}) \cup {-n}`],
   ['0..5000000', raw`{-n} \cup (s \ {n})`],
   ['0..5000000', raw`{k \in s : k # n}`],
@@ -47,7 +47,7 @@ it.each(['Nat', '0..70000'])('random changes of %s leave the right elements', (i
   let set = evaluate(initial);
   for (let round = 0; round < 500; round += 1) {
     const low = random.below(38) - 20;
-    const changed = tla.interval(low, low + random.below(3));
+    const changed = tla.makeSet(tla.elements(tla.interval(low, low + random.below(3))));
     const kind = random.below(4);
     if (kind < 2) set = tla.difference(set, changed);
     else set = kind === 2 ? tla.union(set, changed) : tla.union(changed, set);
@@ -65,4 +65,16 @@ it('a long union whose operands cannot be compared still answers', () => {
   for (let round = 0; round < 100; round += 1)
     set = tla.union(set, tla.makeSet([round % 2 === 0 ? 'a' : true]));
   expect(tla.memberOf(1, set)).toBe(true);
+});
+
+it('removing many ranges from Nat lists none of them', () => {
+  let set: tla.Value = tla.Nat;
+  withEnumerationMeter(
+    () => expect.unreachable('a range was listed'),
+    () => {
+      for (let low = 1000; low < 100_000; low += 1000)
+        set = tla.difference(set, tla.interval(low, low + 999));
+    },
+  );
+  expect([tla.memberOf(999, set), tla.memberOf(1000, set)]).toEqual([true, false]);
 });
