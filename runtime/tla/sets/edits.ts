@@ -1,7 +1,7 @@
 /**
  * A loop such as `free := free \ {n}` over an infinite or very large set builds one lazy set on top of another. A test of
  * membership descends through them all, and would overflow the stack. This file finds such a chain, so that it can be
- * replaced by one removal and one addition.
+ * replaced by one removal between two additions.
  */
 import { DeferredSet } from './deferred-set.ts';
 import { EnumeratedSet } from './enumerated-set.ts';
@@ -11,10 +11,11 @@ import type { TlaSet } from './set.ts';
 /** Shorter chains keep their form, and so the order in which a test of membership meets their operands. */
 const LONG_CHAIN = 32;
 
-/** `base \ elements` or `base \cup elements`, where the elements are listed already. A range is not. */
+/** A change of `base` by elements that are listed already. A range is not listed. */
 interface Edit {
   readonly base: TlaSet;
-  readonly isRemoval: boolean;
+  /** The side of a union matters: a test of membership that succeeds on the left spares the right, where it may fail. */
+  readonly kind: 'remove' | 'add left' | 'add right';
   readonly elements: TlaSet;
 }
 
@@ -32,9 +33,10 @@ function lastEditOf(set: TlaSet): Edit | undefined {
   const [operator, left, right] = operationOf(set) ?? [];
   if (left === undefined || right === undefined || (operator !== '\\' && operator !== '\\cup'))
     return undefined;
-  if (right instanceof EnumeratedSet) return { base: left, isRemoval: operator === '\\', elements: right };
+  if (right instanceof EnumeratedSet)
+    return { base: left, kind: operator === '\\' ? 'remove' : 'add right', elements: right };
   return operator === '\\cup' && left instanceof EnumeratedSet
-    ? { base: right, isRemoval: false, elements: left }
+    ? { base: right, kind: 'add left', elements: left }
     : undefined;
 }
 

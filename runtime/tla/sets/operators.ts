@@ -180,22 +180,30 @@ function deferredDifference(s: TlaSet, t: TlaSet, at?: Site): TlaSet {
   });
 }
 
-/** The same set, as `(base \ removed) \cup added` if a long chain of edits has built it. See edits.ts. */
+/** The same set, as `((left \cup base) \ removed) \cup right` if a long chain of edits has built it. See edits.ts. */
 function shortened(set: TlaSet, at?: Site): TlaSet {
   const edits = longChainOf(set);
   if (edits === undefined) return set;
+  let left: TlaSet = emptySet;
   let removed: TlaSet = emptySet;
-  let added: TlaSet = emptySet;
+  let right: TlaSet = emptySet;
   try {
-    for (const { isRemoval, elements: changed } of edits) {
-      if (isRemoval) removed = unionOfSets(removed, changed, at);
-      added = isRemoval ? difference(added, changed, at) : unionOfSets(added, changed, at);
+    for (const { kind, elements: changed } of edits) {
+      if (kind === 'add right') right = unionOfSets(right, changed, at);
+      else if (kind === 'add left') {
+        left = unionOfSets(left, changed, at);
+        removed = difference(removed, changed, at);
+      } else {
+        removed = unionOfSets(removed, changed, at);
+        right = difference(right, changed, at);
+      }
     }
   } catch (error) {
     if (error instanceof TlaEvaluationError && error.code === 'incomparable') return set;
     throw error;
   }
-  return unionOfSets(difference(edits[0].base, removed, at, true), added, at, true);
+  const widened = unionOfSets(left, edits[0].base, at, true);
+  return unionOfSets(difference(widened, removed, at, true), right, at, true);
 }
 
 /** By large set, the tree of what was last subtracted from it, and the result. */

@@ -78,3 +78,13 @@ it('removing many ranges from Nat lists none of them', () => {
   );
   expect([tla.memberOf(999, set), tla.memberOf(1000, set)]).toEqual([true, false]);
 });
+
+it.each([
+  ['Nat', raw`{ToString(n)} \cup s`, raw`"7" \in s`],
+  ['Nat', raw`{ToString(n)} \cup (s \ {ToString(n - 1)})`, raw`"7" \notin s /\ "100" \in s`],
+  ['Nat', raw`{ToString(n)} \cup (s \ {n})`, raw`"100" \in s`],
+  ['Nat', raw`s \cup {ToString(n)}`, raw`7 \in s`],
+  [raw`{k \in Nat : 100 \div k > 0}`, raw`{1 - n} \cup s`, raw`0 \in s`],
+])('a long chain from %s by %s tests its operands in their order', async (initial, change, test) => {
+  expect(await outcome(loop(initial, change, test, 100))).toBe(true);
+});
