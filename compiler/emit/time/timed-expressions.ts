@@ -187,11 +187,20 @@ export class TimedExpressions {
     if (kindOfSet === 'Int') return { core, growth: typeof parts[0] === 'string' ? growth : 'none' };
     if (kindOfSet !== 'interval') return { core, growth };
     // The comparisons repeat the operands, and a repeated read may take another message.
-    if (this.hasLazyReads || hasNestedRead(original)) return { core, growth };
+    if (this.mayRead(original)) return { core, growth };
     const inside = asComparisons(element, set, span);
     return this.analyse(
       operator === '\\in' ? inside : { kind: 'primitive', operator: '~', args: [inside], span },
     );
+  }
+
+  /** True if evaluating the expression may read a resource, itself or through the definition of a LET. */
+  private mayRead(core: Core): boolean {
+    const usesLet = (node: CoreArgument): boolean => {
+      const symbol = definitionUsedBy(node);
+      return symbol !== undefined && this.isLocal(symbol);
+    };
+    return hasNestedRead(core) || (this.hasLazyReads && anyCore(core, usesLet));
   }
 
   private standard(original: CoreApply): Analysed {

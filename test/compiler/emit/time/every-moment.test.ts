@@ -35,6 +35,7 @@ const bounded = [
   'await clock \\div 3 >= 4 \\/ clock \\div 20 >= 2;',
   'await clock \\div 20 >= 2 \\/ clock \\div 3 >= 4;',
   'await clock \\notin 5..d;',
+  'await (LET due == {k \\in {2} : many[k] > 0} IN due # {}); await clock \\in d..(d + 10);',
   'await d \\in clock..2 * clock;',
   'await d \\in (20 - clock)..clock;',
   'await d \\in (clock \\div 5)..(clock \\div 2);',

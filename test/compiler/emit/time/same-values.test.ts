@@ -146,15 +146,18 @@ describe('a parameter that may be a clock changes no value', () => {
     expect(await valuesOf(tests, 'source', clockAt(0))).toBe(plain);
   });
 
-  it('of a test for an interval, if its operand takes a message', async () => {
-    const inbox = rt.newInputChannel();
-    for (const message of [2, 7, 8, 9]) inbox.push(message);
-    const block = tla`archetype A(ref inbox[_], ref limit, ref out) {
-      a: await \E i \in {0} : inbox[i] \in 1..limit;
+  it.each([tla`\E i \in {0} : inbox[i] \in 1..limit`, tla`LET Next(i) == inbox[i] IN Next(0) \in 1..limit`])(
+    'of a test for an interval, if its operand takes a message: %s',
+    async (test) => {
+      const inbox = rt.newInputChannel();
+      for (const message of [2, 7, 8, 9]) inbox.push(message);
+      const block = tla`archetype A(ref inbox[_], ref limit, ref out) {
+      a: await ${test};
       b: out := inbox[0];
     }`;
-    expect(await outcome(block, { refs: { inbox: rt.newHashMap([[0, inbox]]), limit: 100 } })).toBe(7);
-  });
+      expect(await outcome(block, { refs: { inbox: rt.newHashMap([[0, inbox]]), limit: 100 } })).toBe(7);
+    },
+  );
 
   it('of a deep tail recursion', async () => {
     expect(await valuesOf('Steps(0, TIME, 0)', 'source', 700_000)).toBe('<<100000, 100000, 100000>>');
