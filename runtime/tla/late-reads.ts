@@ -30,6 +30,8 @@ const notKept: Value = makeSet(['not kept']);
 interface Reader<Reference> {
   readonly choices: { recall(): Value | undefined; keep(value: Value): Value };
   readNested(reference: Reference, indices: readonly Value[]): Value;
+  /** For validation, where the model has a copy, but the program may have had a map, and logged a read of it. */
+  noteReadOfCopy?(reference: Reference, indices: readonly Value[], value: Value): void;
 }
 
 /** The reads of the lazy values that one attempt builds. Generated code makes one in each section that needs it. */
@@ -113,8 +115,11 @@ export class ParameterAsBuilt<Reference> {
   /** Prefers the resource to the copy. Validation then sees the same reads in the model as in a program with a map. */
   read(indices: readonly Value[], at: Site): Value {
     const { reader, variableVersion, mapVersion } = this.#reads;
-    if (this.#copy !== undefined && this.#variableVersion !== variableVersion)
-      return indices.reduce((value, index) => applyFunction(value, index, at), this.#copy);
+    if (this.#copy !== undefined && this.#variableVersion !== variableVersion) {
+      const value = indices.reduce((part, index) => applyFunction(part, index, at), this.#copy);
+      reader.noteReadOfCopy?.(this.reference, indices, value);
+      return value;
+    }
     if (this.#mapVersion !== mapVersion) warn(() => lateReadWarning, at);
     return reader.readNested(this.reference, indices);
   }

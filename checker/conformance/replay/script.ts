@@ -48,7 +48,7 @@ export class Script {
   /** All runs of the current event. `run` is the last of them. */
   private runs: Run[] = [];
   private run: Run = { path: '', progress: 0, blamed: undefined };
-  /** The parts from which some run has taken a message by its digest. */
+  /** The parts from which some run has taken a message by its digest, or a copy that differs from the log. */
   private guessedParts: number[] = [];
   /** A mapping macro is running, possibly for a read that the log lacks. The log never has a macro's choices. */
   private isMapping = false;
@@ -187,6 +187,18 @@ export class Script {
     this.run.blamed = access.part;
     this.mismatch = { kind: 'value', access, found: value };
     return undefined;
+  }
+
+  /**
+   * A lazy value has taken `value` from its copy of a variable. A program with a map of resources has no copy, and logs a
+   * read. Another logged value is no mismatch yet, because a program with a copy may have read the element later.
+   */
+  noteReadOfCopy(variable: string, indices: readonly Value[], value: Value): void {
+    const at = this.find(variable, indices);
+    const access = this.accesses[at];
+    if (access?.kind !== 'read') return;
+    if (isLogged(value, access.value)) this.done(at, value);
+    else this.guessedParts.push(access.part);
   }
 
   /** Returns false to block the section. */

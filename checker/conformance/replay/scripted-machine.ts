@@ -32,6 +32,10 @@ class ScriptedReference implements Reference {
     return this.script.write(machine, this.reference, this.loggedName(), indices, value, site);
   }
 
+  noteReadOfCopy(indices: readonly Value[], value: Value): void {
+    this.script.noteReadOfCopy(this.loggedName(), indices, value);
+  }
+
   whole(machine: Machine): Value {
     return this.reference.whole(machine);
   }
@@ -104,6 +108,11 @@ export class ScriptedMachine extends Machine {
 
   override noteWait(number: number, values: readonly unknown[]): void {
     this.wait = { number, values };
+  }
+
+  /** Called by lazy values. See runtime/tla/late-reads.ts. */
+  noteReadOfCopy(reference: Reference, indices: readonly Value[], value: Value): void {
+    if (reference instanceof ScriptedReference) reference.noteReadOfCopy(indices, value);
   }
 
   override print(): void {

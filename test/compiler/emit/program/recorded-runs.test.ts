@@ -18,12 +18,7 @@ const resources = {
     ]),
 };
 
-it.each([
-  ['variable', 'call Pick(ref out); b: call Pick(ref out); c: call Pick(ref out);'],
-  ['variable', tla`with (old = [k \in Nat |-> bal[k]]) { bal[1] := 0; out := old[1] }`],
-  ['map', tla`with (old = [k \in Nat |-> bal[k]]) { out := old[1] + old[2] }`],
-  ['map', tla`out := {k \in 1..2 : bal[k] \in Evens}; b: out := {k \in 1..2 : bal[k] \in Evens}`],
-] as const)('a run on a %s conforms: %s', async (kind, statements) => {
+async function validated(kind: keyof typeof resources, statements: string): ReturnType<typeof validateTrace> {
   const text = spec(
     tla`procedure Pick(ref out) variables k \in 1..3; { pick: out := k; return; }
     archetype A(ref bal[_], ref out) { a: ${statements} }
@@ -43,6 +38,27 @@ it.each([
   await context.run();
   await context.close();
   writeFileSync(join(folder, 'Spec.tla'), text);
-  const report = await validateTrace({ spec: join(folder, 'Spec.tla'), logs });
+  return validateTrace({ spec: join(folder, 'Spec.tla'), logs });
+}
+
+it.each([
+  ['variable', 'call Pick(ref out); b: call Pick(ref out); c: call Pick(ref out);'],
+  ['variable', tla`with (old = [k \in Nat |-> bal[k]]) { bal[1] := 0; out := old[1] }`],
+  ['map', tla`with (old = [k \in Nat |-> bal[k]]) { out := old[1] + old[2] }`],
+  ['variable', tla`with (old = [k \in Nat |-> bal[k]]) { bal[1] := 0; out := old[1]; out := bal[1] }`],
+  ['variable', tla`with (old = [k \in Nat |-> bal[k]]) { out := 1; out := old[1]; out := bal[1] }`],
+  ['map', tla`with (old = [k \in Nat |-> bal[k]]) { out := 1; out := old[1] }`],
+  ['map', tla`with (old = [k \in Nat |-> bal[k]]) { bal[1] := 0; out := old[2] }`],
+  ['map', tla`out := {k \in 1..2 : bal[k] \in Evens}; b: out := {k \in 1..2 : bal[k] \in Evens}`],
+] as const)('a run on a %s conforms: %s', async (kind, statements) => {
+  const report = await validated(kind, statements);
   expect([report.result, report.differences]).toEqual(['conforms', []]);
+});
+
+it('a run does not conform if a lazy value has seen a later write to a map', async () => {
+  const report = await validated(
+    'map',
+    tla`with (old = [k \in Nat |-> bal[k]]) { bal[1] := 0; await old[1] >= 0 }`,
+  );
+  expect(report.result).not.toBe('conforms');
 });
