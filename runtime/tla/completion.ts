@@ -2,7 +2,7 @@
  * Computes the lazy parts of a value whose expression reads a resource, while the resource still has the contents that the
  * expression means. late-reads.ts handles the parts that cannot be computed.
  */
-import { TlaEvaluationError } from './errors.ts';
+import { TlaEvaluationError, hasCode } from './errors.ts';
 import { TlaFunctionLike } from './functions/function-like.ts';
 import { LazyFunction } from './functions/lazy-function.ts';
 import { DeferredSet } from './sets/deferred-set.ts';
@@ -84,11 +84,6 @@ function completeFunction(lazy: LazyFunction, computed: Set<LazyFunction>): bool
 /** A map of resources reports a missing index with an error of its own. */
 function isFailureOfElement(error: unknown): boolean {
   return error instanceof TlaEvaluationError || hasCode(error, 'RESOURCE_INDEX_OUTSIDE_DOMAIN');
-}
-
-/** Recognises an error of a resource, whose class this folder cannot import. */
-export function hasCode(error: unknown, code: string): boolean {
-  return error instanceof Error && 'code' in error && error.code === code;
 }
 
 function isLazySet(value: Value): boolean {

@@ -39,6 +39,11 @@ export class TlaEvaluationError extends Error {
 /** `assert` or `Assert` found its condition FALSE. */
 export class TlaAssertionError extends TlaEvaluationError {}
 
+/** Recognises an error of a resource, whose class this folder cannot import. */
+export function hasCode(error: unknown, code: string): boolean {
+  return error instanceof Error && 'code' in error && error.code === code;
+}
+
 /**
  * Throws a TlaEvaluationError. `{0}`, `{1}`, ... in the message stand for the values; values that the message
  * does not mention are listed at its end.

@@ -11,7 +11,8 @@
  *    which cannot be read as a whole, and for a parameter whose reads may have an effect. A refusal would break the
  *    released programs whose parameter does not change.
  */
-import { completed, hasCode } from './completion.ts';
+import { completed } from './completion.ts';
+import { hasCode } from './errors.ts';
 import { applyFunction } from './functions/operators.ts';
 import { warn } from './hooks.ts';
 import { makeSet } from './sets/enumerated-set.ts';
