@@ -382,6 +382,20 @@ export const checkerMutants: readonly CodeMutant[] = [
     caughtBy: [['compiler/emit/program/late-reads.test.ts', 'sees the parameter as it was in %s']],
   },
   {
+    name: 'copy-runs-mapping-macro',
+    promise: 'A lazy value takes no copy of a mapped parameter.',
+    file: 'compiler/emit/expressions/late-reads.ts',
+    edit: [' && !emitter.module.withMacros.has(parameter)', ''],
+    caughtBy: [['compiler/emit/program/late-reads.test.ts', 'runs the mapping macro of %s only once']],
+  },
+  {
+    name: 'lazy-value-kept-for-next-attempt',
+    promise: 'A later attempt does not reuse a value whose reads have expired.',
+    file: 'runtime/tla/late-reads.ts',
+    edit: ['this.#hasIncompleteValue ? notKept : value', 'value'],
+    caughtBy: [['compiler/emit/program/late-reads.test.ts', 'gives the right result in %s']],
+  },
+  {
     name: 'lazy-value-reads-changed-map',
     promise: 'A lazy value warns if it reads a map of resources that may have changed.',
     file: 'runtime/tla/late-reads.ts',
