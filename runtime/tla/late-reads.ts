@@ -7,23 +7,32 @@
  *
  * 1. The statement computes all elements of the value (completion.ts). That works with every resource.
  * 2. The statement reads the whole parameter, and the value keeps that *copy*. Values are immutable, so this copies nothing.
- * 3. A map of resources cannot be read as a whole. The value reads it when it is used, and warns if it may have changed.
- *    A refusal would break the released programs whose map does not change.
+ * 3. The value reads the parameter when it is used, and warns if that may have changed. This is left for a map of resources,
+ *    which cannot be read as a whole, and for a parameter whose reads may have an effect. A refusal would break the
+ *    released programs whose parameter does not change.
  */
-import { completed, hasCode } from './completion.ts';
+import { completed } from './completion.ts';
+import { hasCode } from './errors.ts';
 import { applyFunction } from './functions/operators.ts';
 import { warn } from './hooks.ts';
+import { makeSet } from './sets/enumerated-set.ts';
 import type { Site } from './site.ts';
 import type { Value } from './value.ts';
 
 const lateReadWarning =
   'A lazy function or set reads a ref parameter that may have changed since the value was built, so it may differ from ' +
-  'the spec. The value could not be computed in advance, and the parameter cannot be read as a whole. Read the elements ' +
-  'that you need into a local first, and build the value from that.';
+  'the spec. The value could not be computed in advance, and cannot keep a copy of a map of resources, a mapped ' +
+  'parameter or a parameter without indices. Read what you need into a local first, and build the value from that.';
+
+/** Takes the place of a value that later attempts must compute again. It is recognised by its identity. */
+const notKept: Value = makeSet(['not kept']);
 
 /** The `iface` of generated code. A reference is a resource in a program, and a variable in a model. */
 interface Reader<Reference> {
+  readonly choices: { recall(): Value | undefined; keep(value: Value): Value };
   readNested(reference: Reference, indices: readonly Value[]): Value;
+  /** For validation, where the model has a copy, but the program may have had a map, and logged a read of it. */
+  noteReadOfCopy?(reference: Reference, indices: readonly Value[], value: Value): void;
 }
 
 /** The reads of the lazy values that one attempt builds. Generated code makes one in each section that needs it. */
@@ -33,6 +42,7 @@ export class LateReads<Reference> {
   variableVersion = 0;
   /** The same for a map of resources, which only a write with indices can change. */
   mapVersion = 0;
+  #hasIncompleteValue = false;
 
   constructor(reader: Reader<Reference>) {
     this.reader = reader;
@@ -40,7 +50,7 @@ export class LateReads<Reference> {
 
   /**
    * A parameter for one expression to read.
-   * @param mayCopy False if a mapping macro may apply to its elements, so that the whole has no meaning.
+   * @param mayCopy False if a read of the whole may have an effect, or would bypass a mapping macro.
    */
   parameter(reference: Reference, mayCopy = true): ParameterAsBuilt<Reference> {
     return new ParameterAsBuilt(this, reference, mayCopy);
@@ -50,6 +60,17 @@ export class LateReads<Reference> {
   lasting(parameters: readonly ParameterAsBuilt<Reference>[], compute: () => Value): Value {
     const { value, isComplete } = completed(compute);
     if (!isComplete) for (const parameter of parameters) parameter.takeCopy();
+    this.#hasIncompleteValue ||= !isComplete;
+    return value;
+  }
+
+  /** Like `recall() ?? keep(compute())`, but keeps nothing that may have a lazy part, whose reads expire with this attempt. */
+  kept(compute: () => Value): Value {
+    const { choices } = this.reader;
+    const known = choices.recall();
+    if (known !== undefined) return known === notKept ? compute() : known;
+    const value = compute();
+    choices.keep(this.#hasIncompleteValue ? notKept : value);
     return value;
   }
 
@@ -95,8 +116,11 @@ export class ParameterAsBuilt<Reference> {
   /** Prefers the resource to the copy. Validation then sees the same reads in the model as in a program with a map. */
   read(indices: readonly Value[], at: Site): Value {
     const { reader, variableVersion, mapVersion } = this.#reads;
-    if (this.#copy !== undefined && this.#variableVersion !== variableVersion)
-      return indices.reduce((value, index) => applyFunction(value, index, at), this.#copy);
+    if (this.#copy !== undefined && this.#variableVersion !== variableVersion) {
+      const value = indices.reduce((part, index) => applyFunction(part, index, at), this.#copy);
+      reader.noteReadOfCopy?.(this.reference, indices, value);
+      return value;
+    }
     if (this.#mapVersion !== mapVersion) warn(() => lateReadWarning, at);
     return reader.readNested(this.reference, indices);
   }

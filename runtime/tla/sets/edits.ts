@@ -1,19 +1,21 @@
 /**
  * A loop such as `free := free \ {n}` over an infinite or very large set builds one lazy set on top of another. A test of
  * membership descends through them all, and would overflow the stack. This file finds such a chain, so that it can be
- * replaced by one removal and one addition.
+ * replaced by one removal between two additions.
  */
-import { DeferredSet, isCostly } from './deferred-set.ts';
+import { DeferredSet } from './deferred-set.ts';
+import { EnumeratedSet } from './enumerated-set.ts';
 import { CombinedSet } from './infinite-sets.ts';
 import type { TlaSet } from './set.ts';
 
 /** Shorter chains keep their form, and so the order in which a test of membership meets their operands. */
 const LONG_CHAIN = 32;
 
-/** `base \ elements` or `base \cup elements`, where the elements are few, or are listed already. */
+/** A change of `base` by elements that are listed already. A range is not listed. */
 interface Edit {
   readonly base: TlaSet;
-  readonly isRemoval: boolean;
+  /** The side of a union matters: a test of membership that succeeds on the left spares the right, where it may fail. */
+  readonly kind: 'remove' | 'add left' | 'add right';
   readonly elements: TlaSet;
 }
 
@@ -31,17 +33,14 @@ function lastEditOf(set: TlaSet): Edit | undefined {
   const [operator, left, right] = operationOf(set) ?? [];
   if (left === undefined || right === undefined || (operator !== '\\' && operator !== '\\cup'))
     return undefined;
-  if (isCheap(right)) return { base: left, isRemoval: operator === '\\', elements: right };
-  return operator === '\\cup' && isCheap(left)
-    ? { base: right, isRemoval: false, elements: left }
+  if (right instanceof EnumeratedSet)
+    return { base: left, kind: operator === '\\' ? 'remove' : 'add right', elements: right };
+  return operator === '\\cup' && left instanceof EnumeratedSet
+    ? { base: right, kind: 'add left', elements: left }
     : undefined;
 }
 
 function operationOf(set: TlaSet): readonly [operator: string, ...operands: TlaSet[]] | undefined {
   if (set instanceof CombinedSet) return [set.constructedBy, ...(set.parts as readonly TlaSet[])];
   return set instanceof DeferredSet ? set.combines : undefined;
-}
-
-function isCheap(set: TlaSet): boolean {
-  return !isCostly(set) && set.size !== Infinity;
 }
