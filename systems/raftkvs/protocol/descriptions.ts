@@ -54,7 +54,7 @@ const descriptionSchema = z.object({
   /** The servers whose votes this one needs in a recovery. */
   electorate: z.array(id).max(1_000).optional(),
   logEnd: z.object({ term: z.int(), index: z.int() }).optional(),
-  /** True if the server knows that it was removed, and no longer stands for election. */
+  /** True if the server is no member as far as it knows, and does not stand for election. */
   isRetired: z.boolean().optional(),
   /** The committed acceptances, if they rule out the earlier directories of those servers. */
   accepted: z

@@ -178,7 +178,9 @@ export class IncarnationGuard {
     const directory = features.find((one) => one.startsWith(featurePrefix))?.slice(featurePrefix.length);
     if (directory === undefined || directory === directoryOf(accepted.name)) return true;
     const isLearner = (message.get('mlearner') ?? '') !== '';
-    if (isLearner || isForeign(message, storage) || !needsOwnMemory(members)) return true;
+    if (isLearner || isForeign(message, storage)) return true;
+    // One of two members can lead without the entry only with votes from the time when the cluster was larger.
+    if (!needsOwnMemory(members) && !this.isLeaderToResist(message)) return true;
     return this.hasEntry(message, directory, accepted) || !this.mustDrop(message, accepted);
   }
 

@@ -171,15 +171,20 @@ export class LaterSurvivorGuard implements ElectionHold {
   }
 
   /** Judges by the last news of a server, which may have stopped since. */
-  private hasLaterWrites(id: number, { cluster, end }: Candidate): boolean {
+  private hasLaterWrites(id: number, { cluster, end, membership }: Candidate): boolean {
     const description = this.parts.addresses.descriptionOf(id);
     if (description?.logEnd === undefined) {
       const log = this.candidateLogs.get(id);
       return log?.cluster === cluster && isLater(log.end, end);
     }
     if (description.cluster !== cluster || !isLater(description.logEnd, end)) return false;
-    // A removed leader steps down with entries that nobody else has. Those are no reason to wait, since it never stands again.
-    return description.isRetired !== true || (description.progress?.commitIndex ?? 0) > end.index;
+    // A removed leader may step down with a few uncommitted entries. Those are no reason to wait, since it never stands again.
+    const hasOnlyTail =
+      description.isRetired === true &&
+      membership?.removed.includes(id) === true &&
+      description.logEnd.term === end.term &&
+      (description.progress?.commitIndex ?? 0) <= end.index;
+    return !hasOnlyTail;
   }
 
   /** The later of two memberships decides: the candidate's, or the one that this server knew before it lost its data. */

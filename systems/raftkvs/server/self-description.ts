@@ -17,7 +17,7 @@ import type { Rules } from './rules-guard.ts';
 import type { ServerStatus } from './status.ts';
 import type { ServerStorage } from './storage.ts';
 
-const { IsRemoved, MayStandOutside } = model().operators;
+const { IsMember, MayStandOutside } = model().operators;
 
 export interface DescribedParts {
   readonly id: number;
@@ -55,7 +55,7 @@ export function describeServer(parts: DescribedParts, etcdUrl: string | undefine
 
 function isRetired({ id, storage, variables }: DescribedParts): boolean {
   const members = variables.members.value;
-  if (IsRemoved(members, id) !== true) return false;
+  if (IsMember(members, id) === true) return false;
   return MayStandOutside(members, id, variables.commitIndex.value, storage.isLearner.value) !== true;
 }
 

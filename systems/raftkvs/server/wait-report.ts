@@ -35,7 +35,7 @@ export class WaitReport {
   /**
    * Call every second otherwise.
    * @param others The addresses of all other servers that may have data.
-   * @param removedSurvivor The server with the latest log, if it is removed and never stands for election.
+   * @param removedSurvivor The server with the latest log, if it is no member and never stands for election.
    */
   wait(others: ReadonlyMap<number, string>, isLearner: boolean, removedSurvivor: number | undefined): void {
     const { timeout, timeoutOffset } = this.config.leaderElection;
@@ -54,8 +54,9 @@ export class WaitReport {
   private reportRemoved(server: number): void {
     this.report(
       { event: 'removedSurvivor', server },
-      `has no leader, because server ${server} has the latest entries, but was removed. ` +
-        'To keep those entries, stop it, delete the file ANCHOR in its directory, and start it again',
+      `has no leader, because server ${server} has the latest entries, but is no member. ` +
+        'If it was removed, stop it, delete the file ANCHOR in its directory, and start it again. That keeps its entries. ' +
+        'If it was still being added, it can never lead: move its directory away, and start it empty',
     );
   }
 

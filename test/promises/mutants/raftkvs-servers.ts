@@ -308,7 +308,7 @@ export const raftkvsServerMutants: readonly CodeMutant[] = [
     name: 'retired-leader-awaited',
     promise: 'A removed survivor that has passed its writes on does not hold the next election up.',
     file: 'systems/raftkvs/server/later-survivor.ts',
-    edit: ['return description.isRetired !== true ||', 'return id > 0 ||'],
+    edit: ['return !hasOnlyTail;', 'return true;'],
     caughtBy: [
       [
         'systems/raftkvs/later-survivor.test.ts',

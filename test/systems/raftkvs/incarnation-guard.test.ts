@@ -367,11 +367,12 @@ describe('if the directory "new" was accepted for server 2 at index 5, server 1'
       commitIndex = 5,
       described = {} as object,
       logger = silentLogger(),
+      servers = ['', '', ''],
     } = {},
   ): boolean {
     const none = { name: '', index: 0 };
     const members = toValue({
-      servers: ['', '', ''],
+      servers,
       incarnations: [none, { name: 'new-1', index: 5 }, none],
     });
     const parts = {
@@ -409,6 +410,11 @@ describe('if the directory "new" was accepted for server 2 at index 5, server 1'
 
   it('follows no such leader', () => {
     expect([takes({ mtype: 'apq' }), takes({ mtype: 'isq' })]).toEqual([false, false]);
+  });
+
+  it('follows no such leader after the cluster has shrunk to two, but then counts its votes', () => {
+    const servers = ['', '', 'removed'];
+    expect([takes({ mtype: 'apq' }, { servers }), takes(vote, { servers })]).toEqual([false, true]);
   });
 
   it('names the address as a cause while that leader has not described itself', () => {

@@ -194,6 +194,34 @@ it('a removed survivor that no longer stands does so once its anchor is deleted'
   expect(await colorIn(cluster)).toBe('blue');
 });
 
+it('a removed survivor keeps a candidate that has never heard of it from winning, also after a restart', async (context) => {
+  const cluster = await TestCluster.during(context);
+  await cluster.stopServer(1);
+  const grown = await cluster.grow([4, 5]);
+  const store = await cluster.connect({ clientIds: [] }, grown);
+  await store.put('color', 'blue');
+  await store.removeServer(4);
+  await store.close();
+  await pause(500);
+  await cluster.stopServers();
+
+  // Server 4 leads one recovery, after which it no longer stands. Server 1 misses that too, on another dataDir.
+  const elsewhere = { ...grown, dataDir: `${grown.dataDir}-other` };
+  await cluster.startServer(4, {}, grown);
+  for (const id of [1, 2, 3, 5]) await cluster.startServer(id, {}, elsewhere);
+  await colorIn(cluster, grown);
+  await cluster.stopServers();
+  for (const id of [2, 3, 5]) cluster.replaceDisk(id);
+
+  const { logger, warning } = watchedLogger();
+  await cluster.startServer(4, {}, grown);
+  await cluster.startServer(1);
+  for (const id of [2, 3, 5]) await cluster.startServer(id, { logger }, grown);
+  await pause(5_000);
+  expect(cluster.statusOf(1).leader).toBeNull();
+  expect(await warning('laterSurvivor')).toContain('server 4');
+});
+
 it('a removed server that still runs is not called a survivor while the members are down', async (context) => {
   const cluster = await TestCluster.during(context, { servers: 4 });
   await (await cluster.connect({ clientIds: [] })).removeServer(4);
