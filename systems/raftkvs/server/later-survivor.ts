@@ -140,6 +140,7 @@ export class LaterSurvivorGuard implements ElectionHold {
     if (candidate.cluster === '' || (isVouchedFor && this.isLearner)) return true;
     const known = new Set([...contacts, ...this.candidateLogs.keys()]);
     const outsiders = known.difference(new Set([self, candidate.id, ...candidate.electorate]));
+    // It tests them all, so that the log names every server that the operator must start.
     return [...outsiders].filter((outsider) => this.mayBeLater(outsider, candidate)).length === 0;
   }
 
