@@ -51,6 +51,8 @@ export interface TransferParts {
   /** A guest that has opened its session since the backup began. */
   readonly node: number;
   readonly suppliers: () => readonly Supplier[];
+  /** True if a running member is of a release without backups. */
+  readonly hasOldMember: () => boolean;
   /** The longest wait for a server, or for one part. */
   readonly patienceMilliseconds: number;
   readonly signal: AbortSignal;
@@ -113,14 +115,14 @@ export class BackupTransfer {
   }
 
   private async begin(): Promise<readonly [Supplier, Reply<'begun'>]> {
-    const { hub, suppliers, patienceMilliseconds, signal } = this.parts;
+    const { hub, suppliers, hasOldMember, patienceMilliseconds, signal } = this.parts;
     const start = this.now();
     let isBusy = false;
     do {
       const all = suppliers();
       const followers = all.filter(({ isLeader }) => !isLeader);
       const isEarly = this.now() < start + followersFirstMilliseconds;
-      if (all.length === 0 && !isEarly)
+      if (all.length === 0 && !isEarly && hasOldMember())
         throw new RaftkvsError(
           'RAFTKVS_BAD_REQUEST',
           'the running servers are too old to supply a backup: upgrade one',

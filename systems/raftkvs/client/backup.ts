@@ -42,6 +42,7 @@ export async function backUp(
       ...lanes.connection,
       node,
       suppliers: () => lanes.servers.suppliers(),
+      hasOldMember: () => lanes.servers.hasMemberWithoutBackups(),
       patienceMilliseconds: poolOptions.requestTimeoutMilliseconds ?? patienceMilliseconds,
       signal,
     });

@@ -142,6 +142,13 @@ export class KnownServers extends Gauge {
     });
   }
 
+  /** True if a running member is too old to supply a backup. */
+  hasMemberWithoutBackups(): boolean {
+    return this.contacts().some(
+      (contact) => contact.isCurrent && isMember(contact) && contact.description?.progress === undefined,
+    );
+  }
+
   /** Says why this client cannot reach a leader, if it cannot. An older server does not say whether it leads. */
   obstacle(): string | undefined {
     const mayLead = ({ description }: Contact): boolean =>

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { parseTlaValue } from '../../../runtime/index.ts';
 import type { PeerName } from '../../../runtime/index.ts';
 import { BackupTransfer } from '../../../systems/raftkvs/backup/transfer.ts';
+import type { TransferParts } from '../../../systems/raftkvs/backup/transfer.ts';
 import { linkOptions } from '../../../systems/raftkvs/protocol/links.ts';
 import { BackupSource } from '../../../systems/raftkvs/server/backup-source.ts';
 import type { BackupSourceParts } from '../../../systems/raftkvs/server/backup-source.ts';
@@ -77,7 +78,7 @@ describe('a server that is asked for a backup', () => {
 });
 
 describe('a client that takes a backup', () => {
-  function transfer() {
+  function transfer(changes: Partial<TransferParts> = {}) {
     const network = new StubNetwork();
     const parts: Uint8Array[] = [];
     const text = new BackupTransfer({
@@ -86,8 +87,10 @@ describe('a client that takes a backup', () => {
       node: 7,
       suppliers: () =>
         ['leader', 'follower'].map((mailboxAddr, at) => ({ id: at + 1, mailboxAddr, isLeader: at === 0 })),
+      hasOldMember: () => false,
       patienceMilliseconds: 9_000,
       signal: new AbortController().signal,
+      ...changes,
     })
       .run((bytes) => Promise.resolve(void parts.push(bytes)), undefined)
       .then(() => Buffer.concat(parts).toString(), String);
@@ -106,6 +109,15 @@ describe('a client that takes a backup', () => {
     const { reply } = transfer();
     expect(await reply({ kind: 'behind' }, 980)).toMatchObject([{ to: 'follower' }, { to: 'follower' }]);
     expect(await reply({ kind: 'behind' }, 20)).toMatchObject([{ to: 'leader' }]);
+  });
+
+  it.each([
+    { hasOldMember: true, error: 'too old to supply a backup' },
+    { hasOldMember: false, error: 'no server began the backup in' },
+  ])('without a supplier fails with $error', async ({ hasOldMember, error }) => {
+    const { text, reply } = transfer({ suppliers: () => [], hasOldMember: () => hasOldMember });
+    for (const milliseconds of [1_000, 8_000]) await reply({ kind: 'behind' }, milliseconds);
+    expect(await text).toContain(error);
   });
 
   it('says so if the servers stay busy', async () => {
