@@ -27,6 +27,7 @@ import { TlaEvaluationError, asEvaluationError } from '../../runtime/tla/index.t
 import type { Value } from '../../runtime/tla/index.ts';
 import { BoundedRunner } from './machine/bounded-runner.ts';
 import type { MachineSpec } from './machine/machine.ts';
+import type { LateReadPlaces } from './model.ts';
 import { Machine } from './machine/machine.ts';
 import type { Population } from './machine/processes.ts';
 import type { Program } from './machine/program.ts';
@@ -111,6 +112,7 @@ export class CompiledSpec implements MachineSpec {
   readonly constants: readonly Value[];
   readonly context: EvaluationContext;
   readonly runtime: Runtime;
+  readonly lateReads: LateReadPlaces = new Map();
   private readonly settings: SpecSettings;
   private readonly types: SpecTypes | undefined;
   /** See `withValues`. */

@@ -29,6 +29,7 @@ import type {
   ChoiceTaken,
   Fingerprint,
   LiveStates,
+  LateReadPlaces,
   Model,
   ModelProcess,
   ModelStep,
@@ -99,6 +100,7 @@ export class ExecutableModel implements Model {
   readonly lowered: LoweredModel;
   readonly spec: CompiledSpec;
   readonly context: EvaluationContext;
+  readonly lateReads: LateReadPlaces;
   readonly engine: Engine;
   readonly crashes: CrashSteps | undefined;
   readonly placement: ModelParts['placement'];
@@ -131,6 +133,7 @@ export class ExecutableModel implements Model {
     this.placement = parts.placement;
     this.spec = parts.spec;
     this.context = parts.spec.context;
+    this.lateReads = parts.spec.lateReads;
     this.name = parts.lowered.bound.spec.moduleName;
     this.impurities = parts.impurities;
     this.checksDeadlock = parts.lowered.checksDeadlock;

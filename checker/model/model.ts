@@ -227,6 +227,12 @@ export interface ViewAnalysis {
 }
 
 /**
+ * The places, such as `pay.tla:12:5`, at which a lazy value has read a `ref` parameter that may have changed since. Each
+ * maps to true if the value had a copy of the parameter. See runtime/tla/late-reads.ts.
+ */
+export type LateReadPlaces = Map<string, boolean>;
+
+/**
  * A spec together with a configuration, ready to be explored. Not shared between threads: every worker builds its own from the same text, and
  * equal texts give equal slots, steps and fingerprints.
  */
@@ -280,6 +286,8 @@ export interface Model {
   /** The registers, files and output of those uses. */
   readonly context?: EvaluationContext | undefined;
   readonly profiler?: Profiler | undefined;
+  /** Grows while steps are taken. */
+  readonly lateReads?: LateReadPlaces | undefined;
 
   /** True while a state predicate is evaluated, rather than a step or an action. */
   isAboutState?(): boolean;

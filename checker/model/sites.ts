@@ -7,3 +7,8 @@ export function siteOf(span: Span): Site {
   const { line, column } = span.source.positionAt(span.start);
   return { file: span.source.name, line, column, text: spanText(span) };
 }
+
+/** Such as `pay.tla:12:5`. */
+export function placeOfSite({ file, line, column }: Site): string {
+  return `${file}:${line}:${column}`;
+}

@@ -143,7 +143,8 @@ export async function parallelSearch(
       });
     const statisticsAt = (members: Members, isMeasured: boolean): SearchStatistics => {
       const done = members.filter((member) => member !== undefined);
-      const counters = new Counters(model.steps.length);
+      // The model of this thread learns the late reads of the others, for the report.
+      const counters = new Counters(model.steps.length, new Set(), model.lateReads);
       for (const { counters: counted } of done) counters.add(counted);
       const ancestryBytes = done.reduce((sum, message) => sum + message.ancestryBytes, earlier.bytes);
       const hasInitial = head !== undefined || done.some((message) => message.hasInitial);

@@ -135,7 +135,7 @@ export class Explorer {
     this.#ownSteps = ownStepCount(model);
     this.#constrained = model.constraints.length > 0;
     this.#constraintsFirst = this.#constrained && (model.hasSymmetry || model.hasView);
-    this.counters = new Counters(model.steps.length, parts.checks.skipped);
+    this.counters = new Counters(model.steps.length, parts.checks.skipped, model.lateReads);
     this.#sink = (next, step, branches = RAN) => {
       if (this.finding === undefined) this.#visitSuccessor(next, step, branches);
     };

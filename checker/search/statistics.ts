@@ -1,4 +1,5 @@
 import type { Branches } from '../model/branches.ts';
+import type { LateReadPlaces } from '../model/model.ts';
 import type { FingerprintSet } from './fingerprint-set.ts';
 import type { CollisionProbability, OutDegree, SearchStatistics } from './outcome.ts';
 
@@ -14,12 +15,15 @@ export class Counters {
   readonly reached = new Set<number>();
   /** See `SearchStatistics`. */
   readonly skipped: Set<string>;
+  /** The model adds to it. */
+  readonly lateReads: LateReadPlaces;
   /** By step. Sets that are numbers are kept apart, which makes adding them cheap. */
   readonly #smallBranches: Int32Array;
   readonly #largeBranches: bigint[];
   #knowsBranches = true;
 
-  constructor(stepCount: number, skipped = new Set<string>()) {
+  constructor(stepCount: number, skipped = new Set<string>(), lateReads: LateReadPlaces = new Map()) {
+    this.lateReads = lateReads;
     this.skipped = skipped;
     this.taken = new Float64Array(stepCount);
     this.newStates = new Float64Array(stepCount);
@@ -61,6 +65,7 @@ export class Counters {
     }
     for (const index of other.reached ?? []) this.reached.add(index);
     for (const name of other.skipped ?? []) this.skipped.add(name);
+    for (const [place, hasCopy] of other.lateReads ?? []) this.lateReads.set(place, hasCopy);
     other.branches?.forEach((branches, step) => this.addBranches(step, BigInt(branches)));
     this.#knowsBranches &&= other.branches !== undefined;
   }
@@ -74,6 +79,7 @@ export class Counters {
       outDegrees: [...this.outDegrees],
       reached: [...this.reached],
       skipped: [...this.skipped],
+      lateReads: [...this.lateReads],
       branches: this.branches,
     };
   }
@@ -89,6 +95,7 @@ export interface CounterData {
   /** These are absent from older checkpoints. */
   readonly reached?: Iterable<number>;
   readonly skipped?: Iterable<string>;
+  readonly lateReads?: Iterable<readonly [place: string, hasCopy: boolean]>;
   readonly branches?: SearchStatistics['branches'];
 }
 

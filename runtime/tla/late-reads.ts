@@ -10,6 +10,8 @@
  * 3. The value reads the parameter when it is used, and warns if that may have changed. This is left for a map of resources,
  *    which cannot be read as a whole, and for a parameter whose reads may have an effect. A refusal would break the
  *    released programs whose parameter does not change.
+ *
+ * A check runs this code too. It hears of each read at which a program may warn, and names it in a note of its verdict.
  */
 import { completed } from './completion.ts';
 import { hasCode } from './errors.ts';
@@ -33,6 +35,8 @@ interface Reader<Reference> {
   readNested(reference: Reference, indices: readonly Value[]): Value;
   /** For validation, where the model has a copy, but the program may have had a map, and logged a read of it. */
   noteReadOfCopy?(reference: Reference, indices: readonly Value[], value: Value): void;
+  /** For a check: a program may warn of this read. If the model `hasCopy`, only a program with a map of resources does. */
+  noteLateRead?(at: Site, hasCopy: boolean): void;
 }
 
 /** The reads of the lazy values that one attempt builds. Generated code makes one in each section that needs it. */
@@ -116,12 +120,14 @@ export class ParameterAsBuilt<Reference> {
   /** Prefers the resource to the copy. Validation then sees the same reads in the model as in a program with a map. */
   read(indices: readonly Value[], at: Site): Value {
     const { reader, variableVersion, mapVersion } = this.#reads;
+    const isLate = this.#mapVersion !== mapVersion;
+    if (isLate) reader.noteLateRead?.(at, this.#copy !== undefined);
     if (this.#copy !== undefined && this.#variableVersion !== variableVersion) {
       const value = indices.reduce((part, index) => applyFunction(part, index, at), this.#copy);
       reader.noteReadOfCopy?.(this.reference, indices, value);
       return value;
     }
-    if (this.#mapVersion !== mapVersion) warn(() => lateReadWarning, at);
+    if (isLate) warn(() => lateReadWarning, at);
     return reader.readNested(this.reference, indices);
   }
 }

@@ -21,6 +21,8 @@ import {
 import { underSwitch } from '../../../runtime/tla/state-switches.ts';
 import type { Branches } from '../branches.ts';
 import { RAN, withBranch } from '../branches.ts';
+import type { LateReadPlaces } from '../model.ts';
+import { placeOfSite } from '../sites.ts';
 import type { PartialState } from './next-state.ts';
 import { Actions } from './actions.ts';
 import type { ActionMachine, AlgorithmSteps } from './actions.ts';
@@ -54,6 +56,8 @@ export interface MachineSpec {
   readonly layout: ModelLayout;
   readonly constants: readonly Value[];
   readonly runtime: Runtime;
+  /** Receives the late reads of its machines. Absent if no report needs them. */
+  readonly lateReads?: LateReadPlaces;
 }
 
 /** Code that puts initial values into `machine.next`. */
@@ -128,6 +132,7 @@ export class Machine implements ActionMachine, TypeCheckMachine {
   procSet: Value = false;
   readonly layout: ModelLayout;
   private readonly runtime: Runtime;
+  private readonly lateReads: LateReadPlaces | undefined;
   private readonly calls: Calls;
   private readonly oracle: () => AlgorithmSteps;
   private checks: TypeChecks | undefined;
@@ -136,8 +141,9 @@ export class Machine implements ActionMachine, TypeCheckMachine {
   private owned: readonly (OwnedVariable | undefined)[] = [];
 
   /** `oracle` lazily creates the evaluator of the names that pcal.trans defines. */
-  constructor({ layout, constants, runtime }: MachineSpec, oracle: () => AlgorithmSteps) {
+  constructor({ layout, constants, runtime, lateReads }: MachineSpec, oracle: () => AlgorithmSteps) {
     this.runtime = runtime;
+    this.lateReads = lateReads;
     this.layout = layout;
     this.oracle = oracle;
     this.calls = new Calls(layout, (procedure) => this.initCalled[procedure]?.(this));
@@ -366,6 +372,11 @@ export class Machine implements ActionMachine, TypeCheckMachine {
     const value = reference.read(this, indices);
     if (value === undefined) throw noInitialState;
     return value;
+  }
+
+  /** Called by lazy values. See runtime/tla/late-reads.ts. */
+  noteLateRead(at: Site, hasCopy: boolean): void {
+    this.lateReads?.set(placeOfSite(at), hasCopy);
   }
 
   passedThrough(parameter: string, argument: Value): Value {

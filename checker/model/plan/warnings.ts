@@ -1,5 +1,6 @@
 import type { Site } from '../../../runtime/tla/index.ts';
 import { setWarningHook } from '../../../runtime/tla/index.ts';
+import { placeOfSite } from '../sites.ts';
 
 /** Receives likely mistakes, such as an assignment to a field that the record lacks. */
 export type WarningSink = (message: string, at: Site | undefined) => void;
@@ -13,18 +14,14 @@ export function listenToWarnings(tell: WarningSink): () => void {
   const messages = new Set<string>();
   setWarningHook(
     (message, at) => {
-      if (at !== undefined) places.add(placeOf(at));
+      if (at !== undefined) places.add(placeOfSite(at));
       else if (messages.has(message)) return;
       else messages.add(message);
       tell(message, at);
     },
-    (at) => at === undefined || !places.has(placeOf(at)),
+    (at) => at === undefined || !places.has(placeOfSite(at)),
   );
   return () => {
     setWarningHook(undefined);
   };
-}
-
-function placeOf({ file, line, column }: Site): string {
-  return `${file}:${line}:${column}`;
 }

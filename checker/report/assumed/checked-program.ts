@@ -6,6 +6,7 @@ import {
   isOfLibrary,
   stepExpressions,
   stepsWithin,
+  variableUses,
   withCalled,
   withPassedOn,
 } from '../../../compiler/internals.ts';
@@ -15,6 +16,7 @@ import type {
   CoreArgument,
   CoreDefinition,
   LoweredArchetype,
+  ModelVariable,
   Span,
   Step,
 } from '../../../compiler/internals.ts';
@@ -363,6 +365,18 @@ export class CheckedProgram {
       .flatMap((step) => this.accessesOf(step))
       .filter(({ isWrite }) => isWrite);
     return writes.flatMap((access) => this.targetsOf(access, declaration));
+  }
+
+  /** True if some step may change a variable. The read of a mapping macro may do so too, unless it only holds a value. */
+  mayChange(variable: ModelVariable): boolean {
+    const { layout } = this.model.spec;
+    const isWritten = layout.declarations
+      .flatMap((declaration) => variableUses(declaration, layout, () => false))
+      .some((use) => use.variable === variable && use.isWrite);
+    return (
+      isWritten ||
+      this.parameters.some((one) => one.variable === variable && !hasBehaviour(one.model, 'holdsValue'))
+    );
   }
 
   /** The processes that use the global variable of an argument. None if each has its own variable or element. */

@@ -28,6 +28,7 @@ import { forcedTimerNotes } from './forced-timers.ts';
 import { givenPathNotes } from './given-paths.ts';
 import { heldCallNotes } from './held-calls.ts';
 import { infiniteSetNotes } from './infinite-sets.ts';
+import { lateReadNotes } from './late-reads.ts';
 import { initialClockReadsOf, lateStartNotes, sharedTaskNotes } from './late-starts.ts';
 import type { InitialClockRead } from './late-starts.ts';
 import { lastMessageNotes } from './last-messages.ts';
@@ -106,6 +107,7 @@ const rules: readonly Rule[] = [
   powerNotes,
   recursionNotes,
   infiniteSetNotes,
+  lateReadNotes,
   callIdNotes,
   answerIdNotes,
   mixedIdNotes,

@@ -2,7 +2,7 @@
  * `instance A(epoch)` passes the value of a global variable to a value parameter. After a crash, the model passes the value
  * that `epoch` has then. But `run` always passes the declared one, and a host passes whatever it likes.
  */
-import { hasBehaviour, isSelf, variableUses } from '../../../compiler/internals.ts';
+import { isSelf } from '../../../compiler/internals.ts';
 import type { CoreArgument, ModelDeclaration, ModelVariable } from '../../../compiler/internals.ts';
 import { sameValue } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
@@ -59,7 +59,7 @@ function changedVariablesOf(program: CheckedProgram, node: Node, process: number
   return parts
     .filter((part) => !harmless.includes(part))
     .flatMap((part) => variableOf(program, part) ?? [])
-    .filter((variable) => !isReset(variable) && mayChange(program, variable));
+    .filter((variable) => !isReset(variable) && program.mayChange(variable));
 }
 
 /** All parts of the arguments for the value parameters of an instance. */
@@ -75,15 +75,4 @@ function partsOfValuesOf({ model: { spec } }: CheckedProgram, declaration: numbe
 function variableOf({ model }: CheckedProgram, part: CoreArgument): ModelVariable | undefined {
   const isVariable = part.kind === 'name' && part.symbol.kind === 'variable';
   return isVariable ? model.spec.layout.bySymbol.get(part.symbol) : undefined;
-}
-
-/** The read of a mapping macro may change its variable too, unless it only holds a value. */
-function mayChange({ model: { spec }, parameters }: CheckedProgram, variable: ModelVariable): boolean {
-  const { layout } = spec;
-  const isWritten = layout.declarations
-    .flatMap((declaration) => variableUses(declaration, layout, () => false))
-    .some((use) => use.variable === variable && use.isWrite);
-  return (
-    isWritten || parameters.some((one) => one.variable === variable && !hasBehaviour(one.model, 'holdsValue'))
-  );
 }

@@ -402,4 +402,11 @@ export const checkerMutants: readonly CodeMutant[] = [
     edit: ['this.mapVersion += 1;', ''],
     caughtBy: [['compiler/emit/program/late-reads.test.ts', 'warns if it is used after %s']],
   },
+  {
+    name: 'late-read-is-not-noted',
+    promise: 'A check names each read of a lazy value at which a program may warn.',
+    file: 'runtime/tla/late-reads.ts',
+    edit: ['if (isLate) reader.noteLateRead', 'if (!isLate) reader.noteLateRead'],
+    caughtBy: [['checker/report/assumed/late-reads.test.ts', 'gets a host note if it is used after %s']],
+  },
 ];
