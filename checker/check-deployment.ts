@@ -22,6 +22,7 @@ import {
   deploymentReport,
   failureFinding,
   reportWithoutSearch,
+  taskHangNotes,
   underOneVersion,
   versionNotes,
   withWholeTrace,
@@ -87,16 +88,21 @@ async function checkArrivals(
       : undefined;
 
   const found = withWholeTrace(arrivals, await check(arrivals.model()));
-  const report = withNotes(found, deploymentNotes(arrivals));
-  if (!hasPassed(report)) return withNotes(report, versionNotes(chain));
+  if (!hasPassed(found)) return withNotes(found, [...deploymentNotes(arrivals), ...versionNotes(chain)]);
   if (unraised !== undefined && !hasPassed(unraised))
     return reportWithoutSearch(model, underOneVersion(chain, 'deployment', unraised));
   const findsHangs = model.checksDeadlock || safetyChecksOf(model).temporal.length > 0;
   if (arrivals.abandoned !== undefined && !findsHangs)
     return reportWithoutSearch(model, failureFinding(arrivals.abandoned));
+  // One process can hang without a deadlock, and no property need speak of it.
+  const hangs = await search.taskHangsAfter(arrivals);
+  if (hangs.certain !== undefined) return reportWithoutSearch(model, failureFinding(hangs.certain));
+  const report = withNotes(found, [...deploymentNotes(arrivals), ...taskHangNotes(hangs)]);
   if (report.result !== 'ok') return report;
 
-  const doubt = doubtOf(arrivals, [
+  // Such a hang may be due to the model's bounds, so it is a doubt only with settings.
+  const possibleHangs = model.lowered.settings === undefined ? [] : hangs.possible;
+  const doubt = doubtOf(arrivals, possibleHangs, [
     ...gaps,
     ...returningVariables([...chain.earlier, chain.later]),
     ...returningResources([...arrivals.steps.values()]),
@@ -114,12 +120,18 @@ async function checkArrivals(
   };
 }
 
-/** The lines of the verdict, if some stored states were not resumed. */
-function doubtOf({ excluding }: Arrivals, gaps: readonly string[]): readonly string[] | undefined {
+/** The lines of the verdict, if some stored states were not resumed, or a process may hang. */
+function doubtOf(
+  { excluding }: Arrivals,
+  possibleHangs: readonly string[],
+  gaps: readonly string[],
+): readonly string[] | undefined {
   if (excluding.size > 0)
     return [
       `Nothing wrong was found, but some stored states were not resumed, because they are outside the constraint ${[...excluding].join(', ')}. Widen it in the new spec`,
     ];
+  if (possibleHangs.length > 0)
+    return ['Nothing wrong was found, but migrate may leave a process waiting for a task. See the note'];
   if (gaps.length === 0) return undefined;
   return ['Nothing wrong was found, but the earlier spec may store further states', ...gaps];
 }

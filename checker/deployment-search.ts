@@ -9,7 +9,7 @@ import {
   modelWithEntries,
   wholeTrace,
 } from './deployment/index.ts';
-import type { Release, Stage, StepOptions } from './deployment/index.ts';
+import type { FoundHangs, Leg, Release, Stage, StepOptions } from './deployment/index.ts';
 import { explore, supervisionOf } from './explore.ts';
 import type { Exploration, ExploreOptions } from './explore.ts';
 import type { Work } from './liveness/index.ts';
@@ -62,6 +62,10 @@ export class DeploymentSearch {
     const arrivals = withProblems(() => new Arrivals(stages, release, options));
     await this.finish(arrivals.collect());
     return arrivals;
+  }
+
+  taskHangsAfter({ taskHangs }: Arrivals): Promise<FoundHangs<readonly Leg[]>> {
+    return this.finish(taskHangs.search());
   }
 
   /** Searches on from the arrivals, in this thread. */

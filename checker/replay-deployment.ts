@@ -11,7 +11,7 @@ import {
   partFor,
   splitTrace,
 } from './deployment/index.ts';
-import type { Chain, Deployment, Release } from './deployment/index.ts';
+import type { Chain, Deployment, Failure, Release } from './deployment/index.ts';
 import type { Work } from './liveness/index.ts';
 import type { BuiltModel } from './model/index.ts';
 import { checkedFormulas } from './report/checked.ts';
@@ -130,7 +130,7 @@ function follow(
 
   const arrivals = new Arrivals(history.stages, end, { isRollback, fromVersion });
   finished(arrivals.collect());
-  const failure = arrivals.failure ?? (last.states.length === 0 ? arrivals.abandoned : undefined);
+  const failure = arrivals.failure ?? (last.states.length === 0 ? hangAfter(arrivals) : undefined);
   if (failure !== undefined)
     return {
       replayed: { kind: 'reproduced', report: reportWithoutSearch(end.model, failureFinding(failure)) },
@@ -158,4 +158,9 @@ function finished<Result>(work: Work<Result>): Result {
     const next = work.next();
     if (next.done === true) return next.value;
   }
+}
+
+/** The trace of a hang at a task ends with the deployment. */
+function hangAfter({ abandoned, taskHangs }: Arrivals): Failure | undefined {
+  return abandoned ?? finished(taskHangs.search()).certain;
 }

@@ -12,6 +12,7 @@ import { Progression, formulasOwedBy } from '../model/progression.ts';
 import { conjunctsOf, isOfEachStep } from '../search/index.ts';
 import type { Path } from '../trace/index.ts';
 import { holdsOn, lassoOf } from '../trace/lasso.ts';
+import { droppedTaskOf } from './dropped-tasks.ts';
 import { Refusal, failureOf } from './failures.ts';
 import { departureAt, studyInputs } from './history.ts';
 import type { Position, Stage } from './history.ts';
@@ -19,7 +20,7 @@ import { DeploymentProblem } from './processes.ts';
 import type { Release } from './release.ts';
 import { DeploymentStep } from './step.ts';
 import type { Departure, StepOptions } from './step.ts';
-import { hangAtTask } from './task-hangs.ts';
+import { TaskHangs } from './task-hangs.ts';
 
 /** A way to a position. `by` is the last move, if there is a `parent`. */
 interface Visit {
@@ -52,6 +53,8 @@ export class Arrivals {
   failure: Failure | undefined;
   /** The first process that waits for the result of a task which `migrate` has dropped. */
   abandoned: Failure | undefined;
+  /** Finds the other processes that wait for a task. It searches the new model, so it runs only on demand. */
+  readonly taskHangs: TaskHangs<readonly Leg[]>;
   /** In a rollback, the reason for which the environment of some state could not be carried over. */
   problem: DeploymentProblem | undefined;
   /** The properties that have no value in some earlier state. They count from the next one. */
@@ -70,6 +73,7 @@ export class Arrivals {
   constructor(stages: readonly Stage[], later: Release, options: StepOptions = {}) {
     this.stages = stages;
     this.later = later;
+    this.taskHangs = new TaskHangs(later);
     this.steps = new Map(stages.map((each) => [each, new DeploymentStep(each.release, later, options)]));
     this.conjuncts = later.model.properties.flatMap((property) =>
       conjunctsOf(property.formula).flatMap((formula) =>
@@ -165,8 +169,9 @@ export class Arrivals {
         found.set(key, arrival);
         if (!arrival.ways.some((way) => way.debts.every((debt, at) => debt === debts[at])))
           arrival.ways.push({ visit, debts });
-        const error = this.abandoned ? undefined : hangAtTask(step, departure, resumed, values);
+        const error = this.abandoned ? undefined : droppedTaskOf(step, departure, resumed, values);
         if (error !== undefined) this.abandoned = { legs: this.legsTo(visit), error };
+        this.taskHangs.add(step, departure, resumed, values, () => this.legsTo(visit));
       }
     } catch (thrown) {
       if (step.isRollback && thrown instanceof DeploymentProblem) {

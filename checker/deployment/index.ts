@@ -6,6 +6,7 @@
  * stored-copies.ts tells which variables the nodes have on their disks, and under which names, and stored-parameters.ts
  * does so for value parameters. disk-doubts.ts says where a disk differs from the model, lost-effects.ts where the new model
  * forgets what a task has done, and returning.ts what a release in between lacks.
+ * dropped-tasks.ts and task-hangs.ts find the processes that `migrate` leaves waiting for a task.
  * history.ts links the states of the earlier releases. arrivals.ts deploys in all of them, and gives the model of the last search.
  */
 export { Arrivals } from './arrivals.ts';
@@ -24,4 +25,5 @@ export type { Chain, Release } from './release.ts';
 export { returningResources, returningVariables } from './returning.ts';
 export { DeploymentStep } from './step.ts';
 export type { StepOptions } from './step.ts';
+export type { FoundHangs } from './task-hangs.ts';
 export { failureTrace, partFor, splitTrace, wholeTrace } from './traces.ts';

@@ -176,14 +176,15 @@ export class Process {
     return [...this.tasksIn(state)].flatMap(([name, { value }]) => (isIdle(value) ? [] : name));
   }
 
-  /** The names of the tasks that no other process uses. */
-  unsharedTasksIn(state: SlotValues): readonly string[] {
-    const shared = this.mappings().flatMap(({ parameter, mapping }) =>
-      mapping.isShared === true ? parameter : [],
+  /** The number of its successors that the status of a task rules out, whether that is idle or under way. */
+  stepsBlockedBy(task: string, values: SlotValues): number {
+    const underWay = this.tasksUnderWay(values);
+    const changed: Value[] = values.slice();
+    this.setTasks(
+      changed,
+      underWay.includes(task) ? underWay.filter((name) => name !== task) : [...underWay, task],
     );
-    return [...this.tasksIn(state)].flatMap(([name, { parameter }]) =>
-      shared.includes(parameter) ? [] : name,
-    );
+    return Math.max(0, this.successorsIn(changed).length - this.successorsIn(values).length);
   }
 
   /** Afterwards, just these of its tasks are under way. A crash has already interrupted those that were. */
@@ -226,7 +227,7 @@ export class Process {
   }
 
   /** The mappings of its archetype, as the compiler would write them into a module. */
-  private mappings(): readonly MappedParameter[] {
+  mappings(): readonly MappedParameter[] {
     const { spec, lowered } = this.model;
     return programParameters(spec.bound.spec, spec.layout, lowered.settings)
       .filter(({ instance }) => instance.archetype === this.declaration.body.name)

@@ -1,67 +1,165 @@
 /**
  * A read of an idle task blocks, and so does a start of one whose result is unread. So if the label and the tasks that
- * `migrate` returns do not agree, their process may wait for ever.
+ * `migrate` returns do not agree, a process may wait for ever, at once or some steps later:
+ *
+ *     prepare: order := Next;      \* `migrate` moves the process back here, and keeps `pay` in its tasks
+ *     start:   pay := order;       \* this blocks
+ *     wait:    result := pay;      \* it was stored here
+ *
+ * That is no deadlock while any other process runs. So each such task is followed through the new model, to the states in
+ * which it can never change again (frozen-task.ts). A process that it blocks there hangs.
  */
-import type { Value } from '../../runtime/tla/index.ts';
+import { hasMoved, mayRead } from '../../runtime/kernel/durable-state/unread-tasks.ts';
+import type { Work } from '../liveness/index.ts';
 import type { SlotValues } from '../model/internals.ts';
 import { WrongMigration } from './failures.ts';
-import type { Process } from './processes.ts';
+import { frozenStates } from './frozen-task.ts';
+import type { Process, Task } from './processes.ts';
+import type { Release } from './release.ts';
 import type { Departure, DeploymentStep, Resumed } from './step.ts';
+import { placeOf } from './task-uses.ts';
 
-/** Finds a process that has no step in the state `arrival`, but would have one with other tasks under way. */
-export function hangAtTask(
-  step: DeploymentStep,
-  departure: Departure,
-  resumed: Resumed,
-  arrival: SlotValues,
-): WrongMigration | undefined {
-  for (const [from, to] of step.pairs) {
-    const fitting = resumed.get(to);
-    if (fitting?.isMigrated !== true || !to.hasTasks || to.successorsIn(arrival).length > 0) continue;
-    const { tasks } = fitting.state;
-    const hasDropped = from.tasksUnderWay(departure.values).length > tasks.length;
-    const dropped = hasDropped
-      ? awaitedAmong([...to.tasksIn(arrival).keys()], to, arrival, tasks)
-      : undefined;
-    if (dropped !== undefined)
-      return new WrongMigration(
-        to,
-        `migrate has dropped the running task ${dropped}, but the label ${to.labelIn(arrival)} waits for its result.\nKeep the task, or move the process to another label.`,
-      );
-    // Another branch may only lack a call that the model has used up. And a process that was blocked before is no fault
-    // of `migrate`.
-    if (to.hasBranchesIn(arrival) || from.successorsIn(departure.values).length === 0) continue;
-    const problem = mismatchOf(to, arrival, tasks);
-    if (problem !== undefined) return new WrongMigration(to, problem);
+/** `Legs` describes the way to a deployment. */
+export interface FoundHangs<Legs> {
+  /** The first hang that no larger model would end. The search stops there. */
+  readonly certain: { readonly legs: Legs; readonly error: Error } | undefined;
+  /** A sentence for each other start that stays blocked. A further call, or more time, may lead to a read of the result. */
+  readonly possible: readonly string[];
+  /** The tasks that were not followed to the end. */
+  readonly cutShort: readonly string[];
+}
+
+/** A state after the deployment, for one migrated process. */
+interface Start<Legs> {
+  readonly values: SlotValues;
+  /** False if `migrate` has left its position and its tasks as they were. */
+  readonly isEdited: boolean;
+  readonly legs: () => Legs;
+}
+
+/** One task of one migrated process, with the states in which it has this status after the deployment. */
+interface Suspect<Legs> {
+  readonly owner: Process;
+  readonly name: string;
+  readonly task: Task;
+  readonly isUnderWay: boolean;
+  readonly starts: Start<Legs>[];
+}
+
+/** A process that uses a task, with its own name for that. */
+interface User {
+  readonly process: Process;
+  readonly name: string;
+}
+
+export class TaskHangs<Legs> {
+  private readonly later: Release;
+  private readonly suspects = new Map<string, Suspect<Legs>>();
+
+  constructor(later: Release) {
+    this.later = later;
   }
-  return undefined;
+
+  /** Notes the tasks that may block a process after the deployment from `departure` to `arrival`. */
+  add(
+    step: DeploymentStep,
+    departure: Departure,
+    resumed: Resumed,
+    arrival: SlotValues,
+    legs: () => Legs,
+  ): void {
+    for (const [from, to] of step.pairs) {
+      const fitting = resumed.get(to);
+      if (fitting?.isMigrated !== true || !to.hasTasks) continue;
+      const { state } = fitting;
+      const before = departure.values;
+      const hasSameTasks = from.tasksUnderWay(before).toSorted().join() === state.tasks.toSorted().join();
+      const isEdited = !hasSameTasks || hasMoved(from.framesIn(before), state);
+      // A process that stays as it was counts only if the new code of its label has stopped it.
+      if (!isEdited && to.successorsIn(arrival).length > 0) continue;
+      const wasStopped = from.successorsIn(before).length === 0;
+      if (!isEdited && wasStopped) continue;
+      const underWay = to.tasksUnderWay(arrival);
+      const mappings = to.mappings();
+      for (const [name, task] of to.tasksIn(arrival)) {
+        const isUnderWay = underWay.includes(name);
+        if (!isUnderWay && !mayRead(state, task.parameter, mappings)) continue;
+        // A task that has blocked its process before is no fault of `migrate`.
+        if (wasStopped && from.stepsBlockedBy(name, before) > 0) continue;
+        const key = [to.number, name, isUnderWay].join();
+        const suspect = this.suspects.get(key) ?? { owner: to, name, task, isUnderWay, starts: [] };
+        this.suspects.set(key, suspect);
+        suspect.starts.push({ values: arrival, isEdited, legs });
+      }
+    }
+  }
+
+  *search(): Work<FoundHangs<Legs>> {
+    const possible = new Set<string>();
+    const cutShort = new Set<string>();
+    for (const suspect of this.suspects.values()) {
+      const { owner, name, task, isUnderWay, starts } = suspect;
+      const { states, isWhole } = yield* frozenStates(this.later, owner, task, starts);
+      if (!isWhole) cutShort.add(name);
+      const users = this.usersOf(task);
+      for (const { values, start } of states) {
+        yield;
+        const blocked = users.filter((user) => user.process.stepsBlockedBy(user.name, values) > 0);
+        const first = blocked[0]?.process;
+        if (first === undefined) continue;
+        const step = `the label ${first.labelIn(values)}${first === owner ? '' : ` of ${first.name}`}`;
+        if (isCertain(suspect, users, blocked, values)) {
+          const error = new WrongMigration(
+            owner,
+            isUnderWay ? blockedStart(name, step) : blockedRead(name, step),
+          );
+          return { certain: { legs: start.legs(), error }, possible: [], cutShort: [] };
+        }
+        // A loop that may read an idle task is normal, once the model has used up its calls.
+        if (isUnderWay && start.isEdited) possible.add(doubtfulStart(owner, name, step));
+      }
+    }
+    return { certain: undefined, possible: [...possible], cutShort: [...cutShort] };
+  }
+
+  private usersOf(task: Task): readonly User[] {
+    const { processes, initial } = this.later;
+    return processes.flatMap((process) =>
+      [...process.tasksIn(initial[0] as SlotValues)]
+        .filter(([, own]) => placeOf(own) === placeOf(task))
+        .map(([name]) => ({ process, name })),
+    );
+  }
 }
 
-/** Describes a task that blocks the process, and that no other process could start or read. */
-function mismatchOf(process: Process, arrival: SlotValues, tasks: readonly string[]): string | undefined {
-  const label = process.labelIn(arrival);
-  const own = process.unsharedTasksIn(arrival);
-  const kept = tasks.filter((name) => own.includes(name));
-  const others = tasks.filter((name) => !own.includes(name));
-  if (kept.length > 0 && hasStepWith(others, process, arrival))
-    return `migrate has kept ${kept.join(', ')} in tasks, but the label ${label} starts a task whose result is unread, and blocks for ever.\nDrop that task, or move the process to the label that reads it.`;
-  const awaited = awaitedAmong(own, process, arrival, tasks);
-  if (awaited === undefined) return undefined;
-  return `After migrate, the label ${label} waits for the result of ${awaited}, which is not under way.\nMove the process to the label that starts it, or add it to tasks.`;
+/** True if each user of a frozen task has finished, or waits for nothing but that task. */
+function isCertain(
+  { owner, task }: Pick<Suspect<unknown>, 'owner' | 'task'>,
+  users: readonly User[],
+  blocked: readonly User[],
+  values: SlotValues,
+): boolean {
+  // If one process starts a task and another reads it, either may well outlast the other.
+  const dependsOnOthers = owner
+    .mappings()
+    .some(({ parameter, mapping }) => parameter === task.parameter && mapping.uses !== 'rw');
+  if (dependsOnOthers && users.some(({ process }) => process !== owner)) return false;
+  return users.every(({ process }) => {
+    if (process.labelIn(values) === 'Done') return true;
+    // Another branch may only lack a call that the model has used up.
+    const isStopped = !process.hasBranchesIn(values) && process.successorsIn(values).length === 0;
+    return isStopped && blocked.some((user) => user.process === process);
+  });
 }
 
-/** The first of the candidates whose result would give the process a step. */
-function awaitedAmong(
-  candidates: readonly string[],
-  process: Process,
-  arrival: SlotValues,
-  tasks: readonly string[],
-): string | undefined {
-  return candidates.find((name) => hasStepWith([...tasks, name], process, arrival));
+function blockedStart(task: string, step: string): string {
+  return `migrate has kept ${task} in tasks, but ${step} starts a task whose result is unread, and blocks for ever.\nDrop that task, or move the process to the label that reads it.`;
 }
 
-function hasStepWith(tasks: readonly string[], process: Process, arrival: SlotValues): boolean {
-  const state: Value[] = arrival.slice();
-  process.setTasks(state, tasks);
-  return process.successorsIn(state).length > 0;
+function blockedRead(task: string, step: string): string {
+  return `After migrate, ${step} waits for the result of ${task}, which is not under way.\nMove the process to the label that starts it, or add it to tasks.`;
+}
+
+function doubtfulStart(owner: Process, task: string, step: string): string {
+  return `migrate moves ${owner.name} and keeps ${task} in its tasks. Then the model may never read that result, and ${step} cannot start the task. Drop the task, or move the process to the label that reads it. If the read only lacks a call or time, allow more in the new spec`;
 }

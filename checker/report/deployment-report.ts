@@ -10,7 +10,15 @@ import {
   replacedIds,
   wholeTrace,
 } from '../deployment/index.ts';
-import type { Arrivals, Chain, Deployment, DeploymentStep, Failure, Leg } from '../deployment/index.ts';
+import type {
+  Arrivals,
+  Chain,
+  Deployment,
+  DeploymentStep,
+  Failure,
+  FoundHangs,
+  Leg,
+} from '../deployment/index.ts';
 import type { Model } from '../model/index.ts';
 import { safetyChecksOf } from '../search/index.ts';
 import { checkedFormulas } from './checked.ts';
@@ -206,7 +214,7 @@ function versionCaveats({ earlier, replaced, later, isVersionKnown }: Chain): re
 export function deploymentNotes({ steps, later, unjudged, isBlocked }: Arrivals): readonly Note[] {
   const fitted = fittedBy(steps.values());
   const isUnused = later.migrate !== undefined && !fitted.some(({ isMigrated }) => isMigrated);
-  return notesOfKind('scope', [
+  const ofScope = notesOfKind('scope', [
     ...(isUnused ? ['migrate never ran, because every stored state fits. Raise version to make it run'] : []),
     ...new Set(
       fitted.flatMap(({ doubts, downgrade = [] }) =>
@@ -219,6 +227,21 @@ export function deploymentNotes({ steps, later, unjudged, isBlocked }: Arrivals)
     ),
     ...(isBlocked ? ['No deployment was taken where the initial value of a local variable blocks'] : []),
   ]);
+  const ofHost = sentence(
+    [...new Set(fitted.flatMap(({ unreadTasks = [] }) => unreadTasks))],
+    (names) =>
+      `Assumed: the node drops ${names}, which migrate keeps in tasks although no step can read the result. If mpcal-ts 0.3.0 or earlier has compiled the program, the next start of that task blocks instead. Compile the spec again, or drop it in migrate`,
+  );
+  return [...ofScope, ...notesOfKind('host', ofHost)];
+}
+
+export function taskHangNotes({ possible, cutShort }: FoundHangs<unknown>): readonly Note[] {
+  const ofScope = sentence(
+    cutShort,
+    (names) =>
+      `The search for a process that migrate leaves waiting for ${names} was cut short. Add a liveness property to find such a hang`,
+  );
+  return [...notesOfKind('host', possible), ...notesOfKind('scope', ofScope)];
 }
 
 export function failureFinding(failure: Failure): TracedFinding {

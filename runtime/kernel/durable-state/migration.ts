@@ -101,6 +101,8 @@ export interface FittingState {
   readonly isMigrated: boolean;
   /** One sentence for each return point that could not be verified, and for tasks that `migrate` has dropped. */
   readonly doubts: readonly string[];
+  /** The tasks that `migrate` has kept, but that `state` lacks because no step can read their results. */
+  readonly unreadTasks?: readonly string[];
   /** A sentence for a warning. Present if `migrate` has lowered the state's version to ours. */
   readonly downgrade?: string;
 }
@@ -163,20 +165,22 @@ export function fittingState(
   const refusal =
     pending && refusalOfInput(pending, task instanceof Interruptible ? task.inputType : undefined);
   if (refusal !== undefined) remaining.push(refusal);
-  if (remaining.length === 0)
-    return {
-      state: withoutUnreadTasks(state, migrated, resumer.mappings),
-      isMigrated: true,
-      doubts: [...doubtsOf(migrated), ...droppedTasks(state, migrated)],
-      ...(state.version > resumer.version && {
-        downgrade: `its version ${state.version} is lowered to ${resumer.version}, so a later migrate may convert it a second time`,
-      }),
-    };
-  throw new StoredStateError(
-    `${name} cannot resume from the state that migrate returned:`,
-    remaining,
-    untouched,
-  );
+  if (remaining.length > 0)
+    throw new StoredStateError(
+      `${name} cannot resume from the state that migrate returned:`,
+      remaining,
+      untouched,
+    );
+  const resumed = withoutUnreadTasks(state, migrated, resumer.mappings);
+  return {
+    state: resumed,
+    isMigrated: true,
+    doubts: [...doubtsOf(migrated), ...droppedTasks(state, migrated)],
+    unreadTasks: migrated.tasks.filter((each) => !resumed.tasks.includes(each)),
+    ...(state.version > resumer.version && {
+      downgrade: `its version ${state.version} is lowered to ${resumer.version}, so a later migrate may convert it a second time`,
+    }),
+  };
 }
 
 /** Hands the state to `migrate` as plain data, and reads the result. */

@@ -16,8 +16,10 @@ import { parameterOfTask } from './tasks.ts';
 /** A `ref` parameter with its mapping. An archetype with several process declarations has one for each. */
 export interface MappedParameter {
   readonly parameter: string;
-  readonly mapping: Pick<Mapping, 'awaitedAt' | 'isOwnMacro' | 'isShared' | 'variable'>;
+  readonly mapping: Pick<Mapping, 'awaitedAt' | 'isOwnMacro' | 'isShared' | 'uses' | 'variable'>;
 }
+
+type Position = Pick<StoredState<Value>, 'label' | 'calls'>;
 
 /** The migrated state without the tasks whose results it has left behind. */
 export function withoutUnreadTasks(
@@ -26,16 +28,21 @@ export function withoutUnreadTasks(
   mappings: () => readonly MappedParameter[],
 ): StoredState<Value> {
   // A process that stays in its place may rely on a blocked start, so as to make only one call.
-  if (after.tasks.length === 0 || positionOf(before) === positionOf(after)) return after;
+  if (after.tasks.length === 0 || !hasMoved(before, after)) return after;
   const all = mappings();
   return { ...after, tasks: after.tasks.filter((name) => mayRead(after, parameterOfTask(name), all)) };
 }
 
-function positionOf({ label, calls }: StoredState<Value>): string {
+export function hasMoved(before: Position, after: Position): boolean {
+  return positionOf(before) !== positionOf(after);
+}
+
+function positionOf({ label, calls }: Position): string {
   return [label, ...calls.map((call) => `${call.procedure}.${call.label}`)].join();
 }
 
-function mayRead(state: StoredState<Value>, parameter: string, all: readonly MappedParameter[]): boolean {
+/** False only if no step can read a result of this parameter that is there when the process resumes. */
+export function mayRead(state: Position, parameter: string, all: readonly MappedParameter[]): boolean {
   // The list has no labels of procedures.
   if (state.calls.some(({ references }) => Object.values(references).includes(parameter))) return true;
   const own = all.filter((one) => one.parameter === parameter);

@@ -281,6 +281,15 @@ export const redeploymentMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'kept-task-passes',
+    promise: 'A migrate that leaves a process blocked by its task fails the check.',
+    file: 'checker/check-deployment.ts',
+    edit: ['hangs.certain !== undefined', 'false'],
+    caughtBy: [
+      ['cli/deployment-task-hangs.test.ts', 'fails, although another process runs on, if it moves %s'],
+    ],
+  },
+  {
     name: 'dropped-task-passes',
     promise: 'A migrate that drops an awaited task fails the check.',
     file: 'checker/check-deployment.ts',

@@ -1,0 +1,169 @@
+/** `check --from` finds a process that `migrate` leaves waiting for a task, although nothing else is wrong. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import type { CheckFilesOptions, CheckReport, NoteKind } from '../../checker/index.ts';
+import type { StoredState } from '../../runtime/index.ts';
+import { checkIn, folderWith, from } from './deployment-fixture.ts';
+import { runIn } from './harness.ts';
+
+const tla = String.raw;
+
+type Migrate = (stored: StoredState) => StoredState;
+
+/** Its process always has a step, so there is no deadlock. */
+const spinner = 'archetype B() variables isOn = FALSE; { spin: while (TRUE) { isOn := ~isOn } }';
+
+function alone(code: string): string {
+  return `${spinner} ${code}
+    process (S = 9) == instance B();
+    process (P = 1) == instance A(NewTask({Ok(1)}), NewEndpoint({1}, 1)) mapping @1 via Task mapping @2 via Endpoint;`;
+}
+
+function inProcedure(body: string): string {
+  return alone(`procedure Use(ref job, ref calls) variables got; { ${body} }
+    archetype A(ref work, ref api) { a: call Use(ref work, ref api); }`);
+}
+
+const oneCall = inProcedure('prepare: skip; open: job := 1; busy: skip; shut: got := job; return;');
+
+const sharing = tla`${spinner}
+  archetype A(ref work) variables r; { a: work := self; b: r := work; c: skip }
+  variables task = NewTask({Ok(1)});
+  process (S = 9) == instance B();
+  process (P \in 1..2) == instance A(ref task) mapping task via Task;`;
+
+/** Moves process 1, in its archetype or in a procedure. */
+function moving(old: string, label: string): Migrate {
+  const moved = <Frame extends { readonly label: string }>(frame: Frame): Frame =>
+    frame.label === old ? { ...frame, label } : frame;
+  return (stored) => (stored.self === 1 ? { ...moved(stored), calls: stored.calls.map(moved) } : stored);
+}
+
+function deployed(
+  folder: string,
+  migrate: Migrate,
+  options: Partial<CheckFilesOptions> = {},
+): Promise<CheckReport> {
+  return checkIn(folder, options, { fromVersion: 1, version: 2, migrate });
+}
+
+/** The texts of one kind that speak of `migrate`. */
+function notesOf(kind: NoteKind, { noteDetails }: CheckReport): readonly string[] {
+  return noteDetails
+    .filter((note) => note.kind === kind && note.text.includes('migrate'))
+    .map(({ text }) => text);
+}
+
+function settingsIn(folder: string): Partial<CheckFilesOptions> {
+  const settings = join(folder, 'app.yaml');
+  writeFileSync(settings, '{}');
+  return { settings };
+}
+
+describe('a migrate that leaves the tasks as they are', () => {
+  it.each([
+    ['a procedure to a start', oneCall, moving('shut', 'open'), 'the label open starts a task'],
+    ['a procedure before a start', oneCall, moving('shut', 'prepare'), 'the label open starts a task'],
+    ['a procedure past a start', oneCall, moving('open', 'busy'), 'the label shut waits for the result'],
+    ['back to the start of a shared task', sharing, moving('b', 'a'), 'the label a starts a task'],
+    ['past the read of a shared task', sharing, moving('b', 'c'), 'the label a of P(2) starts a task'],
+    [
+      'to a choice between a read and a start',
+      alone(`archetype A(ref work, ref api) variables r; {
+        a: work := 1; b: r := work; goto Done; c: either { goto b } or { goto a } }`),
+      moving('b', 'c'),
+      'the label a starts a task',
+    ],
+  ])('fails, although another process runs on, if it moves %s', async (_, algorithm, migrate, text) => {
+    expect(await deployed(folderWith(algorithm), migrate)).toMatchObject({
+      result: 'error',
+      message: expect.stringContaining(text),
+    });
+  });
+
+  it('fails if it moves Retry from its result to its pause', async () => {
+    const algorithm = `archetype A(ref work, ref clock) variables r; { a: call Retry(ref work, ref clock, 1, 1, 0, ref r) }
+      process (P = 1) == instance A(NewTask({Ok(1)}), NewClock(1)) mapping @1 via Task mapping @2 via Clock;`;
+    const report = await deployed(folderWith(algorithm), moving('retryResult', 'retryPause'), {
+      deadlock: false,
+    });
+    expect(report.message).toContain('the label retryPause starts a task');
+  });
+
+  it.each([
+    ['in a procedure', oneCall, 'shut'],
+    ['of a shared task', sharing, 'b'],
+  ])('passes without a note if it only renames the label that reads %s', async (_, algorithm, old) => {
+    const folder = folderWith(algorithm, [` ${old}:`, ' renamed:']);
+    const renaming: Migrate = (stored) => ({
+      ...moving(old, 'renamed')({ ...stored, self: 1 }),
+      self: stored.self,
+    });
+    const report = await deployed(folder, renaming, settingsIn(folder));
+    expect([report.result, notesOf('host', report)]).toEqual(['ok', []]);
+  });
+
+  it('passes if a process only outlasts the one that starts its task', async () => {
+    const algorithm = `${spinner}
+      archetype A(ref work) variables r; { a: skip; b: while (TRUE) { r := work } }
+      archetype C(ref work) { c: work := 1 }
+      variables task = NewTask({Ok(1)});
+      process (S = 9) == instance B();
+      process (P = 1) == instance A(ref task) mapping task via Task;
+      process (Q = 2) == instance C(ref task) mapping task via Task;`;
+    const folder = folderWith(algorithm);
+    const options = { ...settingsIn(folder), durable: ['A', 'C'] };
+    expect((await deployed(folder, moving('a', 'b'), options)).result).toBe('ok');
+  });
+
+  it('is doubted if the blocked start has another branch, and with settings does not pass', async () => {
+    const folder = folderWith(
+      inProcedure('open: either { job := 1 } or { got := calls; goto open }; shut: got := job; return;'),
+    );
+    const report = await deployed(folder, moving('shut', 'open'));
+    expect([report.result, notesOf('host', report)]).toEqual([
+      'ok',
+      [expect.stringContaining('the label open cannot start the task')],
+    ]);
+    expect((await deployed(folder, moving('shut', 'open'), settingsIn(folder))).result).toBe('incomplete');
+  });
+
+  it('names a task that only the module of a current compiler drops', async () => {
+    const folder = folderWith(
+      alone('archetype A(ref work, ref api) variables r; { a: work := 1; b: r := work }'),
+    );
+    const report = await deployed(folder, moving('b', 'a'));
+    expect([report.result, notesOf('host', report)]).toEqual([
+      'ok',
+      [expect.stringMatching(/drops work.* 0\.3\.0 .* Compile the spec again/)],
+    ]);
+  });
+
+  it('gives a trace that can be replayed', async () => {
+    const folder = folderWith(oneCall);
+    const module = `export const version = 2;
+      const moved = (call) => (call.label === 'shut' ? { ...call, label: 'prepare' } : call);
+      export const migrate = (stored) => ({ ...stored, calls: stored.calls.map(moved) });`;
+    writeFileSync(join(folder, 'back.mjs'), module);
+    const args = [...from, '--from-version', '1', '--module', 'back.mjs'];
+    const { code, out } = await runIn(folder, ...args, '--json');
+    writeFileSync(join(folder, 't.json'), out);
+    expect(code).not.toBe(0);
+    expect((await runIn(folder, ...args, '--replay', 't.json')).code).toBe(code);
+  });
+});
+
+it('says so if the search for a hang is cut short', async () => {
+  const counting = 'count: while (n < 25000) { n := n + 1 }; b: r := work';
+  const folder = folderWith(
+    `archetype A(ref work) variables r, n = 0; { a: work := 1; b: r := work }
+    process (P = 1) == instance A(NewTask({Ok(1)})) mapping @1 via Task;`,
+    ['b: r := work', counting],
+  );
+  const report = await deployed(folder, moving('b', 'count'));
+  expect([report.result, notesOf('scope', report)]).toEqual([
+    'ok',
+    [expect.stringContaining('was cut short')],
+  ]);
+});
