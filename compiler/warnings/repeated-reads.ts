@@ -153,7 +153,7 @@ export function parametersVia(
     });
   if (procedures.length === 0) return found;
   for (const [parameter, macro] of [...found])
-    for (const symbol of withPassedOn(parameter as object, [...archetypes, ...procedures]))
+    for (const symbol of withPassedOn([parameter as object], [...archetypes, ...procedures]))
       found.set(symbol, macro);
   return found;
 }

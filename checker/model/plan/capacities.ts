@@ -191,7 +191,7 @@ function startsAsSequences({ argument, mapping }: ProgramParameter, spec: SpecTo
 function mostAccessesInOneStep({ declaration, parameter }: ProgramParameter, layout: ModelLayout): number {
   const bodies = [layout.declarations[declaration]?.body ?? [], layout.procedures].flat();
   const sections = bodies.flatMap((body) => body.sections);
-  const aliases = withPassedOn(parameter, bodies);
+  const aliases = withPassedOn([parameter], bodies);
   const onPath = (steps: readonly Step[]): number => steps.reduce((sum, step) => sum + inStep(step), 0);
   const inStep = (step: Step): number => {
     if (step.kind === 'read' || step.kind === 'write') return Number(aliases.has(step.parameter));

@@ -126,7 +126,7 @@ function variablesPassedWithoutTimer(layout: ModelLayout): readonly (ModelVariab
 /** True if a section reads the timer, may restart it before its expiry, and may then run again. */
 function hasOwnRestart({ declaration, parameter }: ProgramParameter, layout: ModelLayout): boolean {
   const bodies = [layout.declarations[declaration]?.body ?? [], layout.procedures].flat();
-  const aliases = withPassedOn(parameter, bodies);
+  const aliases = withPassedOn([parameter], bodies);
   return bodies
     .flatMap(({ sections }) => sections)
     .some(({ label, body }) => {

@@ -400,7 +400,7 @@ export class CheckedProgram {
   /** The argument's parameter, and the parameters of the procedures that it is passed on to. */
   symbolsOf(argument: ProgramParameter): ReadonlySet<object> {
     const symbols =
-      this.symbols.get(argument) ?? withPassedOn(argument.parameter, this.bodiesOf(argument.declaration));
+      this.symbols.get(argument) ?? withPassedOn([argument.parameter], this.bodiesOf(argument.declaration));
     this.symbols.set(argument, symbols);
     return symbols;
   }

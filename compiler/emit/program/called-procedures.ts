@@ -22,22 +22,35 @@ export function withCalled(
   return reached;
 }
 
-/** A `ref` parameter, and the parameters of the procedures that the bodies pass it on to. */
-export function withPassedOn(parameter: object, bodies: readonly LoweredArchetype[]): ReadonlySet<object> {
-  const steps = stepsWithin(bodies.flatMap(({ sections }) => sections.flatMap(({ body }) => body)));
-  const calls = steps.filter((step) => step.kind === 'call');
-  const reached = new Set([parameter]);
+/** Some `ref` parameters, and the parameters of the procedures that the bodies pass them on to. */
+export function withPassedOn(
+  parameters: readonly object[],
+  bodies: readonly LoweredArchetype[],
+): ReadonlySet<object> {
+  const passings = Map.groupBy(passingsIn(bodies), ({ from }) => from);
+  const reached = new Set(parameters);
   // Iterating over a Set also visits the elements added on the way.
-  for (const symbol of reached)
-    for (const { procedure, args } of calls) {
-      const params =
-        bodies.find(({ kind, name }) => kind === 'procedure' && name === procedure)?.params ?? [];
-      for (const [position, target] of params.entries()) {
-        const argument = args[position];
-        if (argument?.kind === 'reference' && argument.parameter === symbol) reached.add(target);
-      }
-    }
+  for (const parameter of reached) for (const { to } of passings.get(parameter) ?? []) reached.add(to);
   return reached;
+}
+
+/** A call passes a ref parameter on to a parameter of a procedure. */
+interface Passing {
+  readonly from: object;
+  readonly to: object;
+}
+
+export function passingsIn(bodies: readonly LoweredArchetype[]): readonly Passing[] {
+  const named = new Map(bodies.flatMap((body) => (body.kind === 'procedure' ? [[body.name, body]] : [])));
+  return bodies
+    .flatMap(({ sections }) => sections.flatMap(({ body }) => stepsWithin(body)))
+    .filter((step) => step.kind === 'call')
+    .flatMap(({ procedure, args }) =>
+      args.flatMap((argument, position) => {
+        const to = named.get(procedure)?.params[position];
+        return argument.kind === 'reference' && to !== undefined ? [{ from: argument.parameter, to }] : [];
+      }),
+    );
 }
 
 /**

@@ -8,7 +8,8 @@ import type { Core, LoweredAlgorithm, LoweredArchetype, LoweredInstance } from '
 import { isOfLibrary } from '../../resolve/index.ts';
 import type { ArchetypeParameterSymbol } from '../../resolve/index.ts';
 import { placeOf } from '../text/spans.ts';
-import { directionsIn, passingsIn } from '../types/directions.ts';
+import { withPassedOn } from '../program/called-procedures.ts';
+import { directionsIn } from '../types/directions.ts';
 
 /** One `ref` parameter of one `instance` line. */
 export interface MappedParameter {
@@ -50,16 +51,11 @@ export function parametersWithMacros(
   instances: readonly LoweredInstance[],
   bodies: readonly LoweredArchetype[],
 ): ReadonlySet<object> {
-  const found = new Set<object>(
-    instances.flatMap(({ archetype, mappings }) => {
-      const params = bodies.find(({ name }) => name === archetype)?.params ?? [];
-      return params.filter((_, position) => mappings[position] !== undefined);
-    }),
-  );
-  const passings = Map.groupBy(passingsIn(bodies), ({ from }) => from);
-  // Iterating over a Set also visits the elements added on the way.
-  for (const parameter of found) for (const { to } of passings.get(parameter) ?? []) found.add(to);
-  return found;
+  const mapped = instances.flatMap(({ archetype, mappings }) => {
+    const params = bodies.find(({ name }) => name === archetype)?.params ?? [];
+    return params.filter((_, position) => mappings[position] !== undefined);
+  });
+  return withPassedOn(mapped, bodies);
 }
 
 /**

@@ -7,6 +7,7 @@
 import { referencesIn } from '../../lower/index.ts';
 import type { LoweredArchetype } from '../../lower/index.ts';
 import { bodyExpressions, stepsWithin } from '../definitions.ts';
+import { passingsIn } from '../program/called-procedures.ts';
 
 /** The ref parameters that are read and that are written, also by the procedures that they are passed to. */
 export interface Directions {
@@ -30,23 +31,4 @@ export function directionsIn(bodies: readonly LoweredArchetype[]): Directions {
   for (const used of [reads, writes])
     for (const parameter of used) for (const { from } of passings.get(parameter) ?? []) used.add(from);
   return { reads, writes };
-}
-
-/** A call passes a ref parameter on to a parameter of a procedure. */
-interface Passing {
-  readonly from: object;
-  readonly to: object;
-}
-
-export function passingsIn(bodies: readonly LoweredArchetype[]): readonly Passing[] {
-  const named = new Map(bodies.flatMap((body) => (body.kind === 'procedure' ? [[body.name, body]] : [])));
-  return bodies
-    .flatMap(({ sections }) => sections.flatMap(({ body }) => stepsWithin(body)))
-    .filter((step) => step.kind === 'call')
-    .flatMap(({ procedure, args }) =>
-      args.flatMap((argument, position) => {
-        const to = named.get(procedure)?.params[position];
-        return argument.kind === 'reference' && to !== undefined ? [{ from: argument.parameter, to }] : [];
-      }),
-    );
 }
