@@ -51,6 +51,7 @@ const doubts = {
   'untyped-input': 'an input has no type',
   'wide-input': 'the type of an input admits a value that a later resource refuses',
   'infinite-set': 'a set is too large to be stored or sent',
+  'set-text': 'ToString may write a set otherwise than in the model',
   'no-start': 'run would not start with these settings',
 } as const;
 

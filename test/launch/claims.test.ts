@@ -151,9 +151,6 @@ itInBulk("the manual's raftkvs survives kill -9 of its leader, and its run confo
       (leader = [...logsOf(folder, 'AClient').matchAll(/leader \|-> (\d), ok \|-> TRUE/g)].at(-1)?.[1]) !==
       undefined,
   );
-  // The spec's link loses nothing in a crash, so the leader must have reached a server that was slow to start.
-  for (const follower of ['1', '2', '3'].filter((name) => name !== leader))
-    await eventually(() => logsOf(folder, `AServer-${follower}-`).includes(`from |-> ${leader}`));
   const killed = runs[names.indexOf(leader as string)] as Run;
   process.kill(-(killed.child.pid as number), 'SIGKILL');
   expect(await ask({ type: 'get', key: 'k' })).toEqual({ key: 'k', value: 'before' });

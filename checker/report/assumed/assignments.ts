@@ -51,11 +51,29 @@ export class Assignments {
     );
     const nodes = [...program.expressions, ...program.formulas];
     this.all = [
-      ...program.initialLocals,
+      ...program.initialLocals.map((initial) => initialAssignment(...initial)),
       ...program.steps.flatMap((step) => this.assignedBy(step)),
-      ...nodes.flatMap((node) => assignedIn(node, program.definitions)),
-      ...nodes.flatMap((node) => this.assignedByApplication(node)),
+      ...this.assignedInside(nodes),
     ];
+  }
+
+  /** Those of the global variables' initial values and of the instances' arguments, which `all` leaves out. */
+  initial(): readonly Assignment[] {
+    const { program } = this;
+    const { globals, declarations, bySymbol } = program.model.spec.layout;
+    const ofGlobals = globals.flatMap(({ symbol, initial }): Assignment[] => {
+      if (initial === undefined) return [];
+      return [initialAssignment(bySymbol.get(symbol) ?? symbol, initial.value, initial.relation)];
+    });
+    const ofArguments = declarations.flatMap(({ instance, body }) =>
+      body.params.flatMap((parameter, position): Assignment[] => {
+        const argument = instance?.args[position];
+        return argument?.kind === 'value' ? [[parameter, argument.value]] : [];
+      }),
+    );
+    const given = [...ofGlobals, ...ofArguments];
+    const nodes = program.unfoldings.nodesBehind(given.map(([, value]) => value));
+    return [...given, ...this.assignedInside(nodes)];
   }
 
   /** The holders that a write to a `ref` parameter changes. In a procedure, it may also stand for a local of the caller. */
@@ -67,6 +85,13 @@ export class Assignments {
   keepsShape(parameter: CoreNestedRead['parameter']): boolean {
     const variables = this.variables.get(parameter);
     return variables === undefined ? parameter.arity === 0 : !variables.some((one) => this.reshaped.has(one));
+  }
+
+  private assignedInside(nodes: readonly CoreArgument[]): readonly Assignment[] {
+    return [
+      ...nodes.flatMap((node) => assignedIn(node, this.program.definitions)),
+      ...nodes.flatMap((node) => this.assignedByApplication(node)),
+    ];
   }
 
   /** An application that is unfolded, or that passes an operator to a built-in one, is the holder of its own result. */
@@ -111,6 +136,10 @@ export class Assignments {
         return [];
     }
   }
+}
+
+function initialAssignment(target: Holder, value: Core, relation: '=' | '\\in'): Assignment {
+  return [target, value, relation === '=' ? [] : anyElement];
 }
 
 /** A macro of the spec may store a value anywhere, and a CRDT collects them. `table[1] := x` is no write of a whole `table`. */

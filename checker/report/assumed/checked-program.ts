@@ -88,11 +88,13 @@ export class CheckedProgram {
     return this.knownSteps;
   }
 
-  /** The locals of those archetypes and procedures that have an initial value, each with that value. */
-  get initialLocals(): readonly (readonly [local: object, value: Core])[] {
+  /** The locals of those archetypes and procedures that have an initial value, each with that value, or with the set of its choices. */
+  get initialLocals(): readonly (readonly [local: object, value: Core, relation: '=' | '\\in'])[] {
     return this.bodies
       .flatMap(({ variables }) => variables)
-      .flatMap(({ symbol, initial }) => (initial === undefined ? [] : [[symbol, initial.value] as const]));
+      .flatMap(({ symbol, initial }) =>
+        initial === undefined ? [] : [[symbol, initial.value, initial.relation] as const],
+      );
   }
 
   private get bodies(): readonly LoweredArchetype[] {

@@ -22,6 +22,10 @@ export interface Origin {
   readonly resources?: readonly ProgramParameter[];
   /** Decides for the expressions that create or end such a value. Undefined leaves an expression to the usual rules. */
   readonly decide?: (core: Core, flow: DataFlow) => boolean | undefined;
+  /** Where an expression that `decide` accepts has such a value. Default: anywhere. */
+  readonly place?: Path;
+  /** True if such a value may also come from the initial value of a global variable, or from the argument of an instance. */
+  readonly followsInitialValues?: boolean;
 }
 
 const nowhere: readonly Placed[] = [];
@@ -46,9 +50,11 @@ export class DataFlow {
     this.origin = origin;
     this.assignments = assignmentsOf(program);
     for (const { variable } of origin.resources ?? []) this.add(variable, anywhere);
+    const initial = origin.followsInitialValues === true ? this.assignments.initial() : [];
+    const all = [...initial, ...this.assignments.all];
     for (let hasGrown = true; hasGrown;) {
       hasGrown = false;
-      for (const [target, value, part = []] of this.assignments.all) {
+      for (const [target, value, part = []] of all) {
         hasGrown = this.add(target, partAt(part, this.placesIn(value))) || hasGrown;
       }
     }
@@ -74,6 +80,7 @@ export class DataFlow {
     // A read of an endpoint or a task does not give back the record that was written to it.
     const ofHost = [...program.parametersWith('Endpoint'), ...program.parametersWith('Task')];
     this.records ??= new DataFlow(program, {
+      followsInitialValues: this.origin.followsInitialValues === true,
       decide: (one, records) => {
         if (
           one.kind === 'nestedRead' &&
@@ -92,7 +99,7 @@ export class DataFlow {
   private placesIn(core: Core): readonly Placed[] {
     if (this.program.unfoldings.of(core) !== undefined) return this.heldBy(core);
     const decided = this.origin.decide?.(core, this);
-    if (decided !== undefined) return decided ? anywhere : nowhere;
+    if (decided !== undefined) return decided ? [{ path: this.origin.place ?? [] }] : nowhere;
     const placesIn = (part: Core): readonly Placed[] => this.placesIn(part);
     const insidesOf = (part: Core): readonly Placed[] => withInsides(placesIn(part));
     switch (core.kind) {

@@ -18,6 +18,7 @@ import { callIdNotes, comparesIdsWithOthers } from './call-ids.ts';
 import { CheckedProgram, placeTextOf } from './checked-program.ts';
 import { catchUpNotes } from './catching-up.ts';
 import { claimedCrdtNotes } from './claimed-crdts.ts';
+import { claimedMailboxNotes } from './claimed-mailboxes.ts';
 import { claimedReadNotes } from './claimed-reads.ts';
 import { clockEndNotes } from './clock-ends.ts';
 import { clockSkewNotes, largeTimeNotes, lateDecisionNotes } from './clocks.ts';
@@ -49,6 +50,7 @@ import { realLoadNotes } from './real-load.ts';
 import { realValueNotes } from './real-values.ts';
 import { recursionNotes } from './recursions.ts';
 import { relaxedCapacityNotes } from './relaxed-capacities.ts';
+import { setTextNotes } from './set-texts.ts';
 import { sharedBufferNotes } from './shared-buffers.ts';
 import { sharedDirectoryNotes } from './shared-directories.ts';
 import { sharedInputNotes } from './shared-input.ts';
@@ -106,6 +108,7 @@ const rules: readonly Rule[] = [
   powerNotes,
   recursionNotes,
   infiniteSetNotes,
+  setTextNotes,
   callIdNotes,
   answerIdNotes,
   mixedIdNotes,
@@ -126,6 +129,7 @@ const rules: readonly Rule[] = [
   lastMessageNotes,
   sharedMailboxNotes,
   claimedReadNotes,
+  claimedMailboxNotes,
   claimedCrdtNotes,
   obstacleNotes,
 ];

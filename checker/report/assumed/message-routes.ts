@@ -51,7 +51,7 @@ export class MessageRoutes {
 
   /** The arguments through which processes may read what a loop sends. A constant index selects the process with that id. */
   readersOf({ sender, send }: Pick<SendingLoop, 'sender' | 'send'>): readonly ProgramParameter[] {
-    const readers = this.queues.filter(
+    const readers = [...this.queues, ...this.program.parametersWith('IntervalChannel')].filter(
       ({ variable, mapping }) => variable === sender.variable && mapping.uses.includes('r'),
     );
     const id = constantIndexOf(this.program, send);

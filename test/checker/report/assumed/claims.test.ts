@@ -1,5 +1,5 @@
-import { expect, it } from 'vitest';
-import { notesOf, withSettings } from './specs.ts';
+import { describe, expect, it } from 'vitest';
+import { notesOf, reportOf, withSettings } from './specs.ts';
 
 const tla = String.raw;
 
@@ -66,3 +66,61 @@ it.each([
     expect(notes.filter((text) => text.includes('disk has "config" at the start'))).toHaveLength(count);
   },
 );
+
+describe('a claimed mailbox', () => {
+  const oldest =
+    'await $variable # <<>>; with (m = Head($variable)) { $variable := Tail($variable); yield m }';
+  const any = tla`with (i \in DOMAIN $variable, m = $variable[i]) { $variable := SelectSeq($variable, LAMBDA n : n # m); yield m }`;
+  const append = 'yield Append($variable, $value)';
+  const link = (read: string, write = append): string =>
+    `mapping macro Link { read { ${read} } write { ${write} } }`;
+  const reordered = [
+    expect.stringContaining('network delivers the messages of different senders in the order'),
+  ];
+
+  /** Process 1 serves the others. */
+  const clients = (ids: string, request: string, macro = link(oldest)): string => tla`${macro}
+    archetype Server(ref net[_]) { serve: while (TRUE) with (from = net[self]) { net[from] := 0 } }
+    archetype Client(ref net[_], ref flag) variables m; { ask: ${request}; wait: m := net[self] }
+    variables network = [id \in 1..3 |-> <<>>], isSet = FALSE;
+    process (S = 1) == instance Server(ref network[_]) mapping @1[_] via Link;
+    process (C \in ${ids}) == instance Client(ref network[_], ref isSet) mapping @1[_] via Link;`;
+
+  const claimsOf = async (algorithm: string, claim = 'TcpMailbox'): Promise<readonly string[]> =>
+    notesOf('claim', { algorithm, options: await withSettings(`macros: { Link: ${claim} }`) });
+
+  it('is doubted if one queue hides a message that overtakes another', async () => {
+    const store = (macro: string, network: string): string => tla`
+      archetype Store(ref net[_]) variables m; { first: m := net[self]; assert m = "put"; second: m := net[self] }
+      archetype Writer(ref net[_]) { put: net[1] := "put"; tell: net[3] := "go" }
+      archetype Reader(ref net[_]) variables m; { get: m := net[self]; net[1] := "get" }
+      variables network = ${network};
+      process (S = 1) == instance Store(ref network[_]) mapping @1[_] via ${macro};
+      process (W = 2) == instance Writer(ref network[_]) mapping @1[_] via ${macro};
+      process (R = 3) == instance Reader(ref network[_]) mapping @1[_] via ${macro};`;
+    const real = await reportOf({ algorithm: store('TcpMailbox', 'NewMailboxes(1..3)') });
+    expect(real.message).toMatch(/assert/i);
+    expect(await claimsOf(link(oldest) + store('Link', tla`[id \in 1..3 |-> <<>>]`))).toEqual(reordered);
+  });
+
+  it.each([
+    ['write to each other', 'net[1] := self; net[5 - self] := 0'],
+    ['share a variable', 'net[1] := self; flag := ~flag'],
+  ])('is doubted if its clients %s', async (_, request) => {
+    expect(await claimsOf(clients('2..3', request))).toEqual(reordered);
+    expect(await claimsOf(clients('2..3', request, link(any)))).toEqual([]);
+  });
+
+  it('needs no note if the clients know only their server, or if there is one client', async () => {
+    expect(await claimsOf(clients('2..3', 'net[1] := self'))).toEqual([]);
+    expect(await claimsOf(clients('{2}', 'net[self - 1] := self; flag := ~flag'))).toEqual([]);
+  });
+
+  it('is doubted if it is relaxed, and its macro loses nothing', async () => {
+    expect(await claimsOf(clients('{2}', 'net[1] := self'), 'RelaxedMailbox')).toEqual([
+      expect.stringContaining('network loses no message'),
+    ]);
+    const lossy = link(oldest, `either { ${append} } or { yield $variable }`);
+    expect(await claimsOf(clients('{2}', 'net[1] := self', lossy), 'RelaxedMailbox')).toEqual([]);
+  });
+});

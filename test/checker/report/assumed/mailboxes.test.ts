@@ -540,6 +540,10 @@ describe('a reader that stops', () => {
     const instance = 'fair process (R = 3) == instance Show(ref results) mapping @1 via Channel;';
     const whole = `${reader} ${algorithm} ${instance}`;
     expect(await notesOf('backlog', { algorithm: whole, options: withOwn })).toEqual([]);
+    const withTicks = whole
+      .replace('NewChannel(3)', 'NewIntervalChannel(3, 0)')
+      .replace('@1 via Channel', '@1 via IntervalChannel');
+    expect(await notesOf('backlog', { algorithm: withTicks, options: withOwn })).toEqual([]);
   });
 
   it('may leave a message from after the loop unread', async () => {
