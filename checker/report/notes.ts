@@ -44,7 +44,7 @@ const doubts = {
   backlog: 'a sender may block at a full mailbox',
   'real-load': 'the real constants or inputs may fill a buffer',
   'no-reader': 'a message goes to a mailbox that no process reads',
-  'last-message': 'a node may exit before its last message has arrived',
+  'last-message': 'a node may stop before its last message has arrived',
   'no-answer': 'a nested archetype may leave a request unanswered',
   'open-transaction': 'a restart may keep half of a nested transaction',
   'task-error': 'a task may fail with another error',

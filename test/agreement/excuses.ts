@@ -21,6 +21,7 @@ const excusedBy: Readonly<Partial<Record<NoteKind, readonly Symptom[]>>> = {
   majority: ['no progress'],
   suspicion: ['no progress'],
   race: ['no progress'],
+  'last-message': ['no progress'],
   backlog: ['no progress'],
   'no-reader': ['no progress'],
   excused: ['no progress'],

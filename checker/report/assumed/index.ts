@@ -22,6 +22,7 @@ import { claimedMailboxNotes } from './claimed-mailboxes.ts';
 import { claimedReadNotes } from './claimed-reads.ts';
 import { clockEndNotes } from './clock-ends.ts';
 import { clockSkewNotes, largeTimeNotes, lateDecisionNotes } from './clocks.ts';
+import { deadSenderNotes } from './dead-senders.ts';
 import { deciderNotes } from './deciders.ts';
 import { fileContentNotes } from './file-contents.ts';
 import { existingFileNotes, filePathNotes } from './file-paths.ts';
@@ -127,6 +128,7 @@ const rules: readonly Rule[] = [
   readerNotes,
   absentProcessNotes,
   lastMessageNotes,
+  deadSenderNotes,
   sharedMailboxNotes,
   claimedReadNotes,
   claimedMailboxNotes,

@@ -78,7 +78,7 @@ export class Incidents {
     await Promise.all([
       ...this.several(fragile.length > 0 ? crashes : 0, fragile).map((victim) => this.crash(victim)),
       ...this.several(this.pick(this.climate.disturbances), targets).map((victim) => this.disturb(victim)),
-      ...mortal.map((victim) => this.moment().then(victim.kill)),
+      ...mortal.map((victim) => this.approachEnd(victim).then(victim.kill)),
     ]);
   }
 
@@ -101,13 +101,19 @@ export class Incidents {
     this.trouble(victim);
   }
 
-  private async crash(victim: Target): Promise<void> {
+  /** Resolves when a life of the node should end. Its last effects are then often still on their way. */
+  private async approachEnd(victim: Target): Promise<void> {
     const { world } = this;
     await this.moment();
     if (world.random() < 0.8) {
       this.trouble(victim, troublesOfCrash);
       if (world.random() < 0.5) await this.moment(4, 100);
     }
+  }
+
+  private async crash(victim: Target): Promise<void> {
+    const { world } = this;
+    await this.approachEnd(victim);
     const ending = this.pick(this.climate.endings);
     // The crash may come in the middle of the closing, or of the node's failure.
     if (ending === 'closing') await Promise.race([victim.close(), world.sleep(300 * world.random())]);

@@ -716,6 +716,37 @@ export const verdictMutants: readonly CodeMutant[] = [
     caughtBy: [['checker/report/assumed/last-messages.test.ts', 'a node that finishes with an answer is']],
   },
   {
+    name: 'dead-sender-undoubted',
+    promise: 'An ok says if a node that dies may reach only some of its receivers.',
+    file: 'checker/report/assumed/dead-senders.ts',
+    edit: ['.size > 1', '.size > 2'],
+    caughtBy: [
+      [
+        'checker/report/assumed/dead-senders.test.ts',
+        'a broadcast of a process that may die is doubted, and a restart shows why',
+      ],
+    ],
+  },
+  {
+    name: 'claimed-order-undoubted',
+    promise: 'An ok says if a claimed mailbox keeps one order among several senders.',
+    file: 'checker/report/assumed/claimed-mailboxes.ts',
+    edit: ['count > 1 &&', 'count > 2 &&'],
+    caughtBy: [
+      [
+        'checker/report/assumed/claims.test.ts',
+        'is doubted if one queue hides a message that overtakes another',
+      ],
+    ],
+  },
+  {
+    name: 'set-text-undoubted',
+    promise: 'An ok says if a program may write a stored set otherwise than its model.',
+    file: 'checker/report/assumed/set-texts.ts',
+    edit: ['followsInitialValues: true', 'followsInitialValues: false'],
+    caughtBy: [['checker/report/assumed/set-texts.test.ts', 'a text of a stored set is doubted: %s, %s']],
+  },
+  {
     name: 'unlisted-error-without-invariants',
     promise: 'An ok says if an invariant breaks at an error that its task does not list.',
     file: 'checker/unlisted-error-invariants.ts',
