@@ -15,6 +15,7 @@ import type {
   CoreArgument,
   CoreDefinition,
   LoweredArchetype,
+  ModelLayout,
   Span,
   Step,
 } from '../../../compiler/internals.ts';
@@ -190,6 +191,11 @@ export class CheckedProgram {
     const isMapped = spec.layout.declarations.some(({ instance }) => instance?.mappings.includes(resource));
     const isClaimed = lowered.settings?.claims.some(({ model }) => model === resource) === true;
     return isMapped || isClaimed ? this.parameters.filter(({ model }) => model === resource) : [];
+  }
+
+  /** The mapping macro that the model uses for an argument. With a claim, that is the spec's own. */
+  macroOf({ mapping }: ProgramParameter): ModelLayout['mappingMacros'][number] | undefined {
+    return this.model.spec.layout.mappingMacros.find(({ name }) => name === (mapping.claim ?? mapping.macro));
   }
 
   /** The macros of the module Resources via which some instance maps a variable. */

@@ -9,7 +9,6 @@
  * A macro that makes a choice may well model the real mailbox, so it gets no doubt.
  */
 import { isMailbox, isSelf } from '../../../compiler/internals.ts';
-import type { Step } from '../../../compiler/internals.ts';
 import { toTlaString } from '../../../runtime/tla/index.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { note } from '../notes.ts';
@@ -25,7 +24,7 @@ export function claimedMailboxNotes(program: CheckedProgram): readonly Note[] {
     const { model, mapping, variable } = reader;
     if (!isMailbox(model) || mapping.claim === undefined || !mapping.uses.includes('r')) continue;
     const senders = sendersTo(program, reader);
-    const read = macroOf(program, reader)?.read ?? [];
+    const read = program.macroOf(reader)?.read ?? [];
     if (makesChoice(read)) continue;
 
     if (maySeeOvertaking(program, reader, senders))
@@ -33,20 +32,13 @@ export function claimedMailboxNotes(program: CheckedProgram): readonly Note[] {
         `Assumed: ${variable.name} delivers the messages of different senders in the order in which they were sent, as ${mapping.claim} does. A real ${model} only keeps the order of each sender. Map through ${model} to check that, or let the read choose among the messages`,
       );
     const losesNothing = (sender: ProgramParameter): boolean =>
-      !makesChoice(macroOf(program, sender)?.write ?? []);
+      !makesChoice(program.macroOf(sender)?.write ?? []);
     if (model === 'RelaxedMailbox' && senders.some(losesNothing))
       texts.add(
         `Assumed: ${variable.name} loses no message, as in ${mapping.claim}. A real RelaxedMailbox may lose any. Map through RelaxedMailbox to check that, or claim TcpMailbox`,
       );
   }
   return [...texts].map((text) => note('claim', text));
-}
-
-function macroOf(
-  { model }: CheckedProgram,
-  { mapping }: ProgramParameter,
-): { readonly read: readonly Step[]; readonly write: readonly Step[] } | undefined {
-  return model.spec.layout.mappingMacros.find(({ name }) => name === (mapping.claim ?? mapping.macro));
 }
 
 /** The arguments through which a message may get to the reader. */

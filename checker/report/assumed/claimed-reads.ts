@@ -31,9 +31,10 @@ export function claimedReadNotes(program: CheckedProgram): readonly Note[] {
   return [...texts].map((text) => note('claim', text));
 }
 
-function letsGuardChoose({ model }: CheckedProgram, argument: ProgramParameter): boolean {
-  const macro = model.spec.layout.mappingMacros.find(({ name }) => name === argument.mapping.claim);
-  if (macro === undefined || macro.refused !== undefined) return false;
+function letsGuardChoose(program: CheckedProgram, argument: ProgramParameter): boolean {
+  const macro = program.macroOf(argument);
+  if (argument.mapping.claim === undefined || macro === undefined || macro.refused !== undefined)
+    return false;
   const keepsRefused = isInput(argument) || argument.model === 'Task' || argument.model === 'FailureDetector';
   return keepsRefused && makesChoice(macro.read);
 }

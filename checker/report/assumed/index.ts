@@ -17,6 +17,7 @@ import { byteLimitNotes } from './byte-limits.ts';
 import { callIdNotes, comparesIdsWithOthers } from './call-ids.ts';
 import { CheckedProgram, placeTextOf } from './checked-program.ts';
 import { catchUpNotes } from './catching-up.ts';
+import { claimedChoiceNotes } from './claimed-choices.ts';
 import { claimedCrdtNotes } from './claimed-crdts.ts';
 import { claimedMailboxNotes } from './claimed-mailboxes.ts';
 import { claimedReadNotes } from './claimed-reads.ts';
@@ -132,6 +133,7 @@ const rules: readonly Rule[] = [
   sharedMailboxNotes,
   claimedReadNotes,
   claimedMailboxNotes,
+  claimedChoiceNotes,
   claimedCrdtNotes,
   obstacleNotes,
 ];

@@ -124,3 +124,30 @@ describe('a claimed mailbox', () => {
     expect(await claimsOf(clients('{2}', 'net[1] := self', lossy), 'RelaxedMailbox')).toEqual([]);
   });
 });
+
+describe('a claimed resource whose reads depend on the timing', () => {
+  const claimsOf = async (claim: string, read: string, environment = ''): Promise<readonly string[]> => {
+    const index = /Timer|Channel/.test(claim) ? '' : '[_]';
+    const algorithm = tla`mapping macro Own { read { ${read} } write { yield $value } }
+      archetype A(ref source${index}) variables seen; { a: seen := source${index.replace('_', 'self')} }
+      variables v = ${index === '' ? 'FALSE' : '<<FALSE>>'};
+      process (P = 1) == instance A(ref v${index}) mapping v${index} via Own; ${environment}`;
+    return notesOf('claim', { algorithm, options: await withSettings(`macros: { Own: ${claim} }`) });
+  };
+
+  it.each(['FailureDetector', 'MailboxLength', 'IntervalChannel', 'Timer', 'ElectionTimer'])(
+    'is doubted unless its macro makes a choice: %s',
+    async (claim) => {
+      expect(await claimsOf(claim, 'yield $variable')).toEqual([
+        expect.stringContaining(`a read of v has only one possible value. A real ${claim} `),
+      ]);
+      expect(await claimsOf(claim, 'either { yield $variable } or { yield TRUE }')).toEqual([]);
+    },
+  );
+
+  it('may be a timer that the environment lets expire, but no detector that it sets after a crash', async () => {
+    expect(await claimsOf('Timer', 'yield $variable', 'process (E = 2) { e: v := TRUE }')).toEqual([]);
+    const crasher = 'process (E = 2) { e: v[1] := TRUE }';
+    expect(await claimsOf('FailureDetector', 'yield $variable', crasher)).toHaveLength(1);
+  });
+});
