@@ -23,6 +23,8 @@ export type ResourceBehaviour =
   | 'crossesNodes'
   /** It keeps TLA+ values in a store, from which a later version of the program reads them. */
   | 'storesValues'
+  /** A write goes to the host, and no archetype reads it back. */
+  | 'writesToHost'
   /** A crash leaves its contents as they are. */
   | 'survivesCrash'
   /** A crash may lose the latest writes to it, although their steps are on disk. Its macro has `M_Unsent`. */
@@ -45,16 +47,16 @@ const behaviours: Readonly<Record<BindableModel, readonly ResourceBehaviour[]>> 
   RelaxedMailbox: ofMailbox,
   MailboxLength: ['onlyObserves'],
   FailureDetector: ['onlyObserves'],
-  Endpoint: ['consumes', 'waitsForDelivery', 'takesInput', 'losesUnsent', 'hasOwnCrashRule'],
-  Task: ['consumes', 'startsEmpty', 'waitsForDelivery', 'hasOwnCrashRule'],
+  Endpoint: ['consumes', 'waitsForDelivery', 'takesInput', 'losesUnsent', 'writesToHost', 'hasOwnCrashRule'],
+  Task: ['consumes', 'startsEmpty', 'waitsForDelivery', 'writesToHost', 'hasOwnCrashRule'],
   Clock: ['hasOwnCrashRule'],
   Timer: ['startsEmpty'],
   ElectionTimer: ['startsEmpty'],
   Channel: ['consumes', 'startsEmpty', 'waitsForDelivery', 'takesInput'],
   IntervalChannel: ['consumes', 'startsEmpty', 'waitsForDelivery'],
   InputChannel: ['consumes', 'waitsForDelivery', 'takesInput', 'hasOwnCrashRule'],
-  OutputChannel: ['keepsOffers', 'losesUnsent', 'hasOwnCrashRule'],
-  SingleOutputChannel: ['keepsOffers', 'losesUnsent', 'hasOwnCrashRule'],
+  OutputChannel: ['keepsOffers', 'losesUnsent', 'writesToHost', 'hasOwnCrashRule'],
+  SingleOutputChannel: ['keepsOffers', 'losesUnsent', 'writesToHost', 'hasOwnCrashRule'],
   SharedVariable: ['holdsValue'],
   Immutable: ['holdsValue', 'keepsOffers'],
   Dummy: ['keepsOffers'],

@@ -8,6 +8,7 @@
  * An id can reach `ToString` through any variable or message. So an operand counts as an id unless its form rules that
  * out, or that of every expression assigned to it. The result may be a false alarm, which is why it is only a warning.
  */
+import { hasBehaviour } from '../../catalogue/resource-behaviours.ts';
 import { stepsWithin } from '../emit/index.ts';
 import { boundSymbols, coreChildren, isExpression, operatorUsedBy } from '../lower/index.ts';
 import type { Core, CoreArgument, LoweredAlgorithm, Step } from '../lower/index.ts';
@@ -16,8 +17,6 @@ import type { Span } from '../source/index.ts';
 /** Returns false for a constant, or for `self`, that is known not to hold an id. */
 export type MayNameId = (symbol: { readonly kind: string; readonly name: string }) => boolean;
 
-/** An archetype never reads back what it has written to the resources of these macros. */
-const outputMacros: readonly unknown[] = ['OutputChannel', 'SingleOutputChannel', 'Endpoint', 'Task'];
 /** Operators whose result is a number, a sequence or a longer text. */
 const operatorsWithoutIds: readonly string[] = [
   '+',
@@ -84,7 +83,7 @@ function valuesLeavingIn(step: Step, { archetypes, instances }: LoweredAlgorithm
   const macros = instances
     .filter(({ archetype }) => archetype === owner.name)
     .map(({ claims, mappings }) => claims?.[position] ?? mappings[position]);
-  return macros.every((macro) => outputMacros.includes(macro)) ? leavesOf(step.value) : [];
+  return macros.every((macro) => hasBehaviour(macro, 'writesToHost')) ? leavesOf(step.value) : [];
 }
 
 /** An expression, or the parts of the record or the tuple that it builds. */

@@ -123,12 +123,17 @@ export class CheckedProgram {
 
   /** All parts of the invariants and properties, and of the definitions that they use. */
   get formulas(): readonly CoreArgument[] {
+    this.knownFormulas ??= this.formulasOf(['invariant', 'property']);
+    return this.knownFormulas;
+  }
+
+  /** The same for the claims in these roles. */
+  formulasOf(roles: readonly ('invariant' | 'property')[]): readonly CoreArgument[] {
     const { spec, lowered } = this.model;
     const claims = spec.bound.added.filter((_, position) =>
-      ['invariant', 'property'].includes(lowered.roles[position]?.role ?? ''),
+      roles.some((role) => role === lowered.roles[position]?.role),
     );
-    this.knownFormulas ??= this.unfoldings.nodesBehind(claims.map(bodyOf));
-    return this.knownFormulas;
+    return this.unfoldings.nodesBehind(claims.map(bodyOf));
   }
 
   /** The fairness of steps. A model with variables beside its algorithm has the algorithm's only as a formula. */

@@ -23,8 +23,8 @@ import { claimedMailboxNotes } from './claimed-mailboxes.ts';
 import { claimedReadNotes } from './claimed-reads.ts';
 import { clockEndNotes } from './clock-ends.ts';
 import { clockSkewNotes, largeTimeNotes, lateDecisionNotes } from './clocks.ts';
-import { deadSenderNotes } from './dead-senders.ts';
 import { deciderNotes } from './deciders.ts';
+import { dyingNodeNotes } from './dying-nodes.ts';
 import { fileContentNotes } from './file-contents.ts';
 import { existingFileNotes, filePathNotes } from './file-paths.ts';
 import { forcedTimerNotes } from './forced-timers.ts';
@@ -129,7 +129,7 @@ const rules: readonly Rule[] = [
   readerNotes,
   absentProcessNotes,
   lastMessageNotes,
-  deadSenderNotes,
+  dyingNodeNotes,
   sharedMailboxNotes,
   claimedReadNotes,
   claimedMailboxNotes,

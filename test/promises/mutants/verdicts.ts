@@ -716,13 +716,13 @@ export const verdictMutants: readonly CodeMutant[] = [
     caughtBy: [['checker/report/assumed/last-messages.test.ts', 'a node that finishes with an answer is']],
   },
   {
-    name: 'dead-sender-undoubted',
+    name: 'dying-node-undoubted',
     promise: 'An ok says if a node that dies may reach only some of its receivers.',
-    file: 'checker/report/assumed/dead-senders.ts',
-    edit: ['.size > 1', '.size > 2'],
+    file: 'checker/report/assumed/dying-nodes.ts',
+    edit: ['.size < 2', '.size < 3'],
     caughtBy: [
       [
-        'checker/report/assumed/dead-senders.test.ts',
+        'checker/report/assumed/dying-nodes.test.ts',
         'a broadcast of a process that may die is doubted, and a restart shows why',
       ],
     ],

@@ -4,7 +4,7 @@ import type { Case } from './specs.ts';
 
 const tla = String.raw;
 const settings = await withSettings('{}');
-const named = [expect.stringContaining('each message of Teller(1) arrives, although it is not fair')];
+const named = [expect.stringContaining('each write of Teller(1) to network arrives, although')];
 const toBoth = 'net[2] := 1; net[3] := 1';
 
 const telling = (code: string, property = 'heard[3] = 1 ~> heard[2] = 1', fairness = ''): Case => ({
@@ -41,4 +41,29 @@ it('a fair sender is not, and neither is a check of invariants or one with resta
 it('without settings, the note fails no check', async () => {
   const options = { properties: ['heard[3] = 1 ~> heard[2] = 1'], requireCoverage: true };
   expect(await notesOf('host', { ...telling(toBoth), options })).toEqual(named);
+});
+
+it('an invariant on the output does not count', async () => {
+  const given = telling('net[2] := 1; out := 1', '<>[](heard[3] = 0)');
+  const options = { ...given.options, invariants: ['Len(told) < 2'] };
+  expect(await notesOf('last-message', { ...given, options })).toEqual([]);
+});
+
+it.each([
+  ['Crdt', 'NewGrowOnlyCounter', 'told # <<>> ~> seen = 1', 'count'],
+  ['Replicated', '0', 'seen = 1 ~> told # <<>>', 'told'],
+])('a death may part a write via %s from an output', async (macro, initial, property, lost) => {
+  const given: Case = {
+    algorithm: tla`archetype ATeller(ref shared, ref out) { tell: shared := 1; out := 1 }
+      archetype AHearer(ref shared) variables seen = 0; { hear: await shared = 1; seen := 1 }
+      variables count = ${initial}, told = <<>>;
+      process (Teller = 1) == instance ATeller(ref count, ref told) mapping @1 via ${macro} mapping @2 via OutputChannel;
+      fair process (Hearer = 2) == instance AHearer(ref count) mapping @1 via ${macro};`,
+    options: { ...settings, properties: [property] },
+  };
+  expect(await notesOf('last-message', given)).toEqual([
+    expect.stringContaining(`Teller(1) to ${lost} arrives`),
+  ]);
+  const restarted = await reportOf({ ...given, options: { ...given.options, restarts: 1 } });
+  expect(restarted.result).toBe('property');
 });
