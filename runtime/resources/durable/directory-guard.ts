@@ -1,6 +1,7 @@
 import { statSync, watch } from 'node:fs';
-import type { FSWatcher } from 'node:fs';
+import type { FSWatcher, Stats } from 'node:fs';
 import { join } from 'node:path';
+import type { PinnedDirectory } from './pinned-directory.ts';
 
 /** LevelDB creates this file when it opens a database, and never touches it again. */
 export const lockFile = 'LOCK';
@@ -11,13 +12,14 @@ export const lockFile = 'LOCK';
  */
 export class DirectoryGuard {
   private readonly path: string;
-  private readonly inode: number | undefined;
+  /** The lock file of the open database. */
+  private readonly lock: Stats | undefined;
   private watcher: FSWatcher | undefined = undefined;
 
   /** @param removed Called soon after the database disappears, if the system can watch files. */
-  constructor(directory: string, removed: () => void) {
-    this.path = join(directory, lockFile);
-    this.inode = this.inodeNow();
+  constructor(directory: PinnedDirectory, removed: () => void) {
+    this.path = join(directory.name, lockFile);
+    this.lock = this.statusOf(join(directory.path, lockFile));
     try {
       this.watcher = watch(this.path, { persistent: false }, () => {
         if (this.isInPlace()) return;
@@ -33,7 +35,9 @@ export class DirectoryGuard {
 
   /** Takes two microseconds, so it is cheap enough to call after each write. */
   isInPlace(): boolean {
-    return this.inodeNow() === this.inode;
+    const found = this.statusOf(this.path);
+    // Another volume may use the same inode number.
+    return found?.ino === this.lock?.ino && found?.dev === this.lock?.dev;
   }
 
   end(): void {
@@ -41,12 +45,12 @@ export class DirectoryGuard {
     this.watcher = undefined;
   }
 
-  private inodeNow(): number | undefined {
+  private statusOf(path: string): Stats | undefined {
     try {
-      return statSync(this.path, { throwIfNoEntry: false })?.ino;
+      return statSync(path, { throwIfNoEntry: false });
     } catch {
       // An inaccessible path does not mean that the files are gone.
-      return this.inode;
+      return this.lock;
     }
   }
 }

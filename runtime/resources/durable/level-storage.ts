@@ -19,6 +19,7 @@ import type { Database } from './level-identity.ts';
 import { inspectDatabase } from './leveldb/inspection.ts';
 import type { Location } from './leveldb/location.ts';
 import { SyncMarkWriter } from './leveldb/sync-mark.ts';
+import { PinnedDirectory } from './pinned-directory.ts';
 
 const operationsPerTurn = 1_000;
 /** The library copies options that lack the encodings. */
@@ -56,6 +57,7 @@ export class LevelStorage implements IdentifiedStorage {
   /** Node only. */
   readonly directory: string;
   private readonly database: Database;
+  private readonly pinned: PinnedDirectory;
   private readonly guard: DirectoryGuard;
   private readonly location: Location;
   private readonly syncMark: SyncMarkWriter;
@@ -71,25 +73,26 @@ export class LevelStorage implements IdentifiedStorage {
 
   constructor(
     database: Database,
-    directory: string,
+    pinned: PinnedDirectory,
     found: Pick<LevelStorage, 'incarnation' | 'origin' | 'interrupted'> & {
       readonly location: Location;
       readonly identity?: string | undefined;
     },
   ) {
     this.database = database;
-    this.directory = directory;
+    this.pinned = pinned;
+    this.directory = pinned.name;
     this.incarnation = found.incarnation;
     this.identity = found.identity;
     this.origin = found.origin;
     this.interrupted = found.interrupted;
     this.location = found.location;
-    this.syncMark = new SyncMarkWriter(directory);
-    this.guard = new DirectoryGuard(directory, () => void this.signal.fail(this.removed()));
+    this.syncMark = new SyncMarkWriter(pinned.path);
+    this.guard = new DirectoryGuard(pinned, () => void this.signal.fail(this.removed()));
     this.compactor = new Compactor(database, {
       deleteKeys: (keys) => this.enqueue(() => this.deleteSynced(keys)),
       scansEnded: () => Promise.allSettled(this.scans),
-      fail: (error) => void this.signal.fail(databaseFailure(directory, 'compacted', error)),
+      fail: (error) => void this.signal.fail(this.failure('compacted', error)),
     });
   }
 
@@ -121,7 +124,7 @@ export class LevelStorage implements IdentifiedStorage {
         () => whileIn(this.gets, this.database.get(dataPrefix + key)),
       );
     } catch (error) {
-      throw databaseFailure(this.directory, 'read', error);
+      throw this.failure('read', error);
     }
   }
 
@@ -135,6 +138,11 @@ export class LevelStorage implements IdentifiedStorage {
   /** Stores another identity before any later write, so that programs which do not know it refuse the directory. */
   setIdentity(identity: string): Promise<void> {
     return this.enqueueIfOpen(() => setOwner(this.database, identity));
+  }
+
+  /** Node only. Throws STORAGE_REMOVED unless `directory` still leads to this database. */
+  requireInPlace(): void {
+    if (!this.guard.isInPlace()) throw this.removed();
   }
 
   close(): Promise<void> {
@@ -173,7 +181,7 @@ export class LevelStorage implements IdentifiedStorage {
         if (chunk.length === 0) return inKeyOrder(found);
       }
     } catch (error) {
-      throw databaseFailure(this.directory, 'read', error);
+      throw this.failure('read', error);
     } finally {
       await iterator.close();
     }
@@ -184,8 +192,11 @@ export class LevelStorage implements IdentifiedStorage {
     this.guard.end();
     try {
       if (isInPlace && this.signal.failure === undefined) this.location.renameStamp();
+    } catch (error) {
+      throw this.pinned.withName(error);
     } finally {
       await this.database.close();
+      this.pinned.close();
       this.syncMark.close();
     }
     if (!isInPlace) throw this.signal.fail(this.removed());
@@ -220,13 +231,17 @@ export class LevelStorage implements IdentifiedStorage {
       throw this.signal.fail(
         new ResourceError(
           'STORAGE_WRITE_FAILED',
-          `a write to the database in ${this.directory} failed: ${reasonOf(error)}`,
+          `a write to the database in ${this.directory} failed: ${reasonOf(this.pinned.withName(error))}`,
           { cause: error },
         ),
       );
     }
     // Writes to deleted files succeed, but are lost when the process exits.
     if (!isInPlace) throw this.signal.fail(this.removed());
+  }
+
+  private failure(attempted: 'read' | 'compacted', error: unknown): ResourceError {
+    return databaseFailure(this.directory, attempted, this.pinned.withName(error));
   }
 
   private removed(): ResourceError {
@@ -295,7 +310,18 @@ export async function openLevelStorage(
   options: LevelStorageOptions = {},
 ): Promise<LevelStorage> {
   checkResourceOptions('openLevelStorage', options, { identity: rule.vital, aliases: rule.vital });
-  await prepareDirectory(directory);
+  const pinned = await prepareDirectory(directory);
+  try {
+    return await openPinned(pinned, options);
+  } catch (error) {
+    pinned.close();
+    throw pinned.withName(error);
+  }
+}
+
+/** Closes the database if it rejects. Its errors name `pinned.path`. */
+async function openPinned(pinned: PinnedDirectory, options: LevelStorageOptions): Promise<LevelStorage> {
+  const directory = pinned.path;
   const { interrupted } = await readSteadily(directory, () => inspectDatabase(directory));
   const LevelDatabase = await loadLevel();
   const database: Database = new LevelDatabase(directory, {
@@ -312,7 +338,7 @@ export async function openLevelStorage(
   }
   try {
     const identity = await identify(database, directory, options.identity, options.aliases);
-    return new LevelStorage(database, directory, { ...identity, interrupted });
+    return new LevelStorage(database, pinned, { ...identity, interrupted });
   } catch (error) {
     await database.close();
     throw databaseFailure(directory, 'opened', error);
@@ -332,11 +358,13 @@ export async function loadLevel(): Promise<typeof Level> {
   }
 }
 
-async function prepareDirectory(directory: string): Promise<void> {
+async function prepareDirectory(directory: string): Promise<PinnedDirectory> {
   try {
     await mkdir(directory, { recursive: true });
     await access(directory, constants.R_OK | constants.W_OK | constants.X_OK);
+    return new PinnedDirectory(directory);
   } catch (error) {
+    if (error instanceof ResourceError) throw error;
     throw new ResourceError(
       'STORAGE_UNUSABLE',
       `the data directory ${directory} cannot be used: ${reasonOf(error)}`,

@@ -1,0 +1,132 @@
+import { spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import {
+  mkdirSync,
+  mkdtempSync,
+  opendirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { inspect } from 'node:util';
+import { Worker } from 'node:worker_threads';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { openLevelStorage } from '../../../../runtime/resources/durable/level-storage.ts';
+import type { LevelStorage } from '../../../../runtime/resources/durable/level-storage.ts';
+
+/** LevelDB's write buffer has 4 MiB. So the write after this one starts a new log, and moves the old one to a table. */
+const largeValue = new Uint8Array(5 * 2 ** 20);
+const smallValue = new Uint8Array(1);
+
+const storageModule = new URL('../../../../runtime/resources/durable/level-storage.ts', import.meta.url).href;
+
+let root = '';
+let directory = '';
+
+beforeEach(() => {
+  root = mkdtempSync(join(tmpdir(), 'mpcal-pinned-'));
+  directory = join(root, 'data');
+});
+
+afterEach(() => rmSync(root, { recursive: true, force: true }));
+
+function put(storage: LevelStorage, key: string, value: Uint8Array): Promise<void> {
+  return storage.write([{ kind: 'put', key, value }]);
+}
+
+function filesIn(path: string): Record<string, string> {
+  return Object.fromEntries(readdirSync(path).map((name) => [name, readFileSync(join(path, name), 'hex')]));
+}
+
+async function keysIn(path: string): Promise<readonly string[]> {
+  const storage = await openLevelStorage(path);
+  return storage.keys('').finally(() => storage.close());
+}
+
+async function openDuringTest(path: string): Promise<void> {
+  const storage = await openLevelStorage(path);
+  onTestFinished(() => storage.close().catch(() => undefined));
+}
+
+describe.runIf(process.platform === 'linux')('an open database', () => {
+  it('harms neither a directory that takes its place, nor its own', async () => {
+    const volume = join(root, 'volume');
+    const aside = join(root, 'aside');
+    const other = await openLevelStorage(volume);
+    await put(other, 'theirs', smallValue);
+    await other.close();
+    const files = filesIn(volume);
+
+    const storage = await openLevelStorage(directory);
+    await put(storage, 'ours', largeValue);
+    renameSync(directory, aside);
+    renameSync(volume, directory);
+    await expect(put(storage, 'unconfirmed', smallValue)).rejects.toMatchObject({ code: 'STORAGE_REMOVED' });
+    await expect(storage.close()).rejects.toMatchObject({ code: 'STORAGE_REMOVED' });
+
+    expect(filesIn(directory)).toEqual(files);
+    expect(await keysIn(directory)).toEqual(['theirs']);
+    expect(await keysIn(aside)).toContain('ours');
+  });
+
+  it('cannot be opened again under another name', async () => {
+    await openDuringTest(directory);
+    const link = join(root, 'link');
+    symlinkSync(directory, link);
+    await expect(openLevelStorage(link)).rejects.toMatchObject({ code: 'STORAGE_LOCKED' });
+  });
+
+  it('is opened by exactly one of two simultaneous calls', async () => {
+    const results = await Promise.allSettled([openDuringTest(directory), openDuringTest(directory)]);
+    expect(results.filter(({ status }) => status === 'rejected')).toMatchObject([
+      { reason: { code: 'STORAGE_LOCKED' } },
+    ]);
+  });
+
+  it('cannot be opened by another thread', async () => {
+    await openDuringTest(directory);
+    const script = `
+      const { parentPort, workerData } = require('node:worker_threads');
+      import('tsx/esm/api')
+        .then(({ tsImport }) => tsImport(workerData.storageModule, workerData.storageModule))
+        .then(({ openLevelStorage }) => openLevelStorage(workerData.directory))
+        .then(() => 'opened', (error) => error.code)
+        .then((outcome) => parentPort.postMessage(outcome));`;
+    const worker = new Worker(script, { eval: true, execArgv: [], workerData: { storageModule, directory } });
+    onTestFinished(async () => void (await worker.terminate()));
+    expect(await once(worker, 'message')).toEqual(['STORAGE_LOCKED']);
+  });
+
+  it('keeps other processes out after it has refused a second opening in its own', async () => {
+    await openDuringTest(directory);
+    await expect(openLevelStorage(directory)).rejects.toMatchObject({ code: 'STORAGE_LOCKED' });
+    const script = `
+      const { openLevelStorage } = await import(${JSON.stringify(storageModule)});
+      await openLevelStorage(${JSON.stringify(directory)}).catch((error) => console.log(error.message));`;
+    const flags = ['--import', 'tsx', '--input-type=module', '--eval', script];
+    const { stdout } = spawnSync(process.execPath, flags, { encoding: 'utf8' });
+    expect(stdout).toContain(`${directory} is in use by another process (IO error: lock ${directory}/LOCK`);
+  });
+
+  it('is not mistaken for a listing of its directory', async () => {
+    mkdirSync(directory);
+    const listing = opendirSync(directory);
+    onTestFinished(() => listing.closeSync());
+    expect(await keysIn(directory)).toEqual([]);
+  });
+
+  it("shows the user's path in an error and in its causes", async () => {
+    const storage = await openLevelStorage(directory);
+    await put(storage, 'first', largeValue);
+    // LevelDB cannot create its next log where a directory is.
+    mkdirSync(join(directory, '000004.log'));
+    const error: unknown = await put(storage, 'second', smallValue).catch((thrown: unknown) => thrown);
+    await storage.close();
+    expect(String(error)).toContain(join(directory, '000004.log'));
+    expect(inspect(error)).not.toContain('/proc/');
+  });
+});
