@@ -1,5 +1,5 @@
 import { constants, readFileSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
+import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Logger } from '../../shared/log.ts';
 import { codeOf, messageOf } from '../../shared/text.ts';
@@ -25,6 +25,7 @@ export class AppliedMark {
   /** The mark at start-up. */
   readonly found: Applied | undefined;
   private readonly path: string;
+  private readonly requireInPlace: () => void;
   private readonly logger: Logger;
   private readonly present: () => Applied | undefined;
   private timer: NodeJS.Timeout | undefined = undefined;
@@ -32,8 +33,14 @@ export class AppliedMark {
   private state: 'open' | 'failing' | 'closed' = 'open';
 
   /** @param present Returns undefined while the file should keep its content. */
-  constructor(directory: string, logger: Logger, present: () => Applied | undefined) {
+  constructor(
+    directory: string,
+    requireInPlace: () => void,
+    logger: Logger,
+    present: () => Applied | undefined,
+  ) {
     this.path = join(directory, 'APPLIED');
+    this.requireInPlace = requireInPlace;
     this.logger = logger;
     this.present = present;
     this.found = this.read();
@@ -68,7 +75,7 @@ export class AppliedMark {
     try {
       if (applied !== undefined) {
         const text = `${applied.index} ${applied.term} ${applied.revision}`.padEnd(fileBytes - 1);
-        await writeFile(this.path, `${text}\n`, { flag: constants.O_WRONLY | constants.O_CREAT });
+        await this.overwrite(`${text}\n`);
       }
     } catch (error) {
       if (this.state !== 'failing') this.warn('write', error);
@@ -76,6 +83,14 @@ export class AppliedMark {
     }
     this.timer = undefined;
     if (this.present()?.index !== applied?.index) this.update();
+  }
+
+  private async overwrite(text: string): Promise<void> {
+    this.requireInPlace();
+    await using file = await open(this.path, constants.O_WRONLY | constants.O_CREAT);
+    // The directory may have been replaced while the call waited for a thread.
+    this.requireInPlace();
+    await file.writeFile(text);
   }
 
   private warn(verb: string, error: unknown): void {

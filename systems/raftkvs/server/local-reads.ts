@@ -24,6 +24,7 @@ interface Parts {
   readonly store: DurableStore;
   /** Undefined if persistence is off. */
   readonly directory: string | undefined;
+  readonly requireInPlace: () => void;
   readonly logger: Logger;
 }
 
@@ -50,7 +51,7 @@ export class LocalReads {
   private lastTurn: Promise<void> = Promise.resolve();
 
   constructor(parts: Parts) {
-    const { spec, constants, directory, logger } = parts;
+    const { spec, constants, directory, requireInPlace, logger } = parts;
     this.parts = parts;
     this.iface = withConstants(spec.mpcalModule, constants);
     this.missingOperators = Object.entries(readingOperators)
@@ -60,7 +61,9 @@ export class LocalReads {
       )
       .map(([name]) => name);
     const hasMark = directory !== undefined && this.missingOperators.length === 0;
-    this.mark = hasMark ? new AppliedMark(directory, logger, () => this.applied()) : undefined;
+    this.mark = hasMark
+      ? new AppliedMark(directory, requireInPlace, logger, () => this.applied())
+      : undefined;
     // The mark never advances to an entry that may await a Skip.
     this.clearedIndex = Math.min(this.mark?.found?.index ?? 0, parts.variables.commitIndex.value as number);
     this.onChange();

@@ -3,7 +3,7 @@ import type { NetworkCounters, TlaFunctionLike, Value } from 'mpcal-ts/runtime';
 import { showDuration } from '../../shared/duration.ts';
 import type { Logger } from '../../shared/log.ts';
 import { showSize } from '../../shared/size.ts';
-import { messageOf } from '../../shared/text.ts';
+import { codeOf, messageOf } from '../../shared/text.ts';
 import { serversOf, votersOf } from '../protocol/members.ts';
 import { lastIndexOf, nil } from '../protocol/server-variables.ts';
 import type { FollowerStatus } from './status.ts';
@@ -135,6 +135,8 @@ export class ServerLog {
   }
 
   noteFailed(error: unknown): void {
+    // The next write to the database stops the server, and names that cause.
+    if (codeOf(error) === 'STORAGE_REMOVED') return;
     this.warnOnce(
       'noNote',
       `cannot write a note beside ${this.storage.directory}: ${messageOf(error)}. Make dataDir writable`,

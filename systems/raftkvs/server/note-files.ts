@@ -25,6 +25,17 @@ export const realNoteFiles: NoteFiles = {
   },
 };
 
+/** The same files, but each write first calls `check`, which may throw. */
+export function checkedNoteFiles(files: NoteFiles, check: () => void): NoteFiles {
+  return {
+    read: (path) => files.read(path),
+    write(path, text) {
+      check();
+      files.write(path, text);
+    },
+  };
+}
+
 export function notePath(
   directory: string,
   kind: 'last' | 'members' | 'removed' | 'deletes' | 'scale' | 'outdated',

@@ -201,7 +201,12 @@ export class Server implements RunningServer {
       refuse: (message) => this.refuse('outdatedDirectory', message),
     });
     if (storage.directory !== undefined && environment.simulation === undefined)
-      this.tombstoneNote = new TombstoneNote(storage.directory, storage.incarnation, logger);
+      this.tombstoneNote = new TombstoneNote(
+        storage.directory,
+        storage.requireInPlace,
+        storage.incarnation,
+        logger,
+      );
     this.tombstones = new Tombstones(this.tombstoneNote?.read());
     this.observeApplied();
     this.quota = new Quota(config.quota ?? budget.quotaBytes, this.variables);
@@ -305,6 +310,7 @@ export class Server implements RunningServer {
       currentTerm: this.parts.storage.currentTerm,
       store: this.parts.storage.store,
       directory: this.parts.storage.directory,
+      requireInPlace: this.parts.storage.requireInPlace,
       logger: this.parts.logger,
     });
     return this.reads;

@@ -12,6 +12,7 @@ import type {
   DurableStore,
   Environment,
   IdentifiedStorage,
+  LevelStorage,
   PersistentLog,
   PersistentStructure,
   PersistentValue,
@@ -30,7 +31,7 @@ import { startFailure } from '../start-failure.ts';
 import { CommittedAcceptances } from './acceptances.ts';
 import { countExchanges } from './directory-note.ts';
 import { MemberNote } from './member-note.ts';
-import { realNoteFiles } from './note-files.ts';
+import { checkedNoteFiles, realNoteFiles } from './note-files.ts';
 import type { NoteFiles } from './note-files.ts';
 import { OutdatedNote } from './outdated-note.ts';
 import { Remembered } from './remembered.ts';
@@ -60,6 +61,11 @@ export interface ServerStorage {
   readonly interrupted: string | undefined;
   /** Undefined if persistence is off. */
   readonly directory: string | undefined;
+  /**
+   * Throws STORAGE_REMOVED if another directory has taken the place of ours, as after a mount. Call it before writing a file
+   * in `directory` or beside it, because those files then belong to other data.
+   */
+  readonly requireInPlace: () => void;
   readonly memberNote: MemberNote | undefined;
   readonly removalNote: RemovalNote | undefined;
   readonly scaleNote: ScaleNote | undefined;
@@ -85,7 +91,7 @@ export async function openServerNode(
   server: number,
   environment: Environment,
   open: (storage: IdentifiedStorage, hasData: boolean) => Promise<SystemNode<number>>,
-  notes: NoteFiles = realNoteFiles,
+  noteFiles: NoteFiles = realNoteFiles,
 ): Promise<{ readonly node: SystemNode<number>; readonly storage: ServerStorage }> {
   const directory = config.persist ? dataDirectory(config, server) : undefined;
   const identity = `raftkvs server ${server} of ${config.numServers}`;
@@ -98,6 +104,8 @@ export async function openServerNode(
         : await (environment.simulation?.openStorage(directory) ??
             openLevelStorage(directory, { identity, aliases: marks.map((mark) => identity + mark) }));
     node = await open(disk, await hasRecords(disk));
+    const requireInPlace = (): void => disk.requireInPlace?.();
+    const notes = checkedNoteFiles(noteFiles, requireInPlace);
     const exchanges = directory === undefined ? 0 : countExchanges(notes, directory, disk.incarnation);
     const memberNote = directory === undefined ? undefined : new MemberNote(notes, directory);
     const removalNote = directory === undefined ? undefined : new RemovalNote(notes, directory);
@@ -121,6 +129,7 @@ export async function openServerNode(
       node,
       storage: {
         directory,
+        requireInPlace,
         memberNote,
         removalNote,
         scaleNote,
@@ -162,7 +171,7 @@ function allowPages(snapshot: Value, mark: RevisionsMark): boolean {
   return true;
 }
 
-type OpenStorage = IdentifiedStorage & { readonly interrupted?: string | undefined };
+type OpenStorage = IdentifiedStorage & Partial<Pick<LevelStorage, 'interrupted' | 'requireInPlace'>>;
 
 async function recover(
   storage: OpenStorage,
@@ -173,6 +182,7 @@ async function recover(
   Omit<
     ServerStorage,
     | 'directory'
+    | 'requireInPlace'
     | 'memberNote'
     | 'removalNote'
     | 'scaleNote'

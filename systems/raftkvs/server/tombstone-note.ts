@@ -12,14 +12,16 @@ import type { Deletes } from './tombstones.ts';
 
 export class TombstoneNote {
   private readonly path: string;
+  private readonly requireInPlace: () => void;
   private readonly incarnation: string;
   private readonly logger: Logger;
   private latest: Deletes | undefined = undefined;
   private writing: Promise<void> | undefined = undefined;
   private hasWarned = false;
 
-  constructor(directory: string, incarnation: string, logger: Logger) {
+  constructor(directory: string, requireInPlace: () => void, incarnation: string, logger: Logger) {
     this.path = notePath(directory, 'deletes');
+    this.requireInPlace = requireInPlace;
     this.incarnation = incarnation;
     this.logger = logger;
   }
@@ -51,11 +53,17 @@ export class TombstoneNote {
     for (let written: Deletes | undefined; written !== this.latest;) {
       written = this.latest;
       const json = JSON.stringify(written);
-      await writeFile(`${this.path}.new`, `${this.digestOf(json)}\n${json}\n`, { mode: 0o600 })
-        .then(() => rename(`${this.path}.new`, this.path))
-        .catch((error: unknown) => this.warn(error));
+      await this.replace(`${this.digestOf(json)}\n${json}\n`).catch((error: unknown) => this.warn(error));
     }
     this.writing = undefined;
+  }
+
+  private async replace(text: string): Promise<void> {
+    this.requireInPlace();
+    await writeFile(`${this.path}.new`, text, { mode: 0o600 });
+    // The directory may have been replaced while the call waited for a thread.
+    this.requireInPlace();
+    await rename(`${this.path}.new`, this.path);
   }
 
   private digestOf(json: string): string {

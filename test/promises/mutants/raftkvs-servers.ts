@@ -256,6 +256,15 @@ export const raftkvsServerMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'swapped-directory-gets-notes',
+    promise: 'A server writes none of its files once its directory is out of place.',
+    file: 'systems/raftkvs/server/storage.ts',
+    edit: ['disk.requireInPlace?.()', 'undefined'],
+    caughtBy: [
+      ['systems/raftkvs/data-directory.test.ts', 'gets no note of a new member, and the server stops'],
+    ],
+  },
+  {
     name: 'later-survivor-ignored',
     promise: 'A survivor leaves a recovery to one that was added again.',
     file: 'systems/raftkvs/server/running-server.ts',

@@ -1,4 +1,4 @@
-import { cpSync, existsSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { describe, expect, it, vi } from 'vitest';
 import { makeRecordFromObject, makeTuple, openLevelStorage, toValue } from '../../../runtime/index.ts';
 import type { Storage, Value } from '../../../runtime/index.ts';
@@ -7,7 +7,7 @@ import { restoreBackup } from '../../../systems/raftkvs/index.ts';
 import { notePath } from '../../../systems/raftkvs/server/note-files.ts';
 import { RevisionsMark } from '../../../systems/raftkvs/server/revisions-mark.ts';
 import { useVirtualTime } from '../../virtual-time.ts';
-import { TestCluster, watchedLogger } from './cluster.ts';
+import { freeAddresses, quickSettings, TestCluster, watchedLogger } from './cluster.ts';
 
 useVirtualTime();
 
@@ -107,5 +107,64 @@ describe('a data directory', () => {
       rmSync(note);
     }
     expect(existsSync(directory)).toBe(false);
+  });
+});
+
+describe('a dataDir that takes the place of that of a running server', () => {
+  /** Puts a `dataDir` with an empty directory of server 1 in place, and returns a function that lists all that it has. */
+  function swapDataDir(cluster: TestCluster): () => readonly string[] {
+    const { dataDir } = cluster.config;
+    renameSync(dataDir, `${dataDir}-aside`);
+    mkdirSync(cluster.directoryOf(1), { recursive: true });
+    return () => readdirSync(dataDir, { recursive: true, encoding: 'utf8' });
+  }
+
+  /** Lets the server finish the writes that follow a request. Virtual time waits for the disk. */
+  function quiet(): Promise<void> {
+    return new Promise((resolve) => setTimeout(resolve, 2_000));
+  }
+
+  async function stopDisplaced(cluster: TestCluster): Promise<void> {
+    // This rejects unless a write has noticed the swap already.
+    await cluster.stopServer(1).catch(() => undefined);
+  }
+
+  it('gets no note of a new member, and the server stops', async (context) => {
+    const cluster = await TestCluster.during(context, { servers: 1 });
+    const server = await cluster.leader();
+    const addresses = await freeAddresses();
+    const store = await cluster.connect();
+    await store.put('color', 'blue');
+    await quiet();
+    const contents = swapDataDir(cluster);
+    store.addServer(2, addresses).catch(() => undefined);
+    await expect(server.failed).rejects.toThrow(`${cluster.directoryOf(1)} was removed or replaced`);
+    await stopDisplaced(cluster);
+    expect(contents()).toEqual(['server-1']);
+  });
+
+  it('gets no mark of the applied entries', async (context) => {
+    const cluster = await TestCluster.during(context, { servers: 1 });
+    (await cluster.leader()).localReads();
+    await (await cluster.connect()).put('color', 'blue');
+    await quiet();
+    const contents = swapDataDir(cluster);
+    await stopDisplaced(cluster);
+    expect(contents()).toEqual(['server-1']);
+  });
+
+  it('gets no note of old deletes', async (context) => {
+    const cluster = await TestCluster.during(context, {
+      servers: 1,
+      settings: `${quickSettings}\nhistory: 8MB`,
+    });
+    const server = await cluster.leader();
+    const store = await cluster.connect();
+    for (let count = 0; count < 20; count += 1) await store.put('large', 'x'.repeat(500_000));
+    await quiet();
+    const contents = swapDataDir(cluster);
+    expect(server.keepTombstones().deletes?.through).toBeGreaterThan(1);
+    await stopDisplaced(cluster);
+    expect(contents()).toEqual(['server-1']);
   });
 });
