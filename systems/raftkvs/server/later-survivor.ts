@@ -166,9 +166,17 @@ export class LaterSurvivorGuard implements ElectionHold {
       outsider,
       `waits for server ${outsider} at ${addresses.server(outsider)?.mailboxAddr}, which may have later entries than server ${candidate.id}. ` +
         'Start it with the current configuration file, and with an empty directory if its own is lost. ' +
-        `If it is no member, delete it from addedServers and from .server-${this.parts.id}.members, and restart this server`,
+        this.remedyIfNoMember(candidate),
     );
     return true;
+  }
+
+  /** Only a candidate's description shows whom it has removed, and this server needs its address to ask for that. */
+  private remedyIfNoMember(candidate: Candidate): string {
+    const { id, addresses } = this.parts;
+    return addresses.server(candidate.id) === undefined
+      ? `If it was removed, list server ${candidate.id} under addedServers, so that this server can ask it about that, and restart this server`
+      : `If it is no member, delete it from addedServers and from .server-${id}.members, and restart this server`;
   }
 
   /** Judges by the last news of a server, which may have stopped since. */

@@ -1,7 +1,7 @@
 import { cpSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, vi } from 'vitest';
-import type { ServerAddresses } from '../../../systems/raftkvs/config/config.ts';
+import { describe, expect, it, vi } from 'vitest';
+import type { RaftkvsConfig, ServerAddresses } from '../../../systems/raftkvs/config/config.ts';
 import { useVirtualTime } from '../../virtual-time.ts';
 import { freeAddresses, silentLogger, TestCluster, until, watchedLogger } from './cluster.ts';
 
@@ -105,6 +105,62 @@ it('new servers wait for the others in their file, although it lacks the candida
 
   await cluster.startServer(5, {}, withFifth);
   expect(await colorIn(cluster, withFifth)).toBe('blue');
+});
+
+// The running servers cannot tell these two histories apart, so they must wait in both.
+describe('new servers whose file lacks the only running survivor, which has removed a founder', () => {
+  /** Adds server 4, removes server 3, and stops both. Returns the file that lists server 4. */
+  async function replaceFounder(cluster: TestCluster): Promise<RaftkvsConfig> {
+    const grown = await cluster.grow([4]);
+    const store = await cluster.connect({ clientIds: [] }, grown);
+    await store.put('color', 'red');
+    await cluster.stopServer(3);
+    await store.removeServer(3);
+    await store.close();
+    await cluster.settled();
+    await cluster.stopServer(4);
+    return grown;
+  }
+
+  /** Servers 1 and 2 lose their disks, and get the founders' file. Returns their warning. */
+  async function recoverFromFourth(cluster: TestCluster, grown: RaftkvsConfig): Promise<string> {
+    await cluster.stopServers();
+    for (const id of [1, 2]) cluster.replaceDisk(id);
+    const { logger, warning } = watchedLogger();
+    await cluster.startServer(4, {}, grown);
+    await pause(1_000);
+    for (const id of [1, 2]) await cluster.startServer(id, { logger });
+    await pause(5_000);
+    expect(cluster.statusOf(4).leader).toBeNull();
+    return warning('awaitsSurvivor');
+  }
+
+  it('wait for that founder, and so keep its writes if it was added again', async (context) => {
+    const cluster = await TestCluster.during(context);
+    const grown = await replaceFounder(cluster);
+    await cluster.startServer(3);
+    const store = await cluster.connect({ clientIds: [] });
+    await store.addServer(3, cluster.config.servers.get(3) as ServerAddresses);
+    await until('server 3 votes again', () => cluster.statusOf(3).voters.includes(3));
+    await store.put('color', 'blue');
+    await store.close();
+
+    expect(await recoverFromFourth(cluster, grown)).toContain('waits for server 3');
+    await cluster.startServer(3);
+    expect(await colorIn(cluster, grown)).toBe('blue');
+  });
+
+  it('go on without that founder once their file lists the survivor', async (context) => {
+    const cluster = await TestCluster.during(context);
+    const grown = await replaceFounder(cluster);
+
+    expect(await recoverFromFourth(cluster, grown)).toContain('list server 4 under addedServers');
+    for (const id of [1, 2]) {
+      await cluster.stopServer(id);
+      await cluster.startServer(id, {}, grown);
+    }
+    expect(await colorIn(cluster, grown)).toBe('red');
+  });
 });
 
 it('a copy of the only voter waits for a server that was added again', async (context) => {
