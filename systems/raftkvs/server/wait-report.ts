@@ -56,7 +56,8 @@ export class WaitReport {
       { event: 'removedSurvivor', server },
       `has no leader, because server ${server} has the latest entries, but is no member. ` +
         'If it was removed, stop it, delete the file ANCHOR in its directory, and start it again. That keeps its entries. ' +
-        'If it was still being added, it can never lead: move its directory away, and start it empty',
+        'If it was still being added, it can never lead: move its directory away, and start it empty. That gives up its entries. ' +
+        'If no other server has data, then restart the others too, so that they found an empty cluster',
     );
   }
 

@@ -1,7 +1,9 @@
 import { cpSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
+import { asTuple } from '../../../runtime/index.ts';
 import type { RaftkvsConfig, ServerAddresses } from '../../../systems/raftkvs/config/config.ts';
+import { IncarnationGuard } from '../../../systems/raftkvs/server/incarnation-guard.ts';
 import { useVirtualTime } from '../../virtual-time.ts';
 import { freeAddresses, silentLogger, TestCluster, until, watchedLogger } from './cluster.ts';
 
@@ -248,6 +250,90 @@ it('a removed survivor that no longer stands does so once its anchor is deleted'
   await cluster.startServer(removed);
   await pause(2_000);
   expect(await colorIn(cluster)).toBe('blue');
+});
+
+describe('a survivor that was still being added', () => {
+  /**
+   * Server 3 has only the color. Server 4 gets some later entries, but not the one that adds it. Then all four stop.
+   * Returns the file that lists server 4.
+   */
+  async function interruptAddition(cluster: TestCluster): Promise<RaftkvsConfig> {
+    const store = await cluster.connect({ clientIds: [] });
+    await store.put('color', 'blue');
+    await cluster.settled();
+    const { logLength } = cluster.statusOf(3);
+    await cluster.stopServer(3);
+    // These entries need several messages.
+    for (let count = 0; count < 12; count += 1) await store.put('large', 'x'.repeat(300_000));
+
+    const addresses = await freeAddresses();
+    const grown = { ...cluster.config, servers: new Map(cluster.config.servers).set(4, addresses) };
+    const added = await cluster.startServer(4, {}, grown);
+    const lastWrite = (await cluster.leader()).status().logLength;
+    // Server 4 loses every message that reaches beyond the writes.
+    const network = vi.spyOn(IncarnationGuard.prototype, 'admits').mockImplementation((message) => {
+      const entries = message.get('mentries');
+      if (message.get('mdest') !== 4 || entries === undefined || asTuple(entries).length === 0) return true;
+      return (message.get('mprevLogIndex') as number) + asTuple(entries).length <= lastWrite;
+    });
+    try {
+      store.addServer(4, addresses).catch(() => undefined);
+      await until('server 4 is ahead of server 3', () => added.status().logLength > logLength);
+      expect(added.status().servers).toEqual([1, 2, 3]);
+      await store.close();
+      await cluster.stopServers();
+    } finally {
+      network.mockRestore();
+    }
+    return grown;
+  }
+
+  /** Starts all servers, and empties server 4 when the log asks for that. Returns that warning. */
+  async function recoverAndEmptyFourth(cluster: TestCluster, grown: RaftkvsConfig): Promise<string> {
+    const { logger, warning } = watchedLogger();
+    for (const id of [4, 3, 2, 1]) await cluster.startServer(id, { logger }, grown);
+    const text = await warning('removedSurvivor');
+    expect(text).toMatch(/server 4 has the latest.*still being added.*start it empty/u);
+    expect(cluster.statusOf(3).leader).toBeNull();
+
+    await cluster.stopServer(4);
+    renameSync(cluster.directoryOf(4), `${cluster.directoryOf(4)}-aside`);
+    await cluster.startServer(4, {}, grown);
+    return text;
+  }
+
+  async function addFourthAgain(cluster: TestCluster, grown: RaftkvsConfig): Promise<void> {
+    const store = await cluster.connect({ clientIds: [] }, grown);
+    await store.addServer(4, grown.servers.get(4) as ServerAddresses);
+    await until('server 4 is ready', () => cluster.servers.get(4)?.health().isReady === true);
+  }
+
+  it('is named in the log, and leaves the recovery to another survivor once it is empty', async (context) => {
+    const cluster = await TestCluster.during(context);
+    const grown = await interruptAddition(cluster);
+    for (const id of [1, 2]) cluster.replaceDisk(id);
+
+    await recoverAndEmptyFourth(cluster, grown);
+    expect(await colorIn(cluster, grown)).toBe('blue');
+    await addFourthAgain(cluster, grown);
+  });
+
+  it('gives way to an empty cluster if it was the only one, once the others restart', async (context) => {
+    const cluster = await TestCluster.during(context);
+    const grown = await interruptAddition(cluster);
+    for (const id of [1, 2, 3]) cluster.replaceDisk(id);
+
+    expect(await recoverAndEmptyFourth(cluster, grown)).toContain('restart the others');
+    // They remember that a server had data.
+    await pause(5_000);
+    expect(cluster.statusOf(1).leader).toBeNull();
+    for (const id of [1, 2, 3]) {
+      await cluster.stopServer(id);
+      await cluster.startServer(id, {}, grown);
+    }
+    expect(await colorIn(cluster, grown)).toBeUndefined();
+    await addFourthAgain(cluster, grown);
+  });
 });
 
 it('a removed survivor keeps a candidate that has never heard of it from winning, also after a restart', async (context) => {
