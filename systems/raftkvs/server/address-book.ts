@@ -123,6 +123,14 @@ export class AddressBook {
     return isOverdue === true ? 'silent' : 'unknown';
   }
 
+  /**
+   * True if a server accepts our connection, but does not answer. It may be loading its data, or hang. Or it sends its
+   * answers to another address, as it does once another machine has taken our id.
+   */
+  isMute(id: number): boolean {
+    return this.canReach(id) && this.presenceOf(id) === 'silent';
+  }
+
   close(): void {
     this.inquirer.close();
   }

@@ -18,8 +18,11 @@ const installSnapshotRequest = 'isq';
 const leaving = 'the server is handing over or stopping';
 const learning = 'the server is a learner, and does not vote yet';
 const stalled = 'too few voters answer the leader, and a learner does not count: start the other servers';
+const unanswered =
+  'the server knows no leader, and a member that it connects to does not answer: ' +
+  "another machine may have taken this server's id, or that member is loading or hangs";
 
-type Addresses = Pick<AddressBook, 'descriptionOf' | 'canReach'>;
+type Addresses = Pick<AddressBook, 'descriptionOf' | 'canReach' | 'isMute'>;
 
 /** Judges whether a server can serve and, on a leader, how its followers are doing. */
 export class Health {
@@ -116,7 +119,10 @@ export class Health {
     if (!serversOf(members.value).has(this.id)) return 'the server is not a member of its cluster';
     if (this.isStalled || this.followsStalledLeader()) return stalled;
     // A leader without a majority steps down, and a follower forgets a silent leader.
-    return leader.value === nil ? 'the server knows no leader: a majority may be down' : undefined;
+    if (leader.value !== nil) return undefined;
+    const others = [...serversOf(members.value).keys()].filter((id) => id !== this.id);
+    const isUnanswered = others.some((id) => this.addresses.isMute(id));
+    return isUnanswered ? unanswered : 'the server knows no leader: a majority may be down';
   }
 
   private failedCondition(): string | undefined {

@@ -158,7 +158,6 @@ export class Server implements RunningServer {
     this.serverMetrics = newServerMetrics(this, node);
     this.requestTimes = new RequestTimes(this.serverMetrics, environment.clock);
     this.log = new ServerLog(logger, storage);
-    this.waitReport = new WaitReport(logger, config);
     this.contacts = new Contacts(config, storage);
     const circumstances = { ...this.contacts.circumstances, isVouchedFor };
     const hadCluster = new FormerCluster(circumstances);
@@ -181,6 +180,7 @@ export class Server implements RunningServer {
       onSent: (message) => this.requestTimes.sent(message),
       describe: () => this.description(),
     });
+    this.waitReport = new WaitReport(logger, config, this.network.addresses);
     const compaction = new CompactionPolicy(
       config.snapshotEntries ?? defaultSnapshotEntries,
       staggered(budget, id),

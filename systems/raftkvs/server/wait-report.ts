@@ -1,6 +1,7 @@
 import type { TlaFunctionLike } from 'mpcal-ts/runtime';
 import type { Logger } from '../../shared/log.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
+import type { AddressBook } from './address-book.ts';
 
 const secondsBetweenReminders = 60;
 
@@ -8,15 +9,17 @@ const secondsBetweenReminders = 60;
 export class WaitReport {
   private readonly logger: Logger;
   private readonly config: RaftkvsConfig;
+  private readonly addresses: Pick<AddressBook, 'isMute'>;
   /** The servers that were heard since the last leader, each with true if it is a learner. */
   private readonly heard = new Map<number, boolean>();
   private seconds = 0;
   private isWaiting = true;
   private reported = '';
 
-  constructor(logger: Logger, config: RaftkvsConfig) {
+  constructor(logger: Logger, config: RaftkvsConfig, addresses: Pick<AddressBook, 'isMute'>) {
     this.logger = logger;
     this.config = config;
+    this.addresses = addresses;
   }
 
   message(message: TlaFunctionLike): void {
@@ -47,8 +50,12 @@ export class WaitReport {
     const silent = [...others.keys()].filter((id) => !this.heard.has(id));
     if (silent.length === 0) return;
     const names = silent.map((id) => `server ${id} at ${others.get(id)}`).join(', ');
-    const text = `has no leader, and hears nothing from ${names}. ${this.remedy(silent, needsAll)}`;
-    this.report({ event: 'waiting', silent }, text);
+    const mute = silent.filter((id) => this.addresses.isMute(id));
+    const down = silent.filter((id) => !mute.includes(id));
+    const sentences = [`has no leader, and hears nothing from ${names}`];
+    if (mute.length > 0) sentences.push(remedyForMute(mute));
+    if (down.length > 0) sentences.push(this.remedy(down, needsAll));
+    this.report({ event: 'waiting', silent }, sentences.join('. '));
   }
 
   private reportRemoved(server: number): void {
@@ -77,4 +84,14 @@ export class WaitReport {
       ? `${start}. If a server is not a member, delete it from addedServers and restart the others`
       : start;
   }
+}
+
+/** The servers run, so starting them is no remedy. */
+function remedyForMute(servers: readonly number[]): string {
+  const names = servers.map((id) => `server ${id}`).join(' and ');
+  return (
+    `It can connect to ${names}, so the answers may go to another address. ` +
+    "If another machine has taken this server's id, stop this one, and disable its service. " +
+    "Otherwise check this server's address in the others' configuration files, and whether they are still loading or hang"
+  );
 }

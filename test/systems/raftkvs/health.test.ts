@@ -35,6 +35,7 @@ function healthOf({
   const health = new Health(id, variables as ServerVariables, storage as unknown as ServerStorage, {
     descriptionOf: () => undefined,
     canReach: () => true,
+    isMute: () => false,
   });
   health.observe(messageOf({ msource: sender, mcommitIndex: 7 + lag }));
   if (getsSnapshot) health.observe(messageOf({ msource: sender, mtype: 'isq' }));
@@ -96,7 +97,7 @@ describe('the log of a server that cannot serve', () => {
   it('names the silent servers once, and says whether a majority is enough', () => {
     const textAfter = (mlearner: string): string => {
       const { logger, text } = recordingLogger();
-      const report = new WaitReport(logger, stubConfig(3));
+      const report = new WaitReport(logger, stubConfig(3), { isMute: () => false });
       report.message(messageOf({ msource: 2, mterm: 1, mlearner }));
       for (let second = 0; second < 9; second += 1)
         report.wait(new Map<number, string>().set(2, 'b').set(3, 'c'), false, undefined);

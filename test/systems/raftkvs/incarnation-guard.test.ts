@@ -9,7 +9,7 @@ import type { IncarnationGuardParts } from '../../../systems/raftkvs/server/inca
 import { contradictsCommitted } from '../../../systems/raftkvs/server/lost-entries.ts';
 import { startRelay } from '../../runtime/postgres/relay.ts';
 import { useVirtualTime } from '../../virtual-time.ts';
-import { freeAddresses, silentLogger, TestCluster, until } from './cluster.ts';
+import { freeAddresses, silentLogger, TestCluster, until, watchedLogger } from './cluster.ts';
 
 useVirtualTime();
 
@@ -338,6 +338,39 @@ it('a removed server makes no majority in place of the one that has taken its id
   await Promise.all([cluster.stopServer(2), cluster.stopServer(3)]);
   await cluster.startServer(2);
   await expect(store.put('color', 'blue')).rejects.toMatchObject({ code: 'RAFTKVS_NO_ANSWER' });
+});
+
+it('a replaced machine whose successor has another address names that cause, while the others run', async (context) => {
+  const cluster = await TestCluster.during(context);
+  const addresses = await freeAddresses();
+  const config = { ...inOtherFolder(cluster), servers: new Map(cluster.config.servers).set(2, addresses) };
+  const store = await cluster.connect({ clientIds: [] }, config);
+  await cluster.stopServer(2);
+  await store.removeServer(2);
+  await cluster.startServer(2, {}, config);
+  await store.addServer(2, addresses);
+  await cluster.settled();
+  await cluster.stopServer(2);
+  // The others no longer try the former address once their files are current.
+  for (const id of [1, 3]) {
+    await cluster.stopServer(id);
+    await cluster.startServer(id, {}, { ...cluster.config, servers: config.servers });
+  }
+
+  const { logger, warning } = watchedLogger();
+  const former = await cluster.startServer(2, { logger });
+  await pause(6_000);
+  expect(await warning('waiting')).toMatch(/connect to server 1 and server 3.*taken this server's id, stop/u);
+  expect(await warning('waiting')).not.toContain('Start a majority');
+  expect(former.health()).toMatchObject({
+    isReady: false,
+    cause: expect.stringContaining('another machine'),
+  });
+
+  for (const id of [1, 3]) await cluster.stopServer(id);
+  await pause(6_000);
+  expect(await warning('waiting')).toMatch(/server 3 at \S+ Start a majority of the voters$/u);
+  expect(former.health().cause).toContain('a majority may be down');
 });
 
 it('a server that has won a recovery counts, although another directory was accepted for it', async (context) => {
