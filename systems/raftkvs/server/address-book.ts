@@ -28,7 +28,6 @@ export class AddressBook {
   /** The addresses of the servers on which the file and the membership disagree. */
   private disputed: ReadonlySet<string> = new Set();
   private askedServers: readonly number[] = [];
-  private doubtedServers: readonly number[] = [];
   private readonly listeners: (() => void)[] = [];
 
   /** `cluster` returns the name of this server's cluster, which is empty at first. */
@@ -88,12 +87,6 @@ export class AddressBook {
     this.watch();
   }
 
-  /** Keeps asking these servers too, instead of those of the last call. */
-  askDoubted(ids: Iterable<number>): void {
-    this.doubtedServers = [...ids];
-    this.watch();
-  }
-
   /** Calls `listener` after each description, and after each round of inquiries. */
   onNews(listener: () => void): void {
     this.listeners.push(listener);
@@ -149,8 +142,7 @@ export class AddressBook {
   }
 
   private watch(): void {
-    const ids = this.askedServers.concat(this.doubtedServers);
-    const asked = ids.flatMap((id) => this.server(id)?.mailboxAddr ?? []);
+    const asked = this.askedServers.flatMap((id) => this.server(id)?.mailboxAddr ?? []);
     this.inquirer.watch(new Set([...this.disputed, ...asked]));
   }
 

@@ -59,17 +59,22 @@ export interface IncarnationGuardParts {
   readonly id: number;
   readonly storage: ServerStorage;
   readonly variables: Pick<ServerVariables, 'members' | 'commitIndex' | 'log'>;
-  readonly addresses: Pick<AddressBook, 'askDoubted' | 'descriptionOf' | 'presenceOf' | 'onNews'>;
+  readonly addresses: Pick<AddressBook, 'descriptionOf' | 'presenceOf' | 'onNews'>;
   readonly logger: Logger;
+  /** Called when `doubtedNonMembers` has changed. */
+  readonly onDoubtsChanged: () => void;
   /** Stops the server. */
   readonly refuse: (message: string) => void;
 }
 
 /** Checks the directory of a running server, and those of its peers. */
 export class IncarnationGuard {
+  /**
+   * The senders that have announced another directory than the accepted one, and are no members as far as we know. The
+   * server must ask them for their descriptions, as it asks all members.
+   */
+  readonly doubtedNonMembers = new Set<number>();
   private readonly parts: IncarnationGuardParts;
-  /** The servers that have announced another directory than the accepted one. They may be no members as far as we know. */
-  private readonly doubted = new Set<number>();
   /** The reports about the directories of peers that have been logged. */
   private readonly reported = new Set<string>();
 
@@ -81,13 +86,11 @@ export class IncarnationGuard {
 
   /** Call whenever the membership or the commit index has changed. */
   observe(): void {
-    const { storage, variables, addresses } = this.parts;
+    const { storage, variables, onDoubtsChanged } = this.parts;
     storage.acceptances.observe(variables.members.value, variables.commitIndex.value as number);
-    for (const id of this.doubted) {
-      if (serversOf(variables.members.value).has(id)) continue;
-      this.doubted.delete(id);
-      addresses.askDoubted(this.doubted);
-    }
+    if (this.doubtedNonMembers.size === 0) return;
+    this.doubtedNonMembers.clear();
+    onDoubtsChanged();
   }
 
   /** False if a message must not reach the archetypes. Stops the server if the message shows that it is replaced. */
@@ -188,7 +191,7 @@ export class IncarnationGuard {
   private hasEntry(message: TlaFunctionLike, directory: string, accepted: Acceptance): boolean {
     const { addresses } = this.parts;
     const sender = message.get('msource') as number;
-    if (!this.doubted.has(sender)) addresses.askDoubted(this.doubted.add(sender));
+    this.doubt(sender);
     const description = addresses.descriptionOf(sender);
     if (description === undefined || directoryOf(description.incarnation) !== directory) {
       if (this.isLeaderToResist(message)) this.reportUnknownLeader(sender, directory);
@@ -200,6 +203,13 @@ export class IncarnationGuard {
     if (acceptanceIndex === accepted.index || (acceptanceIndex > accepted.index && mayBeLater)) return true;
     this.report(message, directory, accepted);
     return false;
+  }
+
+  private doubt(sender: number): void {
+    const { variables, onDoubtsChanged } = this.parts;
+    if (serversOf(variables.members.value).has(sender) || this.doubtedNonMembers.has(sender)) return;
+    this.doubtedNonMembers.add(sender);
+    onDoubtsChanged();
   }
 
   /** The description usually comes at once. But it never does if the leader has moved, and this server has missed that. */

@@ -7,14 +7,14 @@
  * candidate while an outsider has a later log, or might have one and has not answered. An objection only drops messages
  * or delays a timer, which Raft tolerates. An ordinary election needs no learner, so it never waits for an objection.
  */
-import { asFunction, fieldOf } from 'mpcal-ts/runtime';
+import { asFunction } from 'mpcal-ts/runtime';
 import type { TlaFunctionLike } from 'mpcal-ts/runtime';
 import type { Logger } from '../../shared/log.ts';
-import { endOfCandidate, endOfLog, isLater } from '../protocol/log-ends.ts';
+import { endOfCandidate, isLater } from '../protocol/log-ends.ts';
 import type { LogEnd } from '../protocol/log-ends.ts';
-import { everybody, removedIn } from '../protocol/members.ts';
 import type { ServerVariables } from '../protocol/server-variables.ts';
 import type { AddressBook } from './address-book.ts';
+import { candidacyOf } from './candidacy.ts';
 import type { ElectionHold } from './election-timer.ts';
 import type { Removals } from './removal-note.ts';
 import type { ServerStorage } from './storage.ts';
@@ -79,24 +79,6 @@ export class LaterSurvivorGuard implements ElectionHold {
     this.parts.addresses.onNews(listener);
   }
 
-  /** The server with the latest log, if it is retired and so holds up a recovery. Undefined while a server is silent. */
-  removedSurvivor(): number | undefined {
-    const { id: self, contacts, addresses } = this.parts;
-    const { cluster, end, electorate } = this.ownCandidacy();
-    if (electorate.some((id) => id !== self && addresses.presenceOf(id) !== 'answers')) return undefined;
-    const descriptions = contacts
-      .flatMap((id) => addresses.descriptionOf(id) ?? [])
-      .filter((description) => cluster === '' || description.cluster === cluster);
-    let latest = end;
-    let found: number | undefined = undefined;
-    for (const description of descriptions) {
-      if (description.logEnd === undefined || !isLater(description.logEnd, latest)) continue;
-      latest = description.logEnd;
-      found = description.isRetired === true ? description.id : undefined;
-    }
-    return found;
-  }
-
   private get isLearner(): boolean {
     return this.parts.storage.isLearner.value === true;
   }
@@ -113,15 +95,8 @@ export class LaterSurvivorGuard implements ElectionHold {
   }
 
   private ownCandidacy(): Candidate {
-    const { id, contacts, storage, variables } = this.parts;
-    const members = variables.members.value;
-    return {
-      id,
-      cluster: storage.cluster.value as string,
-      end: endOfLog(variables.log.value),
-      electorate: everybody(members, contacts),
-      membership: { index: fieldOf(members, 'index') as number, removed: removedIn(members) },
-    };
+    const { id, cluster, logEnd, electorate, index, removed } = candidacyOf(this.parts);
+    return { id, cluster, end: logEnd, electorate, membership: { index, removed } };
   }
 
   private describedCandidate(id: number, log: NamedLog): Candidate {

@@ -11,7 +11,7 @@ import { constantsOf } from '../protocol/constants.ts';
 import type { Description } from '../protocol/descriptions.ts';
 import type { Interpose } from '../protocol/interpose.ts';
 import { linkOptions } from '../protocol/links.ts';
-import { everybody, serversOf, votersOf } from '../protocol/members.ts';
+import { serversOf, votersOf } from '../protocol/members.ts';
 import { loggedLevel } from '../protocol/peer-versions.ts';
 import { commandsByType } from '../protocol/request-kinds.ts';
 import {
@@ -26,6 +26,7 @@ import {
 import type { HistoryExtent, ServerVariables } from '../protocol/server-variables.ts';
 import { BackupSource } from './backup-source.ts';
 import { BulkTimer } from './bulk-timer.ts';
+import { candidacyOf } from './candidacy.ts';
 import { CompactionPolicy, staggered } from './compaction-policy.ts';
 import { Contacts } from './contacts.ts';
 import { FoundingTimer } from './founding-timer.ts';
@@ -42,6 +43,7 @@ import type { MemoryBudget } from './memory.ts';
 import { newServerMetrics } from './metrics.ts';
 import type { ServerMetrics } from './metrics.ts';
 import { ServerNetwork } from './network.ts';
+import { findNonMemberSurvivor } from './non-member-survivor.ts';
 import { runArchetypes } from './parameters.ts';
 import { Quota } from './quota.ts';
 import { reportRecovery } from './recovery-report.ts';
@@ -198,6 +200,7 @@ export class Server implements RunningServer {
     });
     this.incarnationGuard = new IncarnationGuard({
       ...guarded,
+      onDoubtsChanged: () => this.askPeers(),
       refuse: (message) => this.refuse('outdatedDirectory', message),
     });
     if (storage.directory !== undefined && environment.simulation === undefined)
@@ -526,23 +529,27 @@ export class Server implements RunningServer {
     this.compaction.observeUsage(this.quota.lastMeasuredBytes);
     if (this.quota.wasFull) this.reportUsage();
     else this.followUsage();
-    const others = this.network.addresses.locate(
-      everybody(members, this.contacts.ids).filter((id) => id !== this.id),
-    );
+    const candidacy = candidacyOf(this.described);
+    const others = this.network.addresses.locate(candidacy.electorate.filter((id) => id !== this.id));
     for (const { id, mailboxAddr } of others)
       if (this.config.servers.get(id)?.mailboxAddr !== mailboxAddr) this.log.unlisted(id, mailboxAddr);
     if (this.variables.leader.value !== nil || !serversOf(members).has(this.id)) return this.waitReport.end();
     const addresses = new Map(others.map(({ id, mailboxAddr }) => [id, mailboxAddr]));
-    this.waitReport.wait(addresses, isLearner, this.survivorGuard.removedSurvivor());
+    const survivor = findNonMemberSurvivor(candidacy, this.contacts.ids, this.network.addresses);
+    this.waitReport.wait(addresses, isLearner, survivor);
   }
 
   /**
-   * A follower's health depends on its leader's description, and the guards read those of the other members. A server
-   * that may take part in a recovery also needs those of its other contacts.
+   * A follower's health depends on its leader's description, and the guards read those of the other members, and of
+   * doubted senders. A server that may take part in a recovery also needs those of its other contacts.
    */
   private askPeers(): void {
     const mayRecover = this.parts.storage.isLearner.value === true || this.variables.leader.value === nil;
-    const ids = [...serversOf(this.variables.members.value).keys(), ...(mayRecover ? this.contacts.ids : [])];
+    const ids = [
+      ...serversOf(this.variables.members.value).keys(),
+      ...this.incarnationGuard.doubtedNonMembers,
+      ...(mayRecover ? this.contacts.ids : []),
+    ];
     this.network.askServers(ids.filter((id) => id !== this.id));
   }
 

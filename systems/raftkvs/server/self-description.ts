@@ -1,17 +1,17 @@
 /** What a server tells clients and other servers about itself. protocol/descriptions.ts explains the fields. */
-import { asSet, fieldOf } from 'mpcal-ts/runtime';
+import { asSet } from 'mpcal-ts/runtime';
 import { model } from '../../../generated/raftkvs/raftkvs.ts';
 import { packageVersion } from '../../shared/version.ts';
 import { shippedSpec } from '../module/compiled-spec.ts';
 import type { CompiledSpec } from '../module/compiled-spec.ts';
 import type { Description } from '../protocol/descriptions.ts';
-import { endOfLog } from '../protocol/log-ends.ts';
-import { everybody, removedIn, serversOf } from '../protocol/members.ts';
+import { serversOf } from '../protocol/members.ts';
 import { shippedName } from '../protocol/rules-names.ts';
 import { nil, revisionOf } from '../protocol/server-variables.ts';
 import type { ServerVariables } from '../protocol/server-variables.ts';
 import { acceptanceOf, bindingAcceptances } from './acceptances.ts';
 import type { AddressBook } from './address-book.ts';
+import { candidacyOf } from './candidacy.ts';
 import type { Health } from './health.ts';
 import type { Rules } from './rules-guard.ts';
 import type { ServerStatus } from './status.ts';
@@ -32,20 +32,15 @@ export interface DescribedParts {
 }
 
 export function describeServer(parts: DescribedParts, etcdUrl: string | undefined): Description {
-  const { id, contacts, storage, variables, addresses, health } = parts;
+  const { id, storage, variables, addresses, health } = parts;
   const members = variables.members.value;
   const progress = progressOf(parts);
   return {
-    id,
+    ...candidacyOf(parts),
     incarnation: storage.incarnation,
-    cluster: storage.cluster.value as string,
     hasLeader: variables.leader.value !== nil,
-    index: fieldOf(members, 'index') as number,
     acceptanceIndex: storage.isLearner.value === true ? undefined : acceptanceOf(members, id).index,
     members: addresses.locate([...serversOf(members).keys()]),
-    removed: removedIn(members),
-    electorate: everybody(members, contacts),
-    logEnd: endOfLog(variables.log.value),
     isRetired: isRetired(parts),
     accepted: bindingAcceptances(members, storage.acceptances.index),
     etcdUrl,

@@ -38,15 +38,15 @@ export class WaitReport {
   /**
    * Call every second otherwise.
    * @param others The addresses of all other servers that may have data.
-   * @param removedSurvivor The server with the latest log, if it is no member and never stands for election.
+   * @param nonMemberSurvivor The server with the latest log, if it is no member and never stands for election.
    */
-  wait(others: ReadonlyMap<number, string>, isLearner: boolean, removedSurvivor: number | undefined): void {
+  wait(others: ReadonlyMap<number, string>, isLearner: boolean, nonMemberSurvivor: number | undefined): void {
     const { timeout, timeoutOffset } = this.config.leaderElection;
     this.isWaiting = true;
     this.seconds += 1;
     if (1_000 * (this.seconds - 2) < timeout + timeoutOffset) return;
     const needsAll = isLearner || [...this.heard.values()].includes(true);
-    if (needsAll && removedSurvivor !== undefined) return this.reportRemoved(removedSurvivor);
+    if (needsAll && nonMemberSurvivor !== undefined) return this.reportNonMember(nonMemberSurvivor);
     const silent = [...others.keys()].filter((id) => !this.heard.has(id));
     if (silent.length === 0) return;
     const names = silent.map((id) => `server ${id} at ${others.get(id)}`).join(', ');
@@ -58,9 +58,9 @@ export class WaitReport {
     this.report({ event: 'waiting', silent }, sentences.join('. '));
   }
 
-  private reportRemoved(server: number): void {
+  private reportNonMember(server: number): void {
     this.report(
-      { event: 'removedSurvivor', server },
+      { event: 'nonMemberSurvivor', server },
       `has no leader, because server ${server} has the latest entries, but is no member. ` +
         'If it was removed, stop it, delete the file ANCHOR in its directory, and start it again. That keeps its entries. ' +
         'If it was still being added, it can never lead: move its directory away, and start it empty. That gives up its entries. ' +

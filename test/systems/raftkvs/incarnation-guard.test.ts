@@ -401,6 +401,7 @@ describe('if the directory "new" was accepted for server 2 at index 5, server 1'
       described = {} as object,
       logger = silentLogger(),
       servers = ['', '', ''],
+      onDoubtsChanged = vi.fn(),
     } = {},
   ): boolean {
     const none = { name: '', index: 0 };
@@ -418,11 +419,11 @@ describe('if the directory "new" was accepted for server 2 at index 5, server 1'
       },
       variables: { members: { value: members }, commitIndex: { value: commitIndex } },
       addresses: {
-        askDoubted: vi.fn(),
         onNews: vi.fn(),
         descriptionOf: () => ({ incarnation: 'old', acceptanceIndex: 0, ...described }),
       },
       logger,
+      onDoubtsChanged,
     };
     const guard = new IncarnationGuard(parts as unknown as IncarnationGuardParts);
     return guard.admits(asFunction(toValue({ mterm: 1, msource: 2, ...message })), features);
@@ -440,6 +441,15 @@ describe('if the directory "new" was accepted for server 2 at index 5, server 1'
       expect([takes(message, { commitIndex: 4 }), takes(message)]).toEqual([false, true]);
     },
   );
+
+  it.each([
+    { servers: ['', '', ''], calls: 0 },
+    { servers: ['', 'removed', '', ''], calls: 1 },
+  ])('has such a sender asked, unless it is asked as a member of $servers', ({ servers, calls }) => {
+    const onDoubtsChanged = vi.fn();
+    takes({ mtype: 'apq' }, { servers, onDoubtsChanged });
+    expect(onDoubtsChanged).toHaveBeenCalledTimes(calls);
+  });
 
   it('follows no such leader', () => {
     expect([takes({ mtype: 'apq' }), takes({ mtype: 'isq' })]).toEqual([false, false]);

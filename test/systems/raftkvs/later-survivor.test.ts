@@ -241,7 +241,7 @@ it('a removed survivor that no longer stands does so once its anchor is deleted'
   const { logger, warning } = watchedLogger();
   await cluster.startServer(removed);
   for (const id of others) await cluster.startServer(id, { logger });
-  expect(await warning('removedSurvivor')).toMatch(
+  expect(await warning('nonMemberSurvivor')).toMatch(
     new RegExp(`server ${removed} has the latest.*ANCHOR`, 'u'),
   );
 
@@ -292,7 +292,7 @@ describe('a survivor that was still being added', () => {
   async function recoverAndEmptyFourth(cluster: TestCluster, grown: RaftkvsConfig): Promise<string> {
     const { logger, warning } = watchedLogger();
     for (const id of [4, 3, 2, 1]) await cluster.startServer(id, { logger }, grown);
-    const text = await warning('removedSurvivor');
+    const text = await warning('nonMemberSurvivor');
     expect(text).toMatch(/server 4 has the latest.*still being added.*start it empty/u);
     expect(cluster.statusOf(3).leader).toBeNull();
 
@@ -375,7 +375,7 @@ it('a removed server that still runs is not called a survivor while the members 
   await cluster.startServer(2, { logger: Object.assign(silentLogger(), { warn }) });
   await pause(6_000);
   expect(warn).toHaveBeenCalledWith({ event: 'waiting', silent: [1, 3] }, expect.any(String));
-  expect(warn).not.toHaveBeenCalledWith({ event: 'removedSurvivor', server: 4 }, expect.any(String));
+  expect(warn).not.toHaveBeenCalledWith({ event: 'nonMemberSurvivor', server: 4 }, expect.any(String));
 });
 
 it('a recovery does not wait for a removed server that runs, but cannot answer', async (context) => {

@@ -26,7 +26,7 @@ class History {
   /** The steps so far, for the message of a failure. */
   readonly steps: string[] = [];
   /** The servers for which a log has asked the operator to delete `ANCHOR`. */
-  readonly removedSurvivors = new Set<number>();
+  readonly nonMemberSurvivors = new Set<number>();
   private readonly random: () => number;
   private readonly operator: SimulatedNode<RaftkvsClient>;
   private writes = 0;
@@ -34,7 +34,7 @@ class History {
   constructor(world: World, random: () => number) {
     const logger = Object.assign(silentLogger(), {
       warn: ({ event, server }: { event: string; server: number }) => {
-        if (event === 'removedSurvivor') this.removedSurvivors.add(server);
+        if (event === 'nonMemberSurvivor') this.nonMemberSurvivors.add(server);
       },
     });
     const ids = idsFrom(1, founders);
@@ -153,7 +153,7 @@ async function recoverAfterChanges(world: World, random: () => number): Promise<
   for (const id of late) site.server(id).restart();
 
   await world.sleep(8_000);
-  for (const id of history.removedSurvivors) {
+  for (const id of history.nonMemberSurvivors) {
     steps.push(`unanchor ${id}`);
     site.unanchor(id);
     await site.server(id).crash({ milliseconds: 100 });
