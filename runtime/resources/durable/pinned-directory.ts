@@ -89,6 +89,7 @@ function hasTwin(own: number): boolean {
   });
 }
 
+// cspell:ignore fdinfo
 function flagsOf(descriptor: number): string | undefined {
   return /^flags:\s*(\d+)$/mu.exec(readFileSync(`/proc/self/fdinfo/${descriptor}`, 'utf8'))?.[1];
 }

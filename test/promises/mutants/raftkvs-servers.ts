@@ -314,6 +314,30 @@ export const raftkvsServerMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'half-added-survivor-unnamed',
+    promise: 'The log names a survivor that holds a recovery up because it was still being added.',
+    file: 'systems/raftkvs/server/non-member-survivor.ts',
+    edit: ['description.isRetired === true', 'description.removed?.includes(description.id) === true'],
+    caughtBy: [
+      [
+        'systems/raftkvs/later-survivor.test.ts',
+        'is named in the log, and leaves the recovery to another survivor once it is empty',
+      ],
+    ],
+  },
+  {
+    name: 'replaced-machine-misled',
+    promise: 'A replaced machine says that another may have its id.',
+    file: 'systems/raftkvs/server/address-book.ts',
+    edit: ["this.canReach(id) && this.presenceOf(id) === 'silent'", 'false'],
+    caughtBy: [
+      [
+        'systems/raftkvs/incarnation-guard.test.ts',
+        'a replaced machine whose successor has another address names that cause, while the others run',
+      ],
+    ],
+  },
+  {
     name: 'retired-leader-awaited',
     promise: 'A removed survivor that has passed its writes on does not hold the next election up.',
     file: 'systems/raftkvs/server/later-survivor.ts',
