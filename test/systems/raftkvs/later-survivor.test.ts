@@ -292,8 +292,8 @@ describe('a survivor that was still being added', () => {
   async function recoverAndEmptyFourth(cluster: TestCluster, grown: RaftkvsConfig): Promise<string> {
     const { logger, warning } = watchedLogger();
     for (const id of [4, 3, 2, 1]) await cluster.startServer(id, { logger }, grown);
-    const text = await warning('nonMemberSurvivor');
-    expect(text).toMatch(/server 4 has the latest.*still being added.*start it empty/u);
+    const text = warning('nonMemberSurvivor');
+    await expect(text).resolves.toMatch(/server 4 has the latest.*still being added.*start it empty/u);
     expect(cluster.statusOf(3).leader).toBeNull();
 
     await cluster.stopServer(4);
