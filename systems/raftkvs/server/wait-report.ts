@@ -1,6 +1,7 @@
 import type { TlaFunctionLike } from 'mpcal-ts/runtime';
 import type { Logger } from '../../shared/log.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
+import type { AddressBook } from './address-book.ts';
 
 const secondsBetweenReminders = 60;
 
@@ -8,15 +9,17 @@ const secondsBetweenReminders = 60;
 export class WaitReport {
   private readonly logger: Logger;
   private readonly config: RaftkvsConfig;
+  private readonly addresses: Pick<AddressBook, 'isMute'>;
   /** The servers that were heard since the last leader, each with true if it is a learner. */
   private readonly heard = new Map<number, boolean>();
   private seconds = 0;
   private isWaiting = true;
   private reported = '';
 
-  constructor(logger: Logger, config: RaftkvsConfig) {
+  constructor(logger: Logger, config: RaftkvsConfig, addresses: Pick<AddressBook, 'isMute'>) {
     this.logger = logger;
     this.config = config;
+    this.addresses = addresses;
   }
 
   message(message: TlaFunctionLike): void {
@@ -35,28 +38,33 @@ export class WaitReport {
   /**
    * Call every second otherwise.
    * @param others The addresses of all other servers that may have data.
-   * @param removedSurvivor The server with the latest log, if it is no member and never stands for election.
+   * @param nonMemberSurvivor The server with the latest log, if it is no member and never stands for election.
    */
-  wait(others: ReadonlyMap<number, string>, isLearner: boolean, removedSurvivor: number | undefined): void {
+  wait(others: ReadonlyMap<number, string>, isLearner: boolean, nonMemberSurvivor: number | undefined): void {
     const { timeout, timeoutOffset } = this.config.leaderElection;
     this.isWaiting = true;
     this.seconds += 1;
     if (1_000 * (this.seconds - 2) < timeout + timeoutOffset) return;
     const needsAll = isLearner || [...this.heard.values()].includes(true);
-    if (needsAll && removedSurvivor !== undefined) return this.reportRemoved(removedSurvivor);
+    if (needsAll && nonMemberSurvivor !== undefined) return this.reportNonMember(nonMemberSurvivor);
     const silent = [...others.keys()].filter((id) => !this.heard.has(id));
     if (silent.length === 0) return;
     const names = silent.map((id) => `server ${id} at ${others.get(id)}`).join(', ');
-    const text = `has no leader, and hears nothing from ${names}. ${this.remedy(silent, needsAll)}`;
-    this.report({ event: 'waiting', silent }, text);
+    const mute = silent.filter((id) => this.addresses.isMute(id));
+    const down = silent.filter((id) => !mute.includes(id));
+    const sentences = [`has no leader, and hears nothing from ${names}`];
+    if (mute.length > 0) sentences.push(remedyForMute(mute));
+    if (down.length > 0) sentences.push(this.remedy(down, needsAll));
+    this.report({ event: 'waiting', silent }, sentences.join('. '));
   }
 
-  private reportRemoved(server: number): void {
+  private reportNonMember(server: number): void {
     this.report(
-      { event: 'removedSurvivor', server },
+      { event: 'nonMemberSurvivor', server },
       `has no leader, because server ${server} has the latest entries, but is no member. ` +
         'If it was removed, stop it, delete the file ANCHOR in its directory, and start it again. That keeps its entries. ' +
-        'If it was still being added, it can never lead: move its directory away, and start it empty',
+        'If it was still being added, it can never lead: move its directory away, and start it empty. That gives up its entries. ' +
+        'If no other server has data, then restart the others too, so that they found an empty cluster',
     );
   }
 
@@ -76,4 +84,14 @@ export class WaitReport {
       ? `${start}. If a server is not a member, delete it from addedServers and restart the others`
       : start;
   }
+}
+
+/** The servers run, so starting them is no remedy. */
+function remedyForMute(servers: readonly number[]): string {
+  const names = servers.map((id) => `server ${id}`).join(' and ');
+  return (
+    `It can connect to ${names}, so the answers may go to another address. ` +
+    "If another machine has taken this server's id, stop this one, and disable its service. " +
+    "Otherwise check this server's address in the others' configuration files, and whether they are still loading or hang"
+  );
 }

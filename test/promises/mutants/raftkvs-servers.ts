@@ -256,6 +256,15 @@ export const raftkvsServerMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'swapped-directory-gets-notes',
+    promise: 'A server writes none of its files once its directory is out of place.',
+    file: 'systems/raftkvs/server/storage.ts',
+    edit: ['disk.requireInPlace?.()', 'undefined'],
+    caughtBy: [
+      ['systems/raftkvs/data-directory.test.ts', 'gets no note of a new member, and the server stops'],
+    ],
+  },
+  {
     name: 'later-survivor-ignored',
     promise: 'A survivor leaves a recovery to one that was added again.',
     file: 'systems/raftkvs/server/running-server.ts',
@@ -301,6 +310,30 @@ export const raftkvsServerMutants: readonly CodeMutant[] = [
       [
         'systems/raftkvs/later-survivor.test.ts',
         'new servers wait for the others in their file, although it lacks the candidate',
+      ],
+    ],
+  },
+  {
+    name: 'half-added-survivor-unnamed',
+    promise: 'The log names a survivor that holds a recovery up because it was still being added.',
+    file: 'systems/raftkvs/server/non-member-survivor.ts',
+    edit: ['description.isRetired === true', 'description.removed?.includes(description.id) === true'],
+    caughtBy: [
+      [
+        'systems/raftkvs/later-survivor.test.ts',
+        'is named in the log, and leaves the recovery to another survivor once it is empty',
+      ],
+    ],
+  },
+  {
+    name: 'replaced-machine-misled',
+    promise: 'A replaced machine says that another may have its id.',
+    file: 'systems/raftkvs/server/address-book.ts',
+    edit: ["this.canReach(id) && this.presenceOf(id) === 'silent'", 'false'],
+    caughtBy: [
+      [
+        'systems/raftkvs/incarnation-guard.test.ts',
+        'a replaced machine whose successor has another address names that cause, while the others run',
       ],
     ],
   },

@@ -9,7 +9,7 @@ import type { IncarnationGuardParts } from '../../../systems/raftkvs/server/inca
 import { contradictsCommitted } from '../../../systems/raftkvs/server/lost-entries.ts';
 import { startRelay } from '../../runtime/postgres/relay.ts';
 import { useVirtualTime } from '../../virtual-time.ts';
-import { freeAddresses, silentLogger, TestCluster, until } from './cluster.ts';
+import { freeAddresses, silentLogger, TestCluster, until, watchedLogger } from './cluster.ts';
 
 useVirtualTime();
 
@@ -340,6 +340,39 @@ it('a removed server makes no majority in place of the one that has taken its id
   await expect(store.put('color', 'blue')).rejects.toMatchObject({ code: 'RAFTKVS_NO_ANSWER' });
 });
 
+it('a replaced machine whose successor has another address names that cause, while the others run', async (context) => {
+  const cluster = await TestCluster.during(context);
+  const addresses = await freeAddresses();
+  const config = { ...inOtherFolder(cluster), servers: new Map(cluster.config.servers).set(2, addresses) };
+  const store = await cluster.connect({ clientIds: [] }, config);
+  await cluster.stopServer(2);
+  await store.removeServer(2);
+  await cluster.startServer(2, {}, config);
+  await store.addServer(2, addresses);
+  await cluster.settled();
+  await cluster.stopServer(2);
+  // The others no longer try the former address once their files are current.
+  for (const id of [1, 3]) {
+    await cluster.stopServer(id);
+    await cluster.startServer(id, {}, { ...cluster.config, servers: config.servers });
+  }
+
+  const { logger, warning } = watchedLogger();
+  const former = await cluster.startServer(2, { logger });
+  await pause(6_000);
+  expect(await warning('waiting')).toMatch(/connect to server 1 and server 3.*taken this server's id, stop/u);
+  expect(await warning('waiting')).not.toContain('Start a majority');
+  expect(former.health()).toMatchObject({
+    isReady: false,
+    cause: expect.stringContaining('another machine'),
+  });
+
+  for (const id of [1, 3]) await cluster.stopServer(id);
+  await pause(6_000);
+  expect(await warning('waiting')).toMatch(/server 3 at \S+ Start a majority of the voters$/u);
+  expect(former.health().cause).toContain('a majority may be down');
+});
+
 it('a server that has won a recovery counts, although another directory was accepted for it', async (context) => {
   const cluster = await TestCluster.during(context);
   await replaceDataDir(cluster);
@@ -368,6 +401,7 @@ describe('if the directory "new" was accepted for server 2 at index 5, server 1'
       described = {} as object,
       logger = silentLogger(),
       servers = ['', '', ''],
+      onDoubtsChanged = vi.fn(),
     } = {},
   ): boolean {
     const none = { name: '', index: 0 };
@@ -385,11 +419,11 @@ describe('if the directory "new" was accepted for server 2 at index 5, server 1'
       },
       variables: { members: { value: members }, commitIndex: { value: commitIndex } },
       addresses: {
-        askDoubted: vi.fn(),
         onNews: vi.fn(),
         descriptionOf: () => ({ incarnation: 'old', acceptanceIndex: 0, ...described }),
       },
       logger,
+      onDoubtsChanged,
     };
     const guard = new IncarnationGuard(parts as unknown as IncarnationGuardParts);
     return guard.admits(asFunction(toValue({ mterm: 1, msource: 2, ...message })), features);
@@ -407,6 +441,15 @@ describe('if the directory "new" was accepted for server 2 at index 5, server 1'
       expect([takes(message, { commitIndex: 4 }), takes(message)]).toEqual([false, true]);
     },
   );
+
+  it.each([
+    { servers: ['', '', ''], calls: 0 },
+    { servers: ['', 'removed', '', ''], calls: 1 },
+  ])('has such a sender asked, unless it is asked as a member of $servers', ({ servers, calls }) => {
+    const onDoubtsChanged = vi.fn();
+    takes({ mtype: 'apq' }, { servers, onDoubtsChanged });
+    expect(onDoubtsChanged).toHaveBeenCalledTimes(calls);
+  });
 
   it('follows no such leader', () => {
     expect([takes({ mtype: 'apq' }), takes({ mtype: 'isq' })]).toEqual([false, false]);
