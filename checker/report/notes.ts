@@ -44,7 +44,7 @@ const doubts = {
   backlog: 'a sender may block at a full mailbox',
   'real-load': 'the real constants or inputs may fill a buffer',
   'no-reader': 'a message goes to a mailbox that no process reads',
-  'last-message': 'a node may exit before its last message has arrived',
+  'last-message': 'a node may stop before its last message has arrived',
   'no-answer': 'a nested archetype may leave a request unanswered',
   'open-transaction': 'a restart may keep half of a nested transaction',
   'task-error': 'a task may fail with another error',
@@ -52,6 +52,7 @@ const doubts = {
   'wide-input': 'the type of an input admits a value that a later resource refuses',
   'infinite-set': 'a set is too large to be stored or sent',
   'late-read': 'a lazy value may read a parameter after it has changed',
+  'set-text': 'ToString may write a set otherwise than in the model',
   'no-start': 'run would not start with these settings',
 } as const;
 

@@ -17,6 +17,7 @@ import type {
   CoreDefinition,
   LoweredArchetype,
   ModelVariable,
+  ModelLayout,
   Span,
   Step,
 } from '../../../compiler/internals.ts';
@@ -90,11 +91,13 @@ export class CheckedProgram {
     return this.knownSteps;
   }
 
-  /** The locals of those archetypes and procedures that have an initial value, each with that value. */
-  get initialLocals(): readonly (readonly [local: object, value: Core])[] {
+  /** The locals of those archetypes and procedures that have an initial value, each with that value, or with the set of its choices. */
+  get initialLocals(): readonly (readonly [local: object, value: Core, relation: '=' | '\\in'])[] {
     return this.bodies
       .flatMap(({ variables }) => variables)
-      .flatMap(({ symbol, initial }) => (initial === undefined ? [] : [[symbol, initial.value] as const]));
+      .flatMap(({ symbol, initial }) =>
+        initial === undefined ? [] : [[symbol, initial.value, initial.relation] as const],
+      );
   }
 
   private get bodies(): readonly LoweredArchetype[] {
@@ -122,12 +125,17 @@ export class CheckedProgram {
 
   /** All parts of the invariants and properties, and of the definitions that they use. */
   get formulas(): readonly CoreArgument[] {
+    this.knownFormulas ??= this.formulasOf(['invariant', 'property']);
+    return this.knownFormulas;
+  }
+
+  /** The same for the claims in these roles. */
+  formulasOf(roles: readonly ('invariant' | 'property')[]): readonly CoreArgument[] {
     const { spec, lowered } = this.model;
     const claims = spec.bound.added.filter((_, position) =>
-      ['invariant', 'property'].includes(lowered.roles[position]?.role ?? ''),
+      roles.some((role) => role === lowered.roles[position]?.role),
     );
-    this.knownFormulas ??= this.unfoldings.nodesBehind(claims.map(bodyOf));
-    return this.knownFormulas;
+    return this.unfoldings.nodesBehind(claims.map(bodyOf));
   }
 
   /** The fairness of steps. A model with variables beside its algorithm has the algorithm's only as a formula. */
@@ -190,6 +198,11 @@ export class CheckedProgram {
     const isMapped = spec.layout.declarations.some(({ instance }) => instance?.mappings.includes(resource));
     const isClaimed = lowered.settings?.claims.some(({ model }) => model === resource) === true;
     return isMapped || isClaimed ? this.parameters.filter(({ model }) => model === resource) : [];
+  }
+
+  /** The mapping macro that the model uses for an argument. With a claim, that is the spec's own. */
+  macroOf({ mapping }: ProgramParameter): ModelLayout['mappingMacros'][number] | undefined {
+    return this.model.spec.layout.mappingMacros.find(({ name }) => name === (mapping.claim ?? mapping.macro));
   }
 
   /** The macros of the module Resources via which some instance maps a variable. */

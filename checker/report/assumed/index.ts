@@ -17,11 +17,14 @@ import { byteLimitNotes } from './byte-limits.ts';
 import { callIdNotes, comparesIdsWithOthers } from './call-ids.ts';
 import { CheckedProgram, placeTextOf } from './checked-program.ts';
 import { catchUpNotes } from './catching-up.ts';
+import { claimedChoiceNotes } from './claimed-choices.ts';
 import { claimedCrdtNotes } from './claimed-crdts.ts';
+import { claimedMailboxNotes } from './claimed-mailboxes.ts';
 import { claimedReadNotes } from './claimed-reads.ts';
 import { clockEndNotes } from './clock-ends.ts';
 import { clockSkewNotes, largeTimeNotes, lateDecisionNotes } from './clocks.ts';
 import { deciderNotes } from './deciders.ts';
+import { dyingNodeNotes } from './dying-nodes.ts';
 import { fileContentNotes } from './file-contents.ts';
 import { existingFileNotes, filePathNotes } from './file-paths.ts';
 import { forcedTimerNotes } from './forced-timers.ts';
@@ -50,6 +53,7 @@ import { realLoadNotes } from './real-load.ts';
 import { realValueNotes } from './real-values.ts';
 import { recursionNotes } from './recursions.ts';
 import { relaxedCapacityNotes } from './relaxed-capacities.ts';
+import { setTextNotes } from './set-texts.ts';
 import { sharedBufferNotes } from './shared-buffers.ts';
 import { sharedDirectoryNotes } from './shared-directories.ts';
 import { sharedInputNotes } from './shared-input.ts';
@@ -108,6 +112,7 @@ const rules: readonly Rule[] = [
   recursionNotes,
   infiniteSetNotes,
   lateReadNotes,
+  setTextNotes,
   callIdNotes,
   answerIdNotes,
   mixedIdNotes,
@@ -126,8 +131,11 @@ const rules: readonly Rule[] = [
   readerNotes,
   absentProcessNotes,
   lastMessageNotes,
+  dyingNodeNotes,
   sharedMailboxNotes,
   claimedReadNotes,
+  claimedMailboxNotes,
+  claimedChoiceNotes,
   claimedCrdtNotes,
   obstacleNotes,
 ];
