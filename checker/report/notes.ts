@@ -54,6 +54,7 @@ const doubts = {
   'late-read': 'a lazy value may read a parameter after it has changed',
   'set-text': 'ToString may write a set otherwise than in the model',
   'no-start': 'run would not start with these settings',
+  'untested-claim': 'the settings claim resources for macros that were not compared with them',
 } as const;
 
 type DoubtKind = keyof typeof doubts;

@@ -1,4 +1,5 @@
 /** A verdict is about a model. These caveats say where the user's program may differ from it, and what to do then. */
+import { claimFor } from '../../compiler/internals.ts';
 import { capacitiesOf, changesMemory, isInBytes, replacedValues } from '../model/index.ts';
 import type { BuiltModel, Placement } from '../model/index.ts';
 import type { ProgramParameter } from '../model/plan/program-plan.ts';
@@ -24,6 +25,7 @@ export function withProgramCaveats(model: BuiltModel, report: CheckReport): Chec
     ...notesOfKind('no-start', settings === undefined ? [] : ofStart(settings, placement)),
     ...notesOfKind('other-program', settings?.rehearsal?.departures ?? []),
     ...notesOfKind(kindOfFlags, crashes === undefined ? [] : ofFlags(crashes, placement)),
+    ...notesOfKind('untested-claim', settings === undefined ? [] : ofClaims(settings, placement)),
     ...notesOfKind('host', settings === undefined ? [] : ofSettings(model, settings, placement)),
     ...notesOfKind('claim', crashes === undefined ? [] : claimedCrashCaveats(model, placement)),
   ];
@@ -115,8 +117,32 @@ function ofStart(
   ];
 }
 
+/** The resources for which a variable without a macro is a right model. */
+const plainModels: readonly ProgramParameter['model'][] = [
+  'SharedVariable',
+  'Immutable',
+  'Persistent',
+  'Replicated',
+  'OutputChannel',
+];
+
+/** A macro can promise more than its resource in any number of ways. The rules in assumed/ know only the common ones. */
+function ofClaims({ file, claims }: ProgramSettings, { parameters }: Placement): readonly string[] {
+  const untested = parameters
+    .filter(
+      ({ model, mapping }) => mapping.uses !== '' && !(mapping.claim === '' && plainModels.includes(model)),
+    )
+    .map(({ name, mapping }) => claimFor(claims, name, mapping));
+  return sentence(
+    claims.filter((claim) => untested.includes(claim)).map(({ subject, model }) => `${subject} (${model})`),
+    (all) =>
+      `${file} claims built-in resources for ${all}. The check used the spec's own macros, and did not test these claims. ` +
+      'Map through the built-in macros, or accept the doubt untested-claim and validate your runs.',
+  );
+}
+
 function ofSettings(model: BuiltModel, settings: ProgramSettings, placement: Placement): readonly string[] {
-  const { file, claims, leaveOut, modulePlace, durable, rehearsal } = settings;
+  const { file, leaveOut, modulePlace, durable, rehearsal } = settings;
   const { parameters, strangers } = placement;
   const inBytes = parameters.flatMap((one) => capacitiesOf(one, settings)).filter(isInBytes);
   const fileWriters = parameters
@@ -126,11 +152,6 @@ function ofSettings(model: BuiltModel, settings: ProgramSettings, placement: Pla
   const hasCrashes = model.crashes !== undefined;
   const isDeployment = model.crashes?.plan.request.deployment !== undefined;
   return [
-    ...sentence(
-      claims.map((claim) => `${claim.subject} (${claim.model})`),
-      (all) =>
-        `${file} claims built-in resources for ${all}. The check used the spec's own macros, and did not test these claims.`,
-    ),
     ...sentence(
       leaveOut.map(({ name }) => name),
       (names) =>

@@ -53,11 +53,34 @@ function orderNotes(
   const inSteps = mayRestart || (servers.length > 1 && uses.leaveTheirProcess()) ? program.expressions : [];
   const inFormulas = hasSeveralSeries && repliesWithId ? program.formulas : [];
   const ordering = [...inSteps, ...inFormulas].find((node) => uses.ordersIds(node));
+  if (ordering !== undefined) return [note('call-id', orderText(ordering))];
+  // One variable may hold the calls of two endpoints in turn, so the ids need not really meet.
+  const mixing = orderingOfTwoEndpoints(program, endpoints, uses);
+  if (mixing !== undefined) return [note(program.hasSettings ? 'call-id' : 'host', orderText(mixing))];
   // CHOOSE takes the smallest id. Most specs would do with any other, so that is no doubt.
-  const use = ordering ?? inSteps.find((node) => uses.choosesId(node));
-  if (use === undefined) return [];
-  const text = `Assumed: a later call has a larger id (${placeTextOf(use.span)}). Each real endpoint starts at a random id, also after a restart. Count the calls in a variable of your own`;
-  return [note(ordering === undefined ? 'scope' : 'call-id', text)];
+  const choice = inSteps.find((node) => uses.choosesId(node));
+  return choice === undefined ? [] : [note('scope', orderText(choice))];
+}
+
+function orderText({ span }: CoreArgument): string {
+  return `Assumed: a later call has a larger id (${placeTextOf(span)}). Each real endpoint starts at a random id, also after a restart. Count the calls in a variable of your own`;
+}
+
+/** A step's test of which id is larger, if the ids may come from different endpoints of one process. */
+function orderingOfTwoEndpoints(
+  program: CheckedProgram,
+  endpoints: readonly ProgramParameter[],
+  uses: IdUses,
+): CoreArgument | undefined {
+  const orderings = program.expressions.filter((node) => uses.ordersIds(node));
+  if (orderings.length === 0) return undefined;
+  for (const together of Map.groupBy(endpoints, ({ declaration }) => declaration).values()) {
+    if (together.length < 2) continue;
+    const usesOfEach = together.map((endpoint) => new IdUses(program, [endpoint]));
+    const mixing = orderings.find((node) => usesOfEach.filter((one) => one.hasIdAsOperand(node)).length > 1);
+    if (mixing !== undefined) return mixing;
+  }
+  return undefined;
 }
 
 class IdUses {
@@ -113,6 +136,10 @@ class IdUses {
     return (isOrdering(node) || isExtreme) && operandsOf(node).every((operand) => this.ids.carries(operand));
   }
 
+  hasIdAsOperand(node: CoreArgument): boolean {
+    return operandsOf(node).some((operand) => this.ids.carries(operand));
+  }
+
   comparesIdWithOther(node: CoreArgument): boolean {
     return isComparison(node) && operandsOf(node).filter((operand) => this.ids.carries(operand)).length === 1;
   }
@@ -157,9 +184,7 @@ class IdUses {
   }
 
   private computesWithId(node: CoreArgument): boolean {
-    return (
-      arithmetic.includes(operatorOf(node)) && operandsOf(node).some((operand) => this.ids.carries(operand))
-    );
+    return arithmetic.includes(operatorOf(node)) && this.hasIdAsOperand(node);
   }
 
   /**

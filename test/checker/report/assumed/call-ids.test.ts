@@ -201,3 +201,24 @@ it('the text shows an update of a fixed table by an id that a with has named, if
   expect(await notesOf('call-id', { algorithm, options: await withSettings('{}') })).toEqual([fromText]);
   expect(await notesOf('call-id', { algorithm })).not.toContainEqual(fromText);
 });
+
+describe('the ids of two endpoints of one process', () => {
+  const comparing = (test: string): string => `
+    archetype A(ref first, ref second) variables one, other, last = 0, isEarlier; {
+      take: one := first; other := second;
+      compare: isEarlier := ${test}; last := one.id;
+    }
+    process (P = 1) == instance A(NewEndpoint({1}, 1), NewEndpoint({1}, 1)) mapping @1 via Endpoint mapping @2 via Endpoint;`;
+  const ordered = [expect.stringContaining('a later call has a larger id')];
+
+  it.each(['one.id <= other.id', 'other.id > last'])('have no order: %s', async (test) => {
+    const options = await withSettings('{}');
+    expect(await notesOf('call-id', { algorithm: comparing(test), options })).toEqual(ordered);
+    expect(await notesOf('host', { algorithm: comparing(test) })).toEqual(ordered);
+  });
+
+  it('each keep their own order', async () => {
+    const options = await withSettings('{}');
+    expect(await notesOf('call-id', { algorithm: comparing('one.id > last'), options })).toEqual([]);
+  });
+});

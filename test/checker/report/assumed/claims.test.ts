@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { notesOf, reportOf, withSettings } from './specs.ts';
+import type { Case } from './specs.ts';
 
 const tla = String.raw;
 
@@ -66,6 +67,33 @@ it.each([
     expect(notes.filter((text) => text.includes('disk has "config" at the start'))).toHaveLength(count);
   },
 );
+
+describe('a claim that no rule refutes', () => {
+  const passing = (mapping: string): string => tla`
+    mapping macro OnePlace { read { await $variable # 0; with (v = $variable) { $variable := 0; yield v } } write { await $variable = 0; yield $value } }
+    archetype A(ref box, ref spare) variables got; { put: box := 1; take: got := box }
+    variables slot = 0;
+    process (P = 1) == instance A(ref slot, 0) ${mapping};`;
+  const optionsWith = async (claims: string): Promise<Case['options']> => ({
+    ...(await withSettings(`macros: { ${claims} }`)),
+    requireCoverage: true,
+  });
+
+  it('fails a check that requires coverage, unless it is accepted', async () => {
+    const algorithm = passing('mapping slot via OnePlace');
+    const options = await optionsWith('OnePlace: Channel');
+    const { result, message } = await reportOf({ algorithm, options });
+    expect(result).toBe('incomplete');
+    expect(message).toContain('claims built-in resources for OnePlace (Channel)');
+    const accepted = await reportOf({ algorithm, options: { ...options, accept: ['untested-claim'] } });
+    expect(accepted.result).toBe('ok');
+  });
+
+  it('is no doubt for a plain variable that is stored, or for one that no step touches', async () => {
+    const options = await optionsWith('slot: Persistent, A.spare: Timer');
+    expect(await notesOf('untested-claim', { algorithm: passing(''), options })).toEqual([]);
+  });
+});
 
 describe('a claimed mailbox', () => {
   const oldest =

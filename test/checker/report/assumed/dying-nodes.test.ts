@@ -49,21 +49,26 @@ it('an invariant on the output does not count', async () => {
   expect(await notesOf('last-message', { ...given, options })).toEqual([]);
 });
 
+const sharing = (macro: string, initial: string, property: string, restarts?: number): Case => ({
+  algorithm: tla`archetype ATeller(ref shared, ref out) { tell: shared := 1; out := 1 }
+    archetype AHearer(ref shared) variables seen = 0; { hear: await shared > 0; seen := 1 }
+    variables count = ${initial}, told = <<>>;
+    process (Teller = 1) == instance ATeller(ref count, ref told) mapping @1 via ${macro} mapping @2 via OutputChannel;
+    fair process (Hearer = 2) == instance AHearer(ref count) mapping @1 via ${macro};`,
+  options: { ...settings, properties: [property], ...(restarts && { restarts }) },
+});
+
 it.each([
   ['Crdt', 'NewGrowOnlyCounter', 'told # <<>> ~> seen = 1', 'count'],
   ['Replicated', '0', 'seen = 1 ~> told # <<>>', 'told'],
 ])('a death may part a write via %s from an output', async (macro, initial, property, lost) => {
-  const given: Case = {
-    algorithm: tla`archetype ATeller(ref shared, ref out) { tell: shared := 1; out := 1 }
-      archetype AHearer(ref shared) variables seen = 0; { hear: await shared = 1; seen := 1 }
-      variables count = ${initial}, told = <<>>;
-      process (Teller = 1) == instance ATeller(ref count, ref told) mapping @1 via ${macro} mapping @2 via OutputChannel;
-      fair process (Hearer = 2) == instance AHearer(ref count) mapping @1 via ${macro};`,
-    options: { ...settings, properties: [property] },
-  };
-  expect(await notesOf('last-message', given)).toEqual([
+  expect(await notesOf('last-message', sharing(macro, initial, property))).toEqual([
     expect.stringContaining(`Teller(1) to ${lost} arrives`),
   ]);
-  const restarted = await reportOf({ ...given, options: { ...given.options, restarts: 1 } });
-  expect(restarted.result).toBe('property');
+  expect((await reportOf(sharing(macro, initial, property, 1))).result).toBe('property');
+});
+
+it('a restart does not show the death of a node with a durable CRDT', async () => {
+  const given = sharing('Crdt', 'DurableCrdt(NewGrowOnlyCounter)', 'told # <<>> ~> seen = 1', 1);
+  expect(await notesOf('last-message', given)).toEqual([expect.stringContaining('comes back with its disk')]);
 });
