@@ -1,27 +1,38 @@
 import { statSync, watch } from 'node:fs';
 import type { FSWatcher, Stats } from 'node:fs';
 import { join } from 'node:path';
+import { lockFile } from './pinned-directory.ts';
 import type { PinnedDirectory } from './pinned-directory.ts';
 
-/** LevelDB creates this file when it opens a database, and never touches it again. */
-export const lockFile = 'LOCK';
+/**
+ * The files that stay the same while a database is open. LevelDB holds the first open, so no new file gets its inode number.
+ * It replaces the second whenever it opens the database, as other code in this process can do under another path.
+ */
+const lastingFiles = [lockFile, 'CURRENT'];
+
+/** One of those. */
+interface GuardedFile {
+  /** Its path under the user's name of the directory. */
+  readonly path: string;
+  readonly original: Stats | undefined;
+}
 
 /**
  * Detects that the directory of an open database was removed or replaced. LevelDB does not notice, because its files
  * stay open. Anything written to them is lost when the process exits.
  */
 export class DirectoryGuard {
-  private readonly path: string;
-  /** The lock file of the open database. */
-  private readonly lock: Stats | undefined;
+  private readonly files: readonly GuardedFile[];
   private watcher: FSWatcher | undefined = undefined;
 
   /** @param removed Called soon after the database disappears, if the system can watch files. */
   constructor(directory: PinnedDirectory, removed: () => void) {
-    this.path = join(directory.name, lockFile);
-    this.lock = this.statusOf(join(directory.path, lockFile));
+    this.files = lastingFiles.map((name) => ({
+      path: join(directory.name, name),
+      original: statusOf(join(directory.path, name), undefined),
+    }));
     try {
-      this.watcher = watch(this.path, { persistent: false }, () => {
+      this.watcher = watch(join(directory.name, lockFile), { persistent: false }, () => {
         if (this.isInPlace()) return;
         this.end();
         removed();
@@ -33,24 +44,26 @@ export class DirectoryGuard {
     }
   }
 
-  /** Takes two microseconds, so it is cheap enough to call after each write. */
+  /** Takes a few microseconds, so it is cheap enough to call after each write. */
   isInPlace(): boolean {
-    const found = this.statusOf(this.path);
-    // Another volume may use the same inode number.
-    return found?.ino === this.lock?.ino && found?.dev === this.lock?.dev;
+    return this.files.every(({ path, original }) => {
+      const found = statusOf(path, original);
+      // Another volume may use the same inode number.
+      return found?.ino === original?.ino && found?.dev === original?.dev;
+    });
   }
 
   end(): void {
     this.watcher?.close();
     this.watcher = undefined;
   }
+}
 
-  private statusOf(path: string): Stats | undefined {
-    try {
-      return statSync(path, { throwIfNoEntry: false });
-    } catch {
-      // An inaccessible path does not mean that the files are gone.
-      return this.lock;
-    }
+/** An inaccessible path does not mean that the file is gone, so it gives `otherwise`. */
+function statusOf(path: string, otherwise: Stats | undefined): Stats | undefined {
+  try {
+    return statSync(path, { throwIfNoEntry: false });
+  } catch {
+    return otherwise;
   }
 }

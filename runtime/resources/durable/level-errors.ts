@@ -18,7 +18,7 @@ export function corruptDatabase(directory: string, damage: Error): ResourceError
   );
 }
 
-export function lockedDatabase(directory: string, reason: string, cause: unknown): ResourceError {
+function lockedDatabase(directory: string, reason: string, cause: unknown): ResourceError {
   return new ResourceError(
     'STORAGE_LOCKED',
     `the database in ${directory} is in use by another process (${reason}); stop that process, or choose another data directory`,

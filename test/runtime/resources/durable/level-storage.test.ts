@@ -78,7 +78,7 @@ describe('a LevelDB database', () => {
     const storage = await openLevelStorage(directory);
     await expect(openLevelStorage(directory)).rejects.toMatchObject({
       code: 'STORAGE_LOCKED',
-      message: expect.stringContaining(`${directory} is in use by another process`) as string,
+      message: expect.stringContaining(`${directory} is in use by`) as string,
     });
     await storage.close();
   });

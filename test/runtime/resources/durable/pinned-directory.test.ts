@@ -1,9 +1,12 @@
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import {
+  closeSync,
+  constants,
   mkdirSync,
   mkdtempSync,
   opendirSync,
+  openSync,
   readdirSync,
   readFileSync,
   renameSync,
@@ -14,6 +17,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
 import { Worker } from 'node:worker_threads';
+import { Level } from 'level';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { openLevelStorage } from '../../../../runtime/resources/durable/level-storage.ts';
 import type { LevelStorage } from '../../../../runtime/resources/durable/level-storage.ts';
@@ -110,6 +114,31 @@ describe.runIf(process.platform === 'linux')('an open database', () => {
     const flags = ['--import', 'tsx', '--input-type=module', '--eval', script];
     const { stdout } = spawnSync(process.execPath, flags, { encoding: 'utf8' });
     expect(stdout).toContain(`${directory} is in use by another process (IO error: lock ${directory}/LOCK`);
+  });
+
+  it('is not opened while the library itself has it open', async () => {
+    const other = new Level(directory);
+    await other.open();
+    onTestFinished(() => other.close());
+    await expect(openLevelStorage(directory)).rejects.toMatchObject({ code: 'STORAGE_LOCKED' });
+  });
+
+  it('confirms no write once the library itself has opened it too', async () => {
+    const storage = await openLevelStorage(directory);
+    await put(storage, 'before', smallValue);
+    const other = new Level(directory);
+    await other.open();
+    await other.close();
+    await expect(put(storage, 'after', smallValue)).rejects.toMatchObject({ code: 'STORAGE_REMOVED' });
+    await expect(storage.close()).rejects.toMatchObject({ code: 'STORAGE_REMOVED' });
+    expect(await keysIn(directory)).toEqual(['before']);
+  });
+
+  it("is not mistaken for the host's descriptor of its directory", async () => {
+    mkdirSync(directory);
+    const descriptor = openSync(directory, constants.O_RDONLY | constants.O_DIRECTORY);
+    onTestFinished(() => closeSync(descriptor));
+    expect(await keysIn(directory)).toEqual([]);
   });
 
   it('is not mistaken for a listing of its directory', async () => {
