@@ -31,12 +31,15 @@ interface Vertex<Start> extends Untouched<Start> {
 /**
  * Follows the behaviours from `starts` until the task changes. Any state whose future is unknown counts as not frozen.
  * @param owner A process that uses the task. The search ends early where its next step is sure to do so.
+ * @param isFinal True for a state in which no user of the task can ever move. Other processes cannot change that, so it is
+ *   frozen however far they run.
  */
 export function* frozenStates<Start extends { readonly values: SlotValues }>(
   release: Release,
   owner: Process,
   task: Task,
   starts: readonly Start[],
+  isFinal: (values: SlotValues) => boolean,
 ): Work<Frozen<Start>> {
   const { model } = release;
   const vertices = new Map<string, Vertex<Start>>();
@@ -53,6 +56,8 @@ export function* frozenStates<Start extends { readonly values: SlotValues }>(
   let expanded = 0;
   // Iterating over a Map also visits the entries added on the way.
   for (const vertex of vertices.values()) {
+    yield;
+    if (isFinal(vertex.values)) continue;
     expanded += 1;
     const isTouched = (next: SlotValues): boolean =>
       !sameValue(valueIn(next, task), valueIn(vertex.values, task));
@@ -66,7 +71,6 @@ export function* frozenStates<Start extends { readonly values: SlotValues }>(
       if (!isInside || isTouched(values)) mayChange.add(vertex);
       else vertexOf(values, vertex.start).predecessors.push(vertex);
     }
-    yield;
   }
 
   for (const { predecessors } of mayChange) for (const vertex of predecessors) mayChange.add(vertex);

@@ -35,6 +35,8 @@ interface Start<Legs> {
   /** False if `migrate` has left its position and its tasks as they were. */
   readonly isEdited: boolean;
   readonly legs: () => Legs;
+  /** The same process before the deployment. */
+  readonly earlier: { readonly release: Release; readonly process: Process; readonly values: SlotValues };
 }
 
 /** One task of one migrated process, with the states in which it has this status after the deployment. */
@@ -89,7 +91,8 @@ export class TaskHangs<Legs> {
         const key = [to.number, name, isUnderWay].join();
         const suspect = this.suspects.get(key) ?? { owner: to, name, task, isUnderWay, starts: [] };
         this.suspects.set(key, suspect);
-        suspect.starts.push({ values: arrival, isEdited, legs });
+        const earlier = { release: step.earlier, process: from, values: before };
+        suspect.starts.push({ values: arrival, isEdited, legs, earlier });
       }
     }
   }
@@ -99,16 +102,21 @@ export class TaskHangs<Legs> {
     const cutShort = new Set<string>();
     for (const suspect of this.suspects.values()) {
       const { owner, name, task, isUnderWay, starts } = suspect;
-      const { states, isWhole } = yield* frozenStates(this.later, owner, task, starts);
+      const users = usersOf(this.later, task);
+      const isFinal = (values: SlotValues): boolean => isCertain(owner, task, users, values);
+      const { states, isWhole } = yield* frozenStates(this.later, owner, task, starts, isFinal);
       if (!isWhole) cutShort.add(name);
-      const users = this.usersOf(task);
+      const isUsualEnd = new Map<Start<Legs>, boolean>();
       for (const { values, start } of states) {
         yield;
-        const blocked = users.filter((user) => user.process.stepsBlockedBy(user.name, values) > 0);
-        const first = blocked[0]?.process;
+        const first = users.find((user) => isBlocked(user, values))?.process;
         if (first === undefined) continue;
         const step = `the label ${first.labelIn(values)}${first === owner ? '' : ` of ${first.name}`}`;
-        if (isCertain(suspect, users, blocked, values)) {
+        if (isFinal(values)) {
+          // A spec may well end with a wait at its task. If the process takes some steps first, `migrate` may be innocent.
+          if (values !== start.values && !isUsualEnd.has(start))
+            isUsualEnd.set(start, yield* endsAtTask(start.earlier, name, isUnderWay));
+          if (values !== start.values && isUsualEnd.get(start) === true) continue;
           const error = new WrongMigration(
             owner,
             isUnderWay ? blockedStart(name, step) : blockedRead(name, step),
@@ -121,35 +129,49 @@ export class TaskHangs<Legs> {
     }
     return { certain: undefined, possible: [...possible], cutShort: [...cutShort] };
   }
-
-  private usersOf(task: Task): readonly User[] {
-    const { processes, initial } = this.later;
-    return processes.flatMap((process) =>
-      [...process.tasksIn(initial[0] as SlotValues)]
-        .filter(([, own]) => placeOf(own) === placeOf(task))
-        .map(([name]) => ({ process, name })),
-    );
-  }
 }
 
-/** True if each user of a frozen task has finished, or waits for nothing but that task. */
-function isCertain(
-  { owner, task }: Pick<Suspect<unknown>, 'owner' | 'task'>,
-  users: readonly User[],
-  blocked: readonly User[],
-  values: SlotValues,
-): boolean {
+function usersOf({ processes, initial }: Release, task: Task): readonly User[] {
+  return processes.flatMap((process) =>
+    [...process.tasksIn(initial[0] as SlotValues)]
+      .filter(([, own]) => placeOf(own) === placeOf(task))
+      .map(([name]) => ({ process, name })),
+  );
+}
+
+function isBlocked({ process, name }: User, values: SlotValues): boolean {
+  return process.stepsBlockedBy(name, values) > 0;
+}
+
+/** True if each user of a task has finished, or waits for nothing but that task. */
+function isCertain(owner: Process, task: Task, users: readonly User[], values: SlotValues): boolean {
   // If one process starts a task and another reads it, either may well outlast the other.
-  const dependsOnOthers = owner
-    .mappings()
-    .some(({ parameter, mapping }) => parameter === task.parameter && mapping.uses !== 'rw');
-  if (dependsOnOthers && users.some(({ process }) => process !== owner)) return false;
-  return users.every(({ process }) => {
+  const dependsOnOthers = (): boolean =>
+    users.some(({ process }) => process !== owner) &&
+    owner.mappings().some(({ parameter, mapping }) => parameter === task.parameter && mapping.uses !== 'rw');
+  const isStuck = (user: User): boolean => {
+    const { process } = user;
     if (process.labelIn(values) === 'Done') return true;
     // Another branch may only lack a call that the model has used up.
-    const isStopped = !process.hasBranchesIn(values) && process.successorsIn(values).length === 0;
-    return isStopped && blocked.some((user) => user.process === process);
-  });
+    return (
+      !process.hasBranchesIn(values) && process.successorsIn(values).length === 0 && isBlocked(user, values)
+    );
+  };
+  return users.every(isStuck) && !dependsOnOthers();
+}
+
+/** True if the task has this status without the deployment too, and may then block a process for ever. */
+function* endsAtTask(
+  { release, process, values }: Start<unknown>['earlier'],
+  name: string,
+  isUnderWay: boolean,
+): Work<boolean> {
+  const task = process.tasksIn(values).get(name);
+  if (task === undefined || process.tasksUnderWay(values).includes(name) !== isUnderWay) return false;
+  const users = usersOf(release, task);
+  const isFinal = (state: SlotValues): boolean => isCertain(process, task, users, state);
+  const { states } = yield* frozenStates(release, process, task, [{ values }], isFinal);
+  return states.some((state) => isFinal(state.values) && users.some((user) => isBlocked(user, state.values)));
 }
 
 function blockedStart(task: string, step: string): string {

@@ -82,6 +82,27 @@ describe('a migrate that leaves the tasks as they are', () => {
     });
   });
 
+  it('fails although another process counts up to a constraint', async () => {
+    const algorithm = `define { Small == count < 3 }
+      archetype B(ref n) { spin: while (TRUE) { n := n + 1 } }
+      archetype A(ref work) variables r; { prepare: skip; a: work := 1; busy: skip; b: r := work }
+      variables count = 0;
+      process (S = 9) == instance B(ref count);
+      process (P = 1) == instance A(NewTask({Ok(1)})) mapping @1 via Task;`;
+    const folder = folderWith(algorithm);
+    writeFileSync(join(folder, 's.cfg'), 'SPECIFICATION Spec CONSTRAINT Small');
+    const report = await deployed(folder, moving('prepare', 'busy'));
+    expect(report.message).toContain('the label b waits for the result');
+  });
+
+  it('passes if it only renames a label of a spec that ends with a wait at its task', async () => {
+    const algorithm = alone(
+      'archetype A(ref work, ref api) variables r; { a: work := 1; b: while (TRUE) { r := work; c: skip } }',
+    );
+    const report = await deployed(folderWith(algorithm, [' c:', ' renamed:']), moving('c', 'renamed'));
+    expect(report.result).toBe('ok');
+  });
+
   it('fails if it moves Retry from its result to its pause', async () => {
     const algorithm = `archetype A(ref work, ref clock) variables r; { a: call Retry(ref work, ref clock, 1, 1, 0, ref r) }
       process (P = 1) == instance A(NewTask({Ok(1)}), NewClock(1)) mapping @1 via Task mapping @2 via Clock;`;
