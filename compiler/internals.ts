@@ -33,6 +33,7 @@ export {
 export { hasBehaviour } from '../catalogue/resource-behaviours.ts';
 export type { Claim } from '../catalogue/resource-models.ts';
 export { isOfLibrary } from './resolve/index.ts';
+export { fileNameOf } from './emit/text/spans.ts';
 export { Bindings } from './emit/system/bindings.ts';
 export type { BoundParameter } from './emit/system/bindings.ts';
 export { isSelf } from './emit/system/computable.ts';

@@ -9,6 +9,6 @@ export function siteOf(span: Span): Site {
 }
 
 /** Such as `pay.tla:12:5`. */
-export function placeOfSite({ file, line, column }: Site): string {
+export function placeOfSite({ file, line, column }: Pick<Site, 'file' | 'line' | 'column'>): string {
   return `${file}:${line}:${column}`;
 }

@@ -31,7 +31,8 @@ export function claimedChoiceNotes(program: CheckedProgram): readonly Note[] {
     const freedom = model && freedoms[model];
     if (freedom === undefined || mapping.claim === undefined || !mapping.uses.includes('r')) continue;
     if (makesChoice(program.macroOf(argument)?.read ?? [])) continue;
-    if (freedom === ofTimer && isWrittenByEnvironment(program, argument)) continue;
+    const isTimer = model === 'Timer' || model === 'ElectionTimer';
+    if (isTimer && isWrittenByEnvironment(program, argument)) continue;
     texts.add(
       `Assumed: a read of ${variable.name} has only one possible value. A real ${model} ${freedom}. Map through ${model} to check that, or let the read choose`,
     );

@@ -22,7 +22,7 @@ export interface Origin {
   readonly resources?: readonly ProgramParameter[];
   /** Decides for the expressions that create or end such a value. Undefined leaves an expression to the usual rules. */
   readonly decide?: (core: Core, flow: DataFlow) => boolean | undefined;
-  /** Where an expression that `decide` accepts has such a value. Default: anywhere. */
+  /** Where an expression that `decide` accepts has such a value. Default: anywhere. If it ends up too deep, it counts as anywhere below. */
   readonly place?: Path;
   /** True if such a value may also come from the initial value of a global variable, or from the argument of an instance. */
   readonly followsInitialValues?: boolean;
@@ -175,8 +175,8 @@ export class DataFlow {
     const { size } = known;
     for (const place of places) {
       const shortened = { path: place.path.slice(0, longestPath) };
-      // A key that lies too deep must not pass for an element.
-      if (isOutsideKeys(shortened) !== isOutsideKeys(place)) continue;
+      // A key that lies too deep must not pass for an element, unless the origin has put the value there.
+      if (isOutsideKeys(shortened) !== isOutsideKeys(place) && this.origin.place === undefined) continue;
       const isCovered = known.has('[]') && isOutsideKeys(place);
       if (!isCovered) known.set(JSON.stringify(shortened.path), shortened);
     }

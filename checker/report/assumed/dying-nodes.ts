@@ -64,7 +64,7 @@ function isDurableCrdt(program: CheckedProgram, { parameter }: Resource): boolea
 
 function routesOf(program: CheckedProgram, node: Node, writer: Resource): readonly Route[] {
   const argument = argumentOf(program, writer);
-  const { model, mapping, variable } = argument;
+  const { model, variable } = argument;
   if (isMailbox(model))
     return writesOf(program, argument)
       .flatMap((send) => addresseesOf(program, argument, send))
@@ -79,11 +79,11 @@ function routesOf(program: CheckedProgram, node: Node, writer: Resource): readon
     const isReliedOn = model === 'Crdt' && program.usersOf(argument).some((user) => program.isFair(user));
     return [{ target: variable, writer, isReliedOn }];
   }
-  const isInProperty = (): boolean =>
-    program
-      .formulasOf(['property'])
-      .some((one) => one.kind === 'name' && one.symbol.name === mapping.variable);
-  return hasBehaviour(model, 'writesToHost') && isInProperty()
-    ? [{ target: variable, writer, isReliedOn: true }]
-    : [];
+  const isForHost = hasBehaviour(model, 'writesToHost');
+  if (!isForHost && !hasBehaviour(model, 'survivesCrash')) return [];
+  const isInProperty = program
+    .formulasOf(['property'])
+    .some((one) => one.kind === 'name' && one.symbol.name === variable.name);
+  // A step's writes are on the disk before anything else leaves its node.
+  return isInProperty ? [{ target: variable, writer, isReliedOn: isForHost }] : [];
 }

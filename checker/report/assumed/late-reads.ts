@@ -7,9 +7,10 @@
  * runtime/tla/late-reads.ts decides which reads are late, and the search collects them. This rule only leaves out those
  * that cannot matter.
  */
-import { spanText } from '../../../compiler/internals.ts';
+import { fileNameOf, spanText } from '../../../compiler/internals.ts';
 import type { Core } from '../../../compiler/internals.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
+import { placeOfSite } from '../../model/sites.ts';
 import { notesOfKind } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { placeTextOf } from './checked-program.ts';
@@ -23,7 +24,7 @@ export function lateReadNotes(program: CheckedProgram): readonly Note[] {
   const texts = program.expressions
     .filter((node) => node.kind === 'nestedRead')
     .flatMap((read) => {
-      const hasCopy = lateReads.get(placeTextOf(read.span));
+      const hasCopy = lateReads.get(placeInCode(read));
       if (hasCopy === undefined) return [];
       return hasCopy ? problemsWithMap(program, read) : problemsWithoutCopy(program, read);
     });
@@ -55,6 +56,11 @@ function problemsWithoutCopy(program: CheckedProgram, read: Read): readonly stri
 
 function targetsOf(program: CheckedProgram, { parameter }: Read): readonly ProgramParameter[] {
   return program.parameters.filter((one) => program.symbolsOf(one).has(parameter));
+}
+
+/** Generated code names a file without its folder. */
+function placeInCode({ span: { source, start } }: Read): string {
+  return placeOfSite({ file: fileNameOf(source), ...source.positionAt(start) });
 }
 
 function described({ span }: Read): string {

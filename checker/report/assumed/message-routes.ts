@@ -51,6 +51,7 @@ export class MessageRoutes {
 
   /** The arguments through which processes may read what a loop sends. A constant index selects the process with that id. */
   readersOf({ sender, send }: Pick<SendingLoop, 'sender' | 'send'>): readonly ProgramParameter[] {
+    // An interval channel reads the values that are written via `Channel`.
     const readers = [...this.queues, ...this.program.parametersWith('IntervalChannel')].filter(
       ({ variable, mapping }) => variable === sender.variable && mapping.uses.includes('r'),
     );

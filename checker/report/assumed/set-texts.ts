@@ -18,7 +18,7 @@ import { toKey } from './paths.ts';
 const unlistedKinds: readonly unknown[] = ['product', 'functionSet', 'recordSet'];
 const unlistedOperators: readonly unknown[] = ['..', 'SUBSET', 'DOMAIN', 'kSubset'];
 /** These may return an operand as it is, as in `(1..3) \ {}`. */
-const keepingOperators: readonly unknown[] = ['\\cup', '\\cap', '\\'];
+const keepingOperators: readonly unknown[] = ['\\cup', '\\cap', '\\', 'UNION'];
 
 export function setTextNotes(program: CheckedProgram): readonly Note[] {
   const operands = program.expressions
@@ -37,7 +37,9 @@ export function setTextNotes(program: CheckedProgram): readonly Note[] {
         operandsOf(core).some((one) => flow.carriesInKey(one))) ||
       undefined,
   });
-  const operand = operands.find((one) => forms.carriesInKey(one) || forms.carriesInField(one));
+  const operand = operands.find(
+    (one) => forms.carries(one) || forms.carriesInKey(one) || forms.carriesInField(one),
+  );
   if (operand === undefined) return [];
   return [
     note(

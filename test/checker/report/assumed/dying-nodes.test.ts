@@ -30,6 +30,15 @@ it('so is one message, if a property relies on a later output', async () => {
   expect(await notesOf('last-message', telling(code, '<>[](heard[3] = 0)'))).toEqual([]);
 });
 
+it.each(['OutputChannel', 'Persistent'])(
+  'so is one beside an expression that is passed via %s',
+  async (macro) => {
+    const given = telling('net[2] := 1; out := <<1>>', 'out # <<>> ~> heard[2] = 1');
+    const algorithm = given.algorithm.replace('ref told', '<<>>').replace('OutputChannel', macro);
+    expect(await notesOf('last-message', { ...given, algorithm })).toEqual(named);
+  },
+);
+
 it('a fair sender is not, and neither is a check of invariants or one with restarts', async () => {
   expect(await notesOf('last-message', telling(toBoth, undefined, 'fair'))).toEqual([]);
   expect(await notesOf('last-message', { ...telling(toBoth), options: settings })).toEqual([]);

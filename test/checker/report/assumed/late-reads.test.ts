@@ -1,7 +1,10 @@
 /** A check names the reads of lazy values at which a program may warn, and give another value than the model. */
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { check } from '../../../../checker/index.ts';
 import { Counters } from '../../../../checker/search/statistics.ts';
 import type { CounterData } from '../../../../checker/search/statistics.ts';
+import { folderWith } from '../../../cli/check-spec.ts';
 import { notesOf, reportOf, withSettings } from './specs.ts';
 import type { Case } from './specs.ts';
 
@@ -43,6 +46,12 @@ describe('a lazy value that a map of resources would make read late', () => {
       result: 'incomplete',
       message: expect.stringContaining('--accept late-read'),
     });
+  });
+
+  it('gets that note if the spec is in another folder', async () => {
+    const text = `---- MODULE Spec ----\nEXTENDS Naturals\n(* --mpcal Spec {\n${stalePayment}\n} *)\n====`;
+    const { notes } = await check({ spec: join(folderWith({ 'Spec.tla': text }), 'Spec.tla') });
+    expect(notes).toContainEqual(expect.stringContaining('A.bal is bound to one variable'));
   });
 
   it('gets no note if run binds a variable', async () => {

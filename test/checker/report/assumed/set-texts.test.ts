@@ -17,6 +17,9 @@ const writing = (locals: string, operand: string, global = '0', argument = '0'):
 it.each<Parameters<typeof writing>>([
   ['s = 1..3', 's'],
   ['s = Ids', '<<s>>'],
+  ['s = UNION {1..3}', 's'],
+  ['s = << << << <<1..3>> >> >> >>', 's'],
+  ['s = << << << <<1..3>> >> >> >>', 's[1][1][1][1]'],
   ['s = SUBSET {"a"}', 's'],
   [tla`s = {1} \X {2}`, 's'],
   ['s = [{1} -> {2}]', 's'],
