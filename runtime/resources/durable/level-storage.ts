@@ -336,6 +336,7 @@ async function openPinned(pinned: PinnedDirectory, options: LevelStorageOptions)
   } catch (error) {
     throw databaseFailure(directory, 'opened', error);
   }
+  pinned.noteLocked();
   try {
     const identity = await identify(database, directory, options.identity, options.aliases);
     return new LevelStorage(database, pinned, { ...identity, interrupted });

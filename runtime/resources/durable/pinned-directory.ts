@@ -7,7 +7,6 @@
  * end may close the descriptor while LevelDB still works, or leave it open for ever.
  */
 import { closeSync, constants, fstatSync, openSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import type { BigIntStats } from 'node:fs';
 import { join } from 'node:path';
 import { isMainThread } from 'node:worker_threads';
 import { ResourceError } from '../errors.ts';
@@ -26,22 +25,19 @@ export class PinnedDirectory {
   readonly name: string;
   /** The path for all files. After `close`, it may lead to any other directory. */
   readonly path: string;
-  private readonly descriptor: number | undefined;
+  private descriptor: number | undefined;
 
   /** Throws STORAGE_LOCKED if this process has opened the database already. */
   constructor(name: string) {
-    const hasPaths = hasPathsForDescriptors();
-    if (hasPaths && isOpenInProcess(name))
-      throw new ResourceError(
-        'STORAGE_LOCKED',
-        `the database in ${name} is in use by this process already; close it first, or choose another data directory`,
-      );
     this.name = name;
-    this.descriptor =
-      hasPaths && isMainThread
-        ? openSync(name, constants.O_RDONLY | constants.O_DIRECTORY | markOfPin)
-        : undefined;
-    this.path = this.descriptor === undefined ? name : `${descriptorsFolder}/${this.descriptor}`;
+    this.descriptor = hasPathsForDescriptors() ? pin(name) : undefined;
+    this.path =
+      this.descriptor !== undefined && isMainThread ? `${descriptorsFolder}/${this.descriptor}` : name;
+  }
+
+  /** Call when LevelDB holds its lock. A worker thread has needed its pin only to keep other threads out until then. */
+  noteLocked(): void {
+    if (!isMainThread) this.close();
   }
 
   /** Replaces `path` by `name` in an error and its causes, and returns that error. */
@@ -59,9 +55,10 @@ export class PinnedDirectory {
     return error;
   }
 
-  /** Call once, when LevelDB has closed the database. */
+  /** Call when LevelDB has closed the database. */
   close(): void {
     if (this.descriptor !== undefined) closeSync(this.descriptor);
+    this.descriptor = undefined;
   }
 }
 
@@ -77,36 +74,53 @@ function hasPathsForDescriptors(): boolean {
 
 /**
  * Within one process, LevelDB's lock only compares paths, and each pin has its own. A table in this module would miss worker
- * threads and other copies of the package, but they all share the descriptors. So this looks for another pin, and for a
- * lock that LevelDB holds under any name.
+ * threads and other copies of the package, but they all share the descriptors. So this looks for another pin, and then for a
+ * lock that LevelDB holds under any name. It pins first, so that of two threads at least one sees the other.
  */
-function isOpenInProcess(name: string): boolean {
-  const directory = statSync(name, { bigint: true });
-  const lock = statSync(join(name, lockFile), { bigint: true, throwIfNoEntry: false });
+function pin(name: string): number {
+  const own = openSync(name, constants.O_RDONLY | constants.O_DIRECTORY | markOfPin);
+  try {
+    if (
+      otherDescriptorsOf(name, own).some(isPin) ||
+      otherDescriptorsOf(join(name, lockFile), own).some(holdsLock)
+    )
+      throw new ResourceError(
+        'STORAGE_LOCKED',
+        `the database in ${name} is in use by this process already; close it first, or choose another data directory`,
+      );
+    return own;
+  } catch (error) {
+    closeSync(own);
+    throw error;
+  }
+}
+
+/** The kernel's description of each further descriptor that this process has of a file. */
+function otherDescriptorsOf(path: string, own: number): readonly string[] {
+  const file = statSync(path, { bigint: true, throwIfNoEntry: false });
+  if (file === undefined) return [];
   return readdirSync(descriptorsFolder)
     .map(Number)
-    .some((descriptor) => {
+    .filter((descriptor) => descriptor !== own)
+    .flatMap((descriptor) => {
       try {
-        const file = fstatSync(descriptor, { bigint: true });
-        if (isSameFile(file, directory)) return isPin(detailsOf(descriptor));
-        return isSameFile(file, lock) && /^lock:/mu.test(detailsOf(descriptor));
+        const { dev, ino } = fstatSync(descriptor, { bigint: true });
+        // cspell:ignore fdinfo
+        return dev === file.dev && ino === file.ino
+          ? readFileSync(`/proc/self/fdinfo/${descriptor}`, 'utf8')
+          : [];
       } catch {
         // It was closed since the listing.
-        return false;
+        return [];
       }
     });
 }
 
-// cspell:ignore fdinfo
-function detailsOf(descriptor: number): string {
-  return readFileSync(`/proc/self/fdinfo/${descriptor}`, 'utf8');
-}
-
-function isPin(details: string): boolean {
-  const octalFlags = /^flags:\s*(\d+)$/mu.exec(details)?.[1] ?? '0';
+function isPin(description: string): boolean {
+  const octalFlags = /^flags:\s*(\d+)$/mu.exec(description)?.[1] ?? '0';
   return (parseInt(octalFlags, 8) & markOfPin) === markOfPin;
 }
 
-function isSameFile(one: BigIntStats, other: BigIntStats | undefined): boolean {
-  return one.dev === other?.dev && one.ino === other.ino;
+function holdsLock(description: string): boolean {
+  return /^lock:/mu.test(description);
 }

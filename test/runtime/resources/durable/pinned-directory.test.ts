@@ -105,6 +105,21 @@ describe.runIf(process.platform === 'linux')('an open database', () => {
     expect(await once(worker, 'message')).toEqual(['STORAGE_LOCKED']);
   });
 
+  it('cannot be opened while another thread is about to open it', async () => {
+    mkdirSync(directory);
+    const script = `
+      const { parentPort, workerData } = require('node:worker_threads');
+      import('tsx/esm/api')
+        .then(({ tsImport }) => tsImport(workerData.pinModule, workerData.pinModule))
+        .then(({ PinnedDirectory }) => parentPort.postMessage(new PinnedDirectory(workerData.directory).path));
+      parentPort.on('message', () => undefined);`;
+    const pinModule = new URL('pinned-directory.ts', storageModule).href;
+    const worker = new Worker(script, { eval: true, execArgv: [], workerData: { pinModule, directory } });
+    onTestFinished(async () => void (await worker.terminate()));
+    expect(await once(worker, 'message')).toEqual([directory]);
+    await expect(openLevelStorage(directory)).rejects.toMatchObject({ code: 'STORAGE_LOCKED' });
+  });
+
   it('keeps other processes out after it has refused a second opening in its own', async () => {
     await openDuringTest(directory);
     await expect(openLevelStorage(directory)).rejects.toMatchObject({ code: 'STORAGE_LOCKED' });
