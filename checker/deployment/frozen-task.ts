@@ -20,6 +20,8 @@ export interface Untouched<Start> {
 export interface Frozen<Start> {
   /** The nearest to a start come first. */
   readonly states: readonly Untouched<Start>[];
+  /** Those of them in which the users of the task are stuck, and stay so whatever other processes do. */
+  readonly hung: ReadonlySet<Untouched<Start>>;
   /** False if the search was cut short. The states that it has found are frozen all the same. */
   readonly isWhole: boolean;
 }
@@ -29,17 +31,17 @@ interface Vertex<Start> extends Untouched<Start> {
 }
 
 /**
- * Follows the behaviours from `starts` until the task changes. Any state whose future is unknown counts as not frozen.
+ * Follows the behaviours from `starts` until the task changes. A state whose future is unknown counts as not frozen.
  * @param owner A process that uses the task. The search ends early where its next step is sure to do so.
- * @param isFinal True for a state in which no user of the task can ever move. Other processes cannot change that, so it is
- *   frozen however far they run.
+ * @param isStuck True for a state in which all users of the task wait for it. Other processes may run on beyond a constraint
+ *   or the search's limit, and then such a state counts as frozen all the same.
  */
 export function* frozenStates<Start extends { readonly values: SlotValues }>(
   release: Release,
   owner: Process,
   task: Task,
   starts: readonly Start[],
-  isFinal: (values: SlotValues) => boolean,
+  isStuck: (values: SlotValues) => boolean,
 ): Work<Frozen<Start>> {
   const { model } = release;
   const vertices = new Map<string, Vertex<Start>>();
@@ -57,25 +59,41 @@ export function* frozenStates<Start extends { readonly values: SlotValues }>(
   // Iterating over a Map also visits the entries added on the way.
   for (const vertex of vertices.values()) {
     yield;
-    if (isFinal(vertex.values)) continue;
     expanded += 1;
     const isTouched = (next: SlotValues): boolean =>
       !sameValue(valueIn(next, task), valueIn(vertex.values, task));
     const moves = expanded > mostExpanded ? undefined : movesFrom(release, vertex.values);
     const own = moves?.filter(({ process }) => process === owner.number) ?? [];
-    if (moves === undefined || (own.length > 0 && own.every(({ values }) => isTouched(values)))) {
+    if (own.length > 0 && own.every(({ values }) => isTouched(values))) {
       mayChange.add(vertex);
       continue;
     }
-    for (const { values, isInside } of moves) {
-      if (!isInside || isTouched(values)) mayChange.add(vertex);
-      else vertexOf(values, vertex.start).predecessors.push(vertex);
+    const isUnknown = moves === undefined || moves.some(({ isInside }) => !isInside);
+    if (isUnknown && !isStuck(vertex.values)) mayChange.add(vertex);
+    for (const { values, isInside } of moves ?? []) {
+      if (isTouched(values)) mayChange.add(vertex);
+      else if (isInside) vertexOf(values, vertex.start).predecessors.push(vertex);
     }
   }
 
-  for (const { predecessors } of mayChange) for (const vertex of predecessors) mayChange.add(vertex);
-  const states = [...vertices.values()].filter((vertex) => !mayChange.has(vertex));
-  return { states, isWhole: expanded <= mostExpanded };
+  const states = withoutWayTo([...mayChange], [...vertices.values()]);
+  // Another process may end a wait without touching the task, as in `while (~stop) { result := task }`.
+  const moving: Vertex<Start>[] = [];
+  for (const vertex of states) {
+    if (!isStuck(vertex.values)) moving.push(vertex);
+    yield;
+  }
+  return { states, hung: new Set(withoutWayTo(moving, states)), isWhole: expanded <= mostExpanded };
+}
+
+function withoutWayTo<Start>(
+  goals: readonly Vertex<Start>[],
+  among: readonly Vertex<Start>[],
+): readonly Vertex<Start>[] {
+  const leading = new Set(goals);
+  // Iterating over a Set also visits the elements added on the way.
+  for (const { predecessors } of leading) for (const vertex of predecessors) leading.add(vertex);
+  return among.filter((vertex) => !leading.has(vertex));
 }
 
 interface Move {

@@ -103,20 +103,19 @@ export class TaskHangs<Legs> {
     for (const suspect of this.suspects.values()) {
       const { owner, name, task, isUnderWay, starts } = suspect;
       const users = usersOf(this.later, task);
-      const isFinal = (values: SlotValues): boolean => isCertain(owner, task, users, values);
-      const { states, isWhole } = yield* frozenStates(this.later, owner, task, starts, isFinal);
+      const isStuck = (values: SlotValues): boolean => isCertain(owner, task, users, values);
+      const { states, hung, isWhole } = yield* frozenStates(this.later, owner, task, starts, isStuck);
       if (!isWhole) cutShort.add(name);
-      const isUsualEnd = new Map<Start<Legs>, boolean>();
-      for (const { values, start } of states) {
+      let isUsualEnd: boolean | undefined;
+      for (const state of states) {
         yield;
+        const { values, start } = state;
         const first = users.find((user) => isBlocked(user, values))?.process;
         if (first === undefined) continue;
         const step = `the label ${first.labelIn(values)}${first === owner ? '' : ` of ${first.name}`}`;
-        if (isFinal(values)) {
+        if (hung.has(state)) {
           // A spec may well end with a wait at its task. If the process takes some steps first, `migrate` may be innocent.
-          if (values !== start.values && !isUsualEnd.has(start))
-            isUsualEnd.set(start, yield* endsAtTask(start.earlier, name, isUnderWay));
-          if (values !== start.values && isUsualEnd.get(start) === true) continue;
+          if (values !== start.values && (isUsualEnd ??= yield* endsAtTask(suspect))) continue;
           const error = new WrongMigration(
             owner,
             isUnderWay ? blockedStart(name, step) : blockedRead(name, step),
@@ -149,7 +148,7 @@ function isCertain(owner: Process, task: Task, users: readonly User[], values: S
   const dependsOnOthers = (): boolean =>
     users.some(({ process }) => process !== owner) &&
     owner.mappings().some(({ parameter, mapping }) => parameter === task.parameter && mapping.uses !== 'rw');
-  const isStuck = (user: User): boolean => {
+  const waitsOrIsDone = (user: User): boolean => {
     const { process } = user;
     if (process.labelIn(values) === 'Done') return true;
     // Another branch may only lack a call that the model has used up.
@@ -157,21 +156,24 @@ function isCertain(owner: Process, task: Task, users: readonly User[], values: S
       !process.hasBranchesIn(values) && process.successorsIn(values).length === 0 && isBlocked(user, values)
     );
   };
-  return users.every(isStuck) && !dependsOnOthers();
+  return users.every(waitsOrIsDone) && !dependsOnOthers();
 }
 
-/** True if the task has this status without the deployment too, and may then block a process for ever. */
-function* endsAtTask(
-  { release, process, values }: Start<unknown>['earlier'],
-  name: string,
-  isUnderWay: boolean,
-): Work<boolean> {
-  const task = process.tasksIn(values).get(name);
-  if (task === undefined || process.tasksUnderWay(values).includes(name) !== isUnderWay) return false;
-  const users = usersOf(release, task);
-  const isFinal = (state: SlotValues): boolean => isCertain(process, task, users, state);
-  const { states } = yield* frozenStates(release, process, task, [{ values }], isFinal);
-  return states.some((state) => isFinal(state.values) && users.some((user) => isBlocked(user, state.values)));
+/** True if the task can have this status without the deployment too, and then block a process for ever. */
+function* endsAtTask({ name, isUnderWay, starts }: Suspect<unknown>): Work<boolean> {
+  const departures = starts
+    .map(({ earlier }) => earlier)
+    .filter(({ process, values }) => process.tasksUnderWay(values).includes(name) === isUnderWay);
+  for (const [process, ofRelease] of Map.groupBy(departures, (departure) => departure.process)) {
+    const { release, values: first } = ofRelease[0] as Start<unknown>['earlier'];
+    const task = process.tasksIn(first).get(name);
+    if (task === undefined) continue;
+    const users = usersOf(release, task);
+    const isStuck = (values: SlotValues): boolean => isCertain(process, task, users, values);
+    const { hung } = yield* frozenStates(release, process, task, ofRelease, isStuck);
+    if ([...hung].some(({ values }) => users.some((user) => isBlocked(user, values)))) return true;
+  }
+  return false;
 }
 
 function blockedStart(task: string, step: string): string {

@@ -103,6 +103,17 @@ describe('a migrate that leaves the tasks as they are', () => {
     expect(report.result).toBe('ok');
   });
 
+  it('passes if another process ends the wait at the task', async () => {
+    const algorithm = `archetype A(ref work, ref stop) variables r; { a: work := 1; b: r := work; c: skip }
+      archetype B(ref stop) { halt: stop := TRUE }
+      variables isOver = FALSE;
+      process (S = 9) == instance B(ref isOver);
+      process (P = 1) == instance A(NewTask({Ok(1)}), ref isOver) mapping @1 via Task;`;
+    const folder = folderWith(algorithm, [' c: skip', ' renamed: skip; drain: while (~stop) { r := work }']);
+    const report = await deployed(folder, moving('c', 'renamed'));
+    expect(report.result, report.message).toBe('ok');
+  });
+
   it('fails if it moves Retry from its result to its pause', async () => {
     const algorithm = `archetype A(ref work, ref clock) variables r; { a: call Retry(ref work, ref clock, 1, 1, 0, ref r) }
       process (P = 1) == instance A(NewTask({Ok(1)}), NewClock(1)) mapping @1 via Task mapping @2 via Clock;`;
