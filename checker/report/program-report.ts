@@ -123,7 +123,6 @@ const plainModels: readonly ProgramParameter['model'][] = [
   'Immutable',
   'Persistent',
   'Replicated',
-  'OutputChannel',
 ];
 
 /** A macro can promise more than its resource in any number of ways. The rules in assumed/ know only the common ones. */
