@@ -7,6 +7,7 @@ import type { ProgramSettings } from '../config/index.ts';
 import { programFactsOf } from './assumed/index.ts';
 import { claimedCrashCaveats } from './claimed-crashes.ts';
 import { notesOfKind, withNotes } from './notes.ts';
+import type { Note } from './notes.ts';
 import { hasPassed } from './report.ts';
 import type { CheckReport } from './report.ts';
 import { sentence } from './restart-report.ts';
@@ -25,7 +26,7 @@ export function withProgramCaveats(model: BuiltModel, report: CheckReport): Chec
     ...notesOfKind('no-start', settings === undefined ? [] : ofStart(settings, placement)),
     ...notesOfKind('other-program', settings?.rehearsal?.departures ?? []),
     ...notesOfKind(kindOfFlags, crashes === undefined ? [] : ofFlags(crashes, placement)),
-    ...notesOfKind('untested-claim', settings === undefined ? [] : ofClaims(settings, placement)),
+    ...(settings === undefined ? [] : claimNotes(settings, placement)),
     ...notesOfKind('host', settings === undefined ? [] : ofSettings(model, settings, placement)),
     ...notesOfKind('claim', crashes === undefined ? [] : claimedCrashCaveats(model, placement)),
   ];
@@ -126,18 +127,27 @@ const plainModels: readonly ProgramParameter['model'][] = [
 ];
 
 /** A macro can promise more than its resource in any number of ways. The rules in assumed/ know only the common ones. */
-function ofClaims({ file, claims }: ProgramSettings, { parameters }: Placement): readonly string[] {
+function claimNotes({ file, claims }: ProgramSettings, { parameters }: Placement): readonly Note[] {
   const untested = parameters
     .filter(
       ({ model, mapping }) => mapping.uses !== '' && !(mapping.claim === '' && plainModels.includes(model)),
     )
     .map(({ name, mapping }) => claimFor(claims, name, mapping));
-  return sentence(
-    claims.filter((claim) => untested.includes(claim)).map(({ subject, model }) => `${subject} (${model})`),
-    (all) =>
-      `${file} claims built-in resources for ${all}. The check used the spec's own macros, and did not test these claims. ` +
+  const naming = (some: ProgramSettings['claims'], comment: string): readonly string[] =>
+    sentence(
+      some.map(({ subject, model }) => `${subject} (${model})`),
+      (all) => `${file} claims built-in resources for ${all}. ${comment}`,
+    );
+  const doubted = naming(
+    claims.filter((claim) => untested.includes(claim)),
+    "The check used the spec's own macros, and did not test these claims. " +
       'Map through the built-in macros, or accept the doubt untested-claim and validate your runs.',
   );
+  const harmless = naming(
+    claims.filter((claim) => !untested.includes(claim)),
+    'Each is a plain variable, or no step uses it.',
+  );
+  return [...notesOfKind('untested-claim', doubted), ...notesOfKind('host', harmless)];
 }
 
 function ofSettings(model: BuiltModel, settings: ProgramSettings, placement: Placement): readonly string[] {
