@@ -1,5 +1,5 @@
 /** The processes of a model as a program sees them: the state that each stores, and the spec that it must fit. */
-import { callSitesOf, errorAt, slotOf, stepsWithin } from '../../compiler/internals.ts';
+import { callSitesOf, errorAt, makesChoice, slotOf } from '../../compiler/internals.ts';
 import type {
   Diagnostic,
   LoweredArchetype,
@@ -123,7 +123,7 @@ export class Process {
     return [this.declaration.body, ...this.model.parts.layout.procedures]
       .flatMap(({ sections }) => sections)
       .filter((section) => section.label === label)
-      .some(({ body }) => stepsWithin(body).some(({ kind }) => kind === 'either' || kind === 'choose'));
+      .some(({ body }) => makesChoice(body));
   }
 
   framesIn(state: SlotValues): Frames {

@@ -9,6 +9,7 @@
  * That is no deadlock while any other process runs. So each such task is followed through the new model, to the states in
  * which it can never change again (frozen-task.ts). A process that it blocks there hangs.
  */
+import type { FittingState } from '../../runtime/kernel/durable-state/migration.ts';
 import { hasMoved, mayRead } from '../../runtime/kernel/durable-state/unread-tasks.ts';
 import type { Work } from '../liveness/index.ts';
 import type { SlotValues } from '../model/internals.ts';
@@ -77,23 +78,28 @@ export class TaskHangs<Legs> {
       const before = departure.values;
       const hasSameTasks = from.tasksUnderWay(before).toSorted().join() === state.tasks.toSorted().join();
       const isEdited = !hasSameTasks || hasMoved(from.framesIn(before), state);
-      // A process that stays as it was counts only if the new code of its label has stopped it.
-      if (!isEdited && to.successorsIn(arrival).length > 0) continue;
-      const wasStopped = from.successorsIn(before).length === 0;
-      if (!isEdited && wasStopped) continue;
-      const underWay = to.tasksUnderWay(arrival);
-      const mappings = to.mappings();
-      for (const [name, task] of to.tasksIn(arrival)) {
-        const isUnderWay = underWay.includes(name);
-        if (!isUnderWay && !mayRead(state, task.parameter, mappings)) continue;
-        // A task that has blocked its process before is no fault of `migrate`.
-        if (wasStopped && from.stepsBlockedBy(name, before) > 0) continue;
-        const key = [to.number, name, isUnderWay].join();
-        const suspect = this.suspects.get(key) ?? { owner: to, name, task, isUnderWay, starts: [] };
-        this.suspects.set(key, suspect);
-        const earlier = { release: step.earlier, process: from, values: before };
-        suspect.starts.push({ values: arrival, isEdited, legs, earlier });
-      }
+      const earlier = { release: step.earlier, process: from, values: before };
+      this.addProcess(to, state, { values: arrival, isEdited, legs, earlier });
+    }
+  }
+
+  private addProcess(owner: Process, migrated: FittingState['state'], start: Start<Legs>): void {
+    const { values, earlier } = start;
+    // A process that stays as it was counts only if the new code of its label has stopped it.
+    if (!start.isEdited && (!isStopped(owner, values) || isStopped(earlier.process, earlier.values))) return;
+
+    const wasStopped = isStopped(earlier.process, earlier.values);
+    const underWay = owner.tasksUnderWay(values);
+    const mappings = owner.mappings();
+    for (const [name, task] of owner.tasksIn(values)) {
+      const isUnderWay = underWay.includes(name);
+      if (!isUnderWay && !mayRead(migrated, task.parameter, mappings)) continue;
+      // A task that has blocked its process before is no fault of `migrate`.
+      if (wasStopped && earlier.process.stepsBlockedBy(name, earlier.values) > 0) continue;
+      const key = [owner.number, name, isUnderWay].join();
+      const suspect = this.suspects.get(key) ?? { owner, name, task, isUnderWay, starts: [] };
+      this.suspects.set(key, suspect);
+      suspect.starts.push(start);
     }
   }
 
@@ -138,6 +144,10 @@ function usersOf({ processes, initial }: Release, task: Task): readonly User[] {
   );
 }
 
+function isStopped(process: Process, values: SlotValues): boolean {
+  return process.successorsIn(values).length === 0;
+}
+
 function isBlocked({ process, name }: User, values: SlotValues): boolean {
   return process.stepsBlockedBy(name, values) > 0;
 }
@@ -152,9 +162,7 @@ function isCertain(owner: Process, task: Task, users: readonly User[], values: S
     const { process } = user;
     if (process.labelIn(values) === 'Done') return true;
     // Another branch may only lack a call that the model has used up.
-    return (
-      !process.hasBranchesIn(values) && process.successorsIn(values).length === 0 && isBlocked(user, values)
-    );
+    return !process.hasBranchesIn(values) && isStopped(process, values) && isBlocked(user, values);
   };
   return users.every(waitsOrIsDone) && !dependsOnOthers();
 }

@@ -41,6 +41,7 @@ export {
   blocksOf,
   hasInitialReads,
   stepExpressions,
+  makesChoice,
   stepsWithin,
 } from './definitions.ts';
 export { withCalled, withPassedOn } from './program/called-procedures.ts';

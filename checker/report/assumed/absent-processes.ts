@@ -53,6 +53,10 @@ export function readsVariable({ uses }: AbsentDeclaration, variable: ProgramPara
   return uses.some((use) => use.variable === variable && !use.isWrite);
 }
 
+export function writesVariable({ uses }: AbsentDeclaration, variable: ProgramParameter['variable']): boolean {
+  return uses.some((use) => use.variable === variable && use.isWrite);
+}
+
 /** At most one note for each declaration. */
 export function absentProcessNotes(program: CheckedProgram): readonly Note[] {
   return absentDeclarationsOf(program).flatMap((absent) => {

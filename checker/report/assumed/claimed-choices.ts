@@ -6,12 +6,12 @@
  *
  * This rule finds such a macro among the claims of the settings. claimed-mailboxes.ts has the choices of mailboxes.
  */
+import { makesChoice } from '../../../compiler/internals.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
-import { absentDeclarationsOf } from './absent-processes.ts';
+import { absentDeclarationsOf, writesVariable } from './absent-processes.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { makesChoice } from './control-flow.ts';
 
 const ofTimer = 'may or may not have expired at a read';
 
@@ -32,17 +32,11 @@ export function claimedChoiceNotes(program: CheckedProgram): readonly Note[] {
     if (freedom === undefined || mapping.claim === undefined || !mapping.uses.includes('r')) continue;
     if (makesChoice(program.macroOf(argument)?.read ?? [])) continue;
     const isTimer = model === 'Timer' || model === 'ElectionTimer';
-    if (isTimer && isWrittenByEnvironment(program, argument)) continue;
+    // A process that only the model has may let a timer expire.
+    if (isTimer && absentDeclarationsOf(program).some((absent) => writesVariable(absent, variable))) continue;
     texts.add(
       `Assumed: a read of ${variable.name} has only one possible value. A real ${model} ${freedom}. Map through ${model} to check that, or let the read choose`,
     );
   }
   return [...texts].map((text) => note('claim', text));
-}
-
-/** A process that only the model has may let a timer expire. */
-function isWrittenByEnvironment(program: CheckedProgram, { variable }: ProgramParameter): boolean {
-  return absentDeclarationsOf(program).some(({ uses }) =>
-    uses.some((use) => use.variable === variable && use.isWrite),
-  );
 }

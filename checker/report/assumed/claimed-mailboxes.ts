@@ -8,14 +8,13 @@
  * Such a macro loses nothing either, whereas a relaxed mailbox does. This rule finds both among the claims of the settings.
  * A macro that makes a choice may well model the real mailbox, so it gets no doubt.
  */
-import { isMailbox, isSelf } from '../../../compiler/internals.ts';
+import { isMailbox, isSelf, makesChoice } from '../../../compiler/internals.ts';
 import { toTlaString } from '../../../runtime/tla/index.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { idsOf, receiversOf, writesOf } from './addressees.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { makesChoice } from './control-flow.ts';
 
 export function claimedMailboxNotes(program: CheckedProgram): readonly Note[] {
   if (!program.hasSettings) return [];
@@ -23,10 +22,9 @@ export function claimedMailboxNotes(program: CheckedProgram): readonly Note[] {
   for (const reader of program.parameters) {
     const { model, mapping, variable } = reader;
     if (!isMailbox(model) || mapping.claim === undefined || !mapping.uses.includes('r')) continue;
-    const senders = sendersTo(program, reader);
-    const read = program.macroOf(reader)?.read ?? [];
-    if (makesChoice(read)) continue;
+    if (makesChoice(program.macroOf(reader)?.read ?? [])) continue;
 
+    const senders = sendersTo(program, reader);
     if (maySeeOvertaking(program, reader, senders))
       texts.add(
         `Assumed: ${variable.name} delivers the messages of different senders in the order in which they were sent, as ${mapping.claim} does. A real ${model} only keeps the order of each sender. Map through ${model} to check that, or let the read choose among the messages`,

@@ -6,14 +6,13 @@
  * The real mailbox behind that macro offers only its oldest message, and the process waits in front of it for ever. The
  * built-in macros model that with their operator `M_Refused`. This rule finds such guards on a claimed macro without one.
  */
-import { anyCore, stepExpressions } from '../../../compiler/internals.ts';
+import { anyCore, makesChoice, stepExpressions } from '../../../compiler/internals.ts';
 import type { CoreArgument, Span, Step } from '../../../compiler/internals.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { note } from '../notes.ts';
 import type { Note } from '../notes.ts';
 import { isInput, placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { makesChoice } from './control-flow.ts';
 
 export function claimedReadNotes(program: CheckedProgram): readonly Note[] {
   const { lowered, parts } = program.model;

@@ -116,8 +116,3 @@ function alwaysLeaves(steps: readonly Step[]): boolean {
 export function endsSection({ kind }: Step): boolean {
   return kind === 'jump' || kind === 'call' || kind === 'return';
 }
-
-/** True if the statements have an `either`, or a `with` on a set. */
-export function makesChoice(steps: readonly Step[]): boolean {
-  return stepsWithin(steps).some(({ kind }) => kind === 'choose' || kind === 'either');
-}
