@@ -27,7 +27,7 @@ import { TlaEvaluationError, asEvaluationError } from '../../runtime/tla/index.t
 import type { Value } from '../../runtime/tla/index.ts';
 import { BoundedRunner } from './machine/bounded-runner.ts';
 import type { MachineSpec } from './machine/machine.ts';
-import type { LateReadPlaces } from './model.ts';
+import type { LateReadPlaces } from './late-read-places.ts';
 import { Machine } from './machine/machine.ts';
 import type { Population } from './machine/processes.ts';
 import type { Program } from './machine/program.ts';

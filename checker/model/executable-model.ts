@@ -6,6 +6,7 @@ import type { CompiledSpec } from './compiled-spec.ts';
 import type { Engine } from './engine.ts';
 import { crashStepsOf, engineOf, recorderOf } from './engine.ts';
 import type { Formula } from './formula.ts';
+import type { LateReadPlaces } from './late-read-places.ts';
 import { Alternatives, stepsWithFairBranches } from './machine/alternatives.ts';
 import type { Recorder } from './machine/choice-recorder.ts';
 import { lastGuard, recordChoices } from './machine/choice-recorder.ts';
@@ -29,7 +30,6 @@ import type {
   ChoiceTaken,
   Fingerprint,
   LiveStates,
-  LateReadPlaces,
   Model,
   ModelProcess,
   ModelStep,

@@ -5,6 +5,7 @@ import { CheckerError } from '../errors.ts';
 import type { Branches } from './branches.ts';
 import { RAN } from './branches.ts';
 import type { Formula } from './formula.ts';
+import type { LateReadPlaces } from './late-read-places.ts';
 import type { Profiler } from './profiler.ts';
 
 /**
@@ -225,12 +226,6 @@ export interface ViewAnalysis {
   /** The steps for which the hidden values decide whether they change, as with `h' = 0`. */
   readonly unsteadySteps: ReadonlySet<number>;
 }
-
-/**
- * The places, such as `pay.tla:12:5`, at which a lazy value has read a `ref` parameter that may have changed since. Each
- * maps to true if the value had a copy of the parameter. See runtime/tla/late-reads.ts.
- */
-export type LateReadPlaces = Map<string, boolean>;
 
 /**
  * A spec together with a configuration, ready to be explored. Not shared between threads: every worker builds its own from the same text, and

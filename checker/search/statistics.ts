@@ -1,5 +1,6 @@
 import type { Branches } from '../model/branches.ts';
-import type { LateReadPlaces } from '../model/model.ts';
+import { addLateRead } from '../model/late-read-places.ts';
+import type { LateReadPlaces } from '../model/late-read-places.ts';
 import type { FingerprintSet } from './fingerprint-set.ts';
 import type { CollisionProbability, OutDegree, SearchStatistics } from './outcome.ts';
 
@@ -65,7 +66,7 @@ export class Counters {
     }
     for (const index of other.reached ?? []) this.reached.add(index);
     for (const name of other.skipped ?? []) this.skipped.add(name);
-    for (const [place, hasCopy] of other.lateReads ?? []) this.lateReads.set(place, hasCopy);
+    for (const [place, hasCopy] of other.lateReads ?? []) addLateRead(this.lateReads, place, hasCopy);
     other.branches?.forEach((branches, step) => this.addBranches(step, BigInt(branches)));
     this.#knowsBranches &&= other.branches !== undefined;
   }

@@ -21,7 +21,8 @@ import {
 import { underSwitch } from '../../../runtime/tla/state-switches.ts';
 import type { Branches } from '../branches.ts';
 import { RAN, withBranch } from '../branches.ts';
-import type { LateReadPlaces } from '../model.ts';
+import { addLateRead } from '../late-read-places.ts';
+import type { LateReadPlaces } from '../late-read-places.ts';
 import { placeOfSite } from '../sites.ts';
 import type { PartialState } from './next-state.ts';
 import { Actions } from './actions.ts';
@@ -376,7 +377,7 @@ export class Machine implements ActionMachine, TypeCheckMachine {
 
   /** Called by lazy values. See runtime/tla/late-reads.ts. */
   noteLateRead(at: Site, hasCopy: boolean): void {
-    this.lateReads?.set(placeOfSite(at), hasCopy);
+    if (this.lateReads !== undefined) addLateRead(this.lateReads, placeOfSite(at), hasCopy);
   }
 
   passedThrough(parameter: string, argument: Value): Value {

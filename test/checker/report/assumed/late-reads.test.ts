@@ -122,3 +122,13 @@ it('the late reads of a thread or a checkpoint reach the model of the report', (
   new Counters(1, new Set(), ofModel).add(JSON.parse(JSON.stringify(earlier.toData())) as CounterData);
   expect([...ofModel]).toEqual([['Spec.tla:4:7', true]]);
 });
+
+it.each([
+  [true, false],
+  [false, true],
+])('a place counts as without a copy if any search has found that: %s, then %s', (...hasCopies) => {
+  const total = new Counters(0);
+  for (const hasCopy of hasCopies)
+    total.add(new Counters(0, new Set(), new Map([['Spec.tla:4:9', hasCopy]])).toData());
+  expect([...total.lateReads]).toEqual([['Spec.tla:4:9', false]]);
+});
