@@ -4,7 +4,7 @@ import { capacitiesOf, changesMemory, isInBytes, replacedValues } from '../model
 import type { BuiltModel, Placement } from '../model/index.ts';
 import type { ProgramParameter } from '../model/plan/program-plan.ts';
 import type { ProgramSettings } from '../config/index.ts';
-import { programFactsOf } from './assumed/index.ts';
+import { assumptionsAboutRuns } from './assumed/index.ts';
 import { claimedCrashCaveats } from './claimed-crashes.ts';
 import { notesOfKind, withNotes } from './notes.ts';
 import type { Note } from './notes.ts';
@@ -15,8 +15,13 @@ import { storesData } from './stored-data.ts';
 
 type Crashes = NonNullable<BuiltModel['crashes']>;
 
-/** Adds the caveats to the notes. A verdict without a violation has them too, as further lines. */
 export function withProgramCaveats(model: BuiltModel, report: CheckReport): CheckReport {
+  const assumptions = hasPassed(report) ? assumptionsAboutRuns(model) : undefined;
+  return withCaveatsOnNodes(model, { ...report, assumptions });
+}
+
+/** Adds the caveats to the notes. A verdict without a violation has them too, as further lines. */
+function withCaveatsOnNodes(model: BuiltModel, report: CheckReport): CheckReport {
   const { placement, crashes, lowered } = model;
   if (placement === undefined) return report;
   const { settings } = placement;
@@ -187,7 +192,6 @@ function ofSettings(model: BuiltModel, settings: ProgramSettings, placement: Pla
     ...(rehearsal?.otherConfig === undefined
       ? []
       : [`The check assumed that run gets --config ${rehearsal.otherConfig} too.`]),
-    ...ofSurroundings(model, placement),
     ...(modulePlace === undefined
       ? []
       : [`The resources, options and values in the module of ${modulePlace} were not checked.`]),
@@ -215,34 +219,6 @@ function ofSettings(model: BuiltModel, settings: ProgramSettings, placement: Pla
       : []),
     ...(model.crashes === undefined ? [] : ofFullStop(model.crashes)),
   ];
-}
-
-/** What the model takes for granted of the host and of its machine. No setting can ensure it, so one note has it all. */
-function ofSurroundings(model: BuiltModel, { parameters }: Placement): readonly string[] {
-  const { crashes } = model;
-  const used = parameters.filter(({ mapping }) => mapping.uses !== '');
-  const has = (resource: ProgramParameter['model']): boolean => used.some((one) => one.model === resource);
-  const inputs = used.filter((one) => one.model === 'Endpoint' || one.model === 'InputChannel');
-  const hasRestarts = crashes !== undefined && crashes.plan.request.most > 0;
-  const assumptions = [
-    ...(has('Endpoint') ? ['that no caller gives up'] : []),
-    ...(has('Task') ? ['that each task returns a listed value, fails or stops at its timeout'] : []),
-    ...(has('Clock') && hasRestarts ? ['that no restart sets the time back'] : []),
-  ];
-  const sentences = [
-    ...sentence(
-      inputs.map(({ name }) => name),
-      (names) =>
-        `The check gave ${names} only the inputs that the model lists. A run may get others, fewer, more, or a load that never ends.`,
-    ),
-    ...sentence(
-      programFactsOf(model)?.smallMailboxes() ?? [],
-      (names) =>
-        `The check gave ${names} less room than a real mailbox has, so a real sender can get further ahead.`,
-    ),
-    ...(assumptions.length > 0 ? [`The check assumed ${assumptions.join(', and ')}.`] : []),
-  ];
-  return sentences.length > 0 ? [sentences.join(' ')] : [];
 }
 
 /** The variables that only the user's module can bind, and whose elements several processes may have in common. */

@@ -109,6 +109,8 @@ export interface CheckReport extends Finding, Noted {
   readonly deployment?: DeploymentReport | undefined;
   /** The formulas that were tested. Present if the result is `ok` or `incomplete`. */
   readonly checked?: CheckedFormulas | undefined;
+  /** What the verdict assumes of a real run, as one clause each. Present with `checked`, if the spec has instances. */
+  readonly assumptions?: readonly string[] | undefined;
   /** Present with the option `profile`. */
   readonly profile?: Profile | undefined;
 }
@@ -151,6 +153,8 @@ export interface JsonReport {
   readonly deployment?: DeploymentReport;
   /** Present if the result is `ok` or `incomplete`. */
   readonly checked?: CheckedFormulas;
+  /** What the verdict assumes of a real run. Present with `checked`, if the spec has instances. */
+  readonly assumptions?: readonly string[];
   /** Present with the option `profile`. */
   readonly profile?: Profile;
   readonly trace: JsonTrace | null;
@@ -166,6 +170,7 @@ export function reportToJson(report: CheckReport): JsonReport {
     violated: report.violated ?? null,
     message: report.message,
     ...(report.checked === undefined ? {} : { checked: report.checked }),
+    ...(report.assumptions === undefined ? {} : { assumptions: report.assumptions }),
     distinct: report.distinct,
     generated: report.generated,
     depth: report.depth,

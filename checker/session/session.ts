@@ -205,6 +205,7 @@ class Session {
       `${counted(report.distinct, 'distinct state')}${scope}, depth ${report.depth}`,
       ...(isPartial && readsStatistics(model) ? ['TLCGet counted levels and states from that state.'] : []),
       ...report.notes,
+      ...(report.assumptions ?? []).map((clause) => `Assumed: ${clause}`),
       ...printed,
     ];
     const verdict = report.result === 'ok' ? report.message + scope : report.message;

@@ -30,7 +30,11 @@ export function reportText(report: CheckReport, options: ReportTextOptions): str
     (note) => !isUnclaimed(note) && !report.message.includes(note.text),
   );
   blocks.push(...notes.map(({ text }) => `${painter.heading('Note:')} ${text}`));
-  blocks.push(...deploymentLines(report, painter), ...restartLines(report, painter));
+  blocks.push(
+    ...deploymentLines(report, painter),
+    ...restartLines(report, painter),
+    ...assumptionLines(report),
+  );
   if (report.checked !== undefined) blocks.push(checkedText(report.checked));
   blocks.push(...statisticsLines(report, options.statistics));
   if (report.result !== 'ok' && report.result !== 'incomplete') blocks.push('');
@@ -89,6 +93,10 @@ function restartLines({ restarts }: CheckReport, painter: Painter): readonly str
     `${painter.heading('Restarts:')} up to ${grouped(most)} in a behaviour; ${grouped(explored)} explored`,
     ...assumptions.flatMap((sentence) => wrapped('  - ', sentence)),
   ];
+}
+
+function assumptionLines({ assumptions = [] }: CheckReport): readonly string[] {
+  return assumptions.length === 0 ? [] : wrapped('Assumed: ', assumptions.join('; '));
 }
 
 function statisticsLines(report: CheckReport, all: boolean): readonly string[] {

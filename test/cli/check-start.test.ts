@@ -204,15 +204,6 @@ describe('a note names what the start needs beside the settings', () => {
   });
 });
 
-it('a note says that a run may get other inputs than the model', async () => {
-  const spec = specOf(`
-    archetype A(ref in, ref out) { a: out := in }
-    process (P = 1) == instance A(NewInputChannel({1}, 1), <<>>) mapping @1 via InputChannel mapping @2 via OutputChannel;`);
-  expect(textsOf(await notesOf(spec, '{}'), 'host')).toContainEqual(
-    expect.stringContaining('The check gave A.in only the inputs that the model lists'),
-  );
-});
-
 it('--time-limit ends a start whose real constants take too long', async () => {
   const spec = specOf(
     tla`

@@ -60,9 +60,9 @@ import { sharedInputNotes } from './shared-input.ts';
 import { sharedMailboxNotes } from './shared-mailboxes.ts';
 import { slowAccessesOf } from './slow-accesses.ts';
 import type { SlowAccess } from './slow-accesses.ts';
-import { smallMailboxesOf } from './small-mailboxes.ts';
 import { steadyLoadNotes } from './steady-load.ts';
 import { strongFairnessNotes } from './strong-fairness.ts';
+import { surroundingsOf } from './surroundings.ts';
 import {
   addedFailureNotes,
   collectedErrorNotes,
@@ -146,6 +146,12 @@ export function assumedNotes(model: BuiltModel, search: SearchExtent): readonly 
   return program === undefined ? [] : rules.flatMap((rule) => rule(program, search));
 }
 
+/** What a verdict without a violation assumes of a real run. Undefined for a spec that becomes no program. */
+export function assumptionsAboutRuns(model: BuiltModel): readonly string[] | undefined {
+  const program = programOf(model);
+  return program && surroundingsOf(program);
+}
+
 /** A note for a test of the time that the model never sees change. It is the last resort, since it names no failure. */
 export function unchangedTestNotes(model: BuiltModel): readonly Note[] {
   const program = programOf(model);
@@ -176,8 +182,6 @@ export interface ProgramFacts {
   initialClockReads(): readonly InitialClockRead[];
   /** See slow-accesses.ts. */
   slowAccesses(): readonly SlowAccess[];
-  /** See small-mailboxes.ts. */
-  smallMailboxes(): readonly string[];
   /** See times.ts. */
   dividesTime(): boolean;
   spansAllTimes(): boolean;
@@ -208,7 +212,6 @@ export function programFactsOf(model: BuiltModel): ProgramFacts | undefined {
     unreadVariables: () => unreadVariablesOf(program),
     initialClockReads: () => initialClockReadsOf(program),
     slowAccesses: () => slowAccessesOf(program),
-    smallMailboxes: () => smallMailboxesOf(program),
     dividesTime: () => dividesTime(program),
     spansAllTimes: () => spansAllTimes(program),
     variablesWithoutTimes: () => variablesWithoutTimes(program),

@@ -4,14 +4,16 @@ import { defaultMailboxCapacity } from '../../../runtime/load-limits.ts';
 import { smallestCapacityOf } from '../../model/plan/capacities.ts';
 import type { CheckedProgram } from './checked-program.ts';
 
-/** The names of the variables whose mailboxes hold less in the model than in the program of the settings. */
+/** The names of the variables whose mailboxes hold less in the model than in a program, by default or with the settings. */
 export function smallMailboxesOf(program: CheckedProgram): readonly string[] {
   const { settings } = program.model.lowered;
-  if (settings === undefined) return [];
   const users = program.parameters.filter(({ model }) => isMailbox(model));
   const small = users.filter((user) => {
     const sharers = users.filter(({ variable }) => variable === user.variable);
-    const room = smallestCapacityOf(sharers, settings, 'receiveChanSize', defaultMailboxCapacity);
+    const room =
+      settings === undefined
+        ? defaultMailboxCapacity
+        : smallestCapacityOf(sharers, settings, 'receiveChanSize', defaultMailboxCapacity);
     return program.boundsOfMailboxes(user).some((bound) => bound < room);
   });
   return [...new Set(small.map(({ variable }) => variable.name))];

@@ -1,3 +1,4 @@
+import { assumptionsAboutRuns } from '../../../../checker/report/assumed/index.ts';
 import { checkedFormulas, propertyNotes } from '../../../../checker/report/checked.ts';
 import { note, noted, notesOfKind } from '../../../../checker/report/notes.ts';
 import { explain } from '../../../../checker/report/explain.ts';
@@ -53,6 +54,7 @@ export function tlcReport(prepared: PreparedModel, output: TlcOutput, request: R
     walks: undefined,
     coverage: [],
     checked: hasPassed(finding) ? checkedFormulas(model, reach) : undefined,
+    assumptions: hasPassed(finding) ? assumptionsAboutRuns(model) : undefined,
     ...noted([
       ...output.warnings.map((text) => note('search', `TLC warns: ${text}`)),
       ...notes,

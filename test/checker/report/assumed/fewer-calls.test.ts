@@ -133,27 +133,3 @@ it("the verdict says that the inputs of a user's own macro were not lowered", as
   };
   expect(await assumptionsOf({ algorithm, options })).toEqual(['scope: Liveness was not checked with fewer']);
 });
-
-describe('with settings, the verdict says what it assumes of', () => {
-  const algorithm = tla`archetype Job(ref work, ref clock) variables result, now; {
-      start: work := 1; now := clock;
-      finish: result := work;
-    }
-    fair process (J = 1) == instance Job(NewTask({Ok(1)}), NewClock(1)) mapping @1 via Task mapping @2 via Clock;`;
-  const verdictWith = async (options: Case['options']): Promise<string> =>
-    (await reportOf({ algorithm, options: { ...(await withSettings('{}')), ...options } })).message;
-
-  it('each endpoint, whose callers may give up or never rest', async () => {
-    const { message } = await reportOf({ ...server(inTurn, 1), options: await withSettings('{}') });
-    expect(message).toMatch(/Server.api .* a load that never ends. .* no caller gives up/u);
-  });
-
-  it('each task, which may hang or outlive its timeout', async () => {
-    expect(await verdictWith({})).toContain('each task returns a listed value');
-  });
-
-  it('each clock, if a node restarts', async () => {
-    expect(await verdictWith({ restarts: 1 })).toContain('no restart sets the time back');
-    expect(await verdictWith({})).not.toContain('time back');
-  });
-});

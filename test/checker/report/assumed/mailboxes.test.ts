@@ -761,10 +761,12 @@ describe('the capacity of a mailbox', () => {
     ['NewBoundedMailboxes({2}, 1024)', 0],
     ['NewMailboxes({2})', 0],
     ['NewBoundedMailboxes({2}, 2) @@ NewMailboxes({1})', 1],
-  ])('is part of a verdict with settings, unless it is the real one: %s', async (mailboxes, count) => {
+  ])('is among the assumptions of a verdict, unless it is the real one: %s', async (mailboxes, count) => {
     const algorithm = claiming('TRUE').algorithm.replace('NewBoundedMailboxes({2}, 2)', mailboxes);
-    const notes = await notesOf('host', { algorithm, options: await withSettings('{}') });
-    expect(notes.filter((text) => text.includes('gave network less room'))).toHaveLength(count);
+    for (const options of [{}, await withSettings('{}')]) {
+      const { assumptions } = await reportOf({ algorithm, options });
+      expect(assumptions?.filter((text) => text.includes('further ahead in network'))).toHaveLength(count);
+    }
   });
 
   it('is not named for a count that holds beyond it', async () => {

@@ -1,0 +1,30 @@
+/**
+ * The model of a resource takes some things for granted that no runtime can ensure, such as a function that returns. They
+ * are the same for every spec with that resource, and no change of the spec removes them. So they are no notes. A verdict
+ * lists them beside the formulas that it has checked.
+ */
+import { sentence } from '../restart-report.ts';
+import type { CheckedProgram } from './checked-program.ts';
+import { smallMailboxesOf } from './small-mailboxes.ts';
+
+/** What a verdict assumes of a real run, as one clause each. */
+export function surroundingsOf(program: CheckedProgram): readonly string[] {
+  const used = program.parameters.filter(({ mapping }) => mapping.uses !== '');
+  const resources = new Set(used.map(({ model }) => model));
+  const inputs = used.filter(({ model }) => model === 'Endpoint' || model === 'InputChannel');
+  const hasRestarts = (program.model.crashes?.plan.request.most ?? 0) > 0;
+  return [
+    ...(program.hasSettings ? [] : ['the program is set up like the model (see --settings)']),
+    ...sentence(
+      inputs.map(({ name }) => name),
+      (names) => `only the model's inputs reach ${names}`,
+    ),
+    ...(resources.has('Endpoint') ? ['no caller gives up'] : []),
+    ...(resources.has('Task') ? ['each task returns a listed value, fails or stops at its timeout'] : []),
+    ...sentence(
+      smallMailboxesOf(program),
+      (names) => `no sender gets further ahead in ${names} than in the model`,
+    ),
+    ...(resources.has('Clock') && hasRestarts ? ['no restart sets the time back'] : []),
+  ];
+}
