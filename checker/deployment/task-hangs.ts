@@ -26,6 +26,8 @@ export interface FoundHangs<Legs> {
   readonly certain: { readonly legs: Legs; readonly error: Error } | undefined;
   /** A sentence for each other start that stays blocked. A further call, or more time, may lead to a read of the result. */
   readonly possible: readonly string[];
+  /** The remaining waits that never end, such as `the label b for pay`. A right spec may end so once its calls are used up. */
+  readonly undecided: readonly string[];
   /** The tasks that were not followed to the end. */
   readonly cutShort: readonly string[];
 }
@@ -105,6 +107,7 @@ export class TaskHangs<Legs> {
 
   *search(): Work<FoundHangs<Legs>> {
     const possible = new Set<string>();
+    const undecided = new Set<string>();
     const cutShort = new Set<string>();
     for (const suspect of this.suspects.values()) {
       const { owner, name, task, isUnderWay, starts } = suspect;
@@ -119,20 +122,26 @@ export class TaskHangs<Legs> {
         const first = users.find((user) => isBlocked(user, values))?.process;
         if (first === undefined) continue;
         const step = `the label ${first.labelIn(values)}${first === owner ? '' : ` of ${first.name}`}`;
-        if (hung.has(state)) {
-          // A spec may well end with a wait at its task. If the process takes some steps first, `migrate` may be innocent.
-          if (values !== start.values && (isUsualEnd ??= yield* endsAtTask(suspect))) continue;
+        const isHung = hung.has(state);
+        // A spec may well end with a wait at its task. If the process takes some steps first, `migrate` may be innocent.
+        if (isHung && (values === start.values || !(isUsualEnd ??= yield* endsAtTask(suspect)))) {
           const error = new WrongMigration(
             owner,
             isUnderWay ? blockedStart(name, step) : blockedRead(name, step),
           );
-          return { certain: { legs: start.legs(), error }, possible: [], cutShort: [] };
+          return { certain: { legs: start.legs(), error }, possible: [], undecided: [], cutShort: [] };
         }
-        // A loop that may read an idle task is normal, once the model has used up its calls.
-        if (isUnderWay && start.isEdited) possible.add(doubtfulStart(owner, name, step));
+        if (!start.isEdited) continue;
+        if (isUnderWay && !isHung) possible.add(doubtfulStart(owner, name, step));
+        else undecided.add(`${step} for ${name}`);
       }
     }
-    return { certain: undefined, possible: [...possible], cutShort: [...cutShort] };
+    return {
+      certain: undefined,
+      possible: [...possible],
+      undecided: [...undecided],
+      cutShort: [...cutShort],
+    };
   }
 }
 

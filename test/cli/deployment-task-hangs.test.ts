@@ -103,6 +103,30 @@ describe('a migrate that leaves the tasks as they are', () => {
     expect(report.result).toBe('ok');
   });
 
+  it('names a later wait that it cannot tell from the usual end of the spec', async () => {
+    const algorithm = alone(
+      'archetype A(ref work, ref api) variables r; { a: work := 1; b: while (TRUE) { r := work; c: skip } }',
+    );
+    const skipsStart: Migrate = (stored) => moving('a', 'renamed')(moving('c', 'renamed')(stored));
+    const report = await deployed(folderWith(algorithm, [' c:', ' renamed:']), skipsStart);
+    expect([report.result, notesOf('scope', report)]).toEqual([
+      'ok',
+      [expect.stringContaining('at the label b for work.')],
+    ]);
+  });
+
+  it('names a blocked read that has another branch', async () => {
+    const algorithm = alone(`archetype A(ref work, ref api) variables r; {
+      a: work := 1; b: either { r := work } or { r := api; goto b } }`);
+    const folder = folderWith(algorithm);
+    const report = await deployed(folder, moving('a', 'b'));
+    expect([report.result, notesOf('scope', report)]).toEqual([
+      'ok',
+      [expect.stringContaining('at the label b for work.')],
+    ]);
+    expect(notesOf('scope', await deployed(folder, (stored) => stored))).toEqual([]);
+  });
+
   it('passes if another process ends the wait at the task', async () => {
     const algorithm = `archetype A(ref work, ref stop) variables r; { a: work := 1; b: r := work; c: skip }
       archetype B(ref stop) { halt: stop := TRUE }
