@@ -107,5 +107,9 @@ function measureAll(chosen: readonly Search[]): void {
 const usual = values.base === undefined ? searches : [...hardSearches, ...searches];
 const all = values.large ? hugeSearches : values.long ? longSearches : usual;
 const chosen = all.filter(({ config }) => config.includes(values.only));
+if (chosen.length === 0) {
+  const configs = all.map(({ config }) => config).join('\n');
+  throw new Error(`No configuration contains "${values.only}". These exist:\n${configs}`);
+}
 if (values.base === undefined) measureAll(chosen);
 else compareWith(values.base, chosen, rounds);
