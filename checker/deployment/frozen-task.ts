@@ -20,7 +20,7 @@ export interface Untouched<Start> {
 export interface Frozen<Start> {
   /** The nearest to a start come first. */
   readonly states: readonly Untouched<Start>[];
-  /** Those of them in which the users of the task are stuck, and stay so whatever other processes do. */
+  /** Those of them in which the users of the task are stuck, and get no step whatever other processes do. */
   readonly hung: ReadonlySet<Untouched<Start>>;
   /** False if the search was cut short. The states that it has found are frozen all the same. */
   readonly isWhole: boolean;
@@ -30,18 +30,24 @@ interface Vertex<Start> extends Untouched<Start> {
   readonly predecessors: Vertex<Start>[];
 }
 
+/** A task, and the processes that use it. */
+export interface UsedTask {
+  readonly task: Task;
+  /** One of the users. The search ends early where its next step is sure to use the task. */
+  readonly owner: Process;
+  readonly users: readonly Process[];
+  /** True for a state in which all users wait for the task, or have finished. */
+  readonly isStuck: (values: SlotValues) => boolean;
+}
+
 /**
- * Follows the behaviours from `starts` until the task changes. A state whose future is unknown counts as not frozen.
- * @param owner A process that uses the task. The search ends early where its next step is sure to do so.
- * @param isStuck True for a state in which all users of the task wait for it. Other processes may run on beyond a constraint
- *   or the search's limit, and then such a state counts as frozen all the same.
+ * Follows the behaviours from `starts` until the task changes. Beyond a constraint or the search's limit, the future is
+ * unknown. A state that leads there counts as frozen only if its users are stuck, and get no step on the way.
  */
 export function* frozenStates<Start extends { readonly values: SlotValues }>(
   release: Release,
-  owner: Process,
-  task: Task,
+  { task, owner, users, isStuck }: UsedTask,
   starts: readonly Start[],
-  isStuck: (values: SlotValues) => boolean,
 ): Work<Frozen<Start>> {
   const { model } = release;
   const vertices = new Map<string, Vertex<Start>>();
@@ -55,6 +61,7 @@ export function* frozenStates<Start extends { readonly values: SlotValues }>(
 
   const mostExpanded = vertices.size + mostFurtherStates;
   const mayChange = new Set<Vertex<Start>>();
+  const withStepOfUser: Vertex<Start>[] = [];
   let expanded = 0;
   // Iterating over a Map also visits the entries added on the way.
   for (const vertex of vertices.values()) {
@@ -63,27 +70,30 @@ export function* frozenStates<Start extends { readonly values: SlotValues }>(
     const isTouched = (next: SlotValues): boolean =>
       !sameValue(valueIn(next, task), valueIn(vertex.values, task));
     const moves = expanded > mostExpanded ? undefined : movesFrom(release, vertex.values);
+    if (moves?.some(({ process }) => users.some(({ number }) => number === process)) === true)
+      withStepOfUser.push(vertex);
     const own = moves?.filter(({ process }) => process === owner.number) ?? [];
     if (own.length > 0 && own.every(({ values }) => isTouched(values))) {
       mayChange.add(vertex);
       continue;
     }
-    const isUnknown = moves === undefined || moves.some(({ isInside }) => !isInside);
-    if (isUnknown && !isStuck(vertex.values)) mayChange.add(vertex);
+    if (moves === undefined || moves.some(({ isInside }) => !isInside)) mayChange.add(vertex);
     for (const { values, isInside } of moves ?? []) {
       if (isTouched(values)) mayChange.add(vertex);
       else if (isInside) vertexOf(values, vertex.start).predecessors.push(vertex);
     }
   }
 
-  const states = withoutWayTo([...mayChange], [...vertices.values()]);
+  const all = [...vertices.values()];
   // Another process may end a wait without touching the task, as in `while (~stop) { result := task }`.
-  const moving: Vertex<Start>[] = [];
-  for (const vertex of states) {
-    if (!isStuck(vertex.values)) moving.push(vertex);
+  const hung = new Set<Vertex<Start>>();
+  for (const vertex of withoutWayTo(withStepOfUser, all)) {
+    if (isStuck(vertex.values)) hung.add(vertex);
     yield;
   }
-  return { states, hung: new Set(withoutWayTo(moving, states)), isWhole: expanded <= mostExpanded };
+  const unchanging = new Set(withoutWayTo([...mayChange], all));
+  const states = all.filter((vertex) => hung.has(vertex) || unchanging.has(vertex));
+  return { states, hung, isWhole: expanded <= mostExpanded };
 }
 
 function withoutWayTo<Start>(

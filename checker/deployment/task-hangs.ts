@@ -15,6 +15,7 @@ import type { Work } from '../liveness/index.ts';
 import type { SlotValues } from '../model/internals.ts';
 import { WrongMigration } from './failures.ts';
 import { frozenStates } from './frozen-task.ts';
+import type { UsedTask } from './frozen-task.ts';
 import type { Process, Task } from './processes.ts';
 import type { Release } from './release.ts';
 import type { Departure, DeploymentStep, Resumed } from './step.ts';
@@ -24,9 +25,9 @@ import { placeOf } from './task-uses.ts';
 export interface FoundHangs<Legs> {
   /** The first hang that no larger model would end. The search stops there. */
   readonly certain: { readonly legs: Legs; readonly error: Error } | undefined;
-  /** A sentence for each other start that stays blocked. A further call, or more time, may lead to a read of the result. */
+  /** A sentence for each hang that the earlier spec may share, and for each blocked start that a further call may free. */
   readonly possible: readonly string[];
-  /** The remaining waits that never end, such as `the label b for pay`. A right spec may end so once its calls are used up. */
+  /** A sentence for each remaining wait that never ends. A right spec may end so, once its calls are used up. */
   readonly undecided: readonly string[];
   /** The tasks that were not followed to the end. */
   readonly cutShort: readonly string[];
@@ -88,9 +89,10 @@ export class TaskHangs<Legs> {
   private addProcess(owner: Process, migrated: FittingState['state'], start: Start<Legs>): void {
     const { values, earlier } = start;
     // A process that stays as it was counts only if the new code of its label has stopped it.
-    if (!start.isEdited && (!isStopped(owner, values) || isStopped(earlier.process, earlier.values))) return;
-
+    if (!start.isEdited && !isStopped(owner, values)) return;
     const wasStopped = isStopped(earlier.process, earlier.values);
+    if (!start.isEdited && wasStopped) return;
+
     const underWay = owner.tasksUnderWay(values);
     const mappings = owner.mappings();
     for (const [name, task] of owner.tasksIn(values)) {
@@ -112,8 +114,7 @@ export class TaskHangs<Legs> {
     for (const suspect of this.suspects.values()) {
       const { owner, name, task, isUnderWay, starts } = suspect;
       const users = usersOf(this.later, task);
-      const isStuck = (values: SlotValues): boolean => isCertain(owner, task, users, values);
-      const { states, hung, isWhole } = yield* frozenStates(this.later, owner, task, starts, isStuck);
+      const { states, hung, isWhole } = yield* frozenStates(this.later, usedTask(owner, task, users), starts);
       if (!isWhole) cutShort.add(name);
       let isUsualEnd: boolean | undefined;
       for (const state of states) {
@@ -131,9 +132,9 @@ export class TaskHangs<Legs> {
           );
           return { certain: { legs: start.legs(), error }, possible: [], undecided: [], cutShort: [] };
         }
-        if (!start.isEdited) continue;
-        if (isUnderWay && !isHung) possible.add(doubtfulStart(owner, name, step));
-        else undecided.add(`${step} for ${name}`);
+        if (isHung) possible.add(doubtfulEnd(name, step));
+        else if (isUnderWay && start.isEdited) possible.add(doubtfulStart(owner, name, step));
+        else undecided.add(undecidedWait(name, step));
       }
     }
     return {
@@ -151,6 +152,15 @@ function usersOf({ processes, initial }: Release, task: Task): readonly User[] {
       .filter(([, own]) => placeOf(own) === placeOf(task))
       .map(([name]) => ({ process, name })),
   );
+}
+
+function usedTask(owner: Process, task: Task, users: readonly User[]): UsedTask {
+  return {
+    task,
+    owner,
+    users: users.map(({ process }) => process),
+    isStuck: (values) => isCertain(owner, task, users, values),
+  };
 }
 
 function isStopped(process: Process, values: SlotValues): boolean {
@@ -186,8 +196,7 @@ function* endsAtTask({ name, isUnderWay, starts }: Suspect<unknown>): Work<boole
     const task = process.tasksIn(first).get(name);
     if (task === undefined) continue;
     const users = usersOf(release, task);
-    const isStuck = (values: SlotValues): boolean => isCertain(process, task, users, values);
-    const { hung } = yield* frozenStates(release, process, task, ofRelease, isStuck);
+    const { hung } = yield* frozenStates(release, usedTask(process, task, users), ofRelease);
     if ([...hung].some(({ values }) => users.some((user) => isBlocked(user, values)))) return true;
   }
   return false;
@@ -203,4 +212,12 @@ function blockedRead(task: string, step: string): string {
 
 function doubtfulStart(owner: Process, task: string, step: string): string {
   return `migrate moves ${owner.name} and keeps ${task} in its tasks. Then the model may never read that result, and ${step} cannot start the task. Drop the task, or move the process to the label that reads it. If the read only lacks a call or time, allow more in the new spec`;
+}
+
+function doubtfulEnd(task: string, step: string): string {
+  return `After migrate, ${step} waits for the task ${task} for ever. The earlier spec can end in such a wait too, so migrate may be right. Let the process finish instead, and the check can tell`;
+}
+
+function undecidedWait(task: string, step: string): string {
+  return `After migrate, ${step} may wait for the task ${task} for ever. A right spec may end so, once its calls are used up. Add a liveness property to decide`;
 }

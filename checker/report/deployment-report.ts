@@ -236,19 +236,12 @@ export function deploymentNotes({ steps, later, unjudged, isBlocked }: Arrivals)
 }
 
 export function taskHangNotes({ possible, undecided, cutShort }: FoundHangs<unknown>): readonly Note[] {
-  const ofScope = [
-    ...sentence(
-      undecided,
-      (waits) =>
-        `Assumed: the spec means these waits, which may last for ever after migrate has edited a process: at ${waits}. Add a liveness property to find a hang that migrate has caused`,
-    ),
-    ...sentence(
-      cutShort,
-      (names) =>
-        `The search for a process that migrate leaves waiting for ${names} was cut short. Add a liveness property to find such a hang`,
-    ),
-  ];
-  return [...notesOfKind('host', possible), ...notesOfKind('scope', ofScope)];
+  const ofLimit = sentence(
+    cutShort,
+    (names) =>
+      `The search for a process that migrate leaves waiting for ${names} was cut short. Add a liveness property to find such a hang`,
+  );
+  return [...notesOfKind('host', possible), ...notesOfKind('scope', [...undecided, ...ofLimit])];
 }
 
 export function failureFinding(failure: Failure): TracedFinding {

@@ -95,6 +95,36 @@ describe('a migrate that leaves the tasks as they are', () => {
     expect(report.message).toContain('the label b waits for the result');
   });
 
+  describe.each([
+    ['only opens and shuts a guard before the read', 'isPaused := ~isPaused'],
+    ['also counts up to a constraint', 'isPaused := ~isPaused; count := count + 1'],
+  ])('fails although another process %s', (_, toggle) => {
+    const algorithm = `define { Small == counted < 3 }
+      archetype B(ref isPaused, ref count) { spin: while (TRUE) { ${toggle} } }
+      archetype A(ref work, ref isPaused) variables r; { prepare: skip; a: work := 1; b: await ~isPaused; r := work }
+      variables paused = FALSE, counted = 0;
+      process (S = 9) == instance B(ref paused, ref counted);
+      process (P = 1) == instance A(NewTask({Ok(1)}), ref paused) mapping @1 via Task;`;
+
+    it('if the process is moved there', async () => {
+      const folder = folderWith(algorithm);
+      writeFileSync(join(folder, 's.cfg'), 'SPECIFICATION Spec CONSTRAINT Small');
+      expect((await deployed(folder, moving('a', 'b'))).message).toContain(
+        'the label b waits for the result',
+      );
+    });
+
+    it('if only the new code of its label waits there', async () => {
+      const folder = folderWith(algorithm, [
+        'prepare: skip; a: work := 1; b: await ~isPaused; r := work',
+        'prepare: work := 1; a: await ~isPaused; r := work; b: skip',
+      ]);
+      writeFileSync(join(folder, 's.cfg'), 'SPECIFICATION Spec CONSTRAINT Small');
+      const report = await deployed(folder, (stored) => stored);
+      expect(report.message).toContain('the label a waits for the result');
+    });
+  });
+
   it('passes if it only renames a label of a spec that ends with a wait at its task', async () => {
     const algorithm = alone(
       'archetype A(ref work, ref api) variables r; { a: work := 1; b: while (TRUE) { r := work; c: skip } }',
@@ -103,16 +133,18 @@ describe('a migrate that leaves the tasks as they are', () => {
     expect(report.result).toBe('ok');
   });
 
-  it('names a later wait that it cannot tell from the usual end of the spec', async () => {
+  it('doubts a later wait that it cannot tell from the usual end of the spec', async () => {
     const algorithm = alone(
       'archetype A(ref work, ref api) variables r; { a: work := 1; b: while (TRUE) { r := work; c: skip } }',
     );
     const skipsStart: Migrate = (stored) => moving('a', 'renamed')(moving('c', 'renamed')(stored));
-    const report = await deployed(folderWith(algorithm, [' c:', ' renamed:']), skipsStart);
-    expect([report.result, notesOf('scope', report)]).toEqual([
+    const folder = folderWith(algorithm, [' c:', ' renamed:']);
+    const report = await deployed(folder, skipsStart);
+    expect([report.result, notesOf('host', report)]).toEqual([
       'ok',
-      [expect.stringContaining('at the label b for work.')],
+      [expect.stringContaining('the label b waits for the task work for ever')],
     ]);
+    expect((await deployed(folder, skipsStart, settingsIn(folder))).result).toBe('incomplete');
   });
 
   it('names a blocked read that has another branch', async () => {
@@ -122,7 +154,7 @@ describe('a migrate that leaves the tasks as they are', () => {
     const report = await deployed(folder, moving('a', 'b'));
     expect([report.result, notesOf('scope', report)]).toEqual([
       'ok',
-      [expect.stringContaining('at the label b for work.')],
+      [expect.stringContaining('the label b may wait for the task work')],
     ]);
     expect(notesOf('scope', await deployed(folder, (stored) => stored))).toEqual([]);
   });
