@@ -150,7 +150,7 @@ function claimNotes({ file, claims }: ProgramSettings, { parameters }: Placement
   );
   const harmless = naming(
     claims.filter((claim) => !untested.includes(claim)),
-    'Each is a plain variable, or no step uses it.',
+    'Each is a plain variable, is used by no step, or has given way to another entry.',
   );
   return [...notesOfKind('untested-claim', doubted), ...notesOfKind('host', harmless)];
 }

@@ -205,11 +205,14 @@ class Session {
       `${counted(report.distinct, 'distinct state')}${scope}, depth ${report.depth}`,
       ...(isPartial && readsStatistics(model) ? ['TLCGet counted levels and states from that state.'] : []),
       ...report.notes,
-      ...(report.assumptions ?? []).map((clause) => `Assumed: ${clause}`),
       ...printed,
     ];
     const verdict = report.result === 'ok' ? report.message + scope : report.message;
-    const message = report.checked === undefined ? verdict : `${verdict}\n${checkedText(report.checked)}`;
+    const message = [
+      verdict,
+      ...(report.checked === undefined ? [] : [checkedText(report.checked)]),
+      ...(report.assumptions?.length ? [`Assumed: ${report.assumptions.join('; ')}`] : []),
+    ].join('\n');
     const path =
       report.path && joined(pathThrough(this.walker.follow(route.slice(0, -1))), start?.step, report.path);
     return this.findingOf({ ...report, message, notes, path });

@@ -77,6 +77,12 @@ describe('the check of a deployment', () => {
     expect([report.result, labelsOf(report)]).toEqual(['invariant', '(deploy)']);
   });
 
+  it('assumes that the deployment does not set the time back', async () => {
+    const folder = folderWith(`archetype A(ref clock) variables now; { a: now := clock }
+      process (P = 1) == instance A(NewClock(1)) mapping @1 via Clock;`);
+    expect((await checkIn(folder)).assumptions).toContain('no restart sets the time back');
+  });
+
   it('says that it does not try real times', async () => {
     const folder = folderWith(`archetype A(ref clock) variables n = 0; { a: n := clock; }
       process (P = 1) == instance A(NewClock(1)) mapping @1 via Clock;`);

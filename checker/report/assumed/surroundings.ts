@@ -12,7 +12,8 @@ export function surroundingsOf(program: CheckedProgram): readonly string[] {
   const used = program.parameters.filter(({ mapping }) => mapping.uses !== '');
   const resources = new Set(used.map(({ model }) => model));
   const inputs = used.filter(({ model }) => model === 'Endpoint' || model === 'InputChannel');
-  const hasRestarts = (program.model.crashes?.plan.request.most ?? 0) > 0;
+  const request = program.model.crashes?.plan.request;
+  const hasRestarts = request !== undefined && (request.most > 0 || request.deployment !== undefined);
   return [
     ...(program.hasSettings ? [] : ['the program is set up like the model (see --settings)']),
     ...sentence(

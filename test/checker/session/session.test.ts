@@ -205,6 +205,21 @@ Orders == Permutations(Ids)`;
     expect(verdict).toContain('Nothing wrong was found from state 3 on\nChecked: property OnceOne');
   });
 
+  it('names what a success assumes of a real run', async () => {
+    const source = new Source(
+      'Toy.tla',
+      `---- MODULE Toy ----
+      EXTENDS Resources
+      (* --mpcal Toy {
+        archetype AJob(ref work) variables result; { start: work := 1; finish: result := work }
+        process (Job = 1) == instance AJob(NewTask({Ok(1)})) mapping @1 via Task;
+      } *)
+      ====`,
+    );
+    const { verdict } = await new Client({ ...textsOf('', 'SPECIFICATION Spec'), source }).check([]);
+    expect(verdict).toMatch(/\nAssumed: .*; each task returns a listed value/u);
+  });
+
   it('gives no verdict outside the constraints', async () => {
     await expect(dialWith('CONSTRAINT Below').check([0, 1, 1])).rejects.toThrow('Below excludes this state');
   });

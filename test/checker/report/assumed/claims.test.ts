@@ -92,6 +92,19 @@ describe('a claim that no rule refutes', () => {
   it('is no doubt for a plain variable that is stored, or for one that no step touches', async () => {
     const options = await optionsWith('slot: Persistent, A.spare: Timer');
     expect(await notesOf('untested-claim', { algorithm: passing(''), options })).toEqual([]);
+    expect(await notesOf('host', { algorithm: passing(''), options })).toContainEqual(
+      expect.stringContaining('slot (Persistent) and A.spare (Timer). Each is a plain variable'),
+    );
+  });
+
+  it('is a doubt for a plain variable that stands for an output, which may lose its last values', async () => {
+    const algorithm = `archetype A(ref out) { a: out := 1 }
+      variables shown = 0;
+      process (P = 1) == instance A(ref shown);`;
+    const options = await withSettings('macros: { shown: OutputChannel }');
+    expect(await notesOf('untested-claim', { algorithm, options })).toEqual([
+      expect.stringContaining('shown (OutputChannel)'),
+    ]);
   });
 });
 

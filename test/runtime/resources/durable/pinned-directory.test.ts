@@ -105,6 +105,20 @@ describe.runIf(process.platform === 'linux')('an open database', () => {
     expect(await once(worker, 'message')).toEqual(['STORAGE_LOCKED']);
   });
 
+  it('can be opened after a thread that had it open was ended, even if Node leaves its descriptors open', async () => {
+    const script = `
+      const { parentPort, workerData } = require('node:worker_threads');
+      import('tsx/esm/api')
+        .then(({ tsImport }) => tsImport(workerData.storageModule, workerData.storageModule))
+        .then(({ openLevelStorage }) => openLevelStorage(workerData.directory))
+        .then(() => parentPort.postMessage('opened'));
+      parentPort.on('message', () => undefined);`;
+    const workerData = { storageModule, directory };
+    const worker = new Worker(script, { eval: true, execArgv: [], trackUnmanagedFds: false, workerData });
+    await once(worker, 'message').finally(() => worker.terminate());
+    expect(await keysIn(directory)).toEqual([]);
+  });
+
   it('cannot be opened while another thread is about to open it', async () => {
     mkdirSync(directory);
     const script = `
