@@ -299,6 +299,11 @@ export class CheckedProgram {
     return lowered.settings?.rehearsal?.nodes ?? placement?.nodes.map(namesOf) ?? [];
   }
 
+  /** The number of processes that those nodes have of an argument's declaration. */
+  startedCountOf({ instance }: ProgramParameter): number {
+    return this.startedNodes.flat().filter((name) => name === instance.name).length;
+  }
+
   /**
    * The values that the settings give. None without a rehearsal. `checked` is the model's value, which is unknown for a value
    * parameter, and for a constant that a definition replaces.

@@ -65,11 +65,7 @@ function maySeeOvertaking(
 function partnerCount(program: CheckedProgram, sender: ProgramParameter, reader: ProgramParameter): number {
   const sendsToItself = writesOf(program, sender).some(({ indices }) => indices.some(isSelf));
   const isOwnPartner = sender.declaration === reader.declaration && !sendsToItself;
-  return startedCount(program, sender) - Number(isOwnPartner);
-}
-
-function startedCount(program: CheckedProgram, { instance }: ProgramParameter): number {
-  return program.startedNodes.flat().filter((name) => name === instance.name).length;
+  return program.startedCountOf(sender) - Number(isOwnPartner);
 }
 
 function hasSeveralAddressees(program: CheckedProgram, sender: ProgramParameter): boolean {

@@ -37,6 +37,7 @@ import type { InitialClockRead } from './late-starts.ts';
 import { lastMessageNotes } from './last-messages.ts';
 import type { SearchExtent } from './load-sources.ts';
 import { lockedResourceNotes } from './locked-resources.ts';
+import { loneProcessNotes } from './lone-processes.ts';
 import { majorityNotes } from './majorities.ts';
 import { mixedIdNotes } from './mixed-ids.ts';
 import { movedInstanceNotes } from './moved-instances.ts';
@@ -130,6 +131,7 @@ const rules: readonly Rule[] = [
   byteLimitNotes,
   readerNotes,
   absentProcessNotes,
+  loneProcessNotes,
   lastMessageNotes,
   dyingNodeNotes,
   sharedMailboxNotes,
