@@ -44,6 +44,13 @@ it.each([
   ]);
 });
 
+it('so is a model without any of two real processes', async () => {
+  const algorithm = `${tickets} process (Leader = 0) == instance A(ref counter) mapping counter via SharedVariable;`;
+  expect(await doubtsOf(algorithm, '{}', '[1, 2]')).toEqual([
+    expect.stringContaining('the 2 processes of W'),
+  ]);
+});
+
 it.each([
   ['the model has two', tickets, '{1, 2}', '[1, 2, 3]'],
   ['the program has one', tickets, '{1}', '[7]'],
