@@ -18,11 +18,11 @@ export interface Untouched<Start> {
 }
 
 export interface Frozen<Start> {
-  /** The nearest to a start come first. */
+  /** The search has found no way from these to a change of the task. The nearest to a start come first. */
   readonly states: readonly Untouched<Start>[];
-  /** Those of them in which the users of the task are stuck, and get no step whatever other processes do. */
-  readonly hung: ReadonlySet<Untouched<Start>>;
-  /** False if the search was cut short. The states that it has found are frozen all the same. */
+  /** Those of them whose whole future it has seen. The others lead beyond a constraint, or beyond its limit. */
+  readonly fullyExplored: ReadonlySet<Untouched<Start>>;
+  /** False if it has reached its limit. */
   readonly isWhole: boolean;
 }
 
@@ -30,23 +30,14 @@ interface Vertex<Start> extends Untouched<Start> {
   readonly predecessors: Vertex<Start>[];
 }
 
-/** A task, and the processes that use it. */
-export interface UsedTask {
-  readonly task: Task;
-  /** One of the users. The search ends early where its next step is sure to use the task. */
-  readonly owner: Process;
-  readonly users: readonly Process[];
-  /** True for a state in which all users wait for the task, or have finished. */
-  readonly isStuck: (values: SlotValues) => boolean;
-}
-
 /**
- * Follows the behaviours from `starts` until the task changes. Beyond a constraint or the search's limit, the future is
- * unknown. A state that leads there counts as frozen only if its users are stuck, and get no step on the way.
+ * Follows the behaviours from `starts` until the task changes.
+ * @param owner A process that uses the task. The search ends early where its next step is sure to do so.
  */
 export function* frozenStates<Start extends { readonly values: SlotValues }>(
   release: Release,
-  { task, owner, users, isStuck }: UsedTask,
+  owner: Process,
+  task: Task,
   starts: readonly Start[],
 ): Work<Frozen<Start>> {
   const { model } = release;
@@ -60,40 +51,29 @@ export function* frozenStates<Start extends { readonly values: SlotValues }>(
   for (const start of starts) vertexOf(start.values, start);
 
   const mostExpanded = vertices.size + mostFurtherStates;
-  const mayChange = new Set<Vertex<Start>>();
-  const withStepOfUser: Vertex<Start>[] = [];
+  const changing: Vertex<Start>[] = [];
+  const atFrontier: Vertex<Start>[] = [];
   let expanded = 0;
   // Iterating over a Map also visits the entries added on the way.
   for (const vertex of vertices.values()) {
     yield;
     expanded += 1;
-    const isTouched = (next: SlotValues): boolean =>
-      !sameValue(valueIn(next, task), valueIn(vertex.values, task));
+    const isTouched = ({ values }: Move): boolean =>
+      !sameValue(valueIn(values, task), valueIn(vertex.values, task));
     const moves = expanded > mostExpanded ? undefined : movesFrom(release, vertex.values);
-    if (moves?.some(({ process }) => users.some(({ number }) => number === process)) === true)
-      withStepOfUser.push(vertex);
-    const own = moves?.filter(({ process }) => process === owner.number) ?? [];
-    if (own.length > 0 && own.every(({ values }) => isTouched(values))) {
-      mayChange.add(vertex);
-      continue;
-    }
-    if (moves === undefined || moves.some(({ isInside }) => !isInside)) mayChange.add(vertex);
-    for (const { values, isInside } of moves ?? []) {
-      if (isTouched(values)) mayChange.add(vertex);
-      else if (isInside) vertexOf(values, vertex.start).predecessors.push(vertex);
-    }
+    if (moves === undefined || moves.some(({ isInside }) => !isInside)) atFrontier.push(vertex);
+    if (moves === undefined) continue;
+    if (moves.some(isTouched)) changing.push(vertex);
+
+    const own = moves.filter(({ process }) => process === owner.number);
+    if (own.length > 0 && own.every(isTouched)) continue;
+    for (const move of moves)
+      if (move.isInside && !isTouched(move)) vertexOf(move.values, vertex.start).predecessors.push(vertex);
   }
 
-  const all = [...vertices.values()];
-  // Another process may end a wait without touching the task, as in `while (~stop) { result := task }`.
-  const hung = new Set<Vertex<Start>>();
-  for (const vertex of withoutWayTo(withStepOfUser, all)) {
-    if (isStuck(vertex.values)) hung.add(vertex);
-    yield;
-  }
-  const unchanging = new Set(withoutWayTo([...mayChange], all));
-  const states = all.filter((vertex) => hung.has(vertex) || unchanging.has(vertex));
-  return { states, hung, isWhole: expanded <= mostExpanded };
+  const states = withoutWayTo(changing, [...vertices.values()]);
+  const fullyExplored = new Set(withoutWayTo(atFrontier, states));
+  return { states, fullyExplored, isWhole: expanded <= mostExpanded };
 }
 
 function withoutWayTo<Start>(

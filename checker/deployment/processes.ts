@@ -1,11 +1,12 @@
 /** The processes of a model as a program sees them: the state that each stores, and the spec that it must fit. */
-import { callSitesOf, errorAt, makesChoice, slotOf } from '../../compiler/internals.ts';
+import { callSitesOf, errorAt, slotOf } from '../../compiler/internals.ts';
 import type {
   Diagnostic,
   LoweredArchetype,
   ModelDeclaration,
   ModelVariable,
   Span,
+  Step,
 } from '../../compiler/internals.ts';
 import type { Resumer } from '../../runtime/kernel/durable-state/migration.ts';
 import { ReturnPoints } from '../../runtime/kernel/durable-state/return-points.ts';
@@ -117,13 +118,18 @@ export class Process {
     return state[this.model.engine.stepping.pcSlots[this.number] as number] as string;
   }
 
-  /** True if its next step has an `either`, or a `with` that chooses. */
-  hasBranchesIn(state: SlotValues): boolean {
+  /** The statements of its next step. None if it has finished. */
+  nextStatementsIn(state: SlotValues): readonly Step[] {
     const label = this.labelIn(state);
     return [this.declaration.body, ...this.model.parts.layout.procedures]
       .flatMap(({ sections }) => sections)
-      .filter((section) => section.label === label)
-      .some(({ body }) => makesChoice(body));
+      .flatMap((section) => (section.label === label ? section.body : []));
+  }
+
+  /** The archetype's parameter for which a `ref` parameter of its next step stands. Undefined if that is unknown. */
+  parameterBehind(name: string, state: SlotValues): string | undefined {
+    const calls = framesIn(state, this.model.parts.layout, this.place)?.calls;
+    return calls?.length === 0 ? name : calls?.at(-1)?.references[name];
   }
 
   framesIn(state: SlotValues): Frames {

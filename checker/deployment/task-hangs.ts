@@ -7,7 +7,8 @@
  *     wait:    result := pay;      \* it was stored here
  *
  * That is no deadlock while any other process runs. So each such task is followed through the new model, to the states in
- * which it can never change again (frozen-task.ts). A process that it blocks there hangs.
+ * which it may never change again (frozen-task.ts). A process that it blocks there is an error if nothing can end its wait
+ * (task-waits.ts). Any other such wait gets a note, because the model's bounds may hide its end.
  */
 import type { FittingState } from '../../runtime/kernel/durable-state/migration.ts';
 import { hasMoved, mayRead } from '../../runtime/kernel/durable-state/unread-tasks.ts';
@@ -15,11 +16,10 @@ import type { Work } from '../liveness/index.ts';
 import type { SlotValues } from '../model/internals.ts';
 import { WrongMigration } from './failures.ts';
 import { frozenStates } from './frozen-task.ts';
-import type { UsedTask } from './frozen-task.ts';
 import type { Process, Task } from './processes.ts';
 import type { Release } from './release.ts';
 import type { Departure, DeploymentStep, Resumed } from './step.ts';
-import { placeOf } from './task-uses.ts';
+import { isBlocked, isHung, isStopped, usersOf } from './task-waits.ts';
 
 /** `Legs` describes the way to a deployment. */
 export interface FoundHangs<Legs> {
@@ -27,7 +27,7 @@ export interface FoundHangs<Legs> {
   readonly certain: { readonly legs: Legs; readonly error: Error } | undefined;
   /** A sentence for each hang that the earlier spec may share, and for each blocked start that a further call may free. */
   readonly possible: readonly string[];
-  /** A sentence for each remaining wait that never ends. A right spec may end so, once its calls are used up. */
+  /** A sentence for each remaining wait. A right spec may have such a one. */
   readonly undecided: readonly string[];
   /** The tasks that were not followed to the end. */
   readonly cutShort: readonly string[];
@@ -50,12 +50,6 @@ interface Suspect<Legs> {
   readonly task: Task;
   readonly isUnderWay: boolean;
   readonly starts: Start<Legs>[];
-}
-
-/** A process that uses a task, with its own name for that. */
-interface User {
-  readonly process: Process;
-  readonly name: string;
 }
 
 export class TaskHangs<Legs> {
@@ -114,7 +108,7 @@ export class TaskHangs<Legs> {
     for (const suspect of this.suspects.values()) {
       const { owner, name, task, isUnderWay, starts } = suspect;
       const users = usersOf(this.later, task);
-      const { states, hung, isWhole } = yield* frozenStates(this.later, usedTask(owner, task, users), starts);
+      const { states, fullyExplored, isWhole } = yield* frozenStates(this.later, owner, task, starts);
       if (!isWhole) cutShort.add(name);
       let isUsualEnd: boolean | undefined;
       for (const state of states) {
@@ -123,18 +117,22 @@ export class TaskHangs<Legs> {
         const first = users.find((user) => isBlocked(user, values))?.process;
         if (first === undefined) continue;
         const step = `the label ${first.labelIn(values)}${first === owner ? '' : ` of ${first.name}`}`;
-        const isHung = hung.has(state);
-        // A spec may well end with a wait at its task. If the process takes some steps first, `migrate` may be innocent.
-        if (isHung && (values === start.values || !(isUsualEnd ??= yield* endsAtTask(suspect)))) {
-          const error = new WrongMigration(
-            owner,
-            isUnderWay ? blockedStart(name, step) : blockedRead(name, step),
-          );
-          return { certain: { legs: start.legs(), error }, possible: [], undecided: [], cutShort: [] };
+        if (!isHung(owner, task, users, values)) {
+          const isDoubtful = isUnderWay && start.isEdited && fullyExplored.has(state);
+          if (isDoubtful) possible.add(doubtfulStart(owner, name, step));
+          else undecided.add(undecidedWait(name, step));
+          continue;
         }
-        if (isHung) possible.add(doubtfulEnd(name, step));
-        else if (isUnderWay && start.isEdited) possible.add(doubtfulStart(owner, name, step));
-        else undecided.add(undecidedWait(name, step));
+        // A spec may well end with a wait at its task. If the process takes some steps first, `migrate` may be innocent.
+        if (values !== start.values && (isUsualEnd ??= yield* endsAtTask(suspect))) {
+          possible.add(doubtfulEnd(name, step));
+          continue;
+        }
+        const error = new WrongMigration(
+          owner,
+          isUnderWay ? blockedStart(name, step) : blockedRead(name, step),
+        );
+        return { certain: { legs: start.legs(), error }, possible: [], undecided: [], cutShort: [] };
       }
     }
     return {
@@ -144,46 +142,6 @@ export class TaskHangs<Legs> {
       cutShort: [...cutShort],
     };
   }
-}
-
-function usersOf({ processes, initial }: Release, task: Task): readonly User[] {
-  return processes.flatMap((process) =>
-    [...process.tasksIn(initial[0] as SlotValues)]
-      .filter(([, own]) => placeOf(own) === placeOf(task))
-      .map(([name]) => ({ process, name })),
-  );
-}
-
-function usedTask(owner: Process, task: Task, users: readonly User[]): UsedTask {
-  return {
-    task,
-    owner,
-    users: users.map(({ process }) => process),
-    isStuck: (values) => isCertain(owner, task, users, values),
-  };
-}
-
-function isStopped(process: Process, values: SlotValues): boolean {
-  return process.successorsIn(values).length === 0;
-}
-
-function isBlocked({ process, name }: User, values: SlotValues): boolean {
-  return process.stepsBlockedBy(name, values) > 0;
-}
-
-/** True if each user of a task has finished, or waits for nothing but that task. */
-function isCertain(owner: Process, task: Task, users: readonly User[], values: SlotValues): boolean {
-  // If one process starts a task and another reads it, either may well outlast the other.
-  const dependsOnOthers = (): boolean =>
-    users.some(({ process }) => process !== owner) &&
-    owner.mappings().some(({ parameter, mapping }) => parameter === task.parameter && mapping.uses !== 'rw');
-  const waitsOrIsDone = (user: User): boolean => {
-    const { process } = user;
-    if (process.labelIn(values) === 'Done') return true;
-    // Another branch may only lack a call that the model has used up.
-    return !process.hasBranchesIn(values) && isStopped(process, values) && isBlocked(user, values);
-  };
-  return users.every(waitsOrIsDone) && !dependsOnOthers();
 }
 
 /** True if the task can have this status without the deployment too, and then block a process for ever. */
@@ -196,8 +154,11 @@ function* endsAtTask({ name, isUnderWay, starts }: Suspect<unknown>): Work<boole
     const task = process.tasksIn(first).get(name);
     if (task === undefined) continue;
     const users = usersOf(release, task);
-    const { hung } = yield* frozenStates(release, usedTask(process, task, users), ofRelease);
-    if ([...hung].some(({ values }) => users.some((user) => isBlocked(user, values)))) return true;
+    const { states } = yield* frozenStates(release, process, task, ofRelease);
+    for (const { values } of states) {
+      yield;
+      if (users.some((user) => isBlocked(user, values)) && isHung(process, task, users, values)) return true;
+    }
   }
   return false;
 }
@@ -219,5 +180,5 @@ function doubtfulEnd(task: string, step: string): string {
 }
 
 function undecidedWait(task: string, step: string): string {
-  return `After migrate, ${step} may wait for the task ${task} for ever. A right spec may end so, once its calls are used up. Add a liveness property to decide`;
+  return `After migrate, ${step} may wait for the task ${task} for ever. That is normal if the model has used up its calls or its time, or if something else ends the wait. Add a liveness property to decide`;
 }

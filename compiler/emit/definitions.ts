@@ -66,11 +66,6 @@ export function stepsWithin(steps: readonly Step[]): readonly Step[] {
   return found;
 }
 
-/** True if the statements have an `either`, or a `with` on a set. */
-export function makesChoice(steps: readonly Step[]): boolean {
-  return stepsWithin(steps).some(({ kind }) => kind === 'choose' || kind === 'either');
-}
-
 /** The branches or the body of a step. */
 export function blocksOf(step: Step): readonly (readonly Step[])[] {
   if (step.kind === 'if') return [step.then, step.else];

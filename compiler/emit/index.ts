@@ -41,7 +41,6 @@ export {
   blocksOf,
   hasInitialReads,
   stepExpressions,
-  makesChoice,
   stepsWithin,
 } from './definitions.ts';
 export { withCalled, withPassedOn } from './program/called-procedures.ts';
@@ -60,3 +59,4 @@ export type { MappedParameter } from './system/processes.ts';
 export { variableUses } from './system/variable-uses.ts';
 export type { VariableUse } from './system/variable-uses.ts';
 export { callSitesOf } from './program/call-sites.ts';
+export { alwaysReaches, endsSection, makesChoice } from './step-paths.ts';

@@ -170,6 +170,44 @@ describe('a migrate that leaves the tasks as they are', () => {
     expect(report.result, report.message).toBe('ok');
   });
 
+  it.each([
+    ['the time', 'await ~paused; if (clock < 5) { r := work }'],
+    ['a count beyond the constraint', 'await ~paused; if (count < 9) { r := work }'],
+    ['a call that the model lacks', 'either { r := work } or { r := api; r := api }'],
+  ])('only names a wait that %s may end', async (_, wait) => {
+    const algorithm = `define { Small == counted < 4 }
+      archetype B(ref paused, ref count) { spin: while (TRUE) { paused := ~paused; count := count + 1 } }
+      archetype A(ref work, ref paused, ref count, ref clock, ref api) variables r; { a: work := 1; b: r := work; c: skip }
+      variables isPaused = FALSE, counted = 0;
+      process (S = 9) == instance B(ref isPaused, ref counted);
+      process (P = 1) == instance A(NewTask({Ok(1)}), ref isPaused, ref counted, NewClock(2), NewEndpoint({1}, 1))
+        mapping @1 via Task mapping @4 via Clock mapping @5 via Endpoint;`;
+    const folder = folderWith(algorithm, [' c: skip', ` renamed: skip; drain: ${wait}`]);
+    writeFileSync(join(folder, 's.cfg'), 'SPECIFICATION Spec CONSTRAINT Small');
+    const report = await deployed(folder, moving('c', 'renamed'), settingsIn(folder));
+    expect([report.result, notesOf('scope', report)]).toEqual([
+      'ok',
+      [expect.stringContaining('the label drain may wait for the task work')],
+    ]);
+  });
+
+  it('fails if only a local leads past the read', async () => {
+    const algorithm = alone(`archetype A(ref work, ref api) variables r, isOpen = TRUE; {
+      a: work := 1; b: if (isOpen) { r := work } }`);
+    const report = await deployed(folderWith(algorithm), moving('a', 'b'));
+    expect(report.message).toContain('the label b waits for the result');
+  });
+
+  it('does not fail a read that a start in the same step may free', async () => {
+    const algorithm = `archetype A(ref work, ref clock) variables r; { a: work := 1; b: r := work; c: skip }
+      process (P = 1) == instance A(NewTask({Ok(1)}), NewClock(2)) mapping @1 via Task mapping @2 via Clock;`;
+    const late = ' renamed: skip; late: if (clock > 5) { work := 2 }; r := work';
+    const report = await deployed(folderWith(algorithm, [' c: skip', late]), moving('c', 'renamed'), {
+      deadlock: false,
+    });
+    expect(report.result, report.message).toBe('ok');
+  });
+
   it('fails if it moves Retry from its result to its pause', async () => {
     const algorithm = `archetype A(ref work, ref clock) variables r; { a: call Retry(ref work, ref clock, 1, 1, 0, ref r) }
       process (P = 1) == instance A(NewTask({Ok(1)}), NewClock(1)) mapping @1 via Task mapping @2 via Clock;`;
@@ -215,6 +253,23 @@ describe('a migrate that leaves the tasks as they are', () => {
       [expect.stringContaining('the label open cannot start the task')],
     ]);
     expect((await deployed(folder, moving('shut', 'open'), settingsIn(folder))).result).toBe('incomplete');
+  });
+
+  it('is not doubted if only a constraint keeps another user from freeing the start', async () => {
+    const algorithm = tla`define { Small == counted < 1 }
+      archetype A(ref work, ref count) variables r; { a: work := self; busy: count := count + 1; b: r := work }
+      variables task = NewTask({Ok(1)}), counted = 0;
+      process (P \in 1..2) == instance A(ref task, ref counted) mapping task via Task;`;
+    const folder = folderWith(algorithm, [' busy:', ' renamed:']);
+    for (const config of ['s.cfg', 'old/s.cfg'])
+      writeFileSync(join(folder, config), 'SPECIFICATION Spec CONSTRAINT Small');
+    const renaming: Migrate = (stored) =>
+      stored.label === 'busy' ? { ...stored, label: 'renamed' } : stored;
+    const report = await deployed(folder, renaming);
+    expect([notesOf('host', report), notesOf('scope', report)]).toEqual([
+      [],
+      expect.arrayContaining([expect.stringContaining('may wait for the task work')]),
+    ]);
   });
 
   it('names a task that only the module of a current compiler drops', async () => {

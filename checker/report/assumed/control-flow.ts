@@ -1,5 +1,5 @@
 /** The ways from label to label in an archetype and its procedures. A `return` may lead to every caller of its procedure. */
-import { blocksOf, stepsWithin } from '../../../compiler/internals.ts';
+import { blocksOf, endsSection, stepsWithin } from '../../../compiler/internals.ts';
 import type { CallStep, JumpTarget, LoweredArchetype, Section, Step } from '../../../compiler/internals.ts';
 import { allStepsOf } from './checked-program.ts';
 
@@ -111,8 +111,4 @@ function alwaysLeaves(steps: readonly Step[]): boolean {
     const blocks = blocksOf(step);
     return blocks.length > 0 ? blocks.every(alwaysLeaves) : endsSection(step);
   });
-}
-
-export function endsSection({ kind }: Step): boolean {
-  return kind === 'jump' || kind === 'call' || kind === 'return';
 }

@@ -1,7 +1,7 @@
 /** Finds a loop in which some quantity can grow without end, such as the number of messages that are sent and not read. */
-import { blocksOf } from '../../../compiler/internals.ts';
+import { blocksOf, endsSection } from '../../../compiler/internals.ts';
 import type { LoweredArchetype, Section, Step } from '../../../compiler/internals.ts';
-import { ControlFlow, endsSection } from './control-flow.ts';
+import { ControlFlow } from './control-flow.ts';
 
 /** A step from one label to the next. `weight` is the largest sum of the weights of its statements. */
 interface Edge {

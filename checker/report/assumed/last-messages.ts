@@ -5,7 +5,7 @@
  *
  * Only nodes with addresses can start separately, so other settings get no note.
  */
-import { blocksOf, isMailbox, isReplica, stepsWithin } from '../../../compiler/internals.ts';
+import { blocksOf, endsSection, isMailbox, isReplica, stepsWithin } from '../../../compiler/internals.ts';
 import type { Step, WriteStep } from '../../../compiler/internals.ts';
 import type { Placement, Resource } from '../../model/machine/placement.ts';
 import { note } from '../notes.ts';
@@ -13,7 +13,7 @@ import type { Note } from '../notes.ts';
 import { absentDeclarationsOf } from './absent-processes.ts';
 import { addresseesOf, argumentOf, idsOf, writesOf } from './addressees.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { ControlFlow, endsSection, stepsAfter } from './control-flow.ts';
+import { ControlFlow, stepsAfter } from './control-flow.ts';
 
 export function lastMessageNotes(program: CheckedProgram): readonly Note[] {
   const { placement } = program.model;

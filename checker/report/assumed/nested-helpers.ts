@@ -7,10 +7,10 @@
  * In the model, the helper is free to run. In the program, it may be the very process that waits for the answer, or wait
  * for its own turn at the nested resource. A step's lock may block it too; see locked-resources.ts.
  */
-import { blocksOf, stepsWithin } from '../../../compiler/internals.ts';
-import type { Section, Step } from '../../../compiler/internals.ts';
+import { alwaysReaches, stepsWithin } from '../../../compiler/internals.ts';
+import type { Section } from '../../../compiler/internals.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { ControlFlow, endsSection } from './control-flow.ts';
+import { ControlFlow } from './control-flow.ts';
 import {
   isLockable,
   isRequest,
@@ -89,15 +89,4 @@ function waitsAmong(program: CheckedProgram, uses: readonly Use[]): Use[] {
   const mayAwaitValue = ({ isWrite, statement }: Use): boolean =>
     !isWrite && statement !== undefined && mayWaitAt(statement.section);
   return uses.filter((use) => isLockable(use) && (!isVariable(use) || mayAwaitValue(use)));
-}
-
-/** True if each way through the statements has one of the `targets`. */
-function alwaysReaches(steps: readonly Step[], targets: readonly Step[]): boolean {
-  for (const step of steps) {
-    const blocks = blocksOf(step);
-    if (targets.includes(step)) return true;
-    if (blocks.length > 0 && blocks.every((block) => alwaysReaches(block, targets))) return true;
-    if (stepsWithin([step]).some(endsSection)) return false;
-  }
-  return false;
 }

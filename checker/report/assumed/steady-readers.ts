@@ -7,12 +7,11 @@
  * Such a process never stops, has one read in every round, and waits nowhere else. If it passes messages on, as a stage
  * of a pipeline does, then their readers must be steady too. No circle of processes is.
  */
-import { hasBehaviour } from '../../../compiler/internals.ts';
+import { endsSection, hasBehaviour } from '../../../compiler/internals.ts';
 import type { ReadStep, Step, WriteStep } from '../../../compiler/internals.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { allStepsOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
-import { endsSection } from './control-flow.ts';
 import { sectionInGrowingLoop } from './growing-loops.ts';
 import { MessageRoutes, constantIndexOf, hasId } from './message-routes.ts';
 
