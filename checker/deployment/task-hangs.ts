@@ -83,17 +83,15 @@ export class TaskHangs<Legs> {
   private addProcess(owner: Process, migrated: FittingState['state'], start: Start<Legs>): void {
     const { values, earlier } = start;
     // A process that stays as it was counts only if the new code of its label has stopped it.
-    if (!start.isEdited && !isStopped(owner, values)) return;
-    const wasStopped = isStopped(earlier.process, earlier.values);
-    if (!start.isEdited && wasStopped) return;
+    const isNewlyStopped = (): boolean =>
+      isStopped(owner, values) && !isStopped(earlier.process, earlier.values);
+    if (!start.isEdited && !isNewlyStopped()) return;
 
     const underWay = owner.tasksUnderWay(values);
     const mappings = owner.mappings();
     for (const [name, task] of owner.tasksIn(values)) {
       const isUnderWay = underWay.includes(name);
       if (!isUnderWay && !mayRead(migrated, task.parameter, mappings)) continue;
-      // A task that has blocked its process before is no fault of `migrate`.
-      if (wasStopped && earlier.process.stepsBlockedBy(name, earlier.values) > 0) continue;
       const key = [owner.number, name, isUnderWay].join();
       const suspect = this.suspects.get(key) ?? { owner, name, task, isUnderWay, starts: [] };
       this.suspects.set(key, suspect);
@@ -120,11 +118,12 @@ export class TaskHangs<Legs> {
         if (!isHung(owner, task, users, values)) {
           const isDoubtful = isUnderWay && start.isEdited && fullyExplored.has(state);
           if (isDoubtful) possible.add(doubtfulStart(owner, name, step));
-          else undecided.add(undecidedWait(name, step));
+          else undecided.add(undecidedWait(task.parameter, step));
           continue;
         }
-        // A spec may well end with a wait at its task. If the process takes some steps first, `migrate` may be innocent.
-        if (values !== start.values && (isUsualEnd ??= yield* endsAtTask(suspect))) {
+        // A spec may well end with a wait at its task, and then `migrate` may be innocent.
+        isUsualEnd ??= yield* endsAtTask(suspect);
+        if (isUsualEnd) {
           possible.add(doubtfulEnd(name, step));
           continue;
         }

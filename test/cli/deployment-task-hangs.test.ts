@@ -191,6 +191,48 @@ describe('a migrate that leaves the tasks as they are', () => {
     ]);
   });
 
+  it.each([
+    ['a second task', 'a: work := 1; other := 1; b: r := work; r := other'],
+    ['a call that the model has used up', 'get: r := api; a: work := 1; b: r := work; r := api'],
+  ])('fails if the blocked read also lacks %s', async (_, code) => {
+    const algorithm = `${spinner} archetype A(ref work, ref other, ref api) variables r; { ${code} }
+      process (S = 9) == instance B();
+      process (P = 1) == instance A(NewTask({Ok(1)}), NewTask({Ok(1)}), NewEndpoint({1}, 1))
+        mapping @1 via Task mapping @2 via Task mapping @3 via Endpoint;`;
+    const report = await deployed(folderWith(algorithm), moving('a', 'b'));
+    expect(report.message).toContain('the label b waits for the result of work');
+  });
+
+  it('does not fail a read in a map of tasks, whose index may change with the time', async () => {
+    const algorithm = tla`archetype A(ref work[_], ref clock) variables r; { a: work[2] := 1; b: r := work[2] }
+      variables tasks = [i \in 1..2 |-> NewTask({Ok(1)})];
+      process (P = 1) == instance A(ref tasks[_], NewClock(2)) mapping tasks[_] via Task mapping @2 via Clock;`;
+    const folder = folderWith(algorithm, ['b: r := work[2]', 'late: r := work[IF clock < 5 THEN 1 ELSE 2]']);
+    const report = await deployed(folder, moving('b', 'late'), { deadlock: false });
+    expect([report.result, notesOf('scope', report)]).toEqual([
+      'ok',
+      [expect.stringContaining('the label late may wait for the task work')],
+    ]);
+  });
+
+  it('does not fail a read in an initial value, which the time may avoid', async () => {
+    const algorithm = `procedure Get(ref job, ref now) variables got = IF now > 5 THEN 0 ELSE job; { get: return }
+      archetype A(ref work, ref clock) variables r; { a: work := 1; b: r := work; c: skip }
+      process (P = 1) == instance A(NewTask({Ok(1)}), NewClock(2)) mapping @1 via Task mapping @2 via Clock;`;
+    const folder = folderWith(algorithm, [' c: skip', ' renamed: call Get(ref work, ref clock)']);
+    const report = await deployed(folder, moving('c', 'renamed'), { deadlock: false });
+    expect(report.result, report.message).toBe('ok');
+  });
+
+  it('names a process that waited before, and that is moved to another such wait', async () => {
+    const algorithm = alone('archetype A(ref work, ref api) variables r; { b: r := work }');
+    const folder = folderWith(algorithm, [' b: r', ' start: work := 1; wait: r']);
+    const report = await deployed(folder, moving('b', 'wait'));
+    expect(notesOf('host', report)).toEqual([
+      expect.stringContaining('the label wait waits for the task work'),
+    ]);
+  });
+
   it('fails if only a local leads past the read', async () => {
     const algorithm = alone(`archetype A(ref work, ref api) variables r, isOpen = TRUE; {
       a: work := 1; b: if (isOpen) { r := work } }`);
