@@ -227,8 +227,11 @@ describe('the processes that the settings start', () => {
   fair process (Store \in {0, 100}) == instance AStore(ref network[_]) mapping @1[_] via RelaxedMailbox;`,
     'CONSTANT Sensors',
   ).replace('====', 'Told == <>(pc[1] = "Done")\n====');
-  const doubtsOf = async (yaml: string): Promise<readonly string[]> =>
-    textsOf(await notesOf(gather, yaml, '--const', 'Sensors=1', '--prop', 'Told'), 'other-program');
+  /** The model has one sensor. lone-processes.test.ts has the doubt about that. */
+  const doubtsOf = async (yaml: string): Promise<readonly string[]> => {
+    const notes = await notesOf(gather, yaml, '--const', 'Sensors=1', '--prop', 'Told');
+    return textsOf(notes, 'other-program').filter((text) => !text.includes('disturb each other'));
+  };
 
   it('may be none of a declaration', async () => {
     expect(await doubtsOf('constants: { Sensors: 0 }')).toEqual([
