@@ -24,4 +24,9 @@ export interface RestartModel {
   note(event: BoundEvent, state: SlotValues): void;
   /** The possible states after a restart or an entry, those that lose the fewest steps first. */
   statesAfter(restart: BoundEvent, present: SlotValues, initial: SlotValues): readonly RestartState[];
+  /**
+   * The earlier states of the current path to which a restart that is still to come may return.
+   * @param explained By process, the number of events on that path.
+   */
+  restorableStates(explained: ArrayLike<number>): readonly SlotValues[];
 }

@@ -197,6 +197,17 @@ export class Restarts implements RestartModel {
     if (this.before.has(event)) this.before.set(event, state.slice());
   }
 
+  restorableStates(explained: ArrayLike<number>): readonly SlotValues[] {
+    const isExplained = ({ process, position }: BoundEvent): boolean =>
+      position < (explained[process] as number);
+    const states: SlotValues[] = [];
+    for (const [restart, { losable }] of this.plans) {
+      if (isExplained(restart)) continue;
+      for (const event of losable) if (isExplained(event)) states.push(this.before.get(event) as SlotValues);
+    }
+    return states;
+  }
+
   /** The possible states after a restart, those that lose the fewest steps first. */
   statesAfter(restart: BoundEvent, present: SlotValues, initial: SlotValues): readonly RestartState[] {
     if (restart.entered !== undefined) return this.entries.statesAfter(restart, present, initial);

@@ -5,10 +5,13 @@
  * stored by its cause alone: the contents of the blamed parts, and the remaining events that touch them. If both recur,
  * the search would fail again. Constraint solvers call this a *nogood*.
  *
+ * A crash that loses steps brings back earlier contents. Until its restart is explained, those belong to the cause too.
+ *
  * Values are compared by two hashes, and not in full.
  */
 import type { Value } from '../../../runtime/tla/index.ts';
 import { hashOf, secondHashOf } from '../../../runtime/tla/index.ts';
+import type { SlotValues } from '../../model/internals.ts';
 import type { BoundEvent } from '../binding/bound-event.ts';
 import type { EventOrder } from './event-order.ts';
 import type { Parts } from '../binding/parts.ts';
@@ -61,16 +64,22 @@ export class DeadEnds {
   }
 
   private keyOf(parts: readonly number[]): string {
+    const { explained } = this.order;
+    const { state, restarts } = this.replayer;
+    const states = [state, ...(restarts?.restorableStates(explained) ?? [])];
+    const contents = states.flatMap((each) => this.contentsIn(each, parts));
+    const positions = [...this.undetermined].map((process) => explained[process]);
+    return [...contents, ...positions, ...this.order.nextTouches(parts)].join(' ');
+  }
+
+  private contentsIn(state: SlotValues, parts: readonly number[]): readonly string[] {
     const contents = parts.map((part) => {
-      const value = this.parts.valueOf(part, this.replayer.state);
+      const value = this.parts.valueOf(part, state);
       return value === undefined ? '' : keyOfValue(value);
     });
-    for (const process of this.undetermined) {
-      contents.push(String(this.order.explained[process]));
-      for (const slot of this.replayer.slotsOf(process))
-        contents.push(keyOfValue(this.replayer.state[slot] as Value));
-    }
-    return `${contents.join(' ')} ${this.order.nextTouches(parts).join(' ')}`;
+    for (const process of this.undetermined)
+      for (const slot of this.replayer.slotsOf(process)) contents.push(keyOfValue(state[slot] as Value));
+    return contents;
   }
 }
 
