@@ -197,13 +197,14 @@ export class Restarts implements RestartModel {
     if (this.before.has(event)) this.before.set(event, state.slice());
   }
 
+  /** Leaves out those that only `rollback` restores. They span all lives, so no two paths would share a dead end. */
   restorableStates(explained: ArrayLike<number>): readonly SlotValues[] {
     const isExplained = ({ process, position }: BoundEvent): boolean =>
       position < (explained[process] as number);
     const states: SlotValues[] = [];
-    for (const [restart, { losable }] of this.plans) {
+    for (const [restart, { unseen }] of this.plans) {
       if (isExplained(restart)) continue;
-      for (const event of losable) if (isExplained(event)) states.push(this.before.get(event) as SlotValues);
+      for (const event of unseen) if (isExplained(event)) states.push(this.before.get(event) as SlotValues);
     }
     return states;
   }
