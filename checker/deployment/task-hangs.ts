@@ -19,7 +19,7 @@ import { frozenStates } from './frozen-task.ts';
 import type { Process, Task } from './processes.ts';
 import type { Release } from './release.ts';
 import type { Departure, DeploymentStep, Resumed } from './step.ts';
-import { isBlocked, isHung, isStopped, usersOf } from './task-waits.ts';
+import { isBlocked, isHung, isStopped, mayBeBlocked, usersOf } from './task-waits.ts';
 
 /** `Legs` describes the way to a deployment. */
 export interface FoundHangs<Legs> {
@@ -112,11 +112,13 @@ export class TaskHangs<Legs> {
       for (const state of states) {
         yield;
         const { values, start } = state;
-        const first = users.find((user) => isBlocked(user, values))?.process;
+        const blocked = users.find((user) => isBlocked(user, values));
+        const first = (blocked ?? users.find((user) => mayBeBlocked(user, values)))?.process;
         if (first === undefined) continue;
         const step = `the label ${first.labelIn(values)}${first === owner ? '' : ` of ${first.name}`}`;
         if (!isHung(owner, task, users, values)) {
-          const isDoubtful = isUnderWay && start.isEdited && fullyExplored.has(state);
+          const isDoubtful =
+            blocked !== undefined && isUnderWay && start.isEdited && fullyExplored.has(state);
           if (isDoubtful) possible.add(doubtfulStart(owner, name, step));
           else undecided.add(undecidedWait(task.parameter, step));
           continue;

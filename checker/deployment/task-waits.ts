@@ -33,10 +33,14 @@ export function isStopped(process: Process, values: SlotValues): boolean {
   return process.successorsIn(values).length === 0;
 }
 
-/** True if the task rules out a step of the user. That step may also lack something else, such as a second task's result. */
-export function isBlocked(user: User, values: SlotValues): boolean {
-  const { process, name } = user;
-  return process.stepsBlockedBy(name, values) > 0 || (mustUse(user, values) && isStopped(process, values));
+/** True if only the task rules out a step of the user. */
+export function isBlocked({ process, name }: User, values: SlotValues): boolean {
+  return process.stepsBlockedBy(name, values) > 0;
+}
+
+/** Also true if the step lacks something else, such as a second task's result. That may be a guard, at which it rightly rests. */
+export function mayBeBlocked(user: User, values: SlotValues): boolean {
+  return isBlocked(user, values) || (mustUse(user, values) && isStopped(user.process, values));
 }
 
 /** True if each user of a task has finished, or waits for that task whatever other processes, calls or the time may do. */
@@ -64,10 +68,9 @@ function dependsOnOthers(owner: Process, task: Task, users: readonly User[]): bo
  */
 function hasNoOtherWay(user: User, values: SlotValues): boolean {
   const { process, name, parameter } = user;
-  if (!isStopped(process, values)) return false;
+  if (!isStopped(process, values) || !isBlocked(user, values)) return false;
   // In a map of tasks, another way may use another element.
-  if (name === parameter && mustUse(user, values)) return true;
-  return dependsOnlyOnLocals(user, values) && process.stepsBlockedBy(name, values) > 0;
+  return dependsOnlyOnLocals(user, values) || (name === parameter && mustUse(user, values));
 }
 
 /** True if each way through the next step begins its use of the parameter in the way that the task's status blocks. */

@@ -194,13 +194,22 @@ describe('a migrate that leaves the tasks as they are', () => {
   it.each([
     ['a second task', 'a: work := 1; other := 1; b: r := work; r := other'],
     ['a call that the model has used up', 'get: r := api; a: work := 1; b: r := work; r := api'],
-  ])('fails if the blocked read also lacks %s', async (_, code) => {
+  ])('names a blocked read that also lacks %s', async (_, code) => {
     const algorithm = `${spinner} archetype A(ref work, ref other, ref api) variables r; { ${code} }
       process (S = 9) == instance B();
       process (P = 1) == instance A(NewTask({Ok(1)}), NewTask({Ok(1)}), NewEndpoint({1}, 1))
         mapping @1 via Task mapping @2 via Task mapping @3 via Endpoint;`;
     const report = await deployed(folderWith(algorithm), moving('a', 'b'));
-    expect(report.message).toContain('the label b waits for the result of work');
+    expect(notesOf('scope', report)).toContainEqual(expect.stringContaining('b may wait for the task work'));
+  });
+
+  it('passes a process that rests at a guard before the read', async () => {
+    const algorithm = alone(`archetype A(ref work, ref api) variables r, isPending = FALSE; {
+      a: work := 1; isPending := TRUE; b: while (TRUE) { await isPending; c: r := work; isPending := FALSE } }`);
+    const folder = folderWith(algorithm, [' c: r', ' r'], [' b: while', ' merged: while']);
+    const merging: Migrate = (stored) => moving('b', 'merged')(moving('c', 'merged')(stored));
+    const report = await deployed(folder, merging, settingsIn(folder));
+    expect(report.result, report.message).toBe('ok');
   });
 
   it('does not fail a read in a map of tasks, whose index may change with the time', async () => {
