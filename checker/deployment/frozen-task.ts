@@ -2,14 +2,11 @@
 import { applyFunction, sameValue } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import type { Work } from '../liveness/index.ts';
-import { isInsideConstraints, unlessStepFails } from '../model/index.ts';
-import type { State } from '../model/index.ts';
 import type { SlotValues } from '../model/internals.ts';
+import { mostFurtherStates, movesFrom } from './moves.ts';
+import type { Move } from './moves.ts';
 import type { Process, Task } from './processes.ts';
 import type { Release } from './release.ts';
-
-/** The search keeps its states in memory, so it expands only so many beyond its starts. */
-const mostFurtherStates = 20_000;
 
 /** A state in which the task still has the value that it had in `start`. */
 export interface Untouched<Start> {
@@ -84,30 +81,6 @@ function withoutWayTo<Start>(
   // Iterating over a Set also visits the elements added on the way.
   for (const { predecessors } of leading) for (const vertex of predecessors) leading.add(vertex);
   return among.filter((vertex) => !leading.has(vertex));
-}
-
-interface Move {
-  readonly process: number;
-  readonly values: SlotValues;
-  /** False if a constraint excludes it. */
-  readonly isInside: boolean;
-}
-
-/** Leaves out crashes, since a process must not need one to go on. Undefined if a step fails. */
-function movesFrom({ model }: Release, values: SlotValues): readonly Move[] | undefined {
-  const state = model.stateOf(values);
-  const found: (readonly [process: number, next: State])[] = [];
-  const takeSteps = (): readonly Move[] => {
-    for (const [number, { process, fault }] of model.steps.entries())
-      if (fault === undefined)
-        model.successorsOf(state, number, (next) => found.push([process, next.slice()]));
-    return found.map(([process, next]) => ({
-      process,
-      values: model.valuesOf(next),
-      isInside: isInsideConstraints(model, state, next),
-    }));
-  };
-  return unlessStepFails<readonly Move[] | undefined>(undefined, takeSteps);
 }
 
 function valueIn(values: SlotValues, { slot, indices }: Task): Value {

@@ -16,16 +16,17 @@ import type { Work } from '../liveness/index.ts';
 import type { SlotValues } from '../model/internals.ts';
 import { WrongMigration } from './failures.ts';
 import { frozenStates } from './frozen-task.ts';
+import { ownStatesOf } from './moves.ts';
 import type { Process, Task } from './processes.ts';
 import type { Release } from './release.ts';
 import type { Departure, DeploymentStep, Resumed } from './step.ts';
-import { isBlocked, isHung, isStopped, mayBeBlocked, usersOf } from './task-waits.ts';
+import { isStopped, usersOf, waiterIn } from './task-waits.ts';
 
 /** `Legs` describes the way to a deployment. */
 export interface FoundHangs<Legs> {
   /** The first hang that no larger model would end. The search stops there. */
   readonly certain: { readonly legs: Legs; readonly error: Error } | undefined;
-  /** A sentence for each hang that the earlier spec may share, and for each blocked start that a further call may free. */
+  /** A sentence for each hang that the new spec may have by itself, and for each blocked start that a further call may free. */
   readonly possible: readonly string[];
   /** A sentence for each remaining wait. A right spec may have such a one. */
   readonly undecided: readonly string[];
@@ -39,8 +40,6 @@ interface Start<Legs> {
   /** False if `migrate` has left its position and its tasks as they were. */
   readonly isEdited: boolean;
   readonly legs: () => Legs;
-  /** The same process before the deployment. */
-  readonly earlier: { readonly release: Release; readonly process: Process; readonly values: SlotValues };
 }
 
 /** One task of one migrated process, with the states in which it has this status after the deployment. */
@@ -75,18 +74,14 @@ export class TaskHangs<Legs> {
       const before = departure.values;
       const hasSameTasks = from.tasksUnderWay(before).toSorted().join() === state.tasks.toSorted().join();
       const isEdited = !hasSameTasks || hasMoved(from.framesIn(before), state);
-      const earlier = { release: step.earlier, process: from, values: before };
-      this.addProcess(to, state, { values: arrival, isEdited, legs, earlier });
+      // A process that stays as it was counts only if the new code of its label has stopped it.
+      if (isEdited || (isStopped(to, arrival) && !isStopped(from, before)))
+        this.addProcess(to, state, { values: arrival, isEdited, legs });
     }
   }
 
   private addProcess(owner: Process, migrated: FittingState['state'], start: Start<Legs>): void {
-    const { values, earlier } = start;
-    // A process that stays as it was counts only if the new code of its label has stopped it.
-    const isNewlyStopped = (): boolean =>
-      isStopped(owner, values) && !isStopped(earlier.process, earlier.values);
-    if (!start.isEdited && !isNewlyStopped()) return;
-
+    const { values } = start;
     const underWay = owner.tasksUnderWay(values);
     const mappings = owner.mappings();
     for (const [name, task] of owner.tasksIn(values)) {
@@ -108,25 +103,23 @@ export class TaskHangs<Legs> {
       const users = usersOf(this.later, task);
       const { states, fullyExplored, isWhole } = yield* frozenStates(this.later, owner, task, starts);
       if (!isWhole) cutShort.add(name);
-      let isUsualEnd: boolean | undefined;
+      let ownEnds: OwnEnds | undefined;
       for (const state of states) {
         yield;
         const { values, start } = state;
-        const blocked = users.find((user) => isBlocked(user, values));
-        const first = (blocked ?? users.find((user) => mayBeBlocked(user, values)))?.process;
-        if (first === undefined) continue;
-        const step = `the label ${first.labelIn(values)}${first === owner ? '' : ` of ${first.name}`}`;
-        if (!isHung(owner, task, users, values)) {
+        const waiter = waiterIn(values, owner, task, users);
+        if (waiter === undefined) continue;
+        const step = stepOf(waiter.process, owner, values);
+        if (waiter.kind !== 'hung') {
           const isDoubtful =
-            blocked !== undefined && isUnderWay && start.isEdited && fullyExplored.has(state);
+            waiter.kind === 'blocked' && isUnderWay && start.isEdited && fullyExplored.has(state);
           if (isDoubtful) possible.add(doubtfulStart(owner, name, step));
           else undecided.add(undecidedWait(task.parameter, step));
           continue;
         }
-        // A spec may well end with a wait at its task, and then `migrate` may be innocent.
-        isUsualEnd ??= yield* endsAtTask(suspect);
-        if (isUsualEnd) {
-          possible.add(doubtfulEnd(name, step));
+        ownEnds ??= yield* ownEndsOf(this.later, suspect);
+        if (!ownEnds.isWhole || ownEnds.steps.has(step)) {
+          possible.add(doubtfulEnd(name, step, ownEnds.steps.has(step)));
           continue;
         }
         const error = new WrongMigration(
@@ -145,23 +138,28 @@ export class TaskHangs<Legs> {
   }
 }
 
-/** True if the task can have this status without the deployment too, and then block a process for ever. */
-function* endsAtTask({ name, isUnderWay, starts }: Suspect<unknown>): Work<boolean> {
-  const departures = starts
-    .map(({ earlier }) => earlier)
-    .filter(({ process, values }) => process.tasksUnderWay(values).includes(name) === isUnderWay);
-  for (const [process, ofRelease] of Map.groupBy(departures, (departure) => departure.process)) {
-    const { release, values: first } = ofRelease[0] as Start<unknown>['earlier'];
-    const task = process.tasksIn(first).get(name);
-    if (task === undefined) continue;
-    const users = usersOf(release, task);
-    const { states } = yield* frozenStates(release, process, task, ofRelease);
-    for (const { values } of states) {
-      yield;
-      if (users.some((user) => isBlocked(user, values)) && isHung(process, task, users, values)) return true;
-    }
+/** The steps at which a spec hangs without any deployment. It may well be meant to end there, so `migrate` may be innocent. */
+interface OwnEnds {
+  readonly steps: ReadonlySet<string>;
+  /** False if the model is too large to find all. */
+  readonly isWhole: boolean;
+}
+
+function* ownEndsOf(release: Release, { owner, task }: Suspect<unknown>): Work<OwnEnds> {
+  const users = usersOf(release, task);
+  const steps = new Set<string>();
+  const states = ownStatesOf(release);
+  let next = states.next();
+  for (; next.done !== true; next = states.next()) {
+    yield;
+    const waiter = waiterIn(next.value, owner, task, users);
+    if (waiter?.kind === 'hung') steps.add(stepOf(waiter.process, owner, next.value));
   }
-  return false;
+  return { steps, isWhole: next.value };
+}
+
+function stepOf(process: Process, owner: Process, values: SlotValues): string {
+  return `the label ${process.labelIn(values)}${process === owner ? '' : ` of ${process.name}`}`;
 }
 
 function blockedStart(task: string, step: string): string {
@@ -176,8 +174,11 @@ function doubtfulStart(owner: Process, task: string, step: string): string {
   return `migrate moves ${owner.name} and keeps ${task} in its tasks. Then the model may never read that result, and ${step} cannot start the task. Drop the task, or move the process to the label that reads it. If the read only lacks a call or time, allow more in the new spec`;
 }
 
-function doubtfulEnd(task: string, step: string): string {
-  return `After migrate, ${step} waits for the task ${task} for ever. The earlier spec can end in such a wait too, so migrate may be right. Let the process finish instead, and the check can tell`;
+function doubtfulEnd(task: string, step: string, isOwnEnd: boolean): string {
+  const excuse = isOwnEnd
+    ? 'The new spec can end there by itself too, so migrate may be right. Let the process finish instead'
+    : 'The model is too large to see whether the new spec can end there by itself too. Make it smaller';
+  return `After migrate, ${step} waits for the task ${task} for ever. ${excuse}, and the check can tell`;
 }
 
 function undecidedWait(task: string, step: string): string {

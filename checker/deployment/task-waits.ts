@@ -33,22 +33,47 @@ export function isStopped(process: Process, values: SlotValues): boolean {
   return process.successorsIn(values).length === 0;
 }
 
-/** True if only the task rules out a step of the user. */
-export function isBlocked({ process, name }: User, values: SlotValues): boolean {
-  return process.stepsBlockedBy(name, values) > 0;
+/**
+ * - `possible`: the step needs the task, but lacks something else too. That may be a guard, at which it rightly rests.
+ * - `blocked`: only the task rules out a step.
+ * - `endless`: no other process, call or time can give it another step.
+ */
+type Wait = 'finished' | 'none' | 'possible' | 'blocked' | 'endless';
+
+/** The process that waits for a task in some state. */
+export interface Waiter {
+  readonly process: Process;
+  /** With `hung`, each user has finished or waits for ever. */
+  readonly kind: 'possible' | 'blocked' | 'hung';
 }
 
-/** Also true if the step lacks something else, such as a second task's result. That may be a guard, at which it rightly rests. */
-export function mayBeBlocked(user: User, values: SlotValues): boolean {
-  return isBlocked(user, values) || (mustUse(user, values) && isStopped(user.process, values));
+/** Undefined if no user of the task waits for it. `owner` is the one that was migrated. */
+export function waiterIn(
+  values: SlotValues,
+  owner: Process,
+  task: Task,
+  users: readonly User[],
+): Waiter | undefined {
+  const waits = users.map((user) => waitOf(user, values));
+  const firstWith = (...wanted: readonly Wait[]): Process | undefined =>
+    users[waits.findIndex((wait) => wanted.includes(wait))]?.process;
+
+  const blocked = firstWith('blocked', 'endless');
+  if (blocked === undefined) {
+    const process = firstWith('possible');
+    return process && { process, kind: 'possible' };
+  }
+  const isHung =
+    waits.every((wait) => wait === 'finished' || wait === 'endless') && !dependsOnOthers(owner, task, users);
+  return { process: blocked, kind: isHung ? 'hung' : 'blocked' };
 }
 
-/** True if each user of a task has finished, or waits for that task whatever other processes, calls or the time may do. */
-export function isHung(owner: Process, task: Task, users: readonly User[], values: SlotValues): boolean {
-  const isDone = ({ process }: User): boolean => process.labelIn(values) === 'Done';
-  return (
-    users.every((user) => isDone(user) || hasNoOtherWay(user, values)) && !dependsOnOthers(owner, task, users)
-  );
+function waitOf(user: User, values: SlotValues): Wait {
+  const { process, name } = user;
+  if (process.labelIn(values) === 'Done') return 'finished';
+  if (process.stepsBlockedBy(name, values) === 0)
+    return mustUse(user, values) && isStopped(process, values) ? 'possible' : 'none';
+  return hasNoOtherWay(user, values) && isStopped(process, values) ? 'endless' : 'blocked';
 }
 
 /** If one process starts a task and another reads it, either may well outlast the other. */
@@ -67,8 +92,7 @@ function dependsOnOthers(owner: Process, task: Task, users: readonly User[]): bo
  *     c: while (clock < due) { result := pay };   \* this wait may end
  */
 function hasNoOtherWay(user: User, values: SlotValues): boolean {
-  const { process, name, parameter } = user;
-  if (!isStopped(process, values) || !isBlocked(user, values)) return false;
+  const { name, parameter } = user;
   // In a map of tasks, another way may use another element.
   return dependsOnlyOnLocals(user, values) || (name === parameter && mustUse(user, values));
 }

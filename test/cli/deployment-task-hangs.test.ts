@@ -233,12 +233,45 @@ describe('a migrate that leaves the tasks as they are', () => {
     expect(report.result, report.message).toBe('ok');
   });
 
-  it('names a process that waited before, and that is moved to another such wait', async () => {
+  it('fails if it moves a process that was stuck to a wait that the new spec has mended', async () => {
     const algorithm = alone('archetype A(ref work, ref api) variables r; { b: r := work }');
     const folder = folderWith(algorithm, [' b: r', ' start: work := 1; wait: r']);
     const report = await deployed(folder, moving('b', 'wait'));
-    expect(notesOf('host', report)).toEqual([
-      expect.stringContaining('the label wait waits for the task work'),
+    expect([report.result, report.message]).toEqual([
+      'error',
+      expect.stringContaining('the label wait waits'),
+    ]);
+  });
+
+  it('passes if only the new spec is meant to end with a wait at its task', async () => {
+    const algorithm = alone(
+      'archetype A(ref work, ref api) variables r; { a: work := 1; b: r := work; c: skip }',
+    );
+    const folder = folderWith(algorithm, [' c: skip', ' drain: while (TRUE) { r := work }']);
+    const report = await deployed(folder, moving('c', 'drain'));
+    expect([report.result, notesOf('host', report)]).toEqual([
+      'ok',
+      [expect.stringContaining('The new spec can end there by itself too')],
+    ]);
+  });
+
+  it('fails at a wait other than the one with which the spec is meant to end', async () => {
+    const algorithm = alone(`archetype A(ref work, ref api) variables r; {
+      a: work := 1; b: r := work; drain: while (TRUE) { r := work } }`);
+    const report = await deployed(folderWith(algorithm), moving('a', 'b'));
+    expect([report.result, report.message]).toEqual(['error', expect.stringContaining('the label b waits')]);
+  });
+
+  it('only doubts a hang if the new spec has too many states of its own', async () => {
+    const folder = folderWith(
+      `archetype A(ref work) variables r, n = 0; { a: work := 1; b: r := work }
+      process (P = 1) == instance A(NewTask({Ok(1)})) mapping @1 via Task;`,
+      ['a: work', 'count: while (n < 25000) { n := n + 1 }; a: work'],
+    );
+    const report = await deployed(folder, moving('a', 'b'), { ...settingsIn(folder), deadlock: false });
+    expect([report.result, notesOf('host', report)]).toEqual([
+      'incomplete',
+      [expect.stringContaining('The model is too large to see')],
     ]);
   });
 
