@@ -44,6 +44,14 @@ it.each([
   ]);
 });
 
+it('so is a lone writer of what only a claim reads', async () => {
+  const spec = specOf(stampers, 'CONSTANT Workers');
+  const flags = ['--const', 'Workers={1}', '--inv', 'stamps # <<0, 0>>'];
+  expect(textsOf(await notesOf(spec, 'constants: { Workers: [1, 2] }', ...flags), 'other-program')).toEqual([
+    expect.stringContaining('although they share stamps'),
+  ]);
+});
+
 it('so is a model without any of two real processes', async () => {
   const algorithm = `${tickets} process (Leader = 0) == instance A(ref counter) mapping counter via SharedVariable;`;
   expect(await doubtsOf(algorithm, '{}', '[1, 2]')).toEqual([

@@ -138,6 +138,11 @@ export class CheckedProgram {
     return this.unfoldings.nodesBehind(claims.map(bodyOf));
   }
 
+  /** True if a claim in one of these roles reads the variable. */
+  isReadByClaim({ name }: ModelVariable, roles: readonly ('invariant' | 'property')[]): boolean {
+    return this.formulasOf(roles).some((node) => node.kind === 'name' && node.symbol.name === name);
+  }
+
   /** The fairness of steps. A model with variables beside its algorithm has the algorithm's only as a formula. */
   get fairness(): ExecutableModel['fairness'] {
     const { fairness, parts, steps } = this.model;

@@ -81,9 +81,7 @@ function routesOf(program: CheckedProgram, node: Node, writer: Resource): readon
   }
   const isForHost = hasBehaviour(model, 'writesToHost');
   if (!isForHost && !hasBehaviour(model, 'survivesCrash')) return [];
-  const isInProperty = program
-    .formulasOf(['property'])
-    .some((one) => one.kind === 'name' && one.symbol.name === variable.name);
+  const isInProperty = program.isReadByClaim(variable, ['property']);
   // A step's writes are on the disk before anything else leaves its node.
   return isInProperty ? [{ target: variable, writer, isReliedOn: isForHost }] : [];
 }

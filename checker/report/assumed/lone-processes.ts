@@ -27,14 +27,15 @@ export function loneProcessNotes(program: CheckedProgram): readonly Note[] {
   return notesOfKind('other-program', [...textsByDeclaration.values()]);
 }
 
-/** True if the argument is shared, and its process takes something out of it, or writes something that a step may read. */
+/** True if the argument is shared, and its process takes something out of it, or writes something that a step or a claim reads. */
 function affectsOthers(program: CheckedProgram, { model, mapping, variable }: ProgramParameter): boolean {
   // The replicas of a CRDT merge, even if the spec gives each its own element.
   const isOwn = mapping.isOwnElement === true && !isReplica(model);
   if (mapping.variable === undefined || isOwn) return false;
   if (mapping.uses.includes('r') && hasBehaviour(model, 'consumes')) return true;
-  const isRead = program.parameters.some(
-    (one) => one.variable === variable && one.mapping.uses.includes('r'),
+  if (!mapping.uses.includes('w')) return false;
+  return (
+    program.parameters.some((one) => one.variable === variable && one.mapping.uses.includes('r')) ||
+    program.isReadByClaim(variable, ['invariant', 'property'])
   );
-  return mapping.uses.includes('w') && isRead;
 }
