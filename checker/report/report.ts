@@ -109,7 +109,7 @@ export interface CheckReport extends Finding, Noted {
   readonly deployment?: DeploymentReport | undefined;
   /** The formulas that were tested. Present if the result is `ok` or `incomplete`. */
   readonly checked?: CheckedFormulas | undefined;
-  /** What the verdict assumes of a real run, as one clause each. Present if the spec has instances and the result is `ok`, and with most `incomplete` ones. */
+  /** The assumptions about a real run. Present if the spec has instances and the search has ended without a violation. */
   readonly assumptions?: readonly string[] | undefined;
   /** Present with the option `profile`. */
   readonly profile?: Profile | undefined;
@@ -153,7 +153,7 @@ export interface JsonReport {
   readonly deployment?: DeploymentReport;
   /** Present if the result is `ok` or `incomplete`. */
   readonly checked?: CheckedFormulas;
-  /** What the verdict assumes of a real run. Present if the spec has instances and the result is `ok`, and with most `incomplete` ones. */
+  /** The assumptions about a real run. Present if the spec has instances and the search has ended without a violation. */
   readonly assumptions?: readonly string[];
   /** Present with the option `profile`. */
   readonly profile?: Profile;

@@ -1,13 +1,13 @@
 /**
- * The model of a resource takes some things for granted that no runtime can ensure, such as a function that returns. They
- * are the same for every spec with that resource, and no change of the spec removes them. So they are no notes. A verdict
- * lists them beside the formulas that it has checked.
+ * The model of a resource makes some assumptions that no runtime can enforce, for example that a task's function returns.
+ * They come with the resource and say nothing about this spec, so they are not notes. A verdict lists them beside the formulas
+ * that it has checked.
  */
 import { sentence } from '../restart-report.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { smallMailboxesOf } from './small-mailboxes.ts';
 
-/** What a verdict assumes of a real run, as one clause each. */
+/** The assumptions about a real run, with one clause for each. */
 export function surroundingsOf(program: CheckedProgram): readonly string[] {
   const used = program.parameters.filter(({ mapping }) => mapping.uses !== '');
   const resources = new Set(used.map(({ model }) => model));
