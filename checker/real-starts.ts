@@ -19,15 +19,13 @@ import type { BuiltModel } from './model/index.ts';
 import { withClocks } from './model/machine/clocks.ts';
 import { claimsWithRealIds } from './real-id-claims.ts';
 import { separateIdsIn, sharedIdsIn } from './real-ids.ts';
-import { programFactsOf } from './report/assumed/index.ts';
+import { programFactsOf, realTime } from './report/assumed/index.ts';
 import type { ProgramFacts } from './report/assumed/index.ts';
 import { note } from './report/notes.ts';
 import type { Note, NoteKind } from './report/notes.ts';
 import { allowsTrials, lostUpdatesIn, trialWith } from './start-trials.ts';
 import type { Change, Symptom, Trial } from './start-trials.ts';
 
-/** As a time, January 2027 in milliseconds since 1970. */
-const REAL_START = 1_800_000_000_000;
 const WEEK = 7 * 24 * 60 * 60 * 1000;
 
 /** Changes the initial value of each variable that stands for this kind of resource. */
@@ -51,7 +49,7 @@ interface RealStart extends Start {
 
 const realTimes: RealStart = {
   resource: 'Clock',
-  changeOf: laterClocks(REAL_START),
+  changeOf: laterClocks(realTime),
   numbers: 'times',
   doubt: 'short-clock',
   doubtedAmong: doubtedWithRealTimes,
@@ -73,7 +71,7 @@ const realIds: RealStart = {
 /** A time beyond the numbers of a model, but before 2^31. It has the same weekday and hour as the real start. */
 const firstWeek: Start = {
   resource: 'Clock',
-  changeOf: laterClocks(REAL_START % WEEK),
+  changeOf: laterClocks(realTime % WEEK),
 };
 
 const sharedIds: Start = { resource: 'Endpoint', changeOf: sharedIdsIn };

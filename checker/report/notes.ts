@@ -22,6 +22,7 @@ const doubts = {
   'search-order': 'steps depend on the order of the search',
   'other-program': 'the settings start another program than was checked',
   'other-kind': 'the program may have a value of another kind than was checked',
+  overflow: 'arithmetic may overflow with the real constants',
   claim: 'a macro promises more than the resource that the settings claim for it',
   'shared-endpoint': 'a process answers the call of another',
   'distant-mailbox': 'a process may count a mailbox that its node lacks',

@@ -14,6 +14,7 @@ const usually: readonly Symptom[] = ['failure', 'wrong state', 'no progress'];
 const excusedBy: Readonly<Partial<Record<NoteKind, readonly Symptom[]>>> = {
   'two-deciders': ['failure'],
   'distant-mailbox': ['failure'],
+  overflow: ['failure'],
   // No two paths of the campaign name the same file, so a path can only fail its step.
   'file-path': ['failure'],
   'strong-fairness': ['no progress'],

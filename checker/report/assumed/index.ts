@@ -51,6 +51,7 @@ import { powerNotes } from './powers.ts';
 import { raceNotes } from './races.ts';
 import { readerNotes } from './readers.ts';
 import { realLoadNotes } from './real-load.ts';
+import { realMagnitudeNotes } from './real-magnitudes.ts';
 import { realValueNotes } from './real-values.ts';
 import { recursionNotes } from './recursions.ts';
 import { relaxedCapacityNotes } from './relaxed-capacities.ts';
@@ -78,6 +79,8 @@ import { unreadVariablesOf } from './unread-variables.ts';
 import { untypedInputNotes } from './untyped-inputs.ts';
 import { wideInputNotes } from './wide-inputs.ts';
 import { wrappingTimeNotes } from './wrapping-times.ts';
+
+export { realTime } from './times.ts';
 
 type Rule = (program: CheckedProgram, search: SearchExtent) => readonly Note[];
 
@@ -120,6 +123,7 @@ const rules: readonly Rule[] = [
   filePathNotes,
   givenPathNotes,
   realValueNotes,
+  realMagnitudeNotes,
   opaqueResultNotes,
   existingFileNotes,
   fileContentNotes,
@@ -148,7 +152,7 @@ export function assumedNotes(model: BuiltModel, search: SearchExtent): readonly 
   return program === undefined ? [] : rules.flatMap((rule) => rule(program, search));
 }
 
-/** What a verdict without a violation assumes of a real run. Undefined for a spec that becomes no program. */
+/** The assumptions that a passing check makes about a real run. Undefined if the spec has no instances. */
 export function assumptionsAboutRuns(model: BuiltModel): readonly string[] | undefined {
   const program = programOf(model);
   return program && surroundingsOf(program);

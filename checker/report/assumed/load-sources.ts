@@ -27,12 +27,15 @@ function valuesOfFile(program: CheckedProgram, settings: ProgramSettings): reado
     return replacedValues(program.model.spec.layout, settings).map(
       (name) => `the ${name} of ${settings.file}`,
     );
-  return program.givenValues
-    .filter((given) => given.checked === undefined || !isAsChecked(given, given.checked))
-    .map(
-      ({ name, text, checked }) =>
-        `${name} = ${text}${checked === undefined ? '' : ` (${abbreviate(checked)} in the model)`}`,
-    );
+  return differingValues(program).map(
+    ({ name, text, checked }) =>
+      `${name} = ${text}${checked === undefined ? '' : ` (${abbreviate(checked)} in the model)`}`,
+  );
+}
+
+/** Those of the settings' values that may differ from the model's. */
+export function differingValues({ givenValues }: CheckedProgram): CheckedProgram['givenValues'] {
+  return givenValues.filter((given) => given.checked === undefined || !isAsChecked(given, given.checked));
 }
 
 /** A set of model values stands for any set of as many names. */

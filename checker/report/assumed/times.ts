@@ -4,6 +4,9 @@ import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { DataFlow, isComparison, operandsOf, operatorOf } from './data-flow.ts';
 
+/** January 2027, in milliseconds since 1970. */
+export const realTime = 1_800_000_000_000;
+
 /** @param options With `inAnyUnit`, a quotient such as `clock \div 1000` is a time too. */
 export function timesFrom(
   program: CheckedProgram,

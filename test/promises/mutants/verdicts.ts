@@ -747,6 +747,20 @@ export const verdictMutants: readonly CodeMutant[] = [
     caughtBy: [['checker/report/assumed/set-texts.test.ts', 'a text of a stored set is doubted: %s, %s']],
   },
   {
+    name: 'real-overflow-undoubted',
+    promise: 'An ok says if the real constants may overflow.',
+    file: 'checker/report/assumed/real-magnitudes.ts',
+    edit: ['times.carries(core) ? realTime : 0', '0'],
+    caughtBy: [['cli/real-magnitudes.test.ts', '%s is doubted']],
+  },
+  {
+    name: 'lone-process-undoubted',
+    promise: 'An ok says if the model has one process where the program has several that share something.',
+    file: 'checker/report/assumed/lone-processes.ts',
+    edit: ['count < 2', 'count < 4'],
+    caughtBy: [['cli/lone-processes.test.ts', 'a lone process is doubted if the real ones share %s']],
+  },
+  {
     name: 'unlisted-error-without-invariants',
     promise: 'An ok says if an invariant breaks at an error that its task does not list.',
     file: 'checker/unlisted-error-invariants.ts',
