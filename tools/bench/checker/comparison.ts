@@ -1,7 +1,7 @@
 /** Compares the built checker with that of an earlier commit. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, symlinkSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { tableHead, tableRow } from '../page.ts';
 import { inTemporaryFolder, runCheck } from './runs.ts';
 import type { Search } from './searches.ts';
@@ -23,12 +23,12 @@ export function compareWith(commit: string, searches: readonly Search[], rounds:
   });
 }
 
-/** The commit is bundled with the dependencies of this checkout. */
+/** The commit gets its own dependencies, since it may not work with the versions of this checkout. */
 function build(commit: string, folder: string): void {
   const archive = join(folder, 'commit.tar');
   execFileSync('git', ['archive', '--output', archive, commit]);
   execFileSync('tar', ['-xf', archive], { cwd: folder });
-  symlinkSync(resolve('node_modules'), join(folder, 'node_modules'));
+  execFileSync('npm', ['ci', '--ignore-scripts', '--silent'], { cwd: folder, stdio: 'inherit' });
   // Earlier commits have the folder at the top level.
   const bundling = existsSync(join(folder, 'tools')) ? 'tools/bundling' : 'bundling';
   execFileSync('npx', ['tsx', `${bundling}/bundle.ts`], { cwd: folder, stdio: 'inherit' });
