@@ -118,8 +118,10 @@ export class TaskHangs<Legs> {
           continue;
         }
         ownEnds ??= yield* ownEndsOf(this.later, suspect);
-        if (!ownEnds.isWhole || ownEnds.steps.has(step)) {
-          possible.add(doubtfulEnd(name, step, ownEnds.steps.has(step)));
+        // No release had settings. Without them, a check that may be right must pass as it did.
+        const isOwnEnd = ownEnds.steps.has(step);
+        if (isOwnEnd || (!ownEnds.isWhole && this.later.model.lowered.settings === undefined)) {
+          possible.add(doubtfulEnd(name, step, isOwnEnd));
           continue;
         }
         const error = new WrongMigration(
@@ -141,7 +143,7 @@ export class TaskHangs<Legs> {
 /** The steps at which a spec hangs without any deployment. It may well be meant to end there, so `migrate` may be innocent. */
 interface OwnEnds {
   readonly steps: ReadonlySet<string>;
-  /** False if the model is too large to find all. */
+  /** False if a constraint or the model's size may hide others. */
   readonly isWhole: boolean;
 }
 
@@ -176,9 +178,9 @@ function doubtfulStart(owner: Process, task: string, step: string): string {
 
 function doubtfulEnd(task: string, step: string, isOwnEnd: boolean): string {
   const excuse = isOwnEnd
-    ? 'The new spec can end there by itself too, so migrate may be right. Let the process finish instead'
-    : 'The model is too large to see whether the new spec can end there by itself too. Make it smaller';
-  return `After migrate, ${step} waits for the task ${task} for ever. ${excuse}, and the check can tell`;
+    ? 'The new spec can end there by itself too, so migrate may be right. Let the process finish instead, and the check can tell'
+    : "That is a fault of migrate, unless the new spec is meant to end there. A constraint or the model's size hides whether it can";
+  return `After migrate, ${step} waits for the task ${task} for ever. ${excuse}`;
 }
 
 function undecidedWait(task: string, step: string): string {

@@ -34,7 +34,7 @@ export function isStopped(process: Process, values: SlotValues): boolean {
 }
 
 /**
- * - `possible`: the step needs the task, but lacks something else too. That may be a guard, at which it rightly rests.
+ * - `possible`: the step may need the task, but lacks something else too, such as a second task. Or it rightly rests at a guard.
  * - `blocked`: only the task rules out a step.
  * - `endless`: no other process, call or time can give it another step.
  */
@@ -72,7 +72,7 @@ function waitOf(user: User, values: SlotValues): Wait {
   const { process, name } = user;
   if (process.labelIn(values) === 'Done') return 'finished';
   if (process.stepsBlockedBy(name, values) === 0)
-    return mustUse(user, values) && isStopped(process, values) ? 'possible' : 'none';
+    return blockedUsesOf(user, values).length > 0 && isStopped(process, values) ? 'possible' : 'none';
   return hasNoOtherWay(user, values) && isStopped(process, values) ? 'endless' : 'blocked';
 }
 
@@ -92,20 +92,27 @@ function dependsOnOthers(owner: Process, task: Task, users: readonly User[]): bo
  *     c: while (clock < due) { result := pay };   \* this wait may end
  */
 function hasNoOtherWay(user: User, values: SlotValues): boolean {
-  const { name, parameter } = user;
+  const { process, name, parameter } = user;
+  if (dependsOnlyOnLocals(user, values)) return true;
   // In a map of tasks, another way may use another element.
-  return dependsOnlyOnLocals(user, values) || (name === parameter && mustUse(user, values));
+  return name === parameter && alwaysReaches(process.nextStatementsIn(values), firstUsesOf(user, values));
 }
 
-/** True if each way through the next step begins its use of the parameter in the way that the task's status blocks. */
-function mustUse(user: User, values: SlotValues): boolean {
-  const { process, name } = user;
-  const statements = process.nextStatementsIn(values);
-  const uses = stepsWithin(statements).filter((step) => isUse(step, user, values));
-  const blockedKind = process.tasksUnderWay(values).includes(name) ? 'write' : 'read';
-  // A read frees a later start, and a start frees a later read. So no use counts that follows one of the other kind.
-  const firstOther = uses.findIndex(({ kind }) => kind !== blockedKind);
-  return alwaysReaches(statements, firstOther < 0 ? uses : uses.slice(0, firstOther));
+/** The statements of the next step that read the parameter while the task is idle, or start it while it is under way. */
+function blockedUsesOf(user: User, values: SlotValues): readonly Step[] {
+  const blockedKind = user.process.tasksUnderWay(values).includes(user.name) ? 'write' : 'read';
+  return usesOf(user, values).filter(({ kind }) => kind === blockedKind);
+}
+
+/** Those of them that follow no use of the other kind. A read frees a later start, and a start frees a later read. */
+function firstUsesOf(user: User, values: SlotValues): readonly Step[] {
+  const uses = usesOf(user, values);
+  const blocked = blockedUsesOf(user, values);
+  return blocked.filter((use, position) => uses[position] === use);
+}
+
+function usesOf(user: User, values: SlotValues): readonly Step[] {
+  return stepsWithin(user.process.nextStatementsIn(values)).filter((step) => isUse(step, user, values));
 }
 
 /** True if the next step makes no choice, and reads no parameter but the task. A call may read one in an initial value. */

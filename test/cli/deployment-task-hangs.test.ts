@@ -91,7 +91,7 @@ describe('a migrate that leaves the tasks as they are', () => {
       process (P = 1) == instance A(NewTask({Ok(1)})) mapping @1 via Task;`;
     const folder = folderWith(algorithm);
     writeFileSync(join(folder, 's.cfg'), 'SPECIFICATION Spec CONSTRAINT Small');
-    const report = await deployed(folder, moving('prepare', 'busy'));
+    const report = await deployed(folder, moving('prepare', 'busy'), settingsIn(folder));
     expect(report.message).toContain('the label b waits for the result');
   });
 
@@ -109,7 +109,7 @@ describe('a migrate that leaves the tasks as they are', () => {
     it('if the process is moved there', async () => {
       const folder = folderWith(algorithm);
       writeFileSync(join(folder, 's.cfg'), 'SPECIFICATION Spec CONSTRAINT Small');
-      expect((await deployed(folder, moving('a', 'b'))).message).toContain(
+      expect((await deployed(folder, moving('a', 'b'), settingsIn(folder))).message).toContain(
         'the label b waits for the result',
       );
     });
@@ -120,7 +120,7 @@ describe('a migrate that leaves the tasks as they are', () => {
         'prepare: work := 1; a: await ~isPaused; r := work; b: skip',
       ]);
       writeFileSync(join(folder, 's.cfg'), 'SPECIFICATION Spec CONSTRAINT Small');
-      const report = await deployed(folder, (stored) => stored);
+      const report = await deployed(folder, (stored) => stored, settingsIn(folder));
       expect(report.message).toContain('the label a waits for the result');
     });
   });
@@ -193,6 +193,10 @@ describe('a migrate that leaves the tasks as they are', () => {
 
   it.each([
     ['a second task', 'a: work := 1; other := 1; b: r := work; r := other'],
+    [
+      'a second task, under a condition',
+      'a: work := 1; other := 1; b: if (self = 1) { r := work; r := other }',
+    ],
     ['a call that the model has used up', 'get: r := api; a: work := 1; b: r := work; r := api'],
   ])('names a blocked read that also lacks %s', async (_, code) => {
     const algorithm = `${spinner} archetype A(ref work, ref other, ref api) variables r; { ${code} }
@@ -262,17 +266,24 @@ describe('a migrate that leaves the tasks as they are', () => {
     expect([report.result, report.message]).toEqual(['error', expect.stringContaining('the label b waits')]);
   });
 
-  it('only doubts a hang if the new spec has too many states of its own', async () => {
+  it.each([
+    ['its size', 25_000, ''],
+    ['a constraint', 5, 'CONSTRAINT Small'],
+  ])('fails a hang only with settings if %s hides how the new spec ends', async (_, most, constraint) => {
     const folder = folderWith(
-      `archetype A(ref work) variables r, n = 0; { a: work := 1; b: r := work }
-      process (P = 1) == instance A(NewTask({Ok(1)})) mapping @1 via Task;`,
-      ['a: work', 'count: while (n < 25000) { n := n + 1 }; a: work'],
+      `define { Small == counted < 3 }
+      archetype A(ref work, ref count) variables r; { a: work := 1; b: r := work }
+      variables counted = 0;
+      process (P = 1) == instance A(NewTask({Ok(1)}), ref counted) mapping @1 via Task;`,
+      ['a: work', `wait: while (count < ${most}) { count := count + 1 }; a: work`],
     );
-    const report = await deployed(folder, moving('a', 'b'), { ...settingsIn(folder), deadlock: false });
+    writeFileSync(join(folder, 's.cfg'), `SPECIFICATION Spec CHECK_DEADLOCK FALSE ${constraint}`);
+    const report = await deployed(folder, moving('a', 'b'));
     expect([report.result, notesOf('host', report)]).toEqual([
-      'incomplete',
-      [expect.stringContaining('The model is too large to see')],
+      'ok',
+      [expect.stringContaining('the label b waits for the task work for ever. That is a fault of migrate')],
     ]);
+    expect((await deployed(folder, moving('a', 'b'), settingsIn(folder))).result).toBe('error');
   });
 
   it('fails if only a local leads past the read', async () => {
