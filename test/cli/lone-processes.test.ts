@@ -44,12 +44,22 @@ it.each([
   ]);
 });
 
-it('so is a lone writer of what only a claim reads', async () => {
+it.each([
+  ['--inv', 'stamps # <<0, 0>>'],
+  ['--prop', '[](stamps # <<0, 0>>)'],
+])('so is a lone writer of what only a claim reads: %s', async (...claim) => {
   const spec = specOf(stampers, 'CONSTANT Workers');
-  const flags = ['--const', 'Workers={1}', '--inv', 'stamps # <<0, 0>>'];
-  expect(textsOf(await notesOf(spec, 'constants: { Workers: [1, 2] }', ...flags), 'other-program')).toEqual([
-    expect.stringContaining('although they share stamps'),
-  ]);
+  const notes = await notesOf(spec, 'constants: { Workers: [1, 2] }', '--const', 'Workers={1}', ...claim);
+  expect(textsOf(notes, 'other-program')).toEqual([expect.stringContaining('although they share stamps')]);
+});
+
+it('so is a lone process with its own element of what the settings run as a CRDT', async () => {
+  const yaml = '{ constants: { Workers: [1, 2] }, macros: { table: { via: Crdt, type: counter } } }';
+  const algorithm = ownCounters.replace(' mapping table[_] via SharedVariable', '');
+  const notes = await notesOf(specOf(algorithm, 'CONSTANT Workers'), yaml, '--const', 'Workers={1}');
+  expect(textsOf(notes, 'other-program')).toContainEqual(
+    expect.stringContaining('although they share table'),
+  );
 });
 
 it('so is a model without any of two real processes', async () => {
