@@ -1,11 +1,11 @@
 /** Describes the values of a program for a check, which compares them with those of its model. */
+import { largestNumberIn } from '../../checker/config/index.ts';
 import type { RealValue } from '../../checker/config/index.ts';
 import { valuesAmong } from '../../runtime/launch/planning/constants.ts';
 import type { Deployment } from '../../runtime/launch/planning/deployment.ts';
 import { abbreviate } from '../../runtime/tla/errors.ts';
-import { isFunctionLike, isModelValue, isSet } from '../../runtime/tla/index.ts';
+import { isModelValue, isSet } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
-import { entriesOf } from '../../runtime/tla/leaves.ts';
 import { isListable, textOf } from '../../runtime/tla/value.ts';
 
 /** The constants and the value parameters. Processes that share a value list it once. */
@@ -31,11 +31,4 @@ export function nameCountOf(value: Value): number | undefined {
   return value.toArray().every((one) => typeof one === 'string' || isModelValue(one))
     ? value.size
     : undefined;
-}
-
-function largestNumberIn(value: Value): number {
-  if (typeof value === 'number' || typeof value === 'bigint') return Number(value);
-  if ((isSet(value) || isFunctionLike(value)) && !isListable(value)) return Number.MAX_SAFE_INTEGER;
-  const parts = isSet(value) ? value.toArray() : entriesOf(value).map(([, result]) => result);
-  return parts.reduce<number>((largest, part) => Math.max(largest, largestNumberIn(part)), parts.length);
 }

@@ -4,9 +4,9 @@ import { notesOf, specOf, textsOf } from './start-notes.ts';
 
 const specWith = (steps: string): string =>
   specOf(
-    `archetype A(ref clock, ref out, weight) variables last = 0, spent; { a: ${steps} }
-    process (P = 1) == instance A(NewClock(2), <<>>, 1) mapping @1 via Clock mapping @2 via OutputChannel;`,
-    'CONSTANT K  Twice == 2 * K',
+    `archetype A(ref clock, ref out, weight) variables last = 0, spent, tries = 0; { a: ${steps} }
+    process (P = 1) == instance A(NewClock(2), <<>>, K) mapping @1 via Clock mapping @2 via OutputChannel;`,
+    'INSTANCE FiniteSetsExt  CONSTANT K  Bytes == 1024 * K',
   );
 
 async function doubtsOf(steps: string, yaml: string, inModel = 1): Promise<readonly string[]> {
@@ -21,10 +21,14 @@ it.each([
   ['the same through a variable', 'spent := clock - last; out := K * spent', 12_500],
   ['a rate with a further factor', 'out := clock * K * 8', 1000],
   ['a rate for each second', 'out := (clock \\div 1000 - last) * K', 12_500_000],
-  ['a rate in a definition', 'out := clock * Twice', 12_500],
+  ['a rate in a definition', 'out := clock * Bytes', 100],
+  ['a rate that is passed as an argument', 'out := clock * weight', 12_500],
+  ['a product that a variable passes on', 'spent := clock * K; out := spent * 1000', 100],
+  ['a product that a field passes on', 'spent := [sum |-> clock * K]; out := spent.sum * 1000', 100],
   ['a duration that stands for never', 'out := clock + K', Number.MAX_SAFE_INTEGER],
   ['a square', 'out := K * K', 100_000_000],
   ['a power', 'out := 2^K', 60],
+  ['a power of a counter', 'while (tries < K) { out := 2^tries; tries := tries + 1 }', 60],
 ])('%s is doubted', async (_, steps, real) => {
   expect(await doubtsOf(steps, withK(real))).toEqual([
     expect.stringContaining(`stays below 2^53 with K = ${real}`),
@@ -38,8 +42,24 @@ it('so is a value parameter', async () => {
   ]);
 });
 
+it('so is a field of a constant, and the note names only that constant', async () => {
+  const spec = specWith('out := <<clock * Limits.rate, K + 1>>').replace('CONSTANT K', 'CONSTANT K, Limits');
+  const yaml = 'constants: { K: 5, Limits: { rate: 12500 } }';
+  const notes = await notesOf(spec, yaml, '--const', 'K=1', '--const', 'Limits=[rate |-> 1]');
+  expect(textsOf(notes, 'overflow')).toEqual([
+    expect.stringContaining('with Limits = [rate |-> 12500], although'),
+  ]);
+});
+
+it('a value parameter is not, if the instance has that value too', async () => {
+  const yaml = '{ constants: { K: 12500 }, archetypes: { A: { params: { weight: 12500 } } } }';
+  expect(await doubtsOf('last := clock; out := (clock - last) * weight', yaml, 12_500)).toEqual([]);
+});
+
 it.each([
-  ['a small rate', 'out := (clock - last) * K', 125, 1],
+  ['a small rate', 'out := (clock - last) * K', 4000, 1],
+  ['a limited exponent', 'while (tries < K) { out := 2^Min({tries, 10}); tries := tries + 1 }', 60, 1],
+  ['another field', 'spent := [at |-> clock, count |-> 2]; out := spent.count * K', 12_500, 1],
   ['a deadline', 'out := clock + 1000 * K', 86_400_000, 1],
   ['a time that is rounded', 'out := (clock \\div K) * K', 86_400_000, 1],
   ['a product without a time', 'out := K * 1000', 86_400_000, 1],

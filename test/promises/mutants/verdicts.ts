@@ -749,8 +749,8 @@ export const verdictMutants: readonly CodeMutant[] = [
   {
     name: 'real-overflow-undoubted',
     promise: 'An ok says if the real constants may overflow.',
-    file: 'checker/report/assumed/real-magnitudes.ts',
-    edit: ['times.carries(core) ? realTime : 0', '0'],
+    file: 'checker/report/assumed/magnitudes.ts',
+    edit: ['this.known.set(variable, realTime)', 'this.known.set(variable, 1)'],
     caughtBy: [['cli/real-magnitudes.test.ts', '%s is doubted']],
   },
   {
