@@ -118,9 +118,10 @@ export class TaskHangs<Legs> {
           continue;
         }
         ownEnds ??= yield* ownEndsOf(this.later, suspect);
-        // No release had settings. Without them, a check that may be right must pass as it did.
+        // A check without settings may be one of an earlier release, which must still pass if its program is right.
         const isOwnEnd = ownEnds.steps.has(step);
-        if (isOwnEnd || (!ownEnds.isWhole && this.later.model.lowered.settings === undefined)) {
+        const isUnknown = !ownEnds.isWhole || !ownEnds.reached.has(step);
+        if (isOwnEnd || (isUnknown && this.later.model.lowered.settings === undefined)) {
           possible.add(doubtfulEnd(name, step, isOwnEnd));
           continue;
         }
@@ -143,6 +144,8 @@ export class TaskHangs<Legs> {
 /** The steps at which a spec hangs without any deployment. It may well be meant to end there, so `migrate` may be innocent. */
 interface OwnEnds {
   readonly steps: ReadonlySet<string>;
+  /** All steps that it gets to. The others may need more calls or time than the model has. */
+  readonly reached: ReadonlySet<string>;
   /** False if a constraint or the model's size may hide others. */
   readonly isWhole: boolean;
 }
@@ -150,14 +153,16 @@ interface OwnEnds {
 function* ownEndsOf(release: Release, { owner, task }: Suspect<unknown>): Work<OwnEnds> {
   const users = usersOf(release, task);
   const steps = new Set<string>();
+  const reached = new Set<string>();
   const states = ownStatesOf(release);
   let next = states.next();
   for (; next.done !== true; next = states.next()) {
     yield;
+    for (const { process } of users) reached.add(stepOf(process, owner, next.value));
     const waiter = waiterIn(next.value, owner, task, users);
     if (waiter?.kind === 'hung') steps.add(stepOf(waiter.process, owner, next.value));
   }
-  return { steps, isWhole: next.value };
+  return { steps, reached, isWhole: next.value };
 }
 
 function stepOf(process: Process, owner: Process, values: SlotValues): string {
@@ -179,7 +184,7 @@ function doubtfulStart(owner: Process, task: string, step: string): string {
 function doubtfulEnd(task: string, step: string, isOwnEnd: boolean): string {
   const excuse = isOwnEnd
     ? 'The new spec can end there by itself too, so migrate may be right. Let the process finish instead, and the check can tell'
-    : "That is a fault of migrate, unless the new spec is meant to end there. A constraint or the model's size hides whether it can";
+    : "That is a fault of migrate, unless the new spec is meant to end there. The model's bounds or its size hide whether it can";
   return `After migrate, ${step} waits for the task ${task} for ever. ${excuse}`;
 }
 

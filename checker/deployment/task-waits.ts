@@ -72,7 +72,7 @@ function waitOf(user: User, values: SlotValues): Wait {
   const { process, name } = user;
   if (process.labelIn(values) === 'Done') return 'finished';
   if (process.stepsBlockedBy(name, values) === 0)
-    return blockedUsesOf(user, values).length > 0 && isStopped(process, values) ? 'possible' : 'none';
+    return hasBlockedUse(user, values) && isStopped(process, values) ? 'possible' : 'none';
   return hasNoOtherWay(user, values) && isStopped(process, values) ? 'endless' : 'blocked';
 }
 
@@ -98,17 +98,22 @@ function hasNoOtherWay(user: User, values: SlotValues): boolean {
   return name === parameter && alwaysReaches(process.nextStatementsIn(values), firstUsesOf(user, values));
 }
 
-/** The statements of the next step that read the parameter while the task is idle, or start it while it is under way. */
-function blockedUsesOf(user: User, values: SlotValues): readonly Step[] {
-  const blockedKind = user.process.tasksUnderWay(values).includes(user.name) ? 'write' : 'read';
-  return usesOf(user, values).filter(({ kind }) => kind === blockedKind);
+/** A read blocks while the task is idle, and a start while it is under way. */
+function blockedKindOf({ process, name }: User, values: SlotValues): 'read' | 'write' {
+  return process.tasksUnderWay(values).includes(name) ? 'write' : 'read';
 }
 
-/** Those of them that follow no use of the other kind. A read frees a later start, and a start frees a later read. */
+function hasBlockedUse(user: User, values: SlotValues): boolean {
+  const blockedKind = blockedKindOf(user, values);
+  return usesOf(user, values).some(({ kind }) => kind === blockedKind);
+}
+
+/** The blocked uses before the first of the other kind. A read frees a later start, and a start frees a later read. */
 function firstUsesOf(user: User, values: SlotValues): readonly Step[] {
+  const blockedKind = blockedKindOf(user, values);
   const uses = usesOf(user, values);
-  const blocked = blockedUsesOf(user, values);
-  return blocked.filter((use, position) => uses[position] === use);
+  const firstOther = uses.findIndex(({ kind }) => kind !== blockedKind);
+  return firstOther < 0 ? uses : uses.slice(0, firstOther);
 }
 
 function usesOf(user: User, values: SlotValues): readonly Step[] {

@@ -259,6 +259,20 @@ describe('a migrate that leaves the tasks as they are', () => {
     ]);
   });
 
+  it('passes if the clock ends before the new spec gets to such an end by itself', async () => {
+    const algorithm = `archetype A(ref work, ref clock) variables r; { a: work := 1; b: r := work; c: skip }
+      process (P = 1) == instance A(NewTask({Ok(1)}), NewClock(1)) mapping @1 via Task mapping @2 via Clock;`;
+    const folder = folderWith(algorithm, [
+      ' c: skip',
+      ' late: await clock >= 3; drain: while (TRUE) { r := work }',
+    ]);
+    const report = await deployed(folder, moving('c', 'drain'), { deadlock: false });
+    expect([report.result, notesOf('host', report)]).toEqual([
+      'ok',
+      [expect.stringContaining('unless the new spec is meant to end there')],
+    ]);
+  });
+
   it('fails at a wait other than the one with which the spec is meant to end', async () => {
     const algorithm = alone(`archetype A(ref work, ref api) variables r; {
       a: work := 1; b: r := work; drain: while (TRUE) { r := work } }`);
@@ -304,7 +318,7 @@ describe('a migrate that leaves the tasks as they are', () => {
   });
 
   it('fails if it moves Retry from its result to its pause', async () => {
-    const algorithm = `archetype A(ref work, ref clock) variables r; { a: call Retry(ref work, ref clock, 1, 1, 0, ref r) }
+    const algorithm = `archetype A(ref work, ref clock) variables r; { a: call Retry(ref work, ref clock, 1, 2, 0, ref r) }
       process (P = 1) == instance A(NewTask({Ok(1)}), NewClock(1)) mapping @1 via Task mapping @2 via Clock;`;
     const report = await deployed(folderWith(algorithm), moving('retryResult', 'retryPause'), {
       deadlock: false,
