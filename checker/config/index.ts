@@ -23,4 +23,4 @@ export { configTokens } from './tokens.ts';
 export { isKeyword as isConfigKeyword } from './parse.ts';
 export { keywords as configKeywords, misspeltKeyword, parseConfig, parseConstant } from './parse.ts';
 export { clashesWithStrings } from './string-clashes.ts';
-export { largestNumberIn } from './largest-number.ts';
+export { largestNumberIn, largestNumbersByField } from './largest-number.ts';

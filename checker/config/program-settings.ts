@@ -45,6 +45,8 @@ export interface RealValue {
   readonly nameCount: number | undefined;
   /** The largest integer within the value, or the largest size of a set or function there. Huge for one that cannot be listed. */
   readonly largest: number;
+  /** The same for each field, if the value is a record. */
+  readonly largestByField: Readonly<Record<string, number>>;
 }
 
 /** How a constant or a value parameter of the settings differs from the model's. */

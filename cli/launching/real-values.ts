@@ -1,5 +1,5 @@
 /** Describes the values of a program for a check, which compares them with those of its model. */
-import { largestNumberIn } from '../../checker/config/index.ts';
+import { largestNumberIn, largestNumbersByField } from '../../checker/config/index.ts';
 import type { RealValue } from '../../checker/config/index.ts';
 import { valuesAmong } from '../../runtime/launch/planning/constants.ts';
 import type { Deployment } from '../../runtime/launch/planning/deployment.ts';
@@ -21,6 +21,7 @@ export function realValuesOf({ constants, nodes }: Deployment): readonly RealVal
     wholeText: textOf(value),
     nameCount: nameCountOf(value),
     largest: largestNumberIn(value),
+    largestByField: largestNumbersByField(value),
   }));
   return [...new Map(values.map((one) => [`${one.name} ${one.wholeText}`, one])).values()];
 }

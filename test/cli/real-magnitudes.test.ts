@@ -27,6 +27,14 @@ it.each([
   ['a product that a field passes on', 'spent := [sum |-> clock * K]; out := spent.sum * 1000', 100],
   ['a duration that stands for never', 'out := clock + K', Number.MAX_SAFE_INTEGER],
   ['a square', 'out := K * K', 100_000_000],
+  ['a negative rate', 'out := clock * K', -12_500],
+  ['an update of an element', 'spent := <<clock>>; b: spent := [spent EXCEPT ![1] = @ * K]', 12_500],
+  [
+    'a time that a record passes around',
+    'spent := [at |-> clock]; b: out := spent.at + 1; last := spent.at; spent := [at |-> last]; c: out := last * K',
+    12_500,
+  ],
+  ['a power of a capped counter', 'out := 2^tries; tries := Min({tries + 1, K})', 60],
   ['a power', 'out := 2^K', 60],
   ['a power of a counter', 'while (tries < K) { out := 2^tries; tries := tries + 1 }', 60],
 ])('%s is doubted', async (_, steps, real) => {
@@ -51,6 +59,13 @@ it('so is a field of a constant, and the note names only that constant', async (
   ]);
 });
 
+it('the fields of a constant do not lend each other their sizes', async () => {
+  const spec = specWith('out := Limits.pause * 2^Limits.tries').replace('CONSTANT K', 'CONSTANT K, Limits');
+  const yaml = 'constants: { K: 1, Limits: { tries: 5, pause: 100 } }';
+  const flags = ['--const', 'K=1', '--const', 'Limits=[tries |-> 1, pause |-> 1]'];
+  expect(textsOf(await notesOf(spec, yaml, ...flags), 'overflow')).toEqual([]);
+});
+
 it('a value parameter is not, if the instance has that value too', async () => {
   const yaml = '{ constants: { K: 12500 }, archetypes: { A: { params: { weight: 12500 } } } }';
   expect(await doubtsOf('last := clock; out := (clock - last) * weight', yaml, 12_500)).toEqual([]);
@@ -59,6 +74,13 @@ it('a value parameter is not, if the instance has that value too', async () => {
 it.each([
   ['a small rate', 'out := (clock - last) * K', 4000, 1],
   ['a limited exponent', 'while (tries < K) { out := 2^Min({tries, 10}); tries := tries + 1 }', 60, 1],
+  [
+    'a pause that grows with each try',
+    'while (tries < 2) { tries := tries + 1; last := clock + tries * K; b: await clock >= last }',
+    10_000,
+    1,
+  ],
+  ['a number of times', 'spent := <<clock>>; out := Len(spent) * K', 12_500, 1],
   ['another field', 'spent := [at |-> clock, count |-> 2]; out := spent.count * K', 12_500, 1],
   ['a deadline', 'out := clock + 1000 * K', 86_400_000, 1],
   ['a time that is rounded', 'out := (clock \\div K) * K', 86_400_000, 1],

@@ -1,18 +1,18 @@
 /**
  * Estimates how large the numbers of a program get. Like a flow of data, it ignores the order of statements: a variable is as
- * large as anything that some statement gives it. A collection is as large as its largest number, or as its size.
+ * large as anything that some statement gives it. A collection is as large as its largest number.
  *
- * The estimate is no bound. It follows a loop such as `x := x * 2` only once, and knows nothing about real inputs.
+ * The estimate is no bound. It follows a loop such as `x := x * 2` only twice, and knows nothing about real inputs.
  */
-import { definitionUsedBy } from '../../../compiler/internals.ts';
-import type { Core } from '../../../compiler/internals.ts';
-import { largestNumberIn } from '../../config/index.ts';
+import { coreNodes, definitionUsedBy } from '../../../compiler/internals.ts';
+import type { Core, CoreArgument, CoreExcept } from '../../../compiler/internals.ts';
+import { largestNumberIn, largestNumbersByField } from '../../config/index.ts';
 import type { RealValue } from '../../config/index.ts';
 import { assignmentsOf } from './assignments.ts';
 import type { Holder } from './assignments.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { countersIn } from './counters.ts';
-import { isComparison, operandsOf, operatorOf, partsOfResult } from './data-flow.ts';
+import { DataFlow, isComparison, isOrdering, operandsOf, operatorOf, partsOfResult } from './data-flow.ts';
 import { realTime } from './times.ts';
 
 /** The size of a result, from those of its operands. A difference of two times is one, since the second may still be 0. */
@@ -29,28 +29,71 @@ export function isArithmetic(core: Core): boolean {
   return arithmetic.has(operatorOf(core));
 }
 
+/** For each holder, the expressions whose sizes it may get. */
+export type Sources = ReadonlyMap<Holder, readonly Core[]>;
+
+export function sourcesOf(program: CheckedProgram): Sources {
+  const assignments = assignmentsOf(program);
+  const all = [
+    ...assignments.initial(),
+    ...assignments.all,
+    ...oldValuesOf(program),
+    ...limitsOfCounters(program),
+  ];
+  const groups = Map.groupBy(all, ([holder]): Holder => holder);
+  return new Map([...groups].map(([holder, group]) => [holder, group.map(([, value]) => value)]));
+}
+
+/** Each `@` is its own holder, and is as large as the table that it comes from. */
+function oldValuesOf(program: CheckedProgram): readonly (readonly [old: Core, table: Core])[] {
+  return program.expressions.flatMap((node) => {
+    if (node.kind !== 'except') return [];
+    const inUpdates = coreNodes(node.updates.map(({ value }) => value));
+    return inUpdates.flatMap((one) => (one.kind === 'atSign' ? [[one, node.base] as const] : []));
+  });
+}
+
+/** The sum `tries + 1` grows up to whatever limits its counter, as in `tries < MaxTries`. It is its own holder. */
+function limitsOfCounters(program: CheckedProgram): readonly (readonly [sum: Core, limit: Core])[] {
+  const groups = program.expressions.map((node) =>
+    isOrdering(node) || ['=', '/='].includes(operatorOf(node) ?? '')
+      ? operandsOf(node)
+      : operandsOfMinimum(node),
+  );
+  return [...countersIn(program).keys()].flatMap((sum) => {
+    // A value that is computed from the counter, such as a deadline, has other limits.
+    const counter = new DataFlow(program, { decide: (core) => core === sum || undefined });
+    return groups
+      .filter((operands) => operands.some((operand) => counter.carries(operand)))
+      .flatMap((operands) => operands.filter((operand) => !counter.carries(operand)))
+      .map((limit) => [sum, limit] as const);
+  });
+}
+
+/** Empty unless the node is such as `Min({a, b})`. */
+function operandsOfMinimum(node: CoreArgument): readonly Core[] {
+  const [set] = operatorOf(node) === 'Min' ? operandsOf(node) : [];
+  return set?.kind === 'set' ? set.elements : [];
+}
+
 export class Magnitudes {
   private readonly program: CheckedProgram;
+  private readonly sources: Sources;
   private readonly realValues: readonly RealValue[];
-  private readonly sources: ReadonlyMap<Holder, readonly Source[]>;
-  private readonly known = new Map<Holder, number>();
+  private known = new Map<Holder, number>();
+  /** The sizes of the pass before. They stand in for a holder that depends on itself. */
+  private earlier: ReadonlyMap<Holder, number> = new Map();
 
   /** @param realValues These replace the model's values. The clock is always a real one. */
-  constructor(program: CheckedProgram, realValues: readonly RealValue[]) {
+  constructor(program: CheckedProgram, sources: Sources, realValues: readonly RealValue[]) {
     this.program = program;
+    this.sources = sources;
     this.realValues = realValues;
-    const assignments = assignmentsOf(program);
-    const sources = [...assignments.initial(), ...assignments.all, ...limitsOfCounters(program)];
-    this.sources = Map.groupBy(sources, ([holder]) => holder);
-
-    for (const { variable } of program.parametersWith('Clock')) this.known.set(variable, realTime);
-    const { bound, layout } = program.model.spec;
-    for (const [constant, value] of bound.values) this.known.set(constant, largestNumberIn(value));
-    for (const { body } of layout.declarations)
-      for (const parameter of body.params) {
-        const real = this.realSizeOf(`${body.name}.${parameter.name}`);
-        if (real !== undefined) this.known.set(parameter, real);
-      }
+    // In a loop of assignments, the first pass has not yet given each holder what enters the loop elsewhere.
+    this.known = this.givenSizes();
+    for (const holder of sources.keys()) this.ofHolder(holder);
+    this.earlier = this.known;
+    this.known = this.givenSizes();
   }
 
   of(core: Core): number {
@@ -59,25 +102,27 @@ export class Magnitudes {
       case 'integer':
         return Number(core.value);
       case 'name':
-        return (
-          (core.symbol.kind === 'constant' ? this.realSizeOf(core.symbol.name) : undefined) ??
-          this.ofHolder(core.symbol)
-        );
+        return this.ofHolder(core.symbol);
       case 'temporary':
         return this.ofHolder(core.temporary);
-      case 'nestedRead':
-        return largest(
-          assignmentsOf(this.program)
-            .behind(core.parameter)
-            .map((holder) => this.ofHolder(holder)),
-        );
+      case 'nestedRead': {
+        const holders = assignmentsOf(this.program).behind(core.parameter);
+        return largest(holders.map((holder) => this.ofHolder(holder)));
+      }
       // The holder of a field is its name, so only a constant has its fields inside it.
       case 'record':
         return 1;
       case 'field':
-        return Math.max(this.ofHolder(core.name), this.of(core.record));
+        return (
+          this.ofConstantField(core.record, core.name) ??
+          Math.max(this.ofHolder(core.name), this.of(core.record))
+        );
       case 'functionApplication':
         return this.of(core.function);
+      case 'except':
+        return this.ofUpdate(core);
+      case 'atSign':
+        return this.ofHolder(core);
       case 'if':
       case 'case':
       case 'let':
@@ -87,25 +132,55 @@ export class Magnitudes {
     }
   }
 
+  /** Those of the clocks, the constants, and the value parameters that the settings give. */
+  private givenSizes(): Map<Holder, number> {
+    const sizes = new Map<Holder, number>();
+    const { bound, layout } = this.program.model.spec;
+    for (const { variable } of this.program.parametersWith('Clock')) sizes.set(variable, realTime);
+    for (const [constant, value] of bound.values)
+      sizes.set(constant, this.realSizeOf(constant.name) ?? largestNumberIn(value));
+    for (const { body } of layout.declarations)
+      for (const parameter of body.params) {
+        const real = this.realSizeOf(`${body.name}.${parameter.name}`);
+        if (real !== undefined) sizes.set(parameter, real);
+      }
+    return sizes;
+  }
+
   private ofOperation(core: Core): number {
+    const operator = operatorOf(core);
     const operands = operandsOf(core);
     const [left, right] = operands;
-    const compute = arithmetic.get(operatorOf(core));
-    if (compute !== undefined && left !== undefined && right !== undefined)
-      return Math.max(compute(this.of(left), this.of(right)), this.ofHolder(core));
-    if (isComparison(core)) return 1;
-    if (operatorOf(core) === 'Min' && left?.kind === 'set' && left.elements.length > 0)
-      return Math.min(...left.elements.map((element) => this.of(element)));
+    const compute = arithmetic.get(operator);
+    if (compute !== undefined && left !== undefined && right !== undefined) {
+      // Arithmetic on infinities can give NaN.
+      const size = Math.min(compute(this.of(left), this.of(right)), Number.MAX_VALUE);
+      return Math.max(size, this.ofHolder(core));
+    }
+    if (isComparison(core) || operator === 'Len' || operator === 'Cardinality') return 1;
+    const capped = operandsOfMinimum(core);
+    if (capped.length > 0) return Math.min(...capped.map((operand) => this.of(operand)));
     const used = definitionUsedBy(core);
     return used === undefined ? this.largestOf(operands) : this.ofHolder(used);
+  }
+
+  private ofUpdate({ base, updates }: CoreExcept): number {
+    const ofElements = updates.filter(({ path }) => path.at(-1)?.kind !== 'string');
+    return this.largestOf([base, ...ofElements.map(({ value }) => value)]);
+  }
+
+  private ofConstantField(record: Core, field: string): number | undefined {
+    if (record.kind !== 'name' || record.symbol.kind !== 'constant') return undefined;
+    const real = this.realValues.find(({ name }) => name === record.symbol.name);
+    const checked = this.program.model.spec.bound.values.get(record.symbol);
+    return (real?.largestByField ?? (checked === undefined ? {} : largestNumbersByField(checked)))[field];
   }
 
   private ofHolder(holder: Holder): number {
     const known = this.known.get(holder);
     if (known !== undefined) return known;
-    // This ends a loop of assignments.
-    this.known.set(holder, 1);
-    const size = this.largestOf((this.sources.get(holder) ?? []).map(([, value]) => value));
+    this.known.set(holder, this.earlier.get(holder) ?? 1);
+    const size = this.largestOf(this.sources.get(holder) ?? []);
     this.known.set(holder, size);
     return size;
   }
@@ -119,19 +194,6 @@ export class Magnitudes {
     const sizes = this.realValues.filter((value) => value.name === name).map((value) => value.largest);
     return sizes.length === 0 ? undefined : largest(sizes);
   }
-}
-
-type Source = readonly [holder: Holder, value: Core, ...rest: unknown[]];
-
-/** The sum `tries + 1` grows up to whatever the counter is compared with, as in `tries < MaxTries`. It is its own holder. */
-function limitsOfCounters(program: CheckedProgram): readonly Source[] {
-  const comparisons = program.expressions.filter(isComparison).map(operandsOf);
-  return [...countersIn(program)].flatMap(([sum, flow]) =>
-    comparisons
-      .filter((operands) => operands.some((operand) => flow.carries(operand)))
-      .flatMap((operands) => operands.filter((operand) => !flow.carries(operand)))
-      .map((limit): Source => [sum, limit]),
-  );
 }
 
 function largest(sizes: readonly number[]): number {

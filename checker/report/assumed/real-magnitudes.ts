@@ -15,20 +15,24 @@ import { sentence } from '../restart-report.ts';
 import { placeTextOf } from './checked-program.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { differingValues } from './load-sources.ts';
-import { isArithmetic, Magnitudes } from './magnitudes.ts';
+import { isArithmetic, Magnitudes, sourcesOf } from './magnitudes.ts';
+
+type Estimate = (realValues: readonly RealValue[]) => Magnitudes;
 
 export function realMagnitudeNotes(program: CheckedProgram): readonly Note[] {
   const values = differingValues(program);
   if (values.length === 0) return [];
-  const inModel = new Magnitudes(program, []);
-  const inProgram = new Magnitudes(program, values);
+  const sources = sourcesOf(program);
+  const estimate: Estimate = (real) => new Magnitudes(program, sources, real);
+  const inModel = estimate([]);
+  const inProgram = estimate(values);
   const risky = program.expressions
     .filter(isExpression)
     .find((core) => isArithmetic(core) && overflows(inProgram, core) && !overflows(inModel, core));
   if (risky === undefined) return [];
 
   const texts = sentence(
-    causesOf(risky, program, values).map(({ name, text }) => `${name} = ${text}`),
+    causesOf(risky, values, estimate).map(({ name, text }) => `${name} = ${text}`),
     (causes) =>
       `Assumed: the arithmetic at ${placeTextOf(risky.span)} stays below 2^53 with ${causes}, although the model has less. Check with the real value`,
   );
@@ -40,11 +44,11 @@ function overflows(magnitudes: Magnitudes, core: Core): boolean {
 }
 
 /** Leaves out each value without which the expression still overflows. */
-function causesOf(core: Core, program: CheckedProgram, values: readonly RealValue[]): readonly RealValue[] {
+function causesOf(core: Core, values: readonly RealValue[], estimate: Estimate): readonly RealValue[] {
   let causes = values;
   for (const name of new Set(values.map((value) => value.name))) {
     const others = causes.filter((value) => value.name !== name);
-    if (overflows(new Magnitudes(program, others), core)) causes = others;
+    if (overflows(estimate(others), core)) causes = others;
   }
   return causes;
 }

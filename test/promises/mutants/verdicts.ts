@@ -750,7 +750,7 @@ export const verdictMutants: readonly CodeMutant[] = [
     name: 'real-overflow-undoubted',
     promise: 'An ok says if the real constants may overflow.',
     file: 'checker/report/assumed/magnitudes.ts',
-    edit: ['this.known.set(variable, realTime)', 'this.known.set(variable, 1)'],
+    edit: ['sizes.set(variable, realTime)', 'sizes.set(variable, 1)'],
     caughtBy: [['cli/real-magnitudes.test.ts', '%s is doubted']],
   },
   {
