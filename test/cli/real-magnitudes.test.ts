@@ -6,7 +6,7 @@ const specWith = (steps: string): string =>
   specOf(
     `archetype A(ref clock, ref out, weight) variables last = 0, spent, tries = 0; { a: ${steps} }
     process (P = 1) == instance A(NewClock(2), <<>>, K) mapping @1 via Clock mapping @2 via OutputChannel;`,
-    'INSTANCE FiniteSetsExt  CONSTANT K  Bytes == 1024 * K',
+    'INSTANCE FiniteSetsExt  INSTANCE TLC  CONSTANT K  Bytes == 1024 * K',
   );
 
 async function doubtsOf(steps: string, yaml: string, inModel = 1): Promise<readonly string[]> {
@@ -35,6 +35,9 @@ it.each([
     12_500,
   ],
   ['a power of a capped counter', 'out := 2^tries; tries := Min({tries + 1, K})', 60],
+  ['an update of a field', 'spent := [at |-> clock]; b: spent := [spent EXCEPT !.at = @ * K]', 5500],
+  ['a counter that is compared in a sum', 'while (tries + 1 < K) { out := 2^tries; tries := tries + 1 }', 60],
+  ['a counter in a range', 'while (tries \\in 0..K) { out := 2^tries; tries := tries + 1 }', 60],
   ['a power', 'out := 2^K', 60],
   ['a power of a counter', 'while (tries < K) { out := 2^tries; tries := tries + 1 }', 60],
 ])('%s is doubted', async (_, steps, real) => {
@@ -78,6 +81,13 @@ it.each([
     'a pause that grows with each try',
     'while (tries < 2) { tries := tries + 1; last := clock + tries * K; b: await clock >= last }',
     10_000,
+    1,
+  ],
+  ['a table with many keys', 'spent := [job \\in 1..K |-> 3]; out := 2^spent[1]', 64, 1],
+  [
+    'a table with a time as its key',
+    'with (now = clock) { spent := now :> 3; out := spent[now] * K }',
+    9900,
     1,
   ],
   ['a number of times', 'spent := <<clock>>; out := Len(spent) * K', 12_500, 1],

@@ -1,8 +1,8 @@
 /**
  * Estimates how large the numbers of a program get. Like a flow of data, it ignores the order of statements: a variable is as
- * large as anything that some statement gives it. A collection is as large as its largest number.
+ * large as anything that some statement gives it. A collection is as large as its largest element. Keys do not count.
  *
- * The estimate is no bound. It follows a loop such as `x := x * 2` only twice, and knows nothing about real inputs.
+ * The estimate is no bound. It follows a loop such as `x := x * 2` for three rounds, and knows nothing about real inputs.
  */
 import { coreNodes, definitionUsedBy } from '../../../compiler/internals.ts';
 import type { Core, CoreArgument, CoreExcept } from '../../../compiler/internals.ts';
@@ -12,7 +12,7 @@ import { assignmentsOf } from './assignments.ts';
 import type { Holder } from './assignments.ts';
 import type { CheckedProgram } from './checked-program.ts';
 import { countersIn } from './counters.ts';
-import { DataFlow, isComparison, isOrdering, operandsOf, operatorOf, partsOfResult } from './data-flow.ts';
+import { DataFlow, isComparison, operandsOf, operatorOf, partsOfResult } from './data-flow.ts';
 import { realTime } from './times.ts';
 
 /** The size of a result, from those of its operands. A difference of two times is one, since the second may still be 0. */
@@ -44,30 +44,49 @@ export function sourcesOf(program: CheckedProgram): Sources {
   return new Map([...groups].map(([holder, group]) => [holder, group.map(([, value]) => value)]));
 }
 
-/** Each `@` is its own holder, and is as large as the table that it comes from. */
-function oldValuesOf(program: CheckedProgram): readonly (readonly [old: Core, table: Core])[] {
+/** Each `@` is its own holder, and is as large as the field or the table that it comes from. */
+function oldValuesOf(program: CheckedProgram): readonly (readonly [old: Core, source: Core])[] {
   return program.expressions.flatMap((node) => {
     if (node.kind !== 'except') return [];
-    const inUpdates = coreNodes(node.updates.map(({ value }) => value));
-    return inUpdates.flatMap((one) => (one.kind === 'atSign' ? [[one, node.base] as const] : []));
+    const { base, updates, span } = node;
+    return updates.flatMap(({ path, value }) => {
+      const last = path.at(-1);
+      const source: Core =
+        last?.kind === 'string' ? { kind: 'field', record: base, name: last.value, span } : base;
+      return coreNodes([value]).flatMap((one) => (one.kind === 'atSign' ? [[one, source] as const] : []));
+    });
   });
 }
 
 /** The sum `tries + 1` grows up to whatever limits its counter, as in `tries < MaxTries`. It is its own holder. */
 function limitsOfCounters(program: CheckedProgram): readonly (readonly [sum: Core, limit: Core])[] {
-  const groups = program.expressions.map((node) =>
-    isOrdering(node) || ['=', '/='].includes(operatorOf(node) ?? '')
-      ? operandsOf(node)
-      : operandsOfMinimum(node),
-  );
+  const groups = program.expressions.map(comparedOperandsOf);
   return [...countersIn(program).keys()].flatMap((sum) => {
-    // A value that is computed from the counter, such as a deadline, has other limits.
-    const counter = new DataFlow(program, { decide: (core) => core === sum || undefined });
+    // `tries + 1` still counts as the counter. Any other value that is computed from it, such as a deadline, has other limits.
+    const counter = new DataFlow(program, {
+      decide: (core, flow) =>
+        core === sum || (isShift(core) && operandsOf(core).some((one) => flow.carries(one))) || undefined,
+    });
     return groups
       .filter((operands) => operands.some((operand) => counter.carries(operand)))
       .flatMap((operands) => operands.filter((operand) => !counter.carries(operand)))
       .map((limit) => [sum, limit] as const);
   });
+}
+
+/** The two sides of a comparison, with `x` and `b` for `x \in a..b`, or the operands of a minimum. */
+function comparedOperandsOf(node: CoreArgument): readonly Core[] {
+  if (!isComparison(node)) return operandsOfMinimum(node);
+  const [left, right] = operandsOf(node) as readonly [Core, Core];
+  if (!['\\in', '\\notin'].includes(operatorOf(node) ?? '')) return [left, right];
+  return operatorOf(right) === '..' ? [left, ...operandsOf(right).slice(1)] : [];
+}
+
+/** True for a sum or a difference with a literal. */
+function isShift(core: Core): boolean {
+  return (
+    ['+', '-'].includes(operatorOf(core) ?? '') && operandsOf(core).some(({ kind }) => kind === 'integer')
+  );
 }
 
 /** Empty unless the node is such as `Min({a, b})`. */
@@ -117,6 +136,8 @@ export class Magnitudes {
           this.ofConstantField(core.record, core.name) ??
           Math.max(this.ofHolder(core.name), this.of(core.record))
         );
+      case 'function':
+        return this.of(core.body);
       case 'functionApplication':
         return this.of(core.function);
       case 'except':
@@ -158,6 +179,7 @@ export class Magnitudes {
       return Math.max(size, this.ofHolder(core));
     }
     if (isComparison(core) || operator === 'Len' || operator === 'Cardinality') return 1;
+    if (operator === ':>' && right !== undefined) return this.of(right);
     const capped = operandsOfMinimum(core);
     if (capped.length > 0) return Math.min(...capped.map((operand) => this.of(operand)));
     const used = definitionUsedBy(core);
@@ -172,8 +194,9 @@ export class Magnitudes {
   private ofConstantField(record: Core, field: string): number | undefined {
     if (record.kind !== 'name' || record.symbol.kind !== 'constant') return undefined;
     const real = this.realValues.find(({ name }) => name === record.symbol.name);
+    if (real !== undefined) return real.largestByField[field];
     const checked = this.program.model.spec.bound.values.get(record.symbol);
-    return (real?.largestByField ?? (checked === undefined ? {} : largestNumbersByField(checked)))[field];
+    return checked === undefined ? undefined : largestNumbersByField(checked)[field];
   }
 
   private ofHolder(holder: Holder): number {
