@@ -13,7 +13,7 @@ import {
   returningResources,
   returningVariables,
 } from './deployment/index.ts';
-import type { Arrivals, Chain, Deployment } from './deployment/index.ts';
+import type { Arrivals, Chain, Deployment, FoundHangs } from './deployment/index.ts';
 import type { ExploreOptions } from './explore.ts';
 import type { BuiltModel } from './model/index.ts';
 import {
@@ -96,13 +96,14 @@ async function checkArrivals(
     return reportWithoutSearch(model, failureFinding(arrivals.abandoned));
   // One process can hang without a deadlock, and no property need speak of it.
   const hangs = await search.taskHangsAfter(arrivals);
-  if (hangs.certain !== undefined) return reportWithoutSearch(model, failureFinding(hangs.certain));
+  // The spec may be meant to end with that wait, beyond the model's bounds. Released checks of such specs must not fail.
+  const hasSettings = model.lowered.settings !== undefined;
+  if (hasSettings && hangs.certain !== undefined)
+    return reportWithoutSearch(model, failureFinding(hangs.certain));
   const report = withNotes(found, [...deploymentNotes(arrivals), ...taskHangNotes(hangs)]);
   if (report.result !== 'ok') return report;
 
-  // Such a hang may be due to the model's bounds, so it is a doubt only with settings.
-  const possibleHangs = model.lowered.settings === undefined ? [] : hangs.possible;
-  const doubt = doubtOf(arrivals, possibleHangs, [
+  const doubt = doubtOf(arrivals, hangLines(hangs, hasSettings), [
     ...gaps,
     ...returningVariables([...chain.earlier, chain.later]),
     ...returningResources([...arrivals.steps.values()]),
@@ -120,18 +121,30 @@ async function checkArrivals(
   };
 }
 
+/** The lines of the verdict, if a process may wait for a task for ever. */
+function hangLines({ certain, possible }: FoundHangs<unknown>, hasSettings: boolean): readonly string[] {
+  if (certain !== undefined)
+    return [
+      'The check cannot pass this migrate, because it leaves a process waiting for a task',
+      ...certain.error.message.split('\n'),
+      'With --settings, this is an error, and has a trace.',
+    ];
+  // Such a hang may be due to the model's bounds, so it is a doubt only with settings.
+  if (!hasSettings || possible.length === 0) return [];
+  return ['Nothing wrong was found, but migrate may leave a process waiting for a task. See the note'];
+}
+
 /** The lines of the verdict, if some stored states were not resumed, or a process may hang. */
 function doubtOf(
   { excluding }: Arrivals,
-  possibleHangs: readonly string[],
+  hang: readonly string[],
   gaps: readonly string[],
 ): readonly string[] | undefined {
+  if (hang.length > 0) return hang;
   if (excluding.size > 0)
     return [
       `Nothing wrong was found, but some stored states were not resumed, because they are outside the constraint ${[...excluding].join(', ')}. Widen it in the new spec`,
     ];
-  if (possibleHangs.length > 0)
-    return ['Nothing wrong was found, but migrate may leave a process waiting for a task. See the note'];
   if (gaps.length === 0) return undefined;
   return ['Nothing wrong was found, but the earlier spec may store further states', ...gaps];
 }

@@ -31,23 +31,15 @@ export function movesFrom({ model }: Release, values: SlotValues): readonly Move
   return unlessStepFails<readonly Move[] | undefined>(undefined, takeSteps);
 }
 
-/** Lists the states that a release reaches from its own start. Returns false if a constraint or the limit hides others. */
-export function* ownStatesOf(release: Release): Generator<SlotValues, boolean> {
+/** Lists the first states that a release reaches from its own start. */
+export function* ownStatesOf(release: Release): Generator<SlotValues> {
   const states = new Map<string, SlotValues>();
   const add = (values: SlotValues): void =>
     void states.set(release.keyOf(release.model.stateOf(values)), values);
   release.initial.forEach(add);
-  let left = states.size + mostFurtherStates;
-  let isWhole = true;
   // Iterating over a Map also visits the entries added on the way.
-  for (const values of states.values()) {
-    if (left === 0) return false;
-    left -= 1;
+  for (const values of states.values().take(states.size + mostFurtherStates)) {
     yield values;
-    for (const move of movesFrom(release, values) ?? []) {
-      if (move.isInside) add(move.values);
-      else isWhole = false;
-    }
+    for (const move of movesFrom(release, values) ?? []) if (move.isInside) add(move.values);
   }
-  return isWhole;
 }

@@ -7,7 +7,7 @@
  *     wait:    result := pay;      \* it was stored here
  *
  * That is no deadlock while any other process runs. So each such task is followed through the new model, to the states in
- * which it may never change again (frozen-task.ts). A process that it blocks there is an error if nothing can end its wait
+ * which it may never change again (frozen-task.ts). A process that it blocks there is a hang if nothing can end its wait
  * (task-waits.ts). Any other such wait gets a note, because the model's bounds may hide its end.
  */
 import type { FittingState } from '../../runtime/kernel/durable-state/migration.ts';
@@ -103,7 +103,7 @@ export class TaskHangs<Legs> {
       const users = usersOf(this.later, task);
       const { states, fullyExplored, isWhole } = yield* frozenStates(this.later, owner, task, starts);
       if (!isWhole) cutShort.add(name);
-      let ownEnds: OwnEnds | undefined;
+      let ownEnds: ReadonlySet<string> | undefined;
       for (const state of states) {
         yield;
         const { values, start } = state;
@@ -118,11 +118,8 @@ export class TaskHangs<Legs> {
           continue;
         }
         ownEnds ??= yield* ownEndsOf(this.later, suspect);
-        // A check without settings may be one of an earlier release, which must still pass if its program is right.
-        const isOwnEnd = ownEnds.steps.has(step);
-        const isUnknown = !ownEnds.isWhole || !ownEnds.reached.has(step);
-        if (isOwnEnd || (isUnknown && this.later.model.lowered.settings === undefined)) {
-          possible.add(doubtfulEnd(name, step, isOwnEnd));
+        if (ownEnds.has(step)) {
+          possible.add(doubtfulEnd(name, step));
           continue;
         }
         const error = new WrongMigration(
@@ -141,28 +138,19 @@ export class TaskHangs<Legs> {
   }
 }
 
-/** The steps at which a spec hangs without any deployment. It may well be meant to end there, so `migrate` may be innocent. */
-interface OwnEnds {
-  readonly steps: ReadonlySet<string>;
-  /** All steps that it gets to. The others may need more calls or time than the model has. */
-  readonly reached: ReadonlySet<string>;
-  /** False if a constraint or the model's size may hide others. */
-  readonly isWhole: boolean;
-}
-
-function* ownEndsOf(release: Release, { owner, task }: Suspect<unknown>): Work<OwnEnds> {
+/**
+ * The steps at which a spec hangs without any deployment. It may well be meant to end there, so `migrate` may be innocent.
+ * The model's bounds and the search's limit can hide such a step.
+ */
+function* ownEndsOf(release: Release, { owner, task }: Suspect<unknown>): Work<ReadonlySet<string>> {
   const users = usersOf(release, task);
   const steps = new Set<string>();
-  const reached = new Set<string>();
-  const states = ownStatesOf(release);
-  let next = states.next();
-  for (; next.done !== true; next = states.next()) {
+  for (const values of ownStatesOf(release)) {
     yield;
-    for (const { process } of users) reached.add(stepOf(process, owner, next.value));
-    const waiter = waiterIn(next.value, owner, task, users);
-    if (waiter?.kind === 'hung') steps.add(stepOf(waiter.process, owner, next.value));
+    const waiter = waiterIn(values, owner, task, users);
+    if (waiter?.kind === 'hung') steps.add(stepOf(waiter.process, owner, values));
   }
-  return { steps, reached, isWhole: next.value };
+  return steps;
 }
 
 function stepOf(process: Process, owner: Process, values: SlotValues): string {
@@ -181,11 +169,8 @@ function doubtfulStart(owner: Process, task: string, step: string): string {
   return `migrate moves ${owner.name} and keeps ${task} in its tasks. Then the model may never read that result, and ${step} cannot start the task. Drop the task, or move the process to the label that reads it. If the read only lacks a call or time, allow more in the new spec`;
 }
 
-function doubtfulEnd(task: string, step: string, isOwnEnd: boolean): string {
-  const excuse = isOwnEnd
-    ? 'The new spec can end there by itself too, so migrate may be right. Let the process finish instead, and the check can tell'
-    : "That is a fault of migrate, unless the new spec is meant to end there. The model's bounds or its size hide whether it can";
-  return `After migrate, ${step} waits for the task ${task} for ever. ${excuse}`;
+function doubtfulEnd(task: string, step: string): string {
+  return `After migrate, ${step} waits for the task ${task} for ever. The new spec can end there by itself too, so migrate may be right. Let the process finish instead, and the check can tell`;
 }
 
 function undecidedWait(task: string, step: string): string {

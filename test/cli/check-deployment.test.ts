@@ -202,7 +202,10 @@ describe('the check of a deployment', () => {
         calls: stored.calls.map((call) => (call.label === old ? { ...call, label } : call)),
       });
       const deployment = { fromVersion: 1, version: 2, migrate };
-      expect(await checkIn(folderWith(inProcedure), { deadlock: false }, deployment)).toMatchObject({
+      const folder = folderWith(inProcedure);
+      const settings = join(folder, 'app.yaml');
+      writeFileSync(settings, '{}');
+      expect(await checkIn(folder, { deadlock: false, settings }, deployment)).toMatchObject({
         result: 'error',
         message: expect.stringContaining(text),
       });

@@ -76,8 +76,13 @@ describe('a migrate that leaves the tasks as they are', () => {
       'the label a starts a task',
     ],
   ])('fails, although another process runs on, if it moves %s', async (_, algorithm, migrate, text) => {
-    expect(await deployed(folderWith(algorithm), migrate)).toMatchObject({
+    const folder = folderWith(algorithm);
+    expect(await deployed(folder, migrate, settingsIn(folder))).toMatchObject({
       result: 'error',
+      message: expect.stringContaining(text),
+    });
+    expect(await deployed(folder, migrate)).toMatchObject({
+      result: 'incomplete',
       message: expect.stringContaining(text),
     });
   });
@@ -240,7 +245,7 @@ describe('a migrate that leaves the tasks as they are', () => {
   it('fails if it moves a process that was stuck to a wait that the new spec has mended', async () => {
     const algorithm = alone('archetype A(ref work, ref api) variables r; { b: r := work }');
     const folder = folderWith(algorithm, [' b: r', ' start: work := 1; wait: r']);
-    const report = await deployed(folder, moving('b', 'wait'));
+    const report = await deployed(folder, moving('b', 'wait'), settingsIn(folder));
     expect([report.result, report.message]).toEqual([
       'error',
       expect.stringContaining('the label wait waits'),
@@ -259,24 +264,34 @@ describe('a migrate that leaves the tasks as they are', () => {
     ]);
   });
 
-  it('passes if the clock ends before the new spec gets to such an end by itself', async () => {
+  it('exits with 0 without settings, since the clock may end before the new spec gets to such an end', async () => {
     const algorithm = `archetype A(ref work, ref clock) variables r; { a: work := 1; b: r := work; c: skip }
       process (P = 1) == instance A(NewTask({Ok(1)}), NewClock(1)) mapping @1 via Task mapping @2 via Clock;`;
     const folder = folderWith(algorithm, [
       ' c: skip',
       ' late: await clock >= 3; drain: while (TRUE) { r := work }',
     ]);
-    const report = await deployed(folder, moving('c', 'drain'), { deadlock: false });
-    expect([report.result, notesOf('host', report)]).toEqual([
-      'ok',
-      [expect.stringContaining('unless the new spec is meant to end there')],
-    ]);
+    const module = `export const version = 2;
+      export const migrate = (stored) => (stored.label === 'c' ? { ...stored, label: 'drain' } : stored);`;
+    writeFileSync(join(folder, 'on.mjs'), module);
+    const { code, out } = await runIn(
+      folder,
+      ...from,
+      '--from-version',
+      '1',
+      '--module',
+      'on.mjs',
+      '--no-deadlock',
+    );
+    expect([code, out]).toEqual([0, expect.stringContaining('the label drain waits for the result of work')]);
+    expect(out).not.toContain('Nothing wrong was found');
   });
 
   it('fails at a wait other than the one with which the spec is meant to end', async () => {
     const algorithm = alone(`archetype A(ref work, ref api) variables r; {
       a: work := 1; b: r := work; drain: while (TRUE) { r := work } }`);
-    const report = await deployed(folderWith(algorithm), moving('a', 'b'));
+    const folder = folderWith(algorithm);
+    const report = await deployed(folder, moving('a', 'b'), settingsIn(folder));
     expect([report.result, report.message]).toEqual(['error', expect.stringContaining('the label b waits')]);
   });
 
@@ -293,9 +308,9 @@ describe('a migrate that leaves the tasks as they are', () => {
     );
     writeFileSync(join(folder, 's.cfg'), `SPECIFICATION Spec CHECK_DEADLOCK FALSE ${constraint}`);
     const report = await deployed(folder, moving('a', 'b'));
-    expect([report.result, notesOf('host', report)]).toEqual([
-      'ok',
-      [expect.stringContaining('the label b waits for the task work for ever. That is a fault of migrate')],
+    expect([report.result, report.message]).toEqual([
+      'incomplete',
+      expect.stringContaining('the label b waits'),
     ]);
     expect((await deployed(folder, moving('a', 'b'), settingsIn(folder))).result).toBe('error');
   });
@@ -398,7 +413,8 @@ describe('a migrate that leaves the tasks as they are', () => {
       const moved = (call) => (call.label === 'shut' ? { ...call, label: 'prepare' } : call);
       export const migrate = (stored) => ({ ...stored, calls: stored.calls.map(moved) });`;
     writeFileSync(join(folder, 'back.mjs'), module);
-    const args = [...from, '--from-version', '1', '--module', 'back.mjs'];
+    writeFileSync(join(folder, 'app.yaml'), '{}');
+    const args = [...from, '--from-version', '1', '--module', 'back.mjs', '--settings', 'app.yaml'];
     const { code, out } = await runIn(folder, ...args, '--json');
     writeFileSync(join(folder, 't.json'), out);
     expect(code).not.toBe(0);

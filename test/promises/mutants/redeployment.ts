@@ -282,9 +282,9 @@ export const redeploymentMutants: readonly CodeMutant[] = [
   },
   {
     name: 'kept-task-passes',
-    promise: 'A migrate that leaves a process blocked by its task fails the check.',
+    promise: 'A migrate that leaves a process blocked by its task fails a check with settings.',
     file: 'checker/check-deployment.ts',
-    edit: ['hangs.certain !== undefined', 'false'],
+    edit: ['hasSettings && hangs.certain !== undefined', 'false'],
     caughtBy: [
       ['cli/deployment-task-hangs.test.ts', 'fails, although another process runs on, if it moves %s'],
     ],
