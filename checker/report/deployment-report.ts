@@ -235,13 +235,23 @@ export function deploymentNotes({ steps, later, unjudged, isBlocked }: Arrivals)
   return [...ofScope, ...notesOfKind('host', ofHost)];
 }
 
-export function taskHangNotes({ possible, undecided, cutShort }: FoundHangs<unknown>): readonly Note[] {
+export function taskHangNotes({
+  certain,
+  possible,
+  undecided,
+  cutShort,
+}: FoundHangs<unknown>): readonly Note[] {
   const ofLimit = sentence(
     cutShort,
     (names) =>
       `The search for a process that migrate leaves waiting for ${names} was cut short. Add a liveness property to find such a hang`,
   );
-  return [...notesOfKind('host', possible), ...notesOfKind('scope', [...undecided, ...ofLimit])];
+  // A verdict that is incomplete for another reason has no line for the hang.
+  const ofHang = certain?.error.message.split('\n', 1) ?? [];
+  return [
+    ...notesOfKind('host', [...ofHang, ...possible]),
+    ...notesOfKind('scope', [...undecided, ...ofLimit]),
+  ];
 }
 
 export function failureFinding(failure: Failure): TracedFinding {

@@ -87,6 +87,19 @@ describe('a migrate that leaves the tasks as they are', () => {
     });
   });
 
+  it('names a hang in a check that is incomplete for another reason', async () => {
+    const algorithm = `archetype B() variables n = 0; { spin: while (TRUE) { n := (n + 1) % 40 } }
+      archetype A(ref work) variables r; { open: work := 1; shut: r := work }
+      process (S = 9) == instance B();
+      process (P = 1) == instance A(NewTask({Ok(1)})) mapping @1 via Task;`;
+    const report = await deployed(folderWith(algorithm), moving('open', 'shut'), { maximumDepth: 3 });
+    expect(report.message).toContain('up to the bound of the depth');
+    expect([report.result, notesOf('host', report)]).toEqual([
+      'incomplete',
+      [expect.stringContaining('the label shut waits for the result')],
+    ]);
+  });
+
   it('fails although another process counts up to a constraint', async () => {
     const algorithm = `define { Small == count < 3 }
       archetype B(ref n) { spin: while (TRUE) { n := n + 1 } }
