@@ -20,6 +20,7 @@ import { inspectDatabase } from './leveldb/inspection.ts';
 import type { Location } from './leveldb/location.ts';
 import { SyncMarkWriter } from './leveldb/sync-mark.ts';
 import { PinnedDirectory } from './pinned-directory.ts';
+import { refuseSecondOpenings } from './second-opening.ts';
 
 const operationsPerTurn = 1_000;
 /** The library copies options that lack the encodings. */
@@ -322,8 +323,9 @@ export async function openLevelStorage(
 /** Closes the database if it rejects. Its errors name `pinned.path`. */
 async function openPinned(pinned: PinnedDirectory, options: LevelStorageOptions): Promise<LevelStorage> {
   const directory = pinned.path;
-  const { interrupted } = await readSteadily(directory, () => inspectDatabase(directory));
   const LevelDatabase = await loadLevel();
+  if (directory !== pinned.name) refuseSecondOpenings(LevelDatabase);
+  const { interrupted } = await readSteadily(directory, () => inspectDatabase(directory));
   const database: Database = new LevelDatabase(directory, {
     keyEncoding: 'utf8',
     valueEncoding: 'view',

@@ -6,15 +6,15 @@
  * So the storage uses that path. Other systems have no such path, and use the name. So does a worker thread, because its
  * end may close the descriptor while LevelDB still works, or leave it open for ever.
  */
-import { closeSync, constants, fstatSync, openSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { closeSync, constants, openSync } from 'node:fs';
 import { join } from 'node:path';
 import { isMainThread } from 'node:worker_threads';
 import { ResourceError } from '../errors.ts';
+import { canListDescriptors, descriptorsOf, pathOfDescriptor } from './own-descriptors.ts';
+import type { OwnDescriptor } from './own-descriptors.ts';
 
 /** LevelDB creates this file when it opens a database, and never touches it again. */
 export const lockFile = 'LOCK';
-
-const descriptorsFolder = '/proc/self/fd';
 
 /** These flags mean nothing for a directory, so they tell a pin from the host's own descriptors. */
 const markOfPin = constants.O_APPEND | constants.O_SYNC;
@@ -30,9 +30,8 @@ export class PinnedDirectory {
   /** Throws STORAGE_LOCKED if this process has opened the database already. */
   constructor(name: string) {
     this.name = name;
-    this.descriptor = hasPathsForDescriptors() ? pin(name) : undefined;
-    this.path =
-      this.descriptor !== undefined && isMainThread ? `${descriptorsFolder}/${this.descriptor}` : name;
+    this.descriptor = canListDescriptors() ? pin(name) : undefined;
+    this.path = this.descriptor !== undefined && isMainThread ? pathOfDescriptor(this.descriptor) : name;
   }
 
   /** Call when LevelDB holds its lock. A worker thread has needed its pin only to keep other threads out until then. */
@@ -62,12 +61,13 @@ export class PinnedDirectory {
   }
 }
 
-/** False if `/proc` is not mounted, or may not be read. */
-function hasPathsForDescriptors(): boolean {
-  if (process.platform !== 'linux') return false;
+/** True if `path` leads to a pinned directory, and is not the path of a pin. */
+export function isNameOfPinnedDirectory(path: string): boolean {
   try {
-    return readdirSync(descriptorsFolder).length > 0;
+    const pins = descriptorsOf(path).filter(isPin);
+    return pins.length > 0 && !pins.some(({ number }) => pathOfDescriptor(number) === path);
   } catch {
+    // LevelDB has its own errors for a path that cannot be used.
     return false;
   }
 }
@@ -81,8 +81,8 @@ function pin(name: string): number {
   const own = openSync(name, constants.O_RDONLY | constants.O_DIRECTORY | markOfPin);
   try {
     if (
-      otherDescriptorsOf(name, own).some(isPin) ||
-      otherDescriptorsOf(join(name, lockFile), own).some(holdsLock)
+      descriptorsOf(name).some((other) => other.number !== own && isPin(other)) ||
+      descriptorsOf(join(name, lockFile)).some(({ holdsLock }) => holdsLock)
     )
       throw new ResourceError(
         'STORAGE_LOCKED',
@@ -95,32 +95,6 @@ function pin(name: string): number {
   }
 }
 
-/** The kernel's description of each further descriptor that this process has of a file. */
-function otherDescriptorsOf(path: string, own: number): readonly string[] {
-  const file = statSync(path, { bigint: true, throwIfNoEntry: false });
-  if (file === undefined) return [];
-  return readdirSync(descriptorsFolder)
-    .map(Number)
-    .filter((descriptor) => descriptor !== own)
-    .flatMap((descriptor) => {
-      try {
-        const { dev, ino } = fstatSync(descriptor, { bigint: true });
-        // cspell:ignore fdinfo
-        return dev === file.dev && ino === file.ino
-          ? readFileSync(`/proc/self/fdinfo/${descriptor}`, 'utf8')
-          : [];
-      } catch {
-        // It was closed since the listing.
-        return [];
-      }
-    });
-}
-
-function isPin(description: string): boolean {
-  const octalFlags = /^flags:\s*(\d+)$/mu.exec(description)?.[1] ?? '0';
-  return (parseInt(octalFlags, 8) & markOfPin) === markOfPin;
-}
-
-function holdsLock(description: string): boolean {
-  return /^lock:/mu.test(description);
+function isPin({ flags }: OwnDescriptor): boolean {
+  return (flags & markOfPin) === markOfPin;
 }

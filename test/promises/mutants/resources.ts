@@ -99,6 +99,18 @@ export const resourcesMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'second-opening-allowed',
+    promise: 'The package level refuses to open the directory of a running node.',
+    file: 'runtime/resources/durable/level-storage.ts',
+    edit: ['refuseSecondOpenings(LevelDatabase);', ';'],
+    caughtBy: [
+      [
+        'runtime/resources/durable/pinned-directory.test.ts',
+        'is refused to the library itself under any name, and goes on',
+      ],
+    ],
+  },
+  {
     name: 'level-retries-after-failure',
     promise: 'After a failed write, the storage confirms nothing more.',
     file: 'runtime/resources/durable/level-storage.ts',

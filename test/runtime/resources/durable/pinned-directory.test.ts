@@ -14,7 +14,7 @@ import {
   symlinkSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { inspect } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import { Level } from 'level';
@@ -152,12 +152,40 @@ describe.runIf(process.platform === 'linux')('an open database', () => {
     await expect(openLevelStorage(directory)).rejects.toMatchObject({ code: 'STORAGE_LOCKED' });
   });
 
-  it('confirms no write once the library itself has opened it too', async () => {
+  it('is refused to the library itself under any name, and goes on', async () => {
     const storage = await openLevelStorage(directory);
     await put(storage, 'before', smallValue);
-    const other = new Level(directory);
-    await other.open();
-    await other.close();
+    const link = join(root, 'link');
+    symlinkSync(directory, link);
+    for (const name of [directory, relative('.', directory), link])
+      await expect(new Level(name).open()).rejects.toMatchObject({
+        code: 'LEVEL_DATABASE_NOT_OPEN',
+        cause: { code: 'LEVEL_LOCKED' },
+      });
+    await put(storage, 'after', smallValue);
+    await storage.close();
+    expect(await keysIn(directory)).toEqual(['after', 'before']);
+  });
+
+  it('leaves other directories to the library, and its own once it is closed', async () => {
+    const storage = await openLevelStorage(directory);
+    await put(storage, 'ours', smallValue);
+    const unrelated = new Level(join(root, 'unrelated'));
+    expect(await unrelated.keys().all()).toEqual([]);
+    await unrelated.close();
+    await storage.close();
+    const closed = new Level(directory);
+    expect(await closed.keys().all()).toContain('data:ours');
+    await closed.close();
+  });
+
+  it('confirms no write once the library has opened it in another thread', async () => {
+    const storage = await openLevelStorage(directory);
+    await put(storage, 'before', smallValue);
+    const script = `
+      const other = new (require('level').Level)(require('node:worker_threads').workerData);
+      other.open().then(() => other.close());`;
+    await once(new Worker(script, { eval: true, execArgv: [], workerData: directory }), 'exit');
     await expect(put(storage, 'after', smallValue)).rejects.toMatchObject({ code: 'STORAGE_REMOVED' });
     await expect(storage.close()).rejects.toMatchObject({ code: 'STORAGE_REMOVED' });
     expect(await keysIn(directory)).toEqual(['before']);
