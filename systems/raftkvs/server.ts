@@ -106,6 +106,7 @@ async function main(values: FlagValues): Promise<number> {
     },
     replaceRules: values.text('replace-rules'),
     trustData: values.text('trust-data'),
+    pinDirectory: true,
   });
   garbageLimit.loaded();
   lowerEngineThreads();

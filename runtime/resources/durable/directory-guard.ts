@@ -6,7 +6,7 @@ import type { PinnedDirectory } from './pinned-directory.ts';
 
 /**
  * The files that stay the same while a database is open. LevelDB holds the first open, so no new file gets its inode number.
- * It replaces the second whenever it opens the database, as another thread or library can do under another path.
+ * It replaces the second whenever it opens the database, as other code in this process can do under another path.
  */
 const lastingFiles = [lockFile, 'CURRENT'];
 

@@ -20,7 +20,6 @@ import { inspectDatabase } from './leveldb/inspection.ts';
 import type { Location } from './leveldb/location.ts';
 import { SyncMarkWriter } from './leveldb/sync-mark.ts';
 import { PinnedDirectory } from './pinned-directory.ts';
-import { refuseSecondOpenings } from './second-opening.ts';
 
 const operationsPerTurn = 1_000;
 /** The library copies options that lack the encodings. */
@@ -36,7 +35,7 @@ interface Gets {
   readonly values: Promise<(Uint8Array | undefined)[]>;
 }
 
-/** The options of `openLevelStorage`, which keep a program from using another one's directory. */
+/** The options of `openLevelStorage`, which keep a program from using or harming another one's directory. */
 export interface LevelStorageOptions {
   /**
    * Names the owner of the data, such as a cluster and server number. A new database stores it. A database with a
@@ -45,6 +44,12 @@ export interface LevelStorageOptions {
   readonly identity?: string;
   /** Other identities that are accepted, because `setIdentity` may have stored them. */
   readonly aliases?: readonly string[];
+  /**
+   * Keeps all files in the directory that was opened, even if another one is mounted or renamed over it. In return, LevelDB
+   * no longer refuses other code in this process that opens the directory with `level`. It has an effect only on Linux, in
+   * the main thread. Default: false.
+   */
+  readonly pin?: boolean | undefined;
 }
 
 /** Durable storage in a LevelDB database. Every batch is atomic and synced before its promise resolves. */
@@ -219,6 +224,8 @@ export class LevelStorage implements IdentifiedStorage {
   private async writeNow(write: () => Promise<void>): Promise<void> {
     if (this.gets.size > 0) await Promise.allSettled(this.gets);
     if (this.signal.failure !== undefined) throw this.signal.failure;
+    // A write may make LevelDB create and delete files, which would now be those of another directory.
+    if (this.pinned.followsName && !this.guard.isInPlace()) throw this.signal.fail(this.removed());
     let isInPlace: boolean;
     try {
       await write();
@@ -302,7 +309,7 @@ function inKeyOrder(entries: StoredEntry[]): StoredEntry[] {
 /**
  * Opens or creates the LevelDB database in `directory`. Rejects with:
  * - STORAGE_UNUSABLE if the directory cannot be used;
- * - STORAGE_LOCKED if another process has it open;
+ * - STORAGE_LOCKED if this process or another one has it open;
  * - STORAGE_CORRUPT if stored data is missing or damaged;
  * - STORAGE_IDENTITY_MISMATCH if it has a different owner.
  */
@@ -310,8 +317,12 @@ export async function openLevelStorage(
   directory: string,
   options: LevelStorageOptions = {},
 ): Promise<LevelStorage> {
-  checkResourceOptions('openLevelStorage', options, { identity: rule.vital, aliases: rule.vital });
-  const pinned = await prepareDirectory(directory);
+  checkResourceOptions('openLevelStorage', options, {
+    identity: rule.vital,
+    aliases: rule.vital,
+    pin: rule.flag,
+  });
+  const pinned = await prepareDirectory(directory, options.pin === true);
   try {
     return await openPinned(pinned, options);
   } catch (error) {
@@ -323,9 +334,8 @@ export async function openLevelStorage(
 /** Closes the database if it rejects. Its errors name `pinned.path`. */
 async function openPinned(pinned: PinnedDirectory, options: LevelStorageOptions): Promise<LevelStorage> {
   const directory = pinned.path;
-  const LevelDatabase = await loadLevel();
-  if (directory !== pinned.name) refuseSecondOpenings(LevelDatabase);
   const { interrupted } = await readSteadily(directory, () => inspectDatabase(directory));
+  const LevelDatabase = await loadLevel();
   const database: Database = new LevelDatabase(directory, {
     keyEncoding: 'utf8',
     valueEncoding: 'view',
@@ -361,11 +371,11 @@ export async function loadLevel(): Promise<typeof Level> {
   }
 }
 
-async function prepareDirectory(directory: string): Promise<PinnedDirectory> {
+async function prepareDirectory(directory: string, staysPinned: boolean): Promise<PinnedDirectory> {
   try {
     await mkdir(directory, { recursive: true });
     await access(directory, constants.R_OK | constants.W_OK | constants.X_OK);
-    return new PinnedDirectory(directory);
+    return new PinnedDirectory(directory, staysPinned);
   } catch (error) {
     if (error instanceof ResourceError) throw error;
     throw new ResourceError(

@@ -3,8 +3,11 @@
  * directory is renamed to it, LevelDB would destroy the files that appear there, and leave its own incomplete.
  *
  * On Linux, the path `/proc/self/fd/N` leads to the directory that descriptor N has opened, whatever happens to its name.
- * So the storage uses that path. Other systems have no such path, and use the name. So does a worker thread, because its
- * end may close the descriptor while LevelDB still works, or leave it open for ever.
+ * We call such a descriptor a pin. A storage with the option `pin` gives LevelDB that path. The price is that LevelDB's lock,
+ * which compares paths within a process, no longer keeps out the host's own `new Level(name)`. So the name is the default.
+ *
+ * Other systems have no such path, and always use the name. So does a worker thread, because its end may close the
+ * descriptor while LevelDB still works, or leave it open for ever.
  */
 import { closeSync, constants, openSync } from 'node:fs';
 import { join } from 'node:path';
@@ -27,16 +30,25 @@ export class PinnedDirectory {
   readonly path: string;
   private descriptor: number | undefined;
 
-  /** Throws STORAGE_LOCKED if this process has opened the database already. */
-  constructor(name: string) {
+  /**
+   * Throws STORAGE_LOCKED if this process has opened the database already.
+   * @param staysPinned Makes `path` that of the pin, where that is possible.
+   */
+  constructor(name: string, staysPinned: boolean) {
     this.name = name;
     this.descriptor = canListDescriptors() ? pin(name) : undefined;
-    this.path = this.descriptor !== undefined && isMainThread ? pathOfDescriptor(this.descriptor) : name;
+    this.path =
+      this.descriptor !== undefined && staysPinned && isMainThread ? pathOfDescriptor(this.descriptor) : name;
   }
 
-  /** Call when LevelDB holds its lock. A worker thread has needed its pin only to keep other threads out until then. */
+  /** True if the files go to whatever directory has the name at that moment. */
+  get followsName(): boolean {
+    return this.path === this.name;
+  }
+
+  /** Call when LevelDB holds its lock. If the files follow the name, the pin has only kept other storages out until then. */
   noteLocked(): void {
-    if (!isMainThread) this.close();
+    if (this.followsName) this.close();
   }
 
   /** Replaces `path` by `name` in an error and its causes, and returns that error. */
@@ -61,19 +73,8 @@ export class PinnedDirectory {
   }
 }
 
-/** True if `path` leads to a pinned directory, and is not the path of a pin. */
-export function isNameOfPinnedDirectory(path: string): boolean {
-  try {
-    const pins = descriptorsOf(path).filter(isPin);
-    return pins.length > 0 && !pins.some(({ number }) => pathOfDescriptor(number) === path);
-  } catch {
-    // LevelDB has its own errors for a path that cannot be used.
-    return false;
-  }
-}
-
 /**
- * Within one process, LevelDB's lock only compares paths, and each pin has its own. A table in this module would miss worker
+ * Within one process, LevelDB's lock only compares paths, and a directory has many. A table in this module would miss worker
  * threads and other copies of the package, but they all share the descriptors. So this looks for another pin, and then for a
  * lock that LevelDB holds under any name. It pins first, so that of two threads at least one sees the other.
  */

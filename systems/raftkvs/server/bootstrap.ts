@@ -58,6 +58,8 @@ export interface ServerOptions extends ModuleOption {
    * refuses a directory or a leader that applies log entries by other rules than its own.
    */
   readonly replaceRules?: string | undefined;
+  /** Opens the data directory with the option `pin` of `openLevelStorage`, as `raftkvs-server` does. Default: false. */
+  readonly pinDirectory?: boolean;
 }
 
 /** Every client process holds a connection. */
@@ -87,6 +89,7 @@ export async function startServer(
     module: true,
     trustData: rule.vital,
     replaceRules: true,
+    pinDirectory: rule.flag,
     listen: { fields: { mailboxAddr: true, monitorAddr: true } },
     logger: rule.required('a logger of pino'),
   });
@@ -157,7 +160,7 @@ export async function startServer(
   });
   const open = (storage: IdentifiedStorage, hasData: boolean) =>
     listening('mailboxAddr', (listen) => openNode({ ...nodeOptions(storage, hasData), listen }));
-  const { node, storage } = await openServerNode(config, id, environment, open, options.noteFiles);
+  const { node, storage } = await openServerNode(config, id, environment, open, options);
   opened = node;
   try {
     requireStoredRules(rules, storage);

@@ -78,6 +78,12 @@ export interface ServerStorage {
   readonly loadingMilliseconds: number;
 }
 
+/** `ServerOptions` explains these. */
+interface DirectoryOptions {
+  readonly noteFiles?: NoteFiles;
+  readonly pinDirectory?: boolean;
+}
+
 export function dataDirectory(config: RaftkvsConfig, server: number): string {
   return join(config.dataDir, `server-${server}`);
 }
@@ -91,7 +97,7 @@ export async function openServerNode(
   server: number,
   environment: Environment,
   open: (storage: IdentifiedStorage, hasData: boolean) => Promise<SystemNode<number>>,
-  noteFiles: NoteFiles = realNoteFiles,
+  { noteFiles = realNoteFiles, pinDirectory }: DirectoryOptions = {},
 ): Promise<{ readonly node: SystemNode<number>; readonly storage: ServerStorage }> {
   const directory = config.persist ? dataDirectory(config, server) : undefined;
   const identity = `raftkvs server ${server} of ${config.numServers}`;
@@ -102,7 +108,11 @@ export async function openServerNode(
       directory === undefined
         ? newMemoryStorage()
         : await (environment.simulation?.openStorage(directory) ??
-            openLevelStorage(directory, { identity, aliases: marks.map((mark) => identity + mark) }));
+            openLevelStorage(directory, {
+              identity,
+              aliases: marks.map((mark) => identity + mark),
+              pin: pinDirectory,
+            }));
     node = await open(disk, await hasRecords(disk));
     const requireInPlace = (): void => disk.requireInPlace?.();
     const notes = checkedNoteFiles(noteFiles, requireInPlace);

@@ -99,15 +99,33 @@ export const resourcesMutants: readonly CodeMutant[] = [
     ],
   },
   {
-    name: 'second-opening-allowed',
-    promise: 'The package level refuses to open the directory of a running node.',
+    name: 'writes-into-swapped-directory',
+    promise: 'No write begins once another directory has taken the place of the database.',
     file: 'runtime/resources/durable/level-storage.ts',
-    edit: ['refuseSecondOpenings(LevelDatabase);', ';'],
+    edit: ['this.pinned.followsName && !this.guard.isInPlace()', 'false'],
+    caughtBy: [
+      ['runtime/resources/durable/pinned-directory.test.ts', 'is not harmed by a later write, with pin: %s'],
+    ],
+  },
+  {
+    name: 'pin-ignored',
+    promise: 'A pinned database keeps to the directory that it has opened.',
+    file: 'runtime/resources/durable/level-storage.ts',
+    edit: ['options.pin === true', 'false'],
     caughtBy: [
       [
         'runtime/resources/durable/pinned-directory.test.ts',
-        'is refused to the library itself under any name, and goes on',
+        'is not harmed by the work that a pinned database has begun',
       ],
+    ],
+  },
+  {
+    name: 'always-pinned',
+    promise: 'The package level refuses the directory of a running node.',
+    file: 'runtime/resources/durable/level-storage.ts',
+    edit: ['options.pin === true', 'true'],
+    caughtBy: [
+      ['runtime/resources/durable/pinned-directory.test.ts', 'can neither open nor destroy an open database'],
     ],
   },
   {

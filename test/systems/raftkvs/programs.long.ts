@@ -1,8 +1,17 @@
 import { once } from 'node:events';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readlinkSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { createServer } from 'node:net';
 import { getPriority, tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { connect } from '../../../systems/raftkvs/client/connect.ts';
 import { freePorts, LocalCluster } from '../../../systems/raftkvs/local-cluster.ts';
@@ -85,6 +94,29 @@ describe('raftkvs-server', () => {
       }
     },
   );
+
+  it.runIf(process.platform === 'linux')('keeps its data directory pinned', async () => {
+    const cluster = await LocalCluster.start({
+      numServers: 1,
+      numClients: 1,
+      serverProgram: programArguments('server'),
+    });
+    try {
+      await cluster.leader();
+      const descriptors = `/proc/${cluster.pid(1)}/fd`;
+      const openFiles = readdirSync(descriptors).flatMap((number) => {
+        try {
+          return basename(readlinkSync(join(descriptors, number)));
+        } catch {
+          // It was closed since the listing.
+          return [];
+        }
+      });
+      expect(openFiles).toContain('server-1');
+    } finally {
+      await cluster.stop();
+    }
+  });
 
   it('names the address that is in use', async () => {
     const [path, [mailbox]] = await writeConfig();

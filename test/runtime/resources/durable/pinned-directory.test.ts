@@ -14,7 +14,8 @@ import {
   symlinkSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, relative } from 'node:path';
+import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { inspect } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import { Level } from 'level';
@@ -27,6 +28,11 @@ const largeValue = new Uint8Array(5 * 2 ** 20);
 const smallValue = new Uint8Array(1);
 
 const storageModule = new URL('../../../../runtime/resources/durable/level-storage.ts', import.meta.url).href;
+
+/** In Node, `Level` is the class of classic-level, which its declaration does not say. */
+interface NativeLibrary {
+  destroy(location: string): Promise<void>;
+}
 
 let root = '';
 let directory = '';
@@ -51,24 +57,26 @@ async function keysIn(path: string): Promise<readonly string[]> {
   return storage.keys('').finally(() => storage.close());
 }
 
-async function openDuringTest(path: string): Promise<void> {
-  const storage = await openLevelStorage(path);
-  onTestFinished(() => storage.close().catch(() => undefined));
-}
-
-describe.runIf(process.platform === 'linux')('an open database', () => {
-  it('harms neither a directory that takes its place, nor its own', async () => {
-    const volume = join(root, 'volume');
-    const aside = join(root, 'aside');
-    const other = await openLevelStorage(volume);
-    await put(other, 'theirs', smallValue);
-    await other.close();
-    const files = filesIn(volume);
-
-    const storage = await openLevelStorage(directory);
-    await put(storage, 'ours', largeValue);
+/** Makes a closed database, and returns a function that renames it to `directory`, and the present one to `aside`. */
+async function prepareSwap(aside: string): Promise<{ swap: () => void; files: Record<string, string> }> {
+  const volume = join(root, 'volume');
+  const other = await openLevelStorage(volume);
+  await put(other, 'theirs', smallValue);
+  await other.close();
+  const swap = (): void => {
     renameSync(directory, aside);
     renameSync(volume, directory);
+  };
+  return { swap, files: filesIn(volume) };
+}
+
+describe.runIf(process.platform === 'linux')('a directory that takes the place of an open database', () => {
+  it.each([false, true])('is not harmed by a later write, with pin: %s', async (pin) => {
+    const aside = join(root, 'aside');
+    const { swap, files } = await prepareSwap(aside);
+    const storage = await openLevelStorage(directory, { pin });
+    await put(storage, 'ours', largeValue);
+    swap();
     await expect(put(storage, 'unconfirmed', smallValue)).rejects.toMatchObject({ code: 'STORAGE_REMOVED' });
     await expect(storage.close()).rejects.toMatchObject({ code: 'STORAGE_REMOVED' });
 
@@ -76,6 +84,55 @@ describe.runIf(process.platform === 'linux')('an open database', () => {
     expect(await keysIn(directory)).toEqual(['theirs']);
     expect(await keysIn(aside)).toContain('ours');
   });
+
+  it('is not harmed by the work that a pinned database has begun', async () => {
+    const aside = join(root, 'aside');
+    const { swap, files } = await prepareSwap(aside);
+    const storage = await openLevelStorage(directory, { pin: true });
+    await put(storage, 'ours', largeValue);
+    // Such a batch takes several turns of the event loop to reach LevelDB.
+    const writing = storage.write(
+      Array.from({ length: 10_000 }, (_, index) => ({ kind: 'put', key: `${index}`, value: smallValue })),
+    );
+    await setImmediate();
+    swap();
+    await expect(writing).rejects.toMatchObject({ code: 'STORAGE_REMOVED' });
+    await expect(storage.close()).rejects.toMatchObject({ code: 'STORAGE_REMOVED' });
+
+    expect(filesIn(directory)).toEqual(files);
+    expect(await keysIn(aside)).toContain('ours');
+  });
+});
+
+describe('the library itself', () => {
+  it('can neither open nor destroy an open database', async () => {
+    const storage = await openLevelStorage(directory);
+    await put(storage, 'before', smallValue);
+    await expect(new Level(directory).open()).rejects.toMatchObject({ cause: { code: 'LEVEL_LOCKED' } });
+    await expect((Level as unknown as NativeLibrary).destroy(directory)).rejects.toMatchObject({
+      code: 'LEVEL_LOCKED',
+    });
+    await put(storage, 'after', smallValue);
+    await storage.close();
+    expect(await keysIn(directory)).toEqual(['after', 'before']);
+  });
+
+  it('never opens a directory together with a storage that starts at the same time', async () => {
+    for (let round = 0; round < 30; round += 1) {
+      const library = new Level(directory);
+      const [ours, theirs] = await Promise.allSettled([openLevelStorage(directory), library.open()]);
+      if (ours.status === 'fulfilled') await ours.value.close();
+      await library.close();
+      expect([ours.status, theirs.status]).toContain('rejected');
+    }
+  });
+});
+
+describe.runIf(process.platform === 'linux').each([false, true])('an open database, with pin: %s', (pin) => {
+  async function openDuringTest(path: string): Promise<void> {
+    const storage = await openLevelStorage(path, { pin });
+    onTestFinished(() => storage.close().catch(() => undefined));
+  }
 
   it('cannot be opened again under another name', async () => {
     await openDuringTest(directory);
@@ -125,7 +182,7 @@ describe.runIf(process.platform === 'linux')('an open database', () => {
       const { parentPort, workerData } = require('node:worker_threads');
       import('tsx/esm/api')
         .then(({ tsImport }) => tsImport(workerData.pinModule, workerData.pinModule))
-        .then(({ PinnedDirectory }) => parentPort.postMessage(new PinnedDirectory(workerData.directory).path));
+        .then(({ PinnedDirectory }) => parentPort.postMessage(new PinnedDirectory(workerData.directory, true).path));
       parentPort.on('message', () => undefined);`;
     const pinModule = new URL('pinned-directory.ts', storageModule).href;
     const worker = new Worker(script, { eval: true, execArgv: [], workerData: { pinModule, directory } });
@@ -152,40 +209,12 @@ describe.runIf(process.platform === 'linux')('an open database', () => {
     await expect(openLevelStorage(directory)).rejects.toMatchObject({ code: 'STORAGE_LOCKED' });
   });
 
-  it('is refused to the library itself under any name, and goes on', async () => {
-    const storage = await openLevelStorage(directory);
+  it('confirms no write once the library itself has opened it under another name', async () => {
+    const storage = await openLevelStorage(directory, { pin });
     await put(storage, 'before', smallValue);
-    const link = join(root, 'link');
-    symlinkSync(directory, link);
-    for (const name of [directory, relative('.', directory), link])
-      await expect(new Level(name).open()).rejects.toMatchObject({
-        code: 'LEVEL_DATABASE_NOT_OPEN',
-        cause: { code: 'LEVEL_LOCKED' },
-      });
-    await put(storage, 'after', smallValue);
-    await storage.close();
-    expect(await keysIn(directory)).toEqual(['after', 'before']);
-  });
-
-  it('leaves other directories to the library, and its own once it is closed', async () => {
-    const storage = await openLevelStorage(directory);
-    await put(storage, 'ours', smallValue);
-    const unrelated = new Level(join(root, 'unrelated'));
-    expect(await unrelated.keys().all()).toEqual([]);
-    await unrelated.close();
-    await storage.close();
-    const closed = new Level(directory);
-    expect(await closed.keys().all()).toContain('data:ours');
-    await closed.close();
-  });
-
-  it('confirms no write once the library has opened it in another thread', async () => {
-    const storage = await openLevelStorage(directory);
-    await put(storage, 'before', smallValue);
-    const script = `
-      const other = new (require('level').Level)(require('node:worker_threads').workerData);
-      other.open().then(() => other.close());`;
-    await once(new Worker(script, { eval: true, execArgv: [], workerData: directory }), 'exit');
+    const other = new Level(`${directory}/.`);
+    await other.open();
+    await other.close();
     await expect(put(storage, 'after', smallValue)).rejects.toMatchObject({ code: 'STORAGE_REMOVED' });
     await expect(storage.close()).rejects.toMatchObject({ code: 'STORAGE_REMOVED' });
     expect(await keysIn(directory)).toEqual(['before']);
@@ -206,7 +235,7 @@ describe.runIf(process.platform === 'linux')('an open database', () => {
   });
 
   it("shows the user's path in an error and in its causes", async () => {
-    const storage = await openLevelStorage(directory);
+    const storage = await openLevelStorage(directory, { pin });
     await put(storage, 'first', largeValue);
     // LevelDB cannot create its next log where a directory is.
     mkdirSync(join(directory, '000004.log'));
