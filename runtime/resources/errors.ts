@@ -30,6 +30,8 @@ export type ResourceErrorCode =
   | 'REPLICAS_LEFT_BEHIND'
   /** A warning: a replica has another history of the variable. */
   | 'REPLICA_FOREIGN'
+  /** A warning: a copy was restored over the files of a data directory, which may still have later writes. */
+  | 'STORAGE_MIXED'
   /** A warning: a replica has opened a copy of its directory. */
   | 'REPLICA_COPIED'
   /** A warning: a step is so slow that other replicas keep changing the variable before it commits. */
@@ -64,7 +66,7 @@ export type ResourceErrorCode =
   | 'STORAGE_CORRUPT'
   /** The data directory belongs to another server or cluster. */
   | 'STORAGE_IDENTITY_MISMATCH'
-  /** Another process uses the data directory. */
+  /** Another process uses the data directory, or this one has opened it already. */
   | 'STORAGE_LOCKED'
   /** The data directory cannot be created, read or written. */
   | 'STORAGE_UNUSABLE'

@@ -7,7 +7,7 @@ import { Damage } from './leveldb/damage.ts';
 
 /** Advice for recovering from lost data. */
 const wayBack =
-  'restore the directory from a copy, or, if other processes hold the same data, move it away and start again without it';
+  'move the directory away, and restore it from a copy, or, if other processes hold the same data, start again without it';
 
 /** @param damage Names the file and the cause. */
 export function corruptDatabase(directory: string, damage: Error): ResourceError {

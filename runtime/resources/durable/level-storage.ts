@@ -1,5 +1,6 @@
 import { constants } from 'node:fs';
 import { access, mkdir } from 'node:fs/promises';
+import { isAbsolute } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import type { Level } from 'level';
 import { rule } from '../../option-faults.ts';
@@ -60,6 +61,8 @@ export class LevelStorage implements IdentifiedStorage {
   readonly identity: string | undefined;
   /** Describes a write that a crash interrupted before its sync, and that was discarded on opening. */
   readonly interrupted: string | undefined;
+  /** True if a copy was restored over the existing files. It may then have writes from after that copy. */
+  readonly isMixed: boolean;
   /** Node only. */
   readonly directory: string;
   private readonly database: Database;
@@ -93,6 +96,7 @@ export class LevelStorage implements IdentifiedStorage {
     this.origin = found.origin;
     this.interrupted = found.interrupted;
     this.location = found.location;
+    this.isMixed = found.location.isMixed;
     this.syncMark = new SyncMarkWriter(pinned.path);
     this.guard = new DirectoryGuard(pinned, () => void this.signal.fail(this.removed()));
     this.compactor = new Compactor(database, {
@@ -253,9 +257,12 @@ export class LevelStorage implements IdentifiedStorage {
   }
 
   private removed(): ResourceError {
+    const otherCause = isAbsolute(this.directory)
+      ? ''
+      : '; if the process has only changed its working directory, the data are intact, and need an absolute path';
     return new ResourceError(
       'STORAGE_REMOVED',
-      `the database in ${this.directory} was removed or replaced while it was in use; restore the directory from a copy, or start with an empty one`,
+      `the database in ${this.directory} was removed or replaced while it was in use; put it back, restore it from a copy, or start with an empty one${otherCause}`,
     );
   }
 

@@ -129,6 +129,18 @@ export const resourcesMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'mixed-restore-unnoticed',
+    promise: 'A node warns if a copy was restored over its existing files.',
+    file: 'runtime/resources/durable/leveldb/location.ts',
+    edit: ['this.isMixed = stamps.length > 1;', 'this.isMixed = false;'],
+    caughtBy: [
+      [
+        'runtime/resources/durable/level-copies.test.ts',
+        'warns if a restore has left the later files in place',
+      ],
+    ],
+  },
+  {
     name: 'level-retries-after-failure',
     promise: 'After a failed write, the storage confirms nothing more.',
     file: 'runtime/resources/durable/level-storage.ts',

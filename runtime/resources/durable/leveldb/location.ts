@@ -32,6 +32,8 @@ const renameIntervalMilliseconds = 100;
  * every restore must therefore create a file.
  */
 export class Location {
+  /** True if a copy was written over the files without deleting them, which leaves two stamps. */
+  readonly isMixed: boolean;
   private readonly directory: string;
   private readonly isReadOnly: boolean;
   private stamp: string;
@@ -47,6 +49,7 @@ export class Location {
     this.directory = directory;
     this.isReadOnly = isReadOnly;
     const stamps = readdirSync(directory).filter((name) => stampPattern.test(name));
+    this.isMixed = stamps.length > 1;
     this.stamp = stamps.length === 1 ? (stamps[0] as string) : newStampName();
     if (isReadOnly) {
       const status = stamps.length === 1 ? this.statusOf(this.stamp) : undefined;

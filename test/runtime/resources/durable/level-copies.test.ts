@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { Level } from 'level';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { nodeEnvironment, openNode } from '../../../../runtime/index.ts';
 import { openLevelStorage } from '../../../../runtime/resources/durable/level-storage.ts';
 
 let root = '';
@@ -115,6 +116,32 @@ describe.each([
     await run();
     restore();
     expect(await run()).not.toBe(before);
+  });
+});
+
+describe('a node', () => {
+  async function warningsOfStart(): Promise<readonly Error[]> {
+    const warnings: Error[] = [];
+    const environment = { ...nodeEnvironment(), warn: (warning: Error) => void warnings.push(warning) };
+    const node = await openNode({ self: 1, directory, environment });
+    await node.close();
+    return warnings;
+  }
+
+  beforeEach(async () => {
+    await run();
+    fs.cpSync(directory, backup, { recursive: true });
+    await run();
+  });
+
+  it('warns if a restore has left the later files in place', async () => {
+    overwrite();
+    expect(await warningsOfStart()).toMatchObject([{ code: 'STORAGE_MIXED' }]);
+  });
+
+  it('does not warn if the restore has deleted them', async () => {
+    synchronise();
+    expect(await warningsOfStart()).toEqual([]);
   });
 });
 

@@ -154,7 +154,7 @@ describe('a database', () => {
       code: 'STORAGE_CORRUPT',
       message:
         `the database in ${directory} is corrupt: ${log.slice(directory.length + 1)} is cut off at byte 100 of at least ${length}; ` +
-        'restore the directory from a copy, or, if other processes hold the same data, move it away and start again without it',
+        'move the directory away, and restore it from a copy, or, if other processes hold the same data, start again without it',
     });
   });
 });

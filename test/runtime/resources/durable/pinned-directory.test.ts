@@ -104,6 +104,20 @@ describe.runIf(process.platform === 'linux')('a directory that takes the place o
   });
 });
 
+it('a change of the working directory ends a storage with a relative path, and leaves its data intact', async () => {
+  const before = process.cwd();
+  onTestFinished(() => process.chdir(before));
+  process.chdir(root);
+  const storage = await openLevelStorage('data');
+  await put(storage, 'before', smallValue);
+  process.chdir(before);
+  await expect(put(storage, 'after', smallValue)).rejects.toThrow(
+    'the data are intact, and need an absolute path',
+  );
+  await expect(storage.close()).rejects.toMatchObject({ code: 'STORAGE_REMOVED' });
+  expect(await keysIn(directory)).toEqual(['before']);
+});
+
 describe('the library itself', () => {
   it('can neither open nor destroy an open database', async () => {
     const storage = await openLevelStorage(directory);
