@@ -87,6 +87,10 @@ it.each<[string, readonly Loop[]]>([
   ['its lock is free only during the commits of its own loop', [[either('S', 'T')], ['T'], [''], ['']]],
   ['a fair branch takes each turn', [['xS'], [either(fair('x', ''), 'x'), either('S', '')]]],
   ['it is fair, and has to wait for two locks', [['xyS'], [fair('', 'yT')], [fair('Sx', 'ST')]]],
+  [
+    'the rotation would go on to another branch after each wait',
+    [['xS'], ['yT'], ['zU'], [''], ['UyU', either('yyz', 'zU')]],
+  ],
 ])('a branch does not starve if %s', async (_, loops) => {
   expect(await starvedWaysOf(loops)).toEqual([]);
 });
