@@ -89,16 +89,23 @@ describe('the checker with @fair', () => {
     expect((await check(block, '<>served')).result).toBe('property');
   });
 
-  it.each([
+  describe.each([
     ['changes nothing', 'skip'],
     ['may change nothing', tla`with (b \in BOOLEAN) { served := b }`],
-  ])('demands no branch that %s', async (_, branch) => {
-    const block = tla`
+  ])('a branch that %s', (_, branch) => {
+    const block = (mark: string): string => tla`
       archetype A() variables turn = 0, served = FALSE; {
-        l: while (TRUE) { ${fair} either { turn := 1 - turn } or { ${branch} } }
+        l: while (TRUE) { ${mark} either { turn := 1 - turn } or { ${branch} } }
       }
       fair process (P = 1) == instance A();`;
-    expect((await check(block, '<>served')).result).toBe('property');
+
+    it('is not demanded', async () => {
+      expect((await check(block(fair), '<>served')).result).toBe('property');
+    });
+
+    it('gets no advice to make it fair, which would not help', async () => {
+      expect(await check(block(''), '<>served')).toMatchObject({ result: 'property', notes: [] });
+    });
   });
 
   it('demands no branch that only a hidden choice before the either enables', async () => {

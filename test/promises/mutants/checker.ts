@@ -246,14 +246,18 @@ export const checkerMutants: readonly CodeMutant[] = [
     promise: 'A branch could be taken only if it then changes the state.',
     file: 'checker/model/machine/alternatives.ts',
     edit: ['offers.filter(([one]) => !idle.has(one))', 'offers'],
-    caughtBy: [['checker/liveness/fair-choices.test.ts', 'demands no branch that %s']],
+    caughtBy: [
+      ['checker/liveness/fair-choices.test.ts', 'gets no advice to make it fair, which would not help'],
+    ],
   },
   {
     name: 'idle-branch-offered',
     promise: 'A branch could be taken only if it then changes the state.',
     file: 'checker/model/machine/alternatives.ts',
     edit: ['if (isIdle) fork.idle.add(alternative);\n        else if', 'if'],
-    caughtBy: [['checker/liveness/fair-choices.test.ts', 'demands no branch that %s']],
+    caughtBy: [
+      ['checker/liveness/fair-choices.test.ts', 'gets no advice to make it fair, which would not help'],
+    ],
   },
   {
     name: 'offered-by-any-run',
