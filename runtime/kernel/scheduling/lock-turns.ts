@@ -138,10 +138,21 @@ export class LockTurns {
     lockout.insists = false;
   }
 
+  /**
+   * A context rests between its precedences. But if it needs one for a whole section in each round of its loop, it reaches its
+   * branches only during that precedence or its rest. So a branch may follow such a one at once, and their rests add up.
+   */
   private takePrecedence(way: StarvingWay): void {
     const { clock } = this.scheduler.environment;
-    if (this.precedence === undefined || clock.nowMilliseconds() >= this.precedence.restsUntilMilliseconds)
-      this.precedence = new Precedence(way, clock);
+    const last = this.precedence;
+    const mayFollowAtOnce = last?.way.choices.length === 0 && way.choices.length > 0;
+    if (mayFollowAtOnce) last.end();
+    const owedRestMilliseconds = Math.max(
+      0,
+      (last?.restsUntilMilliseconds ?? -Infinity) - clock.nowMilliseconds(),
+    );
+    if (owedRestMilliseconds === 0 || mayFollowAtOnce)
+      this.precedence = new Precedence(way, clock, owedRestMilliseconds);
   }
 
   private ranksOfQueued(): ReadonlyMap<Runnable, number> {

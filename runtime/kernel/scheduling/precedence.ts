@@ -70,11 +70,14 @@ export class Precedence implements Waiter {
   private readonly reserved = new Map<Reservation, BlockingCommit>();
   private readonly clock: Clock;
   private readonly sinceMilliseconds: number;
+  private readonly owedRestMilliseconds: number;
   private readonly timer: Timer;
 
-  constructor(way: StarvingWay, clock: Clock) {
+  /** @param owedRestMilliseconds What is left of the rest after the context's previous precedence. */
+  constructor(way: StarvingWay, clock: Clock, owedRestMilliseconds: number) {
     this.way = way;
     this.clock = clock;
+    this.owedRestMilliseconds = owedRestMilliseconds;
     this.sinceMilliseconds = clock.nowMilliseconds();
     this.timer = setLongTimer(clock, firstLimitMilliseconds * 2 ** way.timeouts, () => this.runOut());
   }
@@ -139,7 +142,8 @@ export class Precedence implements Waiter {
     this.isOver = true;
     this.timer.cancel();
     const now = this.clock.nowMilliseconds();
-    this.restsUntilMilliseconds = now + restFactor * this.way.rivalCount * (now - this.sinceMilliseconds);
+    const ownRestMilliseconds = restFactor * this.way.rivalCount * (now - this.sinceMilliseconds);
+    this.restsUntilMilliseconds = now + this.owedRestMilliseconds + ownRestMilliseconds;
     this.wake();
     this.lift(() => true);
   }

@@ -549,6 +549,13 @@ export const kernelMutants: readonly CodeMutant[] = [
     caughtBy: [['runtime/kernel/locked-branches.test.ts', 'a branch does not starve if %s']],
   },
   {
+    name: 'branch-waits-for-rest-of-section',
+    promise: 'Slow commits do not starve a branch.',
+    file: 'runtime/kernel/scheduling/lock-turns.ts',
+    edit: ['last?.way.choices.length === 0 && way.choices.length > 0', 'false'],
+    caughtBy: [['runtime/kernel/locked-branches.test.ts', 'a branch does not starve if %s']],
+  },
+  {
     name: 'overdue-branch-always-awaited',
     promise: 'An overdue branch holds up the others during one commit in 16.',
     file: 'runtime/kernel/scheduling/lock-turns.ts',

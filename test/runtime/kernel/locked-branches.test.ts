@@ -9,7 +9,15 @@ import { slowResource } from './slow-resource.ts';
 import { makeWorld } from './world.ts';
 
 /** An `either`, or a write for each letter: to the variable x, y or z, or to a slow resource. `!` is a false guard. */
-type Statement = string | { readonly branches: readonly Statement[]; readonly isFair: boolean };
+type Statement = string | Choice;
+
+interface Choice {
+  readonly branches: readonly Statement[];
+  readonly isFair: boolean;
+  /** The variables that the step reads before it chooses. */
+  readonly reads?: string;
+}
+
 /** The bodies of the labels of an endless loop. */
 type Loop = readonly Statement[];
 
@@ -17,8 +25,8 @@ type Loop = readonly Statement[];
 const millisecondsOfCommits = { S: 20, T: 31, U: 43, L: 250 };
 const warmUpMilliseconds = 1000;
 
-const either = (...branches: Statement[]): Statement => ({ branches, isFair: false });
-const fair = (...branches: Statement[]): Statement => ({ branches, isFair: true });
+const either = (...branches: Statement[]): Choice => ({ branches, isFair: false });
+const fair = (...branches: Statement[]): Choice => ({ branches, isFair: true });
 
 /** A way is named by the numbers of its loop, its label and its branches, as in `1.0.2`. */
 function waysThrough(statement: Statement, name: string): readonly string[] {
@@ -46,8 +54,11 @@ async function countsOf(
     if (typeof statement !== 'string') {
       const site = ++lastSite;
       const bodies = statement.branches.map((branch, number) => bodyOf(branch, `${way}.${number}`, next));
-      return (iface, frame) =>
-        (bodies[iface.choose(site, bodies.length, statement.isFair)] as Body)(iface, frame);
+      return (iface, frame) => {
+        for (const name of statement.reads ?? '')
+          if (iface.read(resources.get(name) as Resource) === undefined) return BLOCKED;
+        return (bodies[iface.choose(site, bodies.length, statement.isFair)] as Body)(iface, frame);
+      };
     }
     return (iface) => {
       if (isOver()) return DONE;
@@ -74,7 +85,7 @@ async function starvedWaysOf(loops: readonly Loop[]): Promise<readonly string[]>
   const ways = loops.flatMap((loop, self) =>
     loop.flatMap((statement, label) => waysThrough(statement, `${self}.${label}`)),
   );
-  const counts = await countsOf(loops, 600_000, ({ size }) => size === ways.length);
+  const counts = await countsOf(loops, 3_000_000, ({ size }) => size === ways.length);
   return ways.filter((way) => !counts.has(way));
 }
 
@@ -89,7 +100,11 @@ it.each<[string, readonly Loop[]]>([
   ['it is fair, and has to wait for two locks', [['xyS'], [fair('', 'yT')], [fair('Sx', 'ST')]]],
   [
     'the rotation would go on to another branch after each wait',
-    [['xS'], ['yT'], ['zU'], [''], ['UyU', either('yyz', 'zU')]],
+    [['xS'], [either(either('', 'xS'), either('', 'Syx', 'x'), either('', 'S', '')), '']],
+  ],
+  [
+    'the label before it needs precedence each time',
+    [['xS'], ['yT'], ['zU'], ['TSU', either('', either('yS', 'z', ''))]],
   ],
 ])('a branch does not starve if %s', async (_, loops) => {
   expect(await starvedWaysOf(loops)).toEqual([]);
@@ -134,6 +149,21 @@ it.each(seeds)('each way through some random loops is taken, with the seed %i', 
   const loops = [...workers, ...some(1, 3, () => some(1, 2, () => statement(2)))];
   expect(await starvedWaysOf(loops), JSON.stringify(loops)).toEqual([]);
 });
+
+it.each(seeds)(
+  'branches get their turns behind steps that need precedence, with the seed %i',
+  async (seed) => {
+    const random = new Random(seed);
+    const some = (letters: string): string => [...letters].filter(() => random.below(2) === 0).join('');
+    const choice = either('', ...Array.from({ length: 1 + random.below(3) }, () => some('xyzS')));
+    const loop = [
+      ...Array.from({ length: random.below(3) }, () => some('xyzSTU')),
+      { ...choice, reads: some('xyz') },
+    ];
+    const loops = [['xS'], ['yT'], ['zU'], loop];
+    expect(await starvedWaysOf(loops), JSON.stringify(loops)).toEqual([]);
+  },
+);
 
 it.each(seeds)('branches get their turns beside independent workers, with the seed %i', async (seed) => {
   const random = new Random(seed);

@@ -8,6 +8,7 @@ import {
   withScheduler,
 } from '../../../runtime/index.ts';
 import type { MPCalArchetype, MPCalContext, Resource } from '../../../runtime/index.ts';
+import { Precedence } from '../../../runtime/kernel/scheduling/precedence.ts';
 import { archetypeOf, BLOCKED, DONE, Shared } from './archetypes.ts';
 import type { Body } from './archetypes.ts';
 import { slowResource } from './slow-resource.ts';
@@ -255,4 +256,13 @@ it('a context has precedence for at most a quarter of the time', async () => {
   scene.loop((iface, frame) => (iface.choose(0, 20) === 0 ? rest : look)(iface, frame));
   await scene.run(10_000);
   expect(times.length).toBeGreaterThan(7400);
+});
+
+it('a precedence that begins during a rest adds its own rest to that one', () => {
+  const { clock } = makeWorld().environment;
+  const way = { choices: [1], rivalCount: 1, timeouts: 0, lateLocks: new Map() };
+  const precedence = new Precedence(way, clock, 500);
+  clock.advance(10);
+  precedence.end();
+  expect(precedence.restsUntilMilliseconds - clock.nowMilliseconds()).toBe(500 + 30);
 });
