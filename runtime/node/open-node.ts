@@ -19,9 +19,9 @@ import { closedFault, isFields, rule } from '../option-faults.ts';
 import type { Rules } from '../option-faults.ts';
 import { incarnationOf } from '../resources/durable/identified-storage.ts';
 import { openLevelStorage } from '../resources/durable/level-storage.ts';
-import type { LevelStorage } from '../resources/durable/level-storage.ts';
+import { mixedFilesWarning } from '../resources/durable/mixed-files.ts';
 import { nestedStoreWarning } from '../resources/durable/nested-stores.ts';
-import { requireNumber, ResourceError } from '../resources/errors.ts';
+import { requireNumber } from '../resources/errors.ts';
 import { RedoLog } from '../resources/files/redo-log.ts';
 import { toTlaString, toValue } from '../tla/index.ts';
 import type { Plain } from '../tla/index.ts';
@@ -114,11 +114,16 @@ export async function openNode<Self extends Plain = string>(
   const scheduler = new Scheduler(environment, options.scheduler);
   if (options.strict === true) strictSchedulers.add(scheduler);
   if (self !== undefined) nameNode(scheduler, toTlaString(toValue(self)));
+  const warn = (warning: Error | undefined): void => {
+    if (warning !== undefined) environment.warn?.(warning);
+  };
   let { storage } = options;
   if (directory !== undefined) {
-    const disk = await (environment.simulation?.openStorage(directory) ?? openDisk(directory, environment));
+    warn(environment.simulation === undefined ? nestedStoreWarning(directory) : undefined);
+    const disk = await (environment.simulation?.openStorage(directory) ?? openLevelStorage(directory));
+    warn(mixedFilesWarning(disk));
     storage = await ownedStorage(disk, directory, ids);
-  }
+  } else if (storage !== undefined) warn(mixedFilesWarning(storage));
   const store = storage && new DurableStore(storage, scheduler);
   try {
     // A simulated process has written no real files.
@@ -146,21 +151,6 @@ export async function openNode<Self extends Plain = string>(
     await store?.close();
     throw error;
   }
-}
-
-/** Opens a real data directory, and warns if it may not hold the data that the user expects. */
-async function openDisk(directory: string, environment: Environment): Promise<LevelStorage> {
-  const warning = nestedStoreWarning(directory);
-  if (warning !== undefined) environment.warn?.(warning);
-  const disk = await openLevelStorage(directory);
-  if (disk.isMixed)
-    environment.warn?.(
-      new ResourceError(
-        'STORAGE_MIXED',
-        `openNode: a copy was restored over the existing files in ${directory}, so the node may still have writes from after that copy. To go back to the copy, stop the node, move the directory away, and restore it again.`,
-      ),
-    );
-  return disk;
 }
 
 /** Peers would drop every message for a node whose certificate does not fit its id, so we refuse to start. */

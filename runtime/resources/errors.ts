@@ -30,7 +30,7 @@ export type ResourceErrorCode =
   | 'REPLICAS_LEFT_BEHIND'
   /** A warning: a replica has another history of the variable. */
   | 'REPLICA_FOREIGN'
-  /** A warning: a copy was restored over the files of a data directory, which may still have later writes. */
+  /** A warning: a data directory has files from two copies of its database. */
   | 'STORAGE_MIXED'
   /** A warning: a replica has opened a copy of its directory. */
   | 'REPLICA_COPIED'

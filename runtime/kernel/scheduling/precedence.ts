@@ -58,7 +58,7 @@ export interface BlockingCommit {
 /** One period in which a way has precedence. It begins with the constructor. */
 export class Precedence implements Waiter {
   readonly way: StarvingWay;
-  /** The time before which its context gets no other. */
+  /** The end of the rest that its context owes for it. `LockTurns` says which precedence may begin before then. */
   restsUntilMilliseconds = Infinity;
   isOver = false;
   /** The locks and the slow accesses that have blocked the way in the latest evaluation. */

@@ -1,8 +1,8 @@
 import { statSync, watch } from 'node:fs';
 import type { FSWatcher, Stats } from 'node:fs';
 import { join } from 'node:path';
-import { lockFile } from './pinned-directory.ts';
-import type { PinnedDirectory } from './pinned-directory.ts';
+import { lockFile } from './held-directory.ts';
+import type { HeldDirectory } from './held-directory.ts';
 
 /**
  * The files that stay the same while a database is open. LevelDB holds the first open, so no new file gets its inode number.
@@ -26,7 +26,7 @@ export class DirectoryGuard {
   private watcher: FSWatcher | undefined = undefined;
 
   /** @param removed Called soon after the database disappears, if the system can watch files. */
-  constructor(directory: PinnedDirectory, removed: () => void) {
+  constructor(directory: HeldDirectory, removed: () => void) {
     this.files = lastingFiles.map((name) => ({
       path: join(directory.name, name),
       original: statusOf(join(directory.path, name), undefined),

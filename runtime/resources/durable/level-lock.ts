@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { reasonOf } from '../../kernel/errors.ts';
 import { hasCode, ResourceError } from '../errors.ts';
-import { lockFile } from './pinned-directory.ts';
+import { lockFile } from './held-directory.ts';
 import { databaseFailure } from './level-errors.ts';
 import { loadLevel } from './level-storage.ts';
 

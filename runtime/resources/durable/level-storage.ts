@@ -20,7 +20,7 @@ import type { Database } from './level-identity.ts';
 import { inspectDatabase } from './leveldb/inspection.ts';
 import type { Location } from './leveldb/location.ts';
 import { SyncMarkWriter } from './leveldb/sync-mark.ts';
-import { PinnedDirectory } from './pinned-directory.ts';
+import { HeldDirectory } from './held-directory.ts';
 
 const operationsPerTurn = 1_000;
 /** The library copies options that lack the encodings. */
@@ -61,12 +61,12 @@ export class LevelStorage implements IdentifiedStorage {
   readonly identity: string | undefined;
   /** Describes a write that a crash interrupted before its sync, and that was discarded on opening. */
   readonly interrupted: string | undefined;
-  /** True if a copy was restored over the existing files. It may then have writes from after that copy. */
+  /** True if a copy was written over existing files since the last opening. After a restore, later writes may have stayed. */
   readonly isMixed: boolean;
   /** Node only. */
   readonly directory: string;
   private readonly database: Database;
-  private readonly pinned: PinnedDirectory;
+  private readonly held: HeldDirectory;
   private readonly guard: DirectoryGuard;
   private readonly location: Location;
   private readonly syncMark: SyncMarkWriter;
@@ -82,23 +82,23 @@ export class LevelStorage implements IdentifiedStorage {
 
   constructor(
     database: Database,
-    pinned: PinnedDirectory,
+    held: HeldDirectory,
     found: Pick<LevelStorage, 'incarnation' | 'origin' | 'interrupted'> & {
       readonly location: Location;
       readonly identity?: string | undefined;
     },
   ) {
     this.database = database;
-    this.pinned = pinned;
-    this.directory = pinned.name;
+    this.held = held;
+    this.directory = held.name;
     this.incarnation = found.incarnation;
     this.identity = found.identity;
     this.origin = found.origin;
     this.interrupted = found.interrupted;
     this.location = found.location;
     this.isMixed = found.location.isMixed;
-    this.syncMark = new SyncMarkWriter(pinned.path);
-    this.guard = new DirectoryGuard(pinned, () => void this.signal.fail(this.removed()));
+    this.syncMark = new SyncMarkWriter(held.path);
+    this.guard = new DirectoryGuard(held, () => void this.signal.fail(this.removed()));
     this.compactor = new Compactor(database, {
       deleteKeys: (keys) => this.enqueue(() => this.deleteSynced(keys)),
       scansEnded: () => Promise.allSettled(this.scans),
@@ -203,10 +203,10 @@ export class LevelStorage implements IdentifiedStorage {
     try {
       if (isInPlace && this.signal.failure === undefined) this.location.renameStamp();
     } catch (error) {
-      throw this.pinned.withName(error);
+      throw this.held.withName(error);
     } finally {
       await this.database.close();
-      this.pinned.close();
+      this.held.close();
       this.syncMark.close();
     }
     if (!isInPlace) throw this.signal.fail(this.removed());
@@ -229,7 +229,7 @@ export class LevelStorage implements IdentifiedStorage {
     if (this.gets.size > 0) await Promise.allSettled(this.gets);
     if (this.signal.failure !== undefined) throw this.signal.failure;
     // A write may make LevelDB create and delete files, which would now be those of another directory.
-    if (this.pinned.followsName && !this.guard.isInPlace()) throw this.signal.fail(this.removed());
+    if (!this.held.isPinned && !this.guard.isInPlace()) throw this.signal.fail(this.removed());
     let isInPlace: boolean;
     try {
       await write();
@@ -243,7 +243,7 @@ export class LevelStorage implements IdentifiedStorage {
       throw this.signal.fail(
         new ResourceError(
           'STORAGE_WRITE_FAILED',
-          `a write to the database in ${this.directory} failed: ${reasonOf(this.pinned.withName(error))}`,
+          `a write to the database in ${this.directory} failed: ${reasonOf(this.held.withName(error))}`,
           { cause: error },
         ),
       );
@@ -253,7 +253,7 @@ export class LevelStorage implements IdentifiedStorage {
   }
 
   private failure(attempted: 'read' | 'compacted', error: unknown): ResourceError {
-    return databaseFailure(this.directory, attempted, this.pinned.withName(error));
+    return databaseFailure(this.directory, attempted, this.held.withName(error));
   }
 
   private removed(): ResourceError {
@@ -329,18 +329,18 @@ export async function openLevelStorage(
     aliases: rule.vital,
     pin: rule.flag,
   });
-  const pinned = await prepareDirectory(directory, options.pin === true);
+  const held = await prepareDirectory(directory, options.pin === true);
   try {
-    return await openPinned(pinned, options);
+    return await openHeld(held, options);
   } catch (error) {
-    pinned.close();
-    throw pinned.withName(error);
+    held.close();
+    throw held.withName(error);
   }
 }
 
-/** Closes the database if it rejects. Its errors name `pinned.path`. */
-async function openPinned(pinned: PinnedDirectory, options: LevelStorageOptions): Promise<LevelStorage> {
-  const directory = pinned.path;
+/** Closes the database if it rejects. Its errors name `held.path`. */
+async function openHeld(held: HeldDirectory, options: LevelStorageOptions): Promise<LevelStorage> {
+  const directory = held.path;
   const { interrupted } = await readSteadily(directory, () => inspectDatabase(directory));
   const LevelDatabase = await loadLevel();
   const database: Database = new LevelDatabase(directory, {
@@ -355,10 +355,10 @@ async function openPinned(pinned: PinnedDirectory, options: LevelStorageOptions)
   } catch (error) {
     throw databaseFailure(directory, 'opened', error);
   }
-  pinned.noteLocked();
+  held.noteLocked();
   try {
     const identity = await identify(database, directory, options.identity, options.aliases);
-    return new LevelStorage(database, pinned, { ...identity, interrupted });
+    return new LevelStorage(database, held, { ...identity, interrupted });
   } catch (error) {
     await database.close();
     throw databaseFailure(directory, 'opened', error);
@@ -378,11 +378,11 @@ export async function loadLevel(): Promise<typeof Level> {
   }
 }
 
-async function prepareDirectory(directory: string, staysPinned: boolean): Promise<PinnedDirectory> {
+async function prepareDirectory(directory: string, wantsPin: boolean): Promise<HeldDirectory> {
   try {
     await mkdir(directory, { recursive: true });
     await access(directory, constants.R_OK | constants.W_OK | constants.X_OK);
-    return new PinnedDirectory(directory, staysPinned);
+    return new HeldDirectory(directory, wantsPin);
   } catch (error) {
     if (error instanceof ResourceError) throw error;
     throw new ResourceError(

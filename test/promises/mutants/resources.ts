@@ -102,9 +102,9 @@ export const resourcesMutants: readonly CodeMutant[] = [
     name: 'writes-into-swapped-directory',
     promise: 'No write begins once another directory has taken the place of the database.',
     file: 'runtime/resources/durable/level-storage.ts',
-    edit: ['this.pinned.followsName && !this.guard.isInPlace()', 'false'],
+    edit: ['!this.held.isPinned && !this.guard.isInPlace()', 'false'],
     caughtBy: [
-      ['runtime/resources/durable/pinned-directory.test.ts', 'is not harmed by a later write, with pin: %s'],
+      ['runtime/resources/durable/held-directory.test.ts', 'is not harmed by a later write, with pin: %s'],
     ],
   },
   {
@@ -114,7 +114,7 @@ export const resourcesMutants: readonly CodeMutant[] = [
     edit: ['options.pin === true', 'false'],
     caughtBy: [
       [
-        'runtime/resources/durable/pinned-directory.test.ts',
+        'runtime/resources/durable/held-directory.test.ts',
         'is not harmed by the work that a pinned database has begun',
       ],
     ],
@@ -125,7 +125,7 @@ export const resourcesMutants: readonly CodeMutant[] = [
     file: 'runtime/resources/durable/level-storage.ts',
     edit: ['options.pin === true', 'true'],
     caughtBy: [
-      ['runtime/resources/durable/pinned-directory.test.ts', 'can neither open nor destroy an open database'],
+      ['runtime/resources/durable/held-directory.test.ts', 'can neither open nor destroy an open database'],
     ],
   },
   {

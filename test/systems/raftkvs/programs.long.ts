@@ -5,13 +5,14 @@ import {
   mkdirSync,
   mkdtempSync,
   readdirSync,
-  readlinkSync,
+  readFileSync,
   rmSync,
   writeFileSync,
 } from 'node:fs';
+import { createRequire } from 'node:module';
 import { createServer } from 'node:net';
 import { getPriority, tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { connect } from '../../../systems/raftkvs/client/connect.ts';
 import { freePorts, LocalCluster } from '../../../systems/raftkvs/local-cluster.ts';
@@ -95,24 +96,26 @@ describe('raftkvs-server', () => {
     },
   );
 
-  it.runIf(process.platform === 'linux')('keeps its data directory pinned', async () => {
+  it.runIf(process.platform === 'linux')('pins its data directory', async () => {
+    const note = join(directory, 'location');
+    const spy = join(directory, 'spy.cjs');
+    writeFileSync(
+      spy,
+      `const { prototype } = require(${JSON.stringify(createRequire(import.meta.url).resolve('level'))}).Level;
+       const { open } = prototype;
+       prototype.open = function (options) {
+         require('node:fs').writeFileSync(${JSON.stringify(note)}, this.location);
+         return open.call(this, options);
+       };`,
+    );
     const cluster = await LocalCluster.start({
       numServers: 1,
       numClients: 1,
-      serverProgram: programArguments('server'),
+      serverProgram: ['--require', spy, ...programArguments('server')],
     });
     try {
       await cluster.leader();
-      const descriptors = `/proc/${cluster.pid(1)}/fd`;
-      const openFiles = readdirSync(descriptors).flatMap((number) => {
-        try {
-          return basename(readlinkSync(join(descriptors, number)));
-        } catch {
-          // It was closed since the listing.
-          return [];
-        }
-      });
-      expect(openFiles).toContain('server-1');
+      expect(readFileSync(note, 'utf8')).toMatch(/^\/proc\/self\/fd\/\d+$/u);
     } finally {
       await cluster.stop();
     }

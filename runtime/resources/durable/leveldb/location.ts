@@ -32,7 +32,7 @@ const renameIntervalMilliseconds = 100;
  * every restore must therefore create a file.
  */
 export class Location {
-  /** True if a copy was written over the files without deleting them, which leaves two stamps. */
+  /** True if one copy of the database was written over another without deleting its files, which leaves two stamps. */
   readonly isMixed: boolean;
   private readonly directory: string;
   private readonly isReadOnly: boolean;

@@ -5,6 +5,7 @@ import { setTimeout } from 'node:timers/promises';
 import { Level } from 'level';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { nodeEnvironment, openNode } from '../../../../runtime/index.ts';
+import type { NodeOptions } from '../../../../runtime/index.ts';
 import { openLevelStorage } from '../../../../runtime/resources/durable/level-storage.ts';
 
 let root = '';
@@ -120,10 +121,10 @@ describe.each([
 });
 
 describe('a node', () => {
-  async function warningsOfStart(): Promise<readonly Error[]> {
+  async function warningsOfStart(options: NodeOptions<number> = { directory }): Promise<readonly Error[]> {
     const warnings: Error[] = [];
     const environment = { ...nodeEnvironment(), warn: (warning: Error) => void warnings.push(warning) };
-    const node = await openNode({ self: 1, directory, environment });
+    const node = await openNode({ self: 1, environment, ...options });
     await node.close();
     return warnings;
   }
@@ -137,6 +138,12 @@ describe('a node', () => {
   it('warns if a restore has left the later files in place', async () => {
     overwrite();
     expect(await warningsOfStart()).toMatchObject([{ code: 'STORAGE_MIXED' }]);
+  });
+
+  it('also warns of that if it is given an open storage', async () => {
+    overwrite();
+    const storage = await openLevelStorage(directory);
+    expect(await warningsOfStart({ storage })).toMatchObject([{ code: 'STORAGE_MIXED' }]);
   });
 
   it('does not warn if the restore has deleted them', async () => {

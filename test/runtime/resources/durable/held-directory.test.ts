@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import {
   closeSync,
   constants,
+  cpSync,
   mkdirSync,
   mkdtempSync,
   opendirSync,
@@ -155,6 +156,12 @@ describe.runIf(process.platform === 'linux').each([false, true])('an open databa
     await expect(openLevelStorage(link)).rejects.toMatchObject({ code: 'STORAGE_LOCKED' });
   });
 
+  it('cannot be opened again after a copy has released its lock', async () => {
+    await openDuringTest(directory);
+    cpSync(directory, join(root, 'copy'), { recursive: true });
+    await expect(openLevelStorage(`${directory}/.`)).rejects.toMatchObject({ code: 'STORAGE_LOCKED' });
+  });
+
   it('is opened by exactly one of two simultaneous calls', async () => {
     const results = await Promise.allSettled([openDuringTest(directory), openDuringTest(directory)]);
     expect(results.filter(({ status }) => status === 'rejected')).toMatchObject([
@@ -195,11 +202,11 @@ describe.runIf(process.platform === 'linux').each([false, true])('an open databa
     const script = `
       const { parentPort, workerData } = require('node:worker_threads');
       import('tsx/esm/api')
-        .then(({ tsImport }) => tsImport(workerData.pinModule, workerData.pinModule))
-        .then(({ PinnedDirectory }) => parentPort.postMessage(new PinnedDirectory(workerData.directory, true).path));
+        .then(({ tsImport }) => tsImport(workerData.heldModule, workerData.heldModule))
+        .then(({ HeldDirectory }) => parentPort.postMessage(new HeldDirectory(workerData.directory, true).path));
       parentPort.on('message', () => undefined);`;
-    const pinModule = new URL('pinned-directory.ts', storageModule).href;
-    const worker = new Worker(script, { eval: true, execArgv: [], workerData: { pinModule, directory } });
+    const heldModule = new URL('held-directory.ts', storageModule).href;
+    const worker = new Worker(script, { eval: true, execArgv: [], workerData: { heldModule, directory } });
     onTestFinished(async () => void (await worker.terminate()));
     expect(await once(worker, 'message')).toEqual([directory]);
     await expect(openLevelStorage(directory)).rejects.toMatchObject({ code: 'STORAGE_LOCKED' });
