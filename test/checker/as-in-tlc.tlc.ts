@@ -34,17 +34,28 @@ const seeds = Array.from(
   (_, index) => Number(process.env['SEED'] ?? 0) + index,
 );
 
+/** TLC has had no operator `Trace` since December 2026. */
+const hasTrace =
+  askTlc({
+    'Root.tla': '---- MODULE Root ----\nEXTENDS TLCExt\nUnused == Trace\n====',
+    'Root.cfg': '',
+  }).result === 'ok';
+
+function canConfirm(name: string): boolean {
+  if (!isRecent) return name.includes('override');
+  return hasTrace || !name.startsWith('Trace ');
+}
+
 // The recorded results are those of TLC from 2026. Version 1.7.4 lacks TLCExt and some statements, and it differs from
 // later versions on the random models.
 describe('TLC', () => {
-  it.each(
-    isRecent
-      ? Object.entries(tlcCases)
-      : Object.entries(tlcCases).filter(([name]) => name.includes('override')),
-  )('confirms that %s', (_, { files, ...expected }) => {
-    const { output, ...outcome } = askTlc(files);
-    expect(outcome, output).toEqual(expected);
-  });
+  it.each(Object.entries(tlcCases).filter(([name]) => canConfirm(name)))(
+    'confirms that %s',
+    (_, { files, ...expected }) => {
+      const { output, ...outcome } = askTlc(files);
+      expect(outcome, output).toEqual(expected);
+    },
+  );
 
   const generators = [
     ['instances, overrides and fairness', (seed: number): ModelFiles => randomModel(drawFrom(seed))],

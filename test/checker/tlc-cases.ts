@@ -237,7 +237,7 @@ Next == UNCHANGED s`,
   ),
   'one power set is a subset of another': counter(tla`Inv == SUBSET (n..40) \subseteq SUBSET (0..40)`),
 
-  'a function is evaluated only where it is applied': counter(tla`f[i \in 0..3] == 12 \div (i - n)
+  'a function is evaluated only where it is applied': counter(tla`f[i \in 0..3] == 12 \div ((i - n) % 4)
 G(k) == [i, j \in 0..3 |-> 12 \div (i - k + j)]
 h[i \in 0..3] == 12 \div i
 Inv == f[(n + 1) % 4] # 0 /\ G(n)[3, 1] > 0 /\ h[1 + (n % 3)] > 0 /\ [i \in 0..1 |-> 1 \div i][1] = 1`),
