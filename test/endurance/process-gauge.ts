@@ -6,7 +6,7 @@ import { getHeapSpaceStatistics } from 'node:v8';
 import { collectGarbage } from '../retained-memory.ts';
 
 export interface ProcessReading {
-  /** The bytes of the objects and buffers that survive a full collection, without machine code. */
+  /** The bytes of the objects and buffers that survive a full collection, without compiled code. */
   readonly heap: number;
   /** Open files, sockets and pipes. Each thread has some too. */
   readonly handles: number;
@@ -18,6 +18,9 @@ export interface ProcessReading {
 interface Timer {
   readonly _destroyed: boolean;
 }
+
+/** These grow for as long as V8 goes on compiling. The trusted ones hold bytecode and the tables that go with machine code. */
+const spacesOfCode = /code_|trusted_/u;
 
 export class ProcessGauge {
   /** `process.getActiveResourcesInfo` would miss the timers that do not keep the process alive. */
@@ -40,7 +43,7 @@ export class ProcessGauge {
     await setImmediate();
     collectGarbage();
     const objects = getHeapSpaceStatistics()
-      .filter((space) => !space.space_name.startsWith('code_'))
+      .filter((space) => !spacesOfCode.test(space.space_name))
       .reduce((sum, space) => sum + space.space_used_size, 0);
     return { heap: objects + process.memoryUsage().external, handles: readdirSync('/dev/fd').length, timers };
   }
