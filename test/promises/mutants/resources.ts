@@ -607,7 +607,7 @@ export const resourcesMutants: readonly CodeMutant[] = [
     caughtBy: [
       [
         'runtime/resources/durable/level-storage.test.ts',
-        'does not confirm a write to a directory that was removed',
+        'does not confirm a write during which the directory is removed',
       ],
     ],
   },

@@ -74,6 +74,16 @@ describe('a LevelDB database', () => {
     await storage.close().catch(() => undefined);
   });
 
+  it('does not confirm a write during which the directory is removed', async () => {
+    const storage = await openLevelStorage(directory);
+    const write = storage.write([{ kind: 'put', key: 'a', value: bytes }]);
+    // The write begins in a microtask, and LevelDB's answer needs a turn of the event loop.
+    await new Promise((resolve) => queueMicrotask(() => process.nextTick(resolve)));
+    rmSync(directory, { recursive: true });
+    await expect(write).rejects.toMatchObject({ code: 'STORAGE_REMOVED' });
+    await storage.close().catch(() => undefined);
+  });
+
   it('names the directory when it is already in use', async () => {
     const storage = await openLevelStorage(directory);
     await expect(openLevelStorage(directory)).rejects.toMatchObject({
