@@ -41,19 +41,24 @@ const hasTrace =
     'Root.cfg': '',
   }).result === 'ok';
 
-function canConfirm(name: string): boolean {
-  if (!isRecent) return name.includes('override');
-  return hasTrace || !name.startsWith('Trace ');
-}
+const cases = Object.entries(tlcCases).filter(([name]) => isRecent || name.includes('override'));
+const lacksOperatorFor = (name: string): boolean => !hasTrace && name.startsWith('Trace ');
 
 // The recorded results are those of TLC from 2026. Version 1.7.4 lacks TLCExt and some statements, and it differs from
 // later versions on the random models.
 describe('TLC', () => {
-  it.each(Object.entries(tlcCases).filter(([name]) => canConfirm(name)))(
+  it.each(cases.filter(([name]) => !lacksOperatorFor(name)))(
     'confirms that %s',
     (_, { files, ...expected }) => {
       const { output, ...outcome } = askTlc(files);
       expect(outcome, output).toEqual(expected);
+    },
+  );
+
+  it.each(cases.filter(([name]) => lacksOperatorFor(name)))(
+    'lacks the operator to confirm that %s',
+    (_, { files }) => {
+      expect(askTlc(files).output).toContain("Unknown operator: `Trace'");
     },
   );
 
