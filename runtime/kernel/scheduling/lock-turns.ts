@@ -79,6 +79,8 @@ export class LockTurns {
   private readonly isQueued: () => boolean;
   /** For each label, by the choices that lead to the lock. */
   private readonly lockouts: Map<string, Lockout>[] = [];
+  /** For each label and number of choices at which a way has been refused precedence, the end of the rest at that time. */
+  private readonly awaitedRests = new Map<string, number>();
   /** Drawn after each slow commit, so that a way which stays overdue cannot keep its context in front. */
   private ticketOfLastTurn = 0;
   /** The contexts that the locks of the current commit have blocked. */
@@ -134,25 +136,30 @@ export class LockTurns {
     lockout.lastCommit = owner.evaluation;
     lockout.commits += 1;
     owner.turns.addRival(this, lockout);
-    if (lockout.insists && isStarving(lockout)) this.takePrecedence(lockout);
+    if (lockout.insists && isStarving(lockout)) this.takePrecedence(label, lockout);
     lockout.insists = false;
   }
 
   /**
-   * A context rests between its precedences. But if it needs one for a whole section in each round of its loop, it reaches its
-   * branches only during that precedence or its rest. So a branch may follow such a one at once, and their rests add up.
+   * A context rests between its precedences. But if it needs one in each round of its loop, it reaches the later labels and the
+   * deeper choices only during that precedence or its rest. So each such place waits only for the rest that was owed when it
+   * first asked. The rests add up, which keeps the context's share of the time.
    */
-  private takePrecedence(way: StarvingWay): void {
+  private takePrecedence(label: number, way: StarvingWay): void {
     const { clock } = this.scheduler.environment;
+    const now = clock.nowMilliseconds();
     const last = this.precedence;
-    const mayFollowAtOnce = last?.way.choices.length === 0 && way.choices.length > 0;
-    if (mayFollowAtOnce) last.end();
-    const owedRestMilliseconds = Math.max(
-      0,
-      (last?.restsUntilMilliseconds ?? -Infinity) - clock.nowMilliseconds(),
-    );
-    if (owedRestMilliseconds === 0 || mayFollowAtOnce)
-      this.precedence = new Precedence(way, clock, owedRestMilliseconds);
+    if (last?.isOver === false && way.choices.length <= last.way.choices.length) return;
+    const place = `${label} ${way.choices.length}`;
+    const awaitedRest = this.awaitedRests.get(place) ?? last?.restsUntilMilliseconds ?? now;
+    if (now < awaitedRest) {
+      this.awaitedRests.set(place, awaitedRest);
+      return;
+    }
+    this.awaitedRests.delete(place);
+    last?.end();
+    const owedRestMilliseconds = Math.max(0, (last?.restsUntilMilliseconds ?? now) - now);
+    this.precedence = new Precedence(way, clock, owedRestMilliseconds);
   }
 
   private ranksOfQueued(): ReadonlyMap<Runnable, number> {

@@ -58,8 +58,8 @@ export interface BlockingCommit {
 /** One period in which a way has precedence. It begins with the constructor. */
 export class Precedence implements Waiter {
   readonly way: StarvingWay;
-  /** The end of the rest that its context owes for it. `LockTurns` says which precedence may begin before then. */
-  restsUntilMilliseconds = Infinity;
+  /** The end of the rest that its context owes for the earlier precedences, and for this one once it is over. */
+  restsUntilMilliseconds: number;
   isOver = false;
   /** The locks and the slow accesses that have blocked the way in the latest evaluation. */
   private obstacles: Delay[] = [];
@@ -70,15 +70,14 @@ export class Precedence implements Waiter {
   private readonly reserved = new Map<Reservation, BlockingCommit>();
   private readonly clock: Clock;
   private readonly sinceMilliseconds: number;
-  private readonly owedRestMilliseconds: number;
   private readonly timer: Timer;
 
   /** @param owedRestMilliseconds What is left of the rest after the context's previous precedence. */
   constructor(way: StarvingWay, clock: Clock, owedRestMilliseconds: number) {
     this.way = way;
     this.clock = clock;
-    this.owedRestMilliseconds = owedRestMilliseconds;
     this.sinceMilliseconds = clock.nowMilliseconds();
+    this.restsUntilMilliseconds = this.sinceMilliseconds + owedRestMilliseconds;
     this.timer = setLongTimer(clock, firstLimitMilliseconds * 2 ** way.timeouts, () => this.runOut());
   }
 
@@ -141,9 +140,9 @@ export class Precedence implements Waiter {
     if (this.isOver) return;
     this.isOver = true;
     this.timer.cancel();
-    const now = this.clock.nowMilliseconds();
-    const ownRestMilliseconds = restFactor * this.way.rivalCount * (now - this.sinceMilliseconds);
-    this.restsUntilMilliseconds = now + this.owedRestMilliseconds + ownRestMilliseconds;
+    const lastedMilliseconds = this.clock.nowMilliseconds() - this.sinceMilliseconds;
+    const ownRestMilliseconds = restFactor * this.way.rivalCount * lastedMilliseconds;
+    this.restsUntilMilliseconds += lastedMilliseconds + ownRestMilliseconds;
     this.wake();
     this.lift(() => true);
   }

@@ -549,11 +549,20 @@ export const kernelMutants: readonly CodeMutant[] = [
     caughtBy: [['runtime/kernel/locked-branches.test.ts', 'a branch does not starve if %s']],
   },
   {
-    name: 'branch-waits-for-rest-of-section',
+    name: 'branch-waits-for-each-new-rest',
     promise: 'Slow commits do not starve a branch.',
     file: 'runtime/kernel/scheduling/lock-turns.ts',
-    edit: ['last?.way.choices.length === 0 && way.choices.length > 0', 'false'],
+    edit: ['this.awaitedRests.set(place, awaitedRest);', ''],
     caughtBy: [['runtime/kernel/locked-branches.test.ts', 'a branch does not starve if %s']],
+  },
+  {
+    name: 'branch-skips-all-later-rests',
+    promise: 'A process has precedence for at most a quarter of the time.',
+    file: 'runtime/kernel/scheduling/lock-turns.ts',
+    edit: ['this.awaitedRests.delete(place);', ''],
+    caughtBy: [
+      ['runtime/kernel/precedence.test.ts', 'a context has precedence for at most a quarter of the time'],
+    ],
   },
   {
     name: 'overdue-branch-always-awaited',

@@ -8,7 +8,10 @@ import type { Body } from './archetypes.ts';
 import { slowResource } from './slow-resource.ts';
 import { makeWorld } from './world.ts';
 
-/** An `either`, or a write for each letter: to the variable x, y or z, or to a slow resource. `!` is a false guard. */
+/**
+ * An `either`, or a write for each letter: to the variable x, y or z, or to a slow resource. `!` is a false guard, and `^` alone
+ * repeats the label.
+ */
 type Statement = string | Choice;
 
 interface Choice {
@@ -50,10 +53,12 @@ async function countsOf(
   const isOver = (): boolean => clock.nowMilliseconds() > milliseconds || isEnough(counts);
   let lastSite = 0;
 
-  const bodyOf = (statement: Statement, way: string, next: number): Body => {
+  const bodyOf = (statement: Statement, way: string, own: number, next: number): Body => {
     if (typeof statement !== 'string') {
       const site = ++lastSite;
-      const bodies = statement.branches.map((branch, number) => bodyOf(branch, `${way}.${number}`, next));
+      const bodies = statement.branches.map((branch, number) =>
+        bodyOf(branch, `${way}.${number}`, own, next),
+      );
       return (iface, frame) => {
         for (const name of statement.reads ?? '')
           if (iface.read(resources.get(name) as Resource) === undefined) return BLOCKED;
@@ -63,17 +68,17 @@ async function countsOf(
     return (iface) => {
       if (isOver()) return DONE;
       clock.advance(1);
-      for (const name of statement)
+      for (const name of statement.replace('^', ''))
         if (name === '!' || !iface.write(resources.get(name) as Resource, clock.nowMilliseconds()))
           return BLOCKED;
       if (clock.nowMilliseconds() > warmUpMilliseconds) counts.set(way, (counts.get(way) ?? 0) + 1);
-      return next;
+      return statement === '^' ? own : next;
     };
   };
   for (const [self, loop] of loops.entries()) {
     const labels = loop.map(
       (statement, label) =>
-        [`l${label}`, bodyOf(statement, `${self}.${label}`, (label + 1) % loop.length)] as const,
+        [`l${label}`, bodyOf(statement, `${self}.${label}`, label, (label + 1) % loop.length)] as const,
     );
     void newMPCalContext(self, archetypeOf('A', Object.fromEntries(labels)), withScheduler(scheduler)).run();
   }
@@ -105,6 +110,14 @@ it.each<[string, readonly Loop[]]>([
   [
     'the label before it needs precedence each time',
     [['xS'], ['yT'], ['zU'], ['TSU', either('', either('yS', 'z', ''))]],
+  ],
+  [
+    'the label before it polls until a branch has had precedence',
+    [['xS'], ['yT'], ['zU'], [either('^', 'xyz'), either('', 'x')]],
+  ],
+  [
+    'it is a branch of a fair choice behind a locked read',
+    [['xS'], [either('', { ...fair('', '', ''), reads: 'x' }, either('', ''))], ['xT']],
   ],
 ])('a branch does not starve if %s', async (_, loops) => {
   expect(await starvedWaysOf(loops)).toEqual([]);
@@ -155,9 +168,10 @@ it.each(seeds)(
   async (seed) => {
     const random = new Random(seed);
     const some = (letters: string): string => [...letters].filter(() => random.below(2) === 0).join('');
+    const polling = (): Choice => either('^', some('xyzSTU'));
     const choice = either('', ...Array.from({ length: 1 + random.below(3) }, () => some('xyzS')));
     const loop = [
-      ...Array.from({ length: random.below(3) }, () => some('xyzSTU')),
+      ...Array.from({ length: random.below(3) }, () => (seed % 2 === 0 ? some('xyzSTU') : polling())),
       { ...choice, reads: some('xyz') },
     ];
     const loops = [['xS'], ['yT'], ['zU'], loop];
