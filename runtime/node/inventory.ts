@@ -156,6 +156,12 @@ function ownerOf(self: Value | undefined): string {
     : ownerPrefix + toTlaString(self);
 }
 
+/** The options of `openNode` that decide whether it may use a directory. */
+export interface OwnerIds {
+  readonly self: Value | undefined;
+  readonly formerSelf: Value | undefined;
+}
+
 /**
  * Checks that a directory belongs to this node. If it belongs to another, closes it and rejects with
  * STORAGE_IDENTITY_MISMATCH.
@@ -167,7 +173,7 @@ function ownerOf(self: Value | undefined): string {
 export async function ownedStorage(
   storage: IdentifiedStorage,
   directory: string,
-  { self, formerSelf }: { readonly self: Value | undefined; readonly formerSelf: Value | undefined },
+  { self, formerSelf }: OwnerIds,
 ): Promise<IdentifiedStorage> {
   const owner = ownerOf(self);
   try {

@@ -17,6 +17,7 @@ import { newTlsTransport, startHub } from '../net/index.ts';
 import type { HubOptions, TlsOptions, Transport } from '../net/index.ts';
 import { closedFault, isFields, rule } from '../option-faults.ts';
 import type { Rules } from '../option-faults.ts';
+import { directoryOf } from '../resources/durable/directory-size.ts';
 import { incarnationOf } from '../resources/durable/identified-storage.ts';
 import { openLevelStorage } from '../resources/durable/level-storage.ts';
 import { mixedFilesWarning } from '../resources/durable/mixed-files.ts';
@@ -27,6 +28,7 @@ import { toTlaString, toValue } from '../tla/index.ts';
 import type { Plain } from '../tla/index.ts';
 import { CloseLimit } from './close-limit.ts';
 import { ownedStorage } from './inventory.ts';
+import type { OwnerIds } from './inventory.ts';
 import { SystemNode } from './node.ts';
 import { addressBookOf } from './peers.ts';
 import type { Peers } from './peers.ts';
@@ -48,6 +50,8 @@ export interface NodeOptions<Self> {
   readonly peers?: Peers | undefined;
   /** The folder for durable state. It is created if it is missing. Default: the node stores nothing. */
   readonly directory?: string | undefined;
+  /** Opens `directory` with the option `pin` of `openLevelStorage`. Default: false. */
+  readonly pinDirectory?: boolean | undefined;
   /** Refuses to start an archetype whose constants or resources are not what the check assumed. Default: a warning. */
   readonly strict?: boolean | undefined;
   /** The id that the node had when it last used `directory`. Default: the directory of another id is refused. */
@@ -77,6 +81,7 @@ const optionRules: Rules<NodeOptions<Plain>> = {
   self: true, listen: true, advertise: true, tls: true, peers: true, formerSelf: true,
   closeTimeoutMilliseconds: true, environment: true, transport: true, strict: true, hub: true, scheduler: true,
   directory: rule.text('the path of a folder'),
+  pinDirectory: rule.flag,
   storage: rule.object('an open storage (await it, or give a path as directory)'),
 };
 
@@ -101,7 +106,7 @@ export async function openNode<Self extends Plain = string>(
 ): Promise<SystemNode<Self>> {
   const fault = faultOf(options);
   if (fault !== undefined) throw new ContextConfigError(`openNode: ${fault}`);
-  const { self, listen, advertise, directory, environment = nodeEnvironment() } = options;
+  const { self, listen, advertise, environment = nodeEnvironment() } = options;
   const { formerSelf, closeTimeoutMilliseconds = 10_000 } = options;
   requireNumber('closeTimeoutMilliseconds', closeTimeoutMilliseconds, 1, false);
   const limit = new CloseLimit(environment.clock, closeTimeoutMilliseconds);
@@ -114,21 +119,14 @@ export async function openNode<Self extends Plain = string>(
   const scheduler = new Scheduler(environment, options.scheduler);
   if (options.strict === true) strictSchedulers.add(scheduler);
   if (self !== undefined) nameNode(scheduler, toTlaString(toValue(self)));
-  const warn = (warning: Error | undefined): void => {
-    if (warning !== undefined) environment.warn?.(warning);
-  };
-  let { storage } = options;
-  if (directory !== undefined) {
-    warn(environment.simulation === undefined ? nestedStoreWarning(directory) : undefined);
-    const disk = await (environment.simulation?.openStorage(directory) ?? openLevelStorage(directory));
-    warn(mixedFilesWarning(disk));
-    storage = await ownedStorage(disk, directory, ids);
-  } else if (storage !== undefined) warn(mixedFilesWarning(storage));
+  const storage = await openStorage(options, ids, environment);
   const store = storage && new DurableStore(storage, scheduler);
   try {
     // A simulated process has written no real files.
     if (store !== undefined && environment.simulation === undefined)
-      await RedoLog.of(store).redoAtStart(directory, (problem) => environment.warn?.(problem));
+      await RedoLog.of(store).redoAtStart(directoryOf(store.storage), (problem) =>
+        environment.warn?.(problem),
+      );
     const hub = await startHub({
       ...options.hub,
       environment: options.hub?.environment ?? environment,
@@ -149,6 +147,35 @@ export async function openNode<Self extends Plain = string>(
     });
   } catch (error) {
     await store?.close();
+    throw error;
+  }
+}
+
+/** The node's storage, if it has one. After a rejection, that is closed. */
+async function openStorage(
+  { directory, pinDirectory, storage: given }: NodeOptions<Plain>,
+  ids: OwnerIds,
+  environment: Environment,
+): Promise<Storage | undefined> {
+  if (directory === undefined) {
+    if (given !== undefined) await warnOfMixedFiles(given, environment);
+    return given;
+  }
+  const nestedWarning = environment.simulation === undefined ? nestedStoreWarning(directory) : undefined;
+  if (nestedWarning !== undefined) environment.warn?.(nestedWarning);
+  const disk = await (environment.simulation?.openStorage(directory) ??
+    openLevelStorage(directory, { pin: pinDirectory }));
+  await warnOfMixedFiles(disk, environment);
+  return ownedStorage(disk, directory, ids);
+}
+
+/** A host may refuse such a directory by throwing from `warn`. It must then be able to restore and open it. */
+async function warnOfMixedFiles(storage: Storage, environment: Environment): Promise<void> {
+  const warning = mixedFilesWarning(storage);
+  try {
+    if (warning !== undefined) environment.warn?.(warning);
+  } catch (error) {
+    await storage.close();
     throw error;
   }
 }
@@ -177,6 +204,8 @@ function faultOf(options: NodeOptions<Plain>): string | undefined {
   if (unknown !== undefined) return unknown;
   if (typeof (options.strict ?? false) !== 'boolean') return 'strict must be true or false';
   if (directory !== undefined && storage !== undefined) return 'give either directory or storage, not both';
+  if (options.pinDirectory === true && storage !== undefined)
+    return 'pinDirectory needs directory. To pin a storage, give openLevelStorage the option pin.';
   if (tls !== undefined && transport !== undefined) return 'give either tls or transport, not both';
   if (self !== undefined) return undefined;
   if (listen === undefined) return 'the node needs an id. Give self, or listen to use the address as the id.';

@@ -44,7 +44,7 @@ export class DirectoryGuard {
     }
   }
 
-  /** Takes a few microseconds, so it is cheap enough to call after each write. */
+  /** Takes a few microseconds, so it is cheap enough to call for each write and each batch of reads. */
   isInPlace(): boolean {
     return this.files.every(({ path, original }) => {
       const found = statusOf(path, original);

@@ -2,14 +2,13 @@ import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import type { Storage } from '../../kernel/environment.ts';
-import type { LevelStorage } from './level-storage.ts';
 
 /** A database has a file for each megabyte. Asynchronous calls for all of them would queue in front of its writes. */
 const filesPerTurn = 200;
 
 /** Undefined for a storage that has no directory. */
 export function directoryOf(storage: Storage): string | undefined {
-  return (storage as Partial<LevelStorage>).directory;
+  return 'directory' in storage && typeof storage.directory === 'string' ? storage.directory : undefined;
 }
 
 /** The total size of the files in a directory, which may change meanwhile. */

@@ -164,6 +164,7 @@ export class LevelStorage implements IdentifiedStorage {
   }
 
   private readSoon(): Gets {
+    this.requireOwnFiles();
     const keys: string[] = [];
     const values = new Promise((resolve) => process.nextTick(resolve)).then(() => {
       this.wanted = undefined;
@@ -177,6 +178,7 @@ export class LevelStorage implements IdentifiedStorage {
   }
 
   private async scanNow(prefix: string, values: boolean, range?: object): Promise<readonly StoredEntry[]> {
+    this.requireOwnFiles();
     const wanted = dataPrefix + prefix;
     const found: StoredEntry[] = [];
     const bounds = range ?? { gte: wanted, lt: endOf(wanted) };
@@ -228,8 +230,7 @@ export class LevelStorage implements IdentifiedStorage {
   private async writeNow(write: () => Promise<void>): Promise<void> {
     if (this.gets.size > 0) await Promise.allSettled(this.gets);
     if (this.signal.failure !== undefined) throw this.signal.failure;
-    // A write may make LevelDB create and delete files, which would now be those of another directory.
-    if (!this.held.isPinned && !this.guard.isInPlace()) throw this.signal.fail(this.removed());
+    this.requireOwnFiles();
     let isInPlace: boolean;
     try {
       await write();
@@ -250,6 +251,14 @@ export class LevelStorage implements IdentifiedStorage {
     }
     // Writes to deleted files succeed, but are lost when the process exits.
     if (!isInPlace) throw this.signal.fail(this.removed());
+  }
+
+  /**
+   * A write may make LevelDB create and delete files. So may a read, which starts a compaction if it has often searched a table
+   * in vain. Without a pin, those would be the files of whatever directory has the name now.
+   */
+  private requireOwnFiles(): void {
+    if (!this.held.isPinned && !this.guard.isInPlace()) throw this.signal.fail(this.removed());
   }
 
   private failure(attempted: 'read' | 'compacted', error: unknown): ResourceError {

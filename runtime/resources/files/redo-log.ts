@@ -26,7 +26,7 @@ interface LoggedWrite extends FileHome {
   /** Relative to the directory. */
   readonly path: string;
   readonly content: string;
-  /** The absolute path of the node's data directory at the time. Empty if the store has none. */
+  /** The absolute path of the node's data directory at the time. Empty if that was unknown. */
   readonly dataDirectory: string;
   /** The way from there to the directory of the files. */
   readonly offset: string;
@@ -102,9 +102,11 @@ export class RedoLog implements DurableParticipant {
       const root = resolve(write.directory);
       if (!write.isReal) return undefined;
       if (write.dataDirectory === this.dataDirectory) return { root, access: nodeFileAccess(root) };
+      const move = write.dataDirectory === '' ? 'may have moved' : `has moved from ${write.dataDirectory}`;
+      const roots = [...new Set([this.movedRoot(write), root])].join(' or ');
       const message =
-        `a committed write to ${write.path} in ${write.directory} is not complete, and the data directory has moved from ` +
-        `${write.dataDirectory}. It is redone once an archetype starts with a file system on ${this.movedRoot(write)} or ${root}.`;
+        `a committed write to ${write.path} in ${write.directory} is not complete, and the data directory ${move}. ` +
+        `It is redone once an archetype starts with a file system on ${roots}.`;
       warn(new ResourceError('RESOURCE_FILE', message));
       return undefined;
     });

@@ -108,6 +108,36 @@ export const resourcesMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'reads-from-swapped-directory',
+    promise: 'No read begins once another directory has taken the place of the database.',
+    file: 'runtime/resources/durable/level-storage.ts',
+    edit: ['private readSoon(): Gets {\n    this.requireOwnFiles();', 'private readSoon(): Gets {'],
+    caughtBy: [
+      ['runtime/resources/durable/held-directory.test.ts', 'is not harmed by later reads, with pin: %s'],
+    ],
+  },
+  {
+    name: 'node-ignores-pin',
+    promise: 'A pinned database keeps to the directory that it has opened.',
+    file: 'runtime/node/open-node.ts',
+    edit: ['{ pin: pinDirectory }', '{}'],
+    caughtBy: [
+      ['runtime/resources/durable/held-directory.test.ts', 'is not harmed by a node with pinDirectory'],
+    ],
+  },
+  {
+    name: 'given-storage-redoes-for-original',
+    promise: 'A copied data directory does not write to the files of the original.',
+    file: 'runtime/node/open-node.ts',
+    edit: ['redoAtStart(directoryOf(store.storage)', 'redoAtStart(options.directory'],
+    caughtBy: [
+      [
+        'runtime/resources/files/redo-log.test.ts',
+        'is redone by the original, but not by a copy, given as %s',
+      ],
+    ],
+  },
+  {
     name: 'pin-ignored',
     promise: 'A pinned database keeps to the directory that it has opened.',
     file: 'runtime/resources/durable/level-storage.ts',

@@ -161,6 +161,7 @@ describe('a node', () => {
     [{ self: 1.5 }, 'self: the value is 1.5'],
     [{ self: 1, peers: { a: undefined } }, 'the peer "a" has the address undefined'],
     [{ self: 1, directory: 'data', storage: rt.newMemoryStorage() }, 'not both'],
+    [{ self: 1, pinDirectory: true, storage: rt.newMemoryStorage() }, 'pinDirectory needs directory'],
   ])('refuses the options %j', async (options, message) => {
     await expect(rt.openNode(options)).rejects.toThrow(message);
   });

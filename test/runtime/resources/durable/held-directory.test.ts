@@ -21,12 +21,19 @@ import { inspect } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import { Level } from 'level';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { openNode } from '../../../../runtime/node/open-node.ts';
 import { openLevelStorage } from '../../../../runtime/resources/durable/level-storage.ts';
 import type { LevelStorage } from '../../../../runtime/resources/durable/level-storage.ts';
+import type { ResourceError } from '../../../../runtime/resources/errors.ts';
 
 /** LevelDB's write buffer has 4 MiB. So the write after this one starts a new log, and moves the old one to a table. */
 const largeValue = new Uint8Array(5 * 2 ** 20);
 const smallValue = new Uint8Array(1);
+/** Such a batch takes several turns of the event loop to reach LevelDB. */
+const manyPuts = Array.from(
+  { length: 10_000 },
+  (_, index) => ({ kind: 'put', key: `${index}`, value: smallValue }) as const,
+);
 
 const storageModule = new URL('../../../../runtime/resources/durable/level-storage.ts', import.meta.url).href;
 
@@ -86,15 +93,56 @@ describe.runIf(process.platform === 'linux')('a directory that takes the place o
     expect(await keysIn(aside)).toContain('ours');
   });
 
+  it.each([false, true])('is not harmed by later reads, with pin: %s', async (pin) => {
+    const aside = join(root, 'aside');
+    const { swap, files } = await prepareSwap(aside);
+    // Each opening makes a table of the last log. A search for `m1` passes the newer table in vain.
+    for (const middle of ['m1', 'm2']) {
+      const earlier = await openLevelStorage(directory);
+      for (const key of ['a', middle, 'z']) await put(earlier, key, smallValue);
+      await earlier.close();
+    }
+    const storage = await openLevelStorage(directory, { pin });
+    swap();
+    const outcomeOf = (read: Promise<unknown>): Promise<string> =>
+      read.then(
+        () => 'read',
+        (error: ResourceError) => error.code,
+      );
+    const outcomes = new Set([await outcomeOf(storage.entries(''))]);
+    // LevelDB compacts a table after 100 such searches.
+    for (let count = 0; count < 300; count += 1) outcomes.add(await outcomeOf(storage.get('m1')));
+    await expect(storage.close()).rejects.toMatchObject({ code: 'STORAGE_REMOVED' });
+
+    expect(filesIn(directory)).toEqual(files);
+    expect(await keysIn(aside)).toEqual(['a', 'm1', 'm2', 'z']);
+    expect([...outcomes]).toEqual([pin ? 'read' : 'STORAGE_REMOVED']);
+  });
+
+  it('is not harmed by a node with pinDirectory', async () => {
+    const aside = join(root, 'aside');
+    const { swap, files } = await prepareSwap(aside);
+    const node = await openNode({ self: 1, directory, pinDirectory: true });
+    const storage = node.store?.storage as LevelStorage;
+    await put(storage, 'ours', largeValue);
+    const writing = storage.write(manyPuts);
+    await setImmediate();
+    swap();
+    await expect(writing).rejects.toMatchObject({ code: 'STORAGE_REMOVED' });
+    await expect(node.close()).rejects.toThrow('removed or replaced');
+
+    expect(filesIn(directory)).toEqual(files);
+    await expect(openNode({ self: 2, directory: aside, pinDirectory: true })).rejects.toMatchObject({
+      code: 'STORAGE_IDENTITY_MISMATCH',
+    });
+  });
+
   it('is not harmed by the work that a pinned database has begun', async () => {
     const aside = join(root, 'aside');
     const { swap, files } = await prepareSwap(aside);
     const storage = await openLevelStorage(directory, { pin: true });
     await put(storage, 'ours', largeValue);
-    // Such a batch takes several turns of the event loop to reach LevelDB.
-    const writing = storage.write(
-      Array.from({ length: 10_000 }, (_, index) => ({ kind: 'put', key: `${index}`, value: smallValue })),
-    );
+    const writing = storage.write(manyPuts);
     await setImmediate();
     swap();
     await expect(writing).rejects.toMatchObject({ code: 'STORAGE_REMOVED' });

@@ -146,6 +146,16 @@ describe('a node', () => {
     expect(await warningsOfStart({ storage })).toMatchObject([{ code: 'STORAGE_MIXED' }]);
   });
 
+  it('closes the directory if the host refuses it by throwing that warning', async () => {
+    overwrite();
+    const warn = (warning: Error): never => {
+      throw warning;
+    };
+    const opening = openNode({ self: 1, directory, environment: { ...nodeEnvironment(), warn } });
+    await expect(opening).rejects.toMatchObject({ code: 'STORAGE_MIXED' });
+    expect(await warningsOfStart()).toEqual([]);
+  });
+
   it('does not warn if the restore has deleted them', async () => {
     synchronise();
     expect(await warningsOfStart()).toEqual([]);

@@ -129,6 +129,57 @@ describe('a committed write to a file', () => {
     expect([existsSync(join(folder, 'b')), warnings.length]).toEqual([false, 2]);
   });
 
+  it.each<[string, (directory: string) => Promise<rt.NodeOptions<number>>]>([
+    ['a directory', (directory) => Promise.resolve({ directory })],
+    ['an open storage', async (directory) => ({ storage: await rt.openLevelStorage(directory) })],
+  ])('is redone by the original, but not by a copy, given as %s', async (_, optionsFor) => {
+    const folder = newFolder();
+    const original = join(folder, 'data');
+    const copy = join(folder, 'backup');
+    const warnings: string[] = [];
+    const environment = {
+      ...rt.nodeEnvironment(),
+      warn: ({ message }: Error) => void warnings.push(message),
+    };
+    const open = async (directory: string): Promise<rt.SystemNode<number>> =>
+      rt.openNode({ self: 1, environment, ...(await optionsFor(directory)) });
+
+    const node = await open(original);
+    RedoLog.of(node.store as rt.DurableStore).add(
+      { directory: folder, isReal: true },
+      join(folder, 'b'),
+      'committed',
+    );
+    await node.close();
+    cpSync(original, copy, { recursive: true });
+    await (await open(original)).close();
+    expect([contents(folder, 'b'), warnings]).toEqual([['committed'], []]);
+
+    writeFileSync(join(folder, 'b'), 'later');
+    await (await open(copy)).close();
+    expect(contents(folder, 'b')).toEqual(['later']);
+    expect(warnings).toEqual([expect.stringContaining(`has moved from ${original}`)]);
+  });
+
+  it('waits for its file system if it does not say which data directory has logged it', async () => {
+    const folder = newFolder();
+    const records = await (await crashedWhileWriting(folder)).entries('file:');
+    const storage = await rt.openLevelStorage(join(newFolder(), 'data'));
+    await storage.write(records.map(([key, value]) => ({ kind: 'put', key, value })));
+    const warnings: string[] = [];
+    const environment = {
+      ...rt.nodeEnvironment(),
+      warn: ({ message }: Error) => void warnings.push(message),
+    };
+    const node = await rt.openNode({ self: 1, storage, environment });
+    onTestFinished(() => node.close());
+    expect(warnings[0]).toContain(
+      `may have moved. It is redone once an archetype starts with a file system on ${folder}.`,
+    );
+    await node.run(compiled['newACopy'] as Factory, { params: { files: rt.newFileSystem(folder) } });
+    expect(contents(folder, 'sub/a', 'b', 'c')).toEqual(['committed', 'committed', 'committed']);
+  });
+
   it('is not redone by a file system on another directory', async () => {
     const folder = newFolder();
     const other = newFolder();
