@@ -164,7 +164,7 @@ export class LevelStorage implements IdentifiedStorage {
   }
 
   private readSoon(): Gets {
-    this.requireOwnFiles();
+    this.refuseHarmfulRead();
     const keys: string[] = [];
     const values = new Promise((resolve) => process.nextTick(resolve)).then(() => {
       this.wanted = undefined;
@@ -178,7 +178,7 @@ export class LevelStorage implements IdentifiedStorage {
   }
 
   private async scanNow(prefix: string, values: boolean, range?: object): Promise<readonly StoredEntry[]> {
-    this.requireOwnFiles();
+    this.refuseHarmfulRead();
     const wanted = dataPrefix + prefix;
     const found: StoredEntry[] = [];
     const bounds = range ?? { gte: wanted, lt: endOf(wanted) };
@@ -230,7 +230,8 @@ export class LevelStorage implements IdentifiedStorage {
   private async writeNow(write: () => Promise<void>): Promise<void> {
     if (this.gets.size > 0) await Promise.allSettled(this.gets);
     if (this.signal.failure !== undefined) throw this.signal.failure;
-    this.requireOwnFiles();
+    // A write may make LevelDB create and delete files, which would now be those of another directory.
+    if (!this.held.isPinned && !this.guard.isInPlace()) throw this.signal.fail(this.removed());
     let isInPlace: boolean;
     try {
       await write();
@@ -254,11 +255,11 @@ export class LevelStorage implements IdentifiedStorage {
   }
 
   /**
-   * A write may make LevelDB create and delete files. So may a read, which starts a compaction if it has often searched a table
-   * in vain. Without a pin, those would be the files of whatever directory has the name now.
+   * Reads start a compaction once they have often searched a table in vain. Without a pin, that would create and delete the
+   * files of whatever directory has the name now. A name that leads nowhere, as after a `chdir`, puts no files at risk.
    */
-  private requireOwnFiles(): void {
-    if (!this.held.isPinned && !this.guard.isInPlace()) throw this.signal.fail(this.removed());
+  private refuseHarmfulRead(): void {
+    if (!this.held.isPinned && this.guard.isReplaced()) throw this.removed();
   }
 
   private failure(attempted: 'read' | 'compacted', error: unknown): ResourceError {

@@ -167,6 +167,22 @@ it('a change of the working directory ends a storage with a relative path, and l
   expect(await keysIn(directory)).toEqual(['before']);
 });
 
+it('a storage with a relative path can be read during a change of the working directory', async () => {
+  const before = process.cwd();
+  onTestFinished(() => process.chdir(before));
+  mkdirSync(join(root, 'elsewhere'));
+  process.chdir(root);
+  const storage = await openLevelStorage('data');
+  await put(storage, 'before', smallValue);
+  process.chdir('elsewhere');
+  expect(await storage.keys('')).toEqual(['before']);
+  expect(await storage.get('before')).toHaveLength(1);
+  process.chdir(root);
+  await put(storage, 'after', smallValue);
+  await storage.close();
+  expect(await keysIn(directory)).toEqual(['after', 'before']);
+});
+
 describe('the library itself', () => {
   it('can neither open nor destroy an open database', async () => {
     const storage = await openLevelStorage(directory);
