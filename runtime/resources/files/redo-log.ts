@@ -93,7 +93,8 @@ export class RedoLog implements DurableParticipant {
 
   /**
    * Completes the writes to real files, also those of a file system that the host does not create again. A data directory
-   * that was moved or copied must not write to the files of the original, so its writes wait for a file system.
+   * that was moved or copied must not write to the files of the original, so its writes wait for a file system. So do those
+   * whose relative path now means another place.
    * @param warn Gets each of those.
    */
   redoAtStart(dataDirectory: string | undefined, warn: (problem: Error) => void): Promise<void> {
@@ -101,11 +102,11 @@ export class RedoLog implements DurableParticipant {
     return this.redo((write) => {
       const root = resolve(write.directory);
       if (!write.isReal) return undefined;
-      if (write.dataDirectory === this.dataDirectory) return { root, access: nodeFileAccess(root) };
-      const move = write.dataDirectory === '' ? 'may have moved' : `has moved from ${write.dataDirectory}`;
+      const move = this.moveSince(write);
+      if (move === undefined) return { root, access: nodeFileAccess(root) };
       const roots = [...new Set([this.movedRoot(write), root])].join(' or ');
       const message =
-        `a committed write to ${write.path} in ${write.directory} is not complete, and the data directory ${move}. ` +
+        `a committed write to ${write.path} in ${write.directory} is not complete, and ${move}. ` +
         `It is redone once an archetype starts with a file system on ${roots}.`;
       warn(new ResourceError('RESOURCE_FILE', message));
       return undefined;
@@ -117,6 +118,17 @@ export class RedoLog implements DurableParticipant {
     return this.redo((write) =>
       resolve(write.directory) === root || this.movedRoot(write) === root ? { root, access } : undefined,
     );
+  }
+
+  /** Why the write's directory may not be the right one any more, in words for the user. Undefined if nothing has moved. */
+  private moveSince(write: LoggedWrite): string | undefined {
+    if (write.dataDirectory === this.dataDirectory)
+      return this.movedRoot(write) === resolve(write.directory)
+        ? undefined
+        : 'the working directory has changed';
+    return write.dataDirectory === ''
+      ? 'the data directory may have moved'
+      : `the data directory has moved from ${write.dataDirectory}`;
   }
 
   private movedRoot({ directory, dataDirectory, offset }: LoggedWrite): string {

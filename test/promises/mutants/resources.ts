@@ -111,7 +111,7 @@ export const resourcesMutants: readonly CodeMutant[] = [
     name: 'reads-from-swapped-directory',
     promise: 'No read begins once another directory has taken the place of the database.',
     file: 'runtime/resources/durable/level-storage.ts',
-    edit: ['private readSoon(): Gets {\n    this.requireOwnFiles();', 'private readSoon(): Gets {'],
+    edit: ['private readSoon(): Gets {\n    this.refuseHarmfulRead();', 'private readSoon(): Gets {'],
     caughtBy: [
       ['runtime/resources/durable/held-directory.test.ts', 'is not harmed by later reads, with pin: %s'],
     ],
@@ -134,6 +134,18 @@ export const resourcesMutants: readonly CodeMutant[] = [
       [
         'runtime/resources/files/redo-log.test.ts',
         'is redone by the original, but not by a copy, given as %s',
+      ],
+    ],
+  },
+  {
+    name: 'redo-follows-working-directory',
+    promise: 'A repeated write reaches the file that its step has written.',
+    file: 'runtime/resources/files/redo-log.ts',
+    edit: ['this.movedRoot(write) === resolve(write.directory)', 'true'],
+    caughtBy: [
+      [
+        'runtime/resources/files/redo-log.test.ts',
+        'waits for its file system if a relative path now means another place',
       ],
     ],
   },
@@ -537,7 +549,7 @@ export const resourcesMutants: readonly CodeMutant[] = [
     name: 'copy-writes-original',
     promise: 'A moved or copied data directory warns instead of redoing a write.',
     file: 'runtime/resources/files/redo-log.ts',
-    edit: ['if (write.dataDirectory === this.dataDirectory) return', 'if (write.isReal) return'],
+    edit: ['if (move === undefined) return', 'if (write.isReal) return'],
     caughtBy: [
       [
         'runtime/resources/files/redo-log.test.ts',

@@ -1,6 +1,6 @@
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, relative } from 'node:path';
+import { join, relative, resolve } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import * as rt from '../../../../runtime/index.ts';
 import { RedoLog } from '../../../../runtime/resources/files/redo-log.ts';
@@ -159,6 +159,38 @@ describe('a committed write to a file', () => {
     await (await open(copy)).close();
     expect(contents(folder, 'b')).toEqual(['later']);
     expect(warnings).toEqual([expect.stringContaining(`has moved from ${original}`)]);
+  });
+
+  it('waits for its file system if a relative path now means another place', async () => {
+    const home = newFolder();
+    const elsewhere = newFolder();
+    const before = process.cwd();
+    onTestFinished(() => process.chdir(before));
+    const warnings: string[] = [];
+    const environment = {
+      ...rt.nodeEnvironment(),
+      warn: ({ message }: Error) => void warnings.push(message),
+    };
+    const options = { self: 1, directory: join(home, 'data'), environment };
+
+    process.chdir(home);
+    const first = await rt.openNode(options);
+    RedoLog.of(first.store as rt.DurableStore).add(
+      { directory: 'sub', isReal: true },
+      resolve('sub/b'),
+      'committed',
+    );
+    await first.close();
+    process.chdir(elsewhere);
+    const second = await rt.openNode(options);
+    onTestFinished(() => second.close());
+    expect(warnings).toEqual([expect.stringContaining('the working directory has changed')]);
+
+    await second.run(compiled['newACopy'] as Factory, {
+      params: { files: rt.newFileSystem(join(home, 'sub')) },
+    });
+    expect(contents(home, 'sub/b', 'sub/c')).toEqual(['committed', 'committed']);
+    expect(existsSync(join(elsewhere, 'sub/b'))).toBe(false);
   });
 
   it('waits for its file system if it does not say which data directory has logged it', async () => {
