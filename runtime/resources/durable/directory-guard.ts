@@ -10,7 +10,7 @@ import type { HeldDirectory } from './held-directory.ts';
  */
 const lastingFiles = [lockFile, 'CURRENT'];
 
-/** One of those, or their directory. */
+/** One of those. */
 interface GuardedFile {
   /** Its path under the user's name of the directory. */
   readonly path: string;
@@ -22,13 +22,11 @@ interface GuardedFile {
  * stay open. Anything written to them is lost when the process exits.
  */
 export class DirectoryGuard {
-  private readonly directory: GuardedFile;
   private readonly files: readonly GuardedFile[];
   private watcher: FSWatcher | undefined = undefined;
 
   /** @param removed Called soon after the database disappears, if the system can watch files. */
   constructor(directory: HeldDirectory, removed: () => void) {
-    this.directory = { path: directory.name, original: statusOf(directory.path, undefined) };
     this.files = lastingFiles.map((name) => ({
       path: join(directory.name, name),
       original: statusOf(join(directory.path, name), undefined),
@@ -46,27 +44,19 @@ export class DirectoryGuard {
     }
   }
 
-  /** Takes a few microseconds, so it is cheap enough to call for each write. */
+  /** Takes a few microseconds, so it is cheap enough to call for each write and each batch of reads. */
   isInPlace(): boolean {
-    return this.files.every(({ path, original }) => isSameFile(statusOf(path, original), original));
-  }
-
-  /** True if the name now leads to another directory. False if it leads nowhere. */
-  isReplaced(): boolean {
-    const { path, original } = this.directory;
-    const found = statusOf(path, original);
-    return found !== undefined && !isSameFile(found, original);
+    return this.files.every(({ path, original }) => {
+      const found = statusOf(path, original);
+      // Another volume may use the same inode number.
+      return found?.ino === original?.ino && found?.dev === original?.dev;
+    });
   }
 
   end(): void {
     this.watcher?.close();
     this.watcher = undefined;
   }
-}
-
-/** Another volume may use the same inode number. */
-function isSameFile(one: Stats | undefined, other: Stats | undefined): boolean {
-  return one?.ino === other?.ino && one?.dev === other?.dev;
 }
 
 /** An inaccessible path does not mean that the file is gone, so it gives `otherwise`. */

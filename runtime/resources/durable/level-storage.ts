@@ -1,4 +1,4 @@
-import { constants } from 'node:fs';
+import { constants, existsSync } from 'node:fs';
 import { access, mkdir } from 'node:fs/promises';
 import { isAbsolute } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
@@ -255,11 +255,12 @@ export class LevelStorage implements IdentifiedStorage {
   }
 
   /**
-   * Reads start a compaction once they have often searched a table in vain. Without a pin, that would create and delete the
-   * files of whatever directory has the name now. A name that leads nowhere, as after a `chdir`, puts no files at risk.
+   * Reads start a compaction once they have often searched a table in vain. That would delete the files of a database which has
+   * taken the place of this one. A name that leads nowhere, as after a `chdir`, puts no files at risk.
    */
   private refuseHarmfulRead(): void {
-    if (!this.held.isPinned && this.guard.isReplaced()) throw this.removed();
+    if (this.database.status === 'open' && !this.guard.isInPlace() && existsSync(this.directory))
+      throw this.removed();
   }
 
   private failure(attempted: 'read' | 'compacted', error: unknown): ResourceError {

@@ -116,7 +116,17 @@ describe.runIf(process.platform === 'linux')('a directory that takes the place o
 
     expect(filesIn(directory)).toEqual(files);
     expect(await keysIn(aside)).toEqual(['a', 'm1', 'm2', 'z']);
-    expect([...outcomes]).toEqual([pin ? 'read' : 'STORAGE_REMOVED']);
+    expect([...outcomes]).toEqual(['STORAGE_REMOVED']);
+  });
+
+  it.each([false, true])('is not read if only its files have come, with pin: %s', async (pin) => {
+    const { files } = await prepareSwap(join(root, 'aside'));
+    const storage = await openLevelStorage(directory, { pin });
+    for (const name of readdirSync(directory)) rmSync(join(directory, name));
+    cpSync(join(root, 'volume'), directory, { recursive: true });
+    await expect(storage.get('theirs')).rejects.toMatchObject({ code: 'STORAGE_REMOVED' });
+    await expect(storage.close()).rejects.toMatchObject({ code: 'STORAGE_REMOVED' });
+    expect(filesIn(directory)).toEqual(files);
   });
 
   it('is not harmed by a node with pinDirectory', async () => {
@@ -181,6 +191,13 @@ it('a storage with a relative path can be read during a change of the working di
   await put(storage, 'after', smallValue);
   await storage.close();
   expect(await keysIn(directory)).toEqual(['after', 'before']);
+});
+
+it('a closed storage does not mistake the next opening for a replacement', async () => {
+  const storage = await openLevelStorage(directory);
+  await storage.close();
+  await keysIn(directory);
+  await expect(storage.get('key')).rejects.toMatchObject({ code: 'STORAGE_UNUSABLE' });
 });
 
 describe('the library itself', () => {
