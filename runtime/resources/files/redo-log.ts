@@ -1,3 +1,4 @@
+import { statSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import type { DurableStore } from '../../kernel/durability/durable-store.ts';
 import type { DurableParticipant, WriteBatch } from '../../kernel/durability/write-batch.ts';
@@ -115,9 +116,10 @@ export class RedoLog implements DurableParticipant {
 
   /** Completes the writes of the file system on `root`, which may have moved along with the data directory. */
   redoIn(root: string, access: FileAccess): Promise<void> {
-    return this.redo((write) =>
-      resolve(write.directory) === root || this.movedRoot(write) === root ? { root, access } : undefined,
-    );
+    return this.redo((write) => {
+      const possibleRoots = [resolve(write.directory), this.movedRoot(write)];
+      return possibleRoots.some((other) => isSameFolder(other, root)) ? { root, access } : undefined;
+    });
   }
 
   /** Why the write's directory may not be the right one any more, in words for the user. Undefined if nothing has moved. */
@@ -185,6 +187,19 @@ export class RedoLog implements DurableParticipant {
   private change(key: string, write: LoggedWrite | undefined): void {
     this.changes.set(key, write);
     this.store.markDirty(this);
+  }
+}
+
+/** A folder may have several paths. A write that missed its file system would stay, and later overwrite newer content. */
+function isSameFolder(one: string, other: string): boolean {
+  if (one === other) return true;
+  try {
+    const first = statSync(one, { bigint: true });
+    const second = statSync(other, { bigint: true });
+    return first.ino === second.ino && first.dev === second.dev;
+  } catch {
+    // A path that leads nowhere is no other name of a folder.
+    return false;
   }
 }
 

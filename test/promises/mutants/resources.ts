@@ -150,6 +150,18 @@ export const resourcesMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'redo-misses-linked-folder',
+    promise: 'A repeated write reaches the file that its step has written.',
+    file: 'runtime/resources/files/redo-log.ts',
+    edit: ['isSameFolder(other, root)', 'other === root'],
+    caughtBy: [
+      [
+        'runtime/resources/files/redo-log.test.ts',
+        'is redone by a file system that has the same folder under another path',
+      ],
+    ],
+  },
+  {
     name: 'pin-ignored',
     promise: 'A pinned database keeps to the directory that it has opened.',
     file: 'runtime/resources/durable/level-storage.ts',

@@ -1,4 +1,13 @@
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -210,6 +219,16 @@ describe('a committed write to a file', () => {
     );
     await node.run(compiled['newACopy'] as Factory, { params: { files: rt.newFileSystem(folder) } });
     expect(contents(folder, 'sub/a', 'b', 'c')).toEqual(['committed', 'committed', 'committed']);
+  });
+
+  it('is redone by a file system that has the same folder under another path', async () => {
+    const folder = newFolder();
+    const link = join(newFolder(), 'link');
+    symlinkSync(folder, link);
+    const storage = await crashedWhileWriting(folder);
+    await start(storage, 'ACopy', rt.newFileSystem(link));
+    expect(contents(folder, 'b', 'c')).toEqual(['committed', 'committed']);
+    expect(await storage.entries('file:')).toEqual([]);
   });
 
   it('is not redone by a file system on another directory', async () => {
