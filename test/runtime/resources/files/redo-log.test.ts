@@ -226,6 +226,7 @@ describe('a committed write to a file', () => {
     const link = join(newFolder(), 'link');
     symlinkSync(folder, link);
     const storage = await crashedWhileWriting(folder);
+    writeFileSync(join(folder, 'b'), 'earlier');
     await start(storage, 'ACopy', rt.newFileSystem(link));
     expect(contents(folder, 'b', 'c')).toEqual(['committed', 'committed']);
     expect(await storage.entries('file:')).toEqual([]);
