@@ -40,7 +40,7 @@ export interface Chooser {
   wasFair?(): boolean;
   /** Kernel only: the results of `choose` in the last attempt. */
   choicesOfLastAttempt?(): readonly number[];
-  /** Kernel only: makes the next evaluation begin with those. A fair `either` keeps its own order. */
+  /** Kernel only: makes the next evaluation begin with those. */
   repeatChoices?(): void;
 }
 
@@ -54,20 +54,37 @@ export function waysAlong(choices: readonly number[]): readonly string[] {
   return Array.from({ length: choices.length + 1 }, (_, length) => choices.slice(0, length).join());
 }
 
+/** The odometer of a label, or of a fair branch. */
+interface Counter {
+  /** For each depth, the digit that the next evaluation starts with. Unset until a choice is made there. */
+  readonly starts: number[];
+  /** For each depth, a `Digit.origin`. Each is drawn when first needed. Without this array, all are 0. */
+  origins: number[] | undefined;
+}
+
 /** A branch of a fair `either`. It has a counter of its own for the choices that follow it. */
 interface FairBranch {
   readonly branch: number;
-  readonly starts: number[];
-  /** Its rounds since that counter has got a new start. */
+  readonly counter: Counter;
+  /** Its rounds since that counter has got new origins. */
   rounds: number;
+}
+
+/** A fair `either`. */
+interface FairChoice {
+  /** The one that has waited longest comes first. */
+  readonly branches: FairBranch[];
+  /** The index of the branch to try first. It is 0, except once after `repeatChoices`. */
+  start: number;
 }
 
 /** A choice in the current attempt. */
 interface Digit {
-  /** The counter that it belongs to. */
-  starts: number[];
-  /** The alternative that is being tried, below `ceiling`. For a fair `either`, it is an index into `branches`. */
+  counter: Counter;
+  /** The position that is being tried, below `ceiling`. It counts from the origin, or is an index into `branches`. */
   chosen: number;
+  /** Says which alternative has the position 0. It is a fraction of `ceiling`, since one depth has choices of any size. */
+  origin: number;
   site: number;
   ceiling: number;
   /** The number of alternatives that this evaluation has tried, including `chosen`. From 1 to `ceiling`. */
@@ -82,8 +99,18 @@ interface Digit {
  */
 const mostRevisions = 8;
 
-/** After so many rounds through its combinations, a counter draws a new start. That of a label must make them in a row. */
-const roundsPerStart = 64;
+/** After so many rounds through its combinations, a counter gets new origins. That of a label must make them in a row. */
+const roundsPerOrigin = 64;
+
+function newCounter(): Counter {
+  return { starts: [], origins: undefined };
+}
+
+/** The result of `choose` for this digit. */
+function alternativeOf({ chosen, origin, ceiling, branches }: Digit): number {
+  if (branches !== undefined) return (branches[chosen] as FairBranch).branch;
+  return (chosen + Math.floor(origin * ceiling)) % ceiling;
+}
 
 /**
  * The default chooser. A section counts as blocked only after every combination of its choices has been tried.
@@ -96,21 +123,25 @@ const roundsPerStart = 64;
  *
  *     place: while (~done) with (w \in Workers) { if (load[w] = 0) { done := TRUE } }
  *
- * The model's fairness forces the right one, because the others change nothing. So the counter of a label that runs again and
- * again now and then starts at random once more.
+ * And a branch that is never open twice in a row would always get the first of its inner alternatives:
+ *
+ *     poll: while (~done) either { skip } or { await seldomUnlocked; either { skip } or { done := TRUE } } or ...
+ *
+ * In both loops the model's fairness forces `done`, because the other choices change nothing. So at a label that runs again and
+ * again, each digit now and then gets a random *origin*: the alternative from which it counts.
  *
  * A fair `either` first tries the branch that has waited longest. So an enabled branch is passed over at most once for
- * each other branch, whatever the other choices do.
+ * each other branch, whatever the other choices do. That leaves no room for chance, so this order can stay in step with
+ * another process. The checker doubts a verdict that depends on it. See checker/wasted-turns.ts.
  */
 export class FairChooser implements Chooser {
   private readonly random: () => number;
-  /** For each label and depth, the digit that the next evaluation starts with. Unset until a choice is made there. */
-  private readonly startsByLabel: number[][] = [];
-  /** For each label and site, the branches of a fair `either`. The one that was taken last is at the end. */
-  private readonly branchesByLabel: FairBranch[][][] = [];
+  private readonly countersByLabel: Counter[] = [];
+  /** By label, and then by site. */
+  private readonly fairChoices: FairChoice[][] = [];
   private label = 0;
   /** The counter of the next choice. */
-  private starts: number[] = [];
+  private counter = newCounter();
   /** The choices of the current attempt, up to `depth`. The objects are reused, so that choosing allocates nothing. */
   private readonly digits: Digit[] = [];
   /** The number of leading digits that the current attempt must keep. Deeper ones start from the counter. */
@@ -118,7 +149,7 @@ export class FairChooser implements Chooser {
   /** The number of choices that the current attempt has made. */
   private depth = 0;
   private revisions = 0;
-  /** The rounds at this label since it was entered, or since its counter has got a new start. A fair branch counts its own. */
+  /** The rounds at this label since it was entered, or since its counter has got new origins. A fair branch counts its own. */
   private readonly inRow = { rounds: 0 };
 
   constructor(random: () => number) {
@@ -133,35 +164,36 @@ export class FairChooser implements Chooser {
   }
 
   beginAttempt(): void {
-    this.starts = this.startsByLabel[this.label] ??= [];
+    this.counter = this.countersByLabel[this.label] ??= newCounter();
     this.depth = 0;
   }
 
   choose(site: number, ceiling: number, isFair = false): number {
-    const { depth, starts } = this;
+    const { depth, counter } = this;
     this.depth = depth + 1;
     const digit = (this.digits[depth] ??= {
-      starts,
+      counter,
       chosen: 0,
+      origin: 0,
       site,
       ceiling,
       tried: 1,
       branches: undefined,
     });
     if (depth >= this.fixedDepth) {
+      const { starts, origins } = counter;
       const start = (starts[depth] ??= Math.floor(this.random() * ceiling)) % ceiling;
-      digit.starts = starts;
-      digit.chosen = isFair ? 0 : start;
+      digit.counter = counter;
+      digit.chosen = isFair ? this.takeFairStart(site, ceiling) : start;
+      digit.origin = origins === undefined ? 0 : (origins[depth] ??= this.random());
       digit.site = site;
       digit.ceiling = ceiling;
       digit.tried = 1;
-      digit.branches = isFair ? this.branchesAt(site, ceiling) : undefined;
+      digit.branches = isFair ? this.fairChoiceAt(site, ceiling).branches : undefined;
       this.fixedDepth = depth + 1;
     } else if (digit.ceiling !== ceiling || digit.site !== site) this.revise(digit, site, ceiling, isFair);
-    if (digit.branches === undefined) return digit.chosen;
-    const taken = digit.branches[digit.chosen] as FairBranch;
-    this.starts = taken.starts;
-    return taken.branch;
+    if (digit.branches !== undefined) this.counter = (digit.branches[digit.chosen] as FairBranch).counter;
+    return alternativeOf(digit);
   }
 
   skip(count: number): number {
@@ -169,7 +201,7 @@ export class FairChooser implements Chooser {
     const steps = Math.min(count, digit.ceiling - digit.tried);
     digit.tried += steps;
     digit.chosen = (digit.chosen + steps) % digit.ceiling;
-    return digit.chosen;
+    return alternativeOf(digit);
   }
 
   wasFair(): boolean {
@@ -178,15 +210,16 @@ export class FairChooser implements Chooser {
 
   /** Kernel only: see `Chooser`. */
   choicesOfLastAttempt(): readonly number[] {
-    return this.digits
-      .slice(0, this.depth)
-      .map(({ chosen, branches }) => branches?.[chosen]?.branch ?? chosen);
+    return this.digits.slice(0, this.depth).map(alternativeOf);
   }
 
   /** Kernel only: see `Chooser`. */
   repeatChoices(): void {
-    for (const [depth, { starts, chosen, branches }] of this.digits.slice(0, this.depth).entries())
-      if (branches === undefined) starts[depth] = chosen;
+    for (const [depth, { counter, chosen, site, ceiling, branches }] of this.digits
+      .slice(0, this.depth)
+      .entries())
+      if (branches === undefined) counter.starts[depth] = chosen;
+      else this.fairChoiceAt(site, ceiling).start = chosen;
   }
 
   /**
@@ -200,17 +233,27 @@ export class FairChooser implements Chooser {
     digit.chosen = isAfresh && isFair ? 0 : digit.chosen % ceiling;
     digit.site = site;
     digit.ceiling = ceiling;
-    digit.branches = isFair ? this.branchesAt(site, ceiling) : undefined;
+    digit.branches = isFair ? this.fairChoiceAt(site, ceiling).branches : undefined;
     if (isAfresh) this.fixedDepth = this.depth;
   }
 
-  private branchesAt(site: number, ceiling: number): FairBranch[] {
-    const sites = (this.branchesByLabel[this.label] ??= []);
-    return (sites[site] ??= Array.from({ length: ceiling }, (_, branch) => ({
-      branch,
-      starts: [],
-      rounds: 0,
-    })));
+  private fairChoiceAt(site: number, ceiling: number): FairChoice {
+    const sites = (this.fairChoices[this.label] ??= []);
+    return (sites[site] ??= {
+      branches: Array.from({ length: ceiling }, (_, branch) => ({
+        branch,
+        counter: newCounter(),
+        rounds: 0,
+      })),
+      start: 0,
+    });
+  }
+
+  private takeFairStart(site: number, ceiling: number): number {
+    const choice = this.fairChoiceAt(site, ceiling);
+    const { start } = choice;
+    choice.start = 0;
+    return start;
   }
 
   advance(): boolean {
@@ -236,7 +279,8 @@ export class FairChooser implements Chooser {
     let combinations = 1;
     let innermost: FairBranch | undefined;
     for (let depth = this.depth - 1; depth >= 0; depth -= 1) {
-      const { starts, chosen, ceiling, branches } = this.digits[depth] as Digit;
+      const { counter, chosen, ceiling, branches } = this.digits[depth] as Digit;
+      const { starts } = counter;
       const start = (starts[depth] as number) % ceiling;
       // The branch that was taken goes to the end of the queue.
       branches?.push(...branches.splice(chosen, 1));
@@ -254,16 +298,16 @@ export class FairChooser implements Chooser {
   }
 
   /**
-   * Gives the choices of the attempt a new start once they have had their rounds. A commit is one part of a round, and a
+   * Gives the counters of the attempt new origins once they have had their rounds. A commit is one part of a round, and a
    * smaller one in a branch with further choices.
    */
   private countCommit(count: { rounds: number }, combinations: number): void {
     const part = 1 / combinations;
     count.rounds += part;
     // Half a part allows for the rounding of the sum.
-    if (count.rounds < roundsPerStart - part / 2) return;
+    if (count.rounds < roundsPerOrigin - part / 2) return;
     count.rounds = 0;
-    for (const [depth, { starts, ceiling, branches }] of this.digits.slice(0, this.depth).entries())
-      if (branches === undefined) starts[depth] = Math.floor(this.random() * ceiling);
+    for (const { counter, branches } of this.digits.slice(0, this.depth))
+      if (branches === undefined) counter.origins = [];
   }
 }

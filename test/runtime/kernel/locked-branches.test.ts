@@ -119,6 +119,14 @@ it.each<[string, readonly Loop[]]>([
     'it is a branch of a fair choice behind a locked read',
     [['xS'], [either('', { ...fair('', '', ''), reads: 'x' }, either('', ''))], ['xT']],
   ],
+  [
+    'it is a branch of a plain choice behind a locked read',
+    [['xS'], [either('', { ...either('', '', ''), reads: 'x' }, either('', ''))], ['xT']],
+  ],
+  [
+    'it is in an inner fair choice, and an outer branch that has waited longer needs the same lock',
+    [['xS'], ['yT'], [fair(fair(fair('x', 'x!'), either('x', '', ''), fair('x', '')), 'x', fair('x', 'x!'))]],
+  ],
 ])('a branch does not starve if %s', async (_, loops) => {
   expect(await starvedWaysOf(loops)).toEqual([]);
 });
@@ -178,6 +186,21 @@ it.each(seeds)(
     expect(await starvedWaysOf(loops), JSON.stringify(loops)).toEqual([]);
   },
 );
+
+it.each(seeds)('nested branches get their turns beside false ones, with the seed %i', async (seed) => {
+  const random = new Random(seed);
+  const look = (): string => ['', 'x', 'x', 'y'][random.below(4)] as string;
+  const choice = (depth: number): Choice => ({
+    isFair: random.below(3) > 0,
+    reads: random.below(3) === 0 ? look() : '',
+    branches: Array.from({ length: 2 + random.below(2) }, () =>
+      depth > 1 && random.below(2) === 0 ? choice(depth - 1) : look() + (random.below(4) === 0 ? '!' : ''),
+    ),
+  });
+  const workers = [[['xS']], [['xS'], ['xT']], [['xS'], ['yT']]][random.below(3)] as Loop[];
+  const loops = [...workers, [choice(2 + random.below(2))]];
+  expect(await starvedWaysOf(loops), JSON.stringify(loops)).toEqual([]);
+});
 
 it.each(seeds)('branches get their turns beside independent workers, with the seed %i', async (seed) => {
   const random = new Random(seed);
