@@ -8,6 +8,7 @@ import { explore, statisticsAfter } from './explore.ts';
 import type { Exploration, ExploreOptions } from './explore.ts';
 import { fewerCallNotes } from './fewer-calls.ts';
 import { endsWithin, startSampler } from './host.ts';
+import { idleStepNotes } from './idle-steps.ts';
 import { largerMailboxNotes } from './larger-mailboxes.ts';
 import { lateClockNotes } from './late-start-trial.ts';
 import { livePeerNotes } from './live-peers.ts';
@@ -39,7 +40,6 @@ import { reachedBy } from './report/unreached/index.ts';
 import { inOwnRun } from './run.ts';
 import { NondeterministicModel, unguarded } from './search/index.ts';
 import type { Checkpoint, SearchOutcome, StateGraph } from './search/index.ts';
-import { slowBranchNotes } from './slow-branches.ts';
 import type { TraceExpression } from './trace/index.ts';
 import { translationNotes } from './translation.ts';
 import { unlistedErrorNotes } from './unlisted-errors.ts';
@@ -202,7 +202,7 @@ async function notesOnProgram(
   return [
     ...notes,
     ...(hasRace ? [] : await endlessTimeNotes(judged.model, judged.outcome, options)),
-    ...(await slowBranchNotes(judged.model, judged.outcome, options)),
+    ...(await idleStepNotes(judged.model, judged.outcome, options)),
     ...(await largerMailboxNotes(model, outcome, options)),
     ...(await fewerCallNotes(model, outcome, options)),
     ...(await realStartNotes(model, exploration, notes, options)),

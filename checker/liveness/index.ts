@@ -23,5 +23,6 @@ export { newKnowledge } from './emptiness.ts';
 export type { Knowledge } from './emptiness.ts';
 export { RealSteps } from './real-steps.ts';
 export { safetyPartOf } from './term-of.ts';
+export { inRounds } from './work.ts';
 export type { Work } from './work.ts';
 export { withoutTimeIsUp } from './excuses.ts';

@@ -245,7 +245,7 @@ export interface Model {
   readonly properties: readonly TemporalProperty[];
   /** The fairness of the specification that is checked. */
   readonly fairness: readonly StepFairness[];
-  /** True if `fairness` does not force a step in this state, although it could change something. See slow-branches.ts. */
+  /** True if `fairness` does not force a step in this state, although it could change something. See idle-steps.ts. */
   readonly isUnforced?: ((state: State, step: number) => boolean) | undefined;
   /** True if `fairness` treats a change as if one of `steps` had made it. See postponed-deadlines.ts. */
   readonly countsAsTurn?: ((steps: ReadonlySet<number>, change: StateChange) => boolean) | undefined;

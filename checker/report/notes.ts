@@ -29,6 +29,7 @@ const doubts = {
   suspicion: 'a process waits to suspect a peer that may stay alive',
   'strong-fairness': 'the runtime gives no strong fairness',
   'slow-branch': 'a branch with a slow resource may never get its turn',
+  'wasted-turn': 'fair branches may get their turns only when they change nothing',
   'forced-timer': 'a timer that keeps being restarted may never expire',
   majority: 'a replicated variable may lose its majority',
   'fewer-calls': 'a property fails if the host makes fewer calls',

@@ -19,6 +19,7 @@ const excusedBy: Readonly<Partial<Record<NoteKind, readonly Symptom[]>>> = {
   'file-path': ['failure'],
   'strong-fairness': ['no progress'],
   'slow-branch': ['no progress'],
+  'wasted-turn': ['no progress'],
   majority: ['no progress'],
   suspicion: ['no progress'],
   race: ['no progress'],

@@ -26,6 +26,8 @@ const named: readonly Campaign[] = [
   { name: 'fuzz-http', files: [`${raftkvs}/http-limits.long.ts`], count: 20_000 },
   { name: 'fuzz-grpc', files: [`${raftkvs}/etcd-fuzz.long.ts`], count: 20_000 },
   { name: 'slow-branches', files: ['test/runtime/kernel/slow-branches.test.ts'], count: 200 },
+  { name: 'locked-branches', files: ['test/runtime/kernel/locked-branches.test.ts'], count: 200 },
+  { name: 'idle-choices', files: ['test/agreement/idle-choices.test.ts'], count: 1000 },
   { name: 'nested-sharing', files: ['test/runtime/resources/nested/random-sharing.test.ts'], count: 200 },
   { name: 'mailbox-schedules', files: ['test/runtime/net/promise.test.ts'], count: 200 },
   {

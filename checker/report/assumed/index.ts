@@ -60,7 +60,7 @@ import { sharedBufferNotes } from './shared-buffers.ts';
 import { sharedDirectoryNotes } from './shared-directories.ts';
 import { sharedInputNotes } from './shared-input.ts';
 import { sharedMailboxNotes } from './shared-mailboxes.ts';
-import { slowAccessesOf } from './slow-accesses.ts';
+import { hasSlowCommits, slowAccessesOf } from './slow-accesses.ts';
 import type { SlowAccess } from './slow-accesses.ts';
 import { steadyLoadNotes } from './steady-load.ts';
 import { strongFairnessNotes } from './strong-fairness.ts';
@@ -188,6 +188,7 @@ export interface ProgramFacts {
   initialClockReads(): readonly InitialClockRead[];
   /** See slow-accesses.ts. */
   slowAccesses(): readonly SlowAccess[];
+  hasSlowCommits(): boolean;
   /** See times.ts. */
   dividesTime(): boolean;
   spansAllTimes(): boolean;
@@ -217,6 +218,7 @@ export function programFactsOf(model: BuiltModel): ProgramFacts | undefined {
     hasAssertions: () => program.steps.some(({ kind }) => kind === 'assert'),
     unreadVariables: () => unreadVariablesOf(program),
     initialClockReads: () => initialClockReadsOf(program),
+    hasSlowCommits: () => hasSlowCommits(program),
     slowAccesses: () => slowAccessesOf(program),
     dividesTime: () => dividesTime(program),
     spansAllTimes: () => spansAllTimes(program),

@@ -1,6 +1,6 @@
 /**
  * Finds the labels at which a program may pass over a branch for ever, because the branch uses a slow resource. Only a fair
- * `either` waits as long as such a branch needs. checker/slow-branches.ts decides whether a property depends on one.
+ * `either` waits as long as such a branch needs. checker/idle-steps.ts decides whether a property depends on one.
  *
  * Files are slow, and so is a nested archetype. The check cannot see where a host binds one of those, so it goes by who
  * creates the resource.
@@ -32,13 +32,24 @@ export interface SlowAccess {
   isAlong(branches: Branches): boolean;
 }
 
+/** True if some step probably keeps its resources locked while it waits for its commit. */
+export function hasSlowCommits(program: CheckedProgram): boolean {
+  return program.parameters.some(
+    (argument) => argument.model === 'Replicated' || isLikelySlow(program, argument),
+  );
+}
+
+function isLikelySlow(program: CheckedProgram, argument: ProgramParameter): boolean {
+  const hasModule = program.model.lowered.settings?.modulePlace !== undefined;
+  const mayBeNested = hasModule && !isInput(argument) && !seldomNested.includes(argument.model);
+  return argument.model === 'FileSystem' || mayBeNested;
+}
+
 export function slowAccessesOf(program: CheckedProgram): readonly SlowAccess[] {
   const { steps, parts, lowered } = program.model;
   const { settings } = lowered;
   const hasModule = settings?.modulePlace !== undefined;
-  const isLikely = (argument: ProgramParameter): boolean =>
-    argument.model === 'FileSystem' ||
-    (hasModule && !isInput(argument) && !seldomNested.includes(argument.model));
+  const isLikely = (argument: ProgramParameter): boolean => isLikelySlow(program, argument);
   return steps.flatMap(({ process, span, isOfArchetype }, step) => {
     const declaration = parts.population.places[process]?.declaration;
     const { body, section } = parts.sections.find((one) => one.section.span === span) ?? {};

@@ -225,7 +225,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'fair-order-shared',
     promise: 'The branch that has waited longest is tried first.',
     file: 'runtime/kernel/evaluation/chooser.ts',
-    edit: ['this.branchesByLabel[this.label] ??= []', 'this.branchesByLabel[0] ??= []'],
+    edit: ['this.fairChoices[this.label] ??= []', 'this.fairChoices[0] ??= []'],
     caughtBy: [['runtime/kernel/evaluation/chooser.test.ts', 'keeps %s apart']],
   },
   {
@@ -251,8 +251,22 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'labels-share-rotation',
     promise: 'Successive steps at a label rotate through the combinations.',
     file: 'runtime/kernel/evaluation/chooser.ts',
-    edit: ['this.startsByLabel[this.label] ??= []', 'this.startsByLabel[0] ??= []'],
+    edit: ['this.countersByLabel[this.label] ??=', 'this.countersByLabel[0] ??='],
     caughtBy: [['runtime/kernel/evaluation/chooser.test.ts', 'keeps %s apart']],
+  },
+  {
+    name: 'inner-choice-keeps-its-origin',
+    promise: 'A choice inside a rare branch gets all its alternatives.',
+    file: 'runtime/kernel/evaluation/chooser.ts',
+    edit: ['digit.origin = origins === undefined ?', 'digit.origin = origins === undefined || depth > 0 ?'],
+    caughtBy: [['agreement/idle-choices.test.ts', 'a label does not idle for ever if %s']],
+  },
+  {
+    name: 'fair-rival-takes-precedence',
+    promise: 'Locks do not starve a branch of an inner fair either.',
+    file: 'runtime/kernel/evaluation/chooser.ts',
+    edit: ['else this.fairChoiceAt(site, ceiling).start = chosen;', ''],
+    caughtBy: [['runtime/kernel/locked-branches.test.ts', 'a branch does not starve if %s']],
   },
   {
     name: 'taken-task-stays-stored',

@@ -457,6 +457,27 @@ export const verdictMutants: readonly CodeMutant[] = [
     caughtBy: [['checker/report/assumed/slow-branches.test.ts', 'is doubted, until its either is fair']],
   },
   {
+    name: 'fair-turn-is-never-wasted',
+    promise: 'An ok is doubted if it needs a fair branch to get its turn at the right moment.',
+    file: 'checker/fair-turns.ts',
+    edit: ['other.join() === way.join()))) return true;', 'other.join() === way.join()))) return false;'],
+    caughtBy: [
+      ['checker/report/assumed/wasted-turns.test.ts', 'is doubted, until the branches await their moments'],
+    ],
+  },
+  {
+    name: 'locks-decide-no-choice',
+    promise: 'With slow commits, an ok is doubted if a fair branch needs the right earlier choice.',
+    file: 'checker/fair-turns.ts',
+    edit: ['tied.has(branch) || ', ''],
+    caughtBy: [
+      [
+        'checker/report/assumed/wasted-turns.test.ts',
+        'is named if the program has slow commits, and doubted with settings',
+      ],
+    ],
+  },
+  {
     name: 'clock-limits-timeouts',
     promise: 'An ok is doubted if an invariant of a small model fails after a few more timeouts.',
     file: 'checker/longer-clocks.ts',
