@@ -215,9 +215,8 @@ export class FairChooser implements Chooser {
 
   /** Kernel only: see `Chooser`. */
   repeatChoices(): void {
-    for (const [depth, { counter, chosen, site, ceiling, branches }] of this.digits
-      .slice(0, this.depth)
-      .entries())
+    const digits = this.digits.slice(0, this.depth);
+    for (const [depth, { counter, chosen, site, ceiling, branches }] of digits.entries())
       if (branches === undefined) counter.starts[depth] = chosen;
       else this.fairChoiceAt(site, ceiling).start = chosen;
   }

@@ -149,6 +149,7 @@ export class LockTurns {
     const { clock } = this.scheduler.environment;
     const now = clock.nowMilliseconds();
     const last = this.precedence;
+    // Only a deeper way may replace a precedence that lasts. Two others could keep restarting its time limit.
     if (last?.isOver === false && way.choices.length <= last.way.choices.length) return;
     const place = `${label} ${way.choices.length}`;
     const awaitedRest = this.awaitedRests.get(place) ?? last?.restsUntilMilliseconds ?? now;
