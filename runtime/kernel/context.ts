@@ -160,6 +160,8 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   readonly refParams: ReadonlyMap<string, Resource>;
   /** The resources that `close` closes, unless another context uses them. */
   private readonly owned: OwnedResources;
+  /** An instance forgets the turns of its branches whenever it leaves memory. Chance must then keep them from starving. */
+  private isResumedInstance = false;
   private closing: Promise<void> | undefined = undefined;
 
   constructor(self: Value, archetype: MPCalArchetype, settings: ContextSettings) {
@@ -293,6 +295,8 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     if (resumed !== undefined) {
       this.frame = resumed.frame;
       this.label = resumed.label;
+      this.isResumedInstance = this.keeper?.instance !== undefined;
+      if (this.isResumedInstance) this.chooser.drawFairOrders?.();
       this.keeper?.warnOfDoubts(this.scheduler);
       if (this.keeper?.savesAtOnce === true) this.keeper.save(resumed.frame, resumed.label, this);
       if (resumed.label === DONE) this.end(undefined);
@@ -496,8 +500,12 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     const touched = [...this.touched];
     this.abortTouched();
     if (this.stopRequested) return false;
-    this.starvationGuard ??= new StarvationGuard(this, this.scheduler.environment.clock, () =>
-      this.endBackoff(),
+    const { environment } = this.scheduler;
+    this.starvationGuard ??= new StarvationGuard(
+      this,
+      environment.clock,
+      () => this.endBackoff(),
+      this.isResumedInstance ? () => environment.random() : undefined,
     );
     // The guard may resume the context before it returns, and only a context in this phase can be resumed.
     const choice = {

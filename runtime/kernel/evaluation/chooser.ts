@@ -42,6 +42,8 @@ export interface Chooser {
   choicesOfLastAttempt?(): readonly number[];
   /** Kernel only: makes the next evaluation begin with those. */
   repeatChoices?(): void;
+  /** Kernel only: an earlier context has run this process, and nobody knows which fair branches it has passed over. */
+  drawFairOrders?(): void;
 }
 
 /** True if `way` begins with these choices, so that an attempt which has made them may continue along it. */
@@ -131,7 +133,7 @@ function alternativeOf({ chosen, origin, ceiling, branches }: Digit): number {
  * again, each digit now and then gets a random *origin*: the alternative from which it counts.
  *
  * A fair `either` first tries the branch that has waited longest. So an enabled branch is passed over at most once for
- * each other branch, whatever the other choices do. That leaves no room for chance, so this order can stay in step with
+ * each other branch, unless `repeatChoices` intervenes. That leaves no room for chance, so this order can stay in step with
  * another process. The checker doubts a verdict that depends on it. See checker/wasted-turns.ts.
  */
 export class FairChooser implements Chooser {
@@ -139,6 +141,7 @@ export class FairChooser implements Chooser {
   private readonly countersByLabel: Counter[] = [];
   /** By label, and then by site. */
   private readonly fairChoices: FairChoice[][] = [];
+  private drawsFairOrders = false;
   private label = 0;
   /** The counter of the next choice. */
   private counter = newCounter();
@@ -221,6 +224,11 @@ export class FairChooser implements Chooser {
       else this.fairChoiceAt(site, ceiling).start = chosen;
   }
 
+  /** Kernel only: see `Chooser`. */
+  drawFairOrders(): void {
+    this.drawsFairOrders = true;
+  }
+
   /**
    * Handles a choice whose site or size differs from the last attempt's. A read has given another value, as a timer
    * may, so the choice counts as a new one.
@@ -238,14 +246,17 @@ export class FairChooser implements Chooser {
 
   private fairChoiceAt(site: number, ceiling: number): FairChoice {
     const sites = (this.fairChoices[this.label] ??= []);
-    return (sites[site] ??= {
-      branches: Array.from({ length: ceiling }, (_, branch) => ({
-        branch,
-        counter: newCounter(),
-        rounds: 0,
-      })),
-      start: 0,
-    });
+    return (sites[site] ??= this.newFairChoice(ceiling));
+  }
+
+  private newFairChoice(ceiling: number): FairChoice {
+    const first = this.drawsFairOrders ? Math.floor(this.random() * ceiling) : 0;
+    const branches = Array.from({ length: ceiling }, (_, index) => ({
+      branch: (first + index) % ceiling,
+      counter: newCounter(),
+      rounds: 0,
+    }));
+    return { branches, start: 0 };
   }
 
   private takeFairStart(site: number, ceiling: number): number {

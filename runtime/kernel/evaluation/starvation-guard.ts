@@ -108,6 +108,7 @@ export class StarvationGuard implements Waiter {
   private readonly context: Attempt;
   private readonly clock: Clock;
   private readonly resume: () => void;
+  private readonly random: (() => number) | undefined;
   /** A label without an entry has never passed over a delayed choice, and does not wait. */
   private readonly limitsByLabel: WaitLimits[] = [];
   /** For each resource, the work that has outlasted a wait. */
@@ -137,7 +138,9 @@ export class StarvationGuard implements Waiter {
   /** Set while that hold is rationed. */
   private ration: { readonly limits: WaitLimits; readonly sinceMilliseconds: number } | undefined = undefined;
 
-  constructor(context: Attempt, clock: Clock, resume: () => void) {
+  /** @param random Given if an earlier context has run this process. See `drawLimit`. */
+  constructor(context: Attempt, clock: Clock, resume: () => void, random?: () => number) {
+    this.random = random;
     this.context = context;
     this.clock = clock;
     this.resume = resume;
@@ -153,6 +156,7 @@ export class StarvationGuard implements Waiter {
     touched: readonly Resource[],
   ): boolean {
     const { resource, work, hold } = delay;
+    if (isFair) this.drawLimit(label);
     const limits = hold === undefined ? this.limitsByLabel[label] : this.limitsOf(label);
     const now = this.clock.nowMilliseconds();
     const isStalled = this.stalled.has(resource) && this.stalled.get(resource) === work;
@@ -315,6 +319,15 @@ export class StarvationGuard implements Waiter {
       this.longestWaitMilliseconds = undefined;
       if (longest < Infinity) limits.limitMilliseconds = Math.max(firstLimitMilliseconds, 2 * longest);
     });
+  }
+
+  /**
+   * An instance may pass a fair `either` only once each time that it is in memory, and would never learn to wait. So it waits at
+   * once, with a random limit. An answer that takes n times the first limit then gets one chance in n.
+   */
+  private drawLimit(label: number): void {
+    if (this.random === undefined || this.limitsByLabel[label] !== undefined) return;
+    this.limitsOf(label).limitMilliseconds = firstLimitMilliseconds / (1 - this.random());
   }
 
   private limitsOf(label: number): WaitLimits {

@@ -269,6 +269,30 @@ export const kernelMutants: readonly CodeMutant[] = [
     caughtBy: [['runtime/kernel/locked-branches.test.ts', 'a branch does not starve if %s']],
   },
   {
+    name: 'instance-starts-at-first-branch',
+    promise: 'A fair branch of an instance gets its turn, although the instance keeps leaving memory.',
+    file: 'runtime/kernel/context.ts',
+    edit: ['if (this.isResumedInstance) this.chooser.drawFairOrders?.();', ''],
+    caughtBy: [
+      [
+        'runtime/node/instances/fair-choices.test.ts',
+        'an instance that leaves memory in each round reaches a last fair branch that %s',
+      ],
+    ],
+  },
+  {
+    name: 'instance-never-waits-long',
+    promise: 'A slow fair branch of an instance gets its turn, although the instance keeps leaving memory.',
+    file: 'runtime/kernel/evaluation/starvation-guard.ts',
+    edit: ['firstLimitMilliseconds / (1 - this.random())', 'firstLimitMilliseconds'],
+    caughtBy: [
+      [
+        'runtime/node/instances/fair-choices.test.ts',
+        'an instance that leaves memory in each round reaches a last fair branch that %s',
+      ],
+    ],
+  },
+  {
     name: 'taken-task-stays-stored',
     promise: 'A running archetype forgets a shared task whose result another has taken.',
     file: 'runtime/kernel/durable-state/tasks.ts',

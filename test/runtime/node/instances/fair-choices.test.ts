@@ -1,0 +1,59 @@
+/** An instance forgets the turns of its fair branches whenever it leaves memory. Each must run all the same. */
+import { tmpdir } from 'node:os';
+import { expect, it } from 'vitest';
+import * as rt from '../../../../runtime/index.ts';
+import { ManualClock } from '../../../../runtime/testing/index.ts';
+import { seededRandom } from '../../../../runtime/testing/seeded-random.ts';
+import { loadCompiled } from '../../../specs/compiled-spec.ts';
+import { settle, testNode } from '../fixtures.ts';
+import { lasting } from './shop.ts';
+
+const periodMilliseconds = 5000;
+
+const text = String.raw`---- MODULE cases ----
+  EXTENDS Naturals
+  (* --mpcal cases {
+    archetype ACase(ref clock, ref files[_], needsFile) variables due = 0, letter = ""; {
+      plan: due := clock + ${periodMilliseconds};
+      wait: await clock >= due;
+      \* @fair
+      act: either { goto plan } or { goto plan } or { if (needsFile) { letter := files["letter"] } };
+    }
+  } *)
+  ====`;
+
+const spec = (await loadCompiled('cases', text)) as Record<
+  'newACase',
+  (bindings: { self: rt.Plain; params: object }) => rt.MPCalContext
+>;
+
+it.each([
+  ['is quick', undefined],
+  ['reads a file', 20],
+  ['needs much longer than the first limit of a wait', 400],
+])('an instance that leaves memory in each round reaches a last fair branch that %s', async (_, readTime) => {
+  const clock = new ManualClock();
+  const environment = { ...rt.nodeEnvironment(), clock, random: seededRandom(1) };
+  const node = await testNode({ storage: lasting(), environment });
+  const files = rt.newFileSystem(tmpdir(), {
+    read: () => new Promise((resolve) => clock.setTimer(readTime ?? 0, () => resolve('text'))),
+    stage: () => Promise.reject(new Error('these files are only read')),
+    watch: () => () => {},
+  });
+  let activations = 0;
+  const cases = await node.instances('case', spec.newACase, {
+    params: () => {
+      activations += 1;
+      return { clock: node.clock, files };
+    },
+  });
+  await cases.start('a', { needsFile: readTime !== undefined });
+  const statusOf = async (): Promise<unknown> => (await cases.get('a'))?.status;
+  while (activations < 60 && (await statusOf()) !== 'finished') {
+    // A longer step could let a limit and a later answer come at once.
+    clock.advance((await statusOf()) === 'running' ? 50 : 500);
+    await settle();
+  }
+  expect(activations).toBeGreaterThan(1);
+  expect(await statusOf()).toBe('finished');
+});
