@@ -21,15 +21,18 @@ import { safetyChecksOf, unguarded } from './search/index.ts';
 import type { SearchOutcome, StateGraph } from './search/index.ts';
 import { isIdle } from './search/state-graph.ts';
 import { slowBranchIdling } from './slow-branches.ts';
-import { lockedTurnIdling, wastedTurnIdling } from './wasted-turns.ts';
+import { WastedTurns } from './wasted-turns.ts';
+
+/** True if the program may idle in this state, although the step could change something. */
+type IdleTest = (state: State, step: number) => boolean;
 
 /** A reason why a program may take only choices that change nothing. */
 export interface Idling {
   readonly assumption: string;
   readonly reason: string;
   readonly remedy: string;
-  /** True if the program may idle in this state, although the step could change something. */
-  mayIdle(state: State, step: number): boolean;
+  /** Undefined if the rule could not find out. */
+  readonly mayIdle: IdleTest | undefined;
 }
 
 /** @param outcome That of the search which has found no violation. */
@@ -49,21 +52,25 @@ export async function idleStepNotes(
   const others = contested.filter(({ isLikely }) => !isLikely);
   const { guard = unguarded } = options;
   const quietly: ExploreOptions = { ...options, guard: (work) => inSilence(model, () => guard(work)) };
-  const search = { graph, idling, slow: likely, supervision: supervisionOf(model, quietly) };
-  const suspects: readonly (readonly [NoteKind, Idling | undefined])[] = [
-    ['slow-branch', slowBranchIdling(model, likely, likely)],
-    ['wasted-turn', await wastedTurnIdling(model, search)],
-    // This rule does not know which resources are locked, so it may be wrong. See `CheckedProgram.hasSettings`.
-    [facts.hasSettings ? 'wasted-turn' : 'host', await lockedTurnIdling(model, search, facts)],
-    ['host', slowBranchIdling(model, others, contested)],
+  const wasted = new WastedTurns(model, graph, idling, likely, supervisionOf(model, quietly));
+  // For the rules that may be wrong about a right spec. See `CheckedProgram.hasSettings`.
+  const unsure = facts.hasSettings ? 'wasted-turn' : 'host';
+  const rules: readonly (readonly [NoteKind, () => Promise<Idling | undefined> | Idling | undefined])[] = [
+    ['slow-branch', () => slowBranchIdling(model, likely, likely)],
+    ['wasted-turn', () => wasted.inStep()],
+    [unsure, () => wasted.inStepUnderSymmetry()],
+    [unsure, () => wasted.behindLocks(() => facts.hasSlowCommits())],
+    ['host', () => slowBranchIdling(model, others, contested)],
   ];
 
   // A property may fail only if two processes idle, each for its own reason. So each check keeps the earlier reasons.
-  const assumed: Idling[] = [];
-  for (const [kind, suspect] of suspects) {
+  const tests: IdleTest[] = [];
+  for (const [kind, rule] of rules) {
+    const suspect = await rule();
     if (suspect === undefined) continue;
-    assumed.push(suspect);
-    if (await mayMatter(assumed, model, outcome, quietly)) return [note(kind, textOf(model, suspect))];
+    if (suspect.mayIdle === undefined || !canBeTested(model)) return [note(kind, textOf(suspect, false))];
+    tests.push(suspect.mayIdle);
+    if (await mayMatter(tests, model, outcome, quietly)) return [note(kind, textOf(suspect, true))];
   }
   return [];
 }
@@ -80,16 +87,15 @@ function stepsThatIdle(graph: StateGraph): ReadonlySet<number> {
   return steps;
 }
 
-/** False only if the properties are known to hold while steps idle for these reasons. */
+/** False only if the properties are known to hold while steps idle wherever a test allows it. */
 async function mayMatter(
-  reasons: readonly Idling[],
+  tests: readonly IdleTest[],
   model: ExecutableModel,
   outcome: SearchOutcome,
   options: ExploreOptions,
 ): Promise<boolean> {
-  if (!canBeTested(model)) return true;
   const weaker = withChanges(model, {
-    isUnforced: (state, step) => reasons.some((reason) => reason.mayIdle(state, step)),
+    isUnforced: (state, step) => tests.some((mayIdle) => mayIdle(state, step)),
   });
   const finding = await checkOnGraph(weaker, safetyChecksOf(model).temporal, outcome, options);
   return finding.result !== 'ok';
@@ -100,11 +106,11 @@ function canBeTested(model: ExecutableModel): boolean {
   return effectOf(model) === undefined && leavesOf(model.assumedFormulas, 'action').length === 0;
 }
 
-function textOf(model: ExecutableModel, { assumption, reason, remedy }: Idling): string {
+function textOf({ assumption, reason, remedy }: Idling, isTested: boolean): string {
   return [
     `Assumed: ${assumption}`,
     reason,
-    ...(canBeTested(model) ? [] : ['The check could not test whether a property depends on that']),
+    ...(isTested ? [] : ['The check could not test whether a property depends on that']),
     remedy,
   ].join('. ');
 }

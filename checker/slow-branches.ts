@@ -29,7 +29,8 @@ export function slowBranchIdling(
     assumption: `a choice that uses ${[...uses].join(' or ')} gets its turn`,
     reason:
       'If that resource is slow, as files and nested archetypes can be, a choice that changes nothing may win each time',
-    remedy: 'Remove that choice, or make the two the branches of an either with the comment `\\* @fair`',
+    remedy:
+      'Remove that choice, or write the alternatives as the branches of an either with the comment `\\* @fair`',
     mayIdle: (state, step) => mayIdle(model, slow, state, step),
   };
 }

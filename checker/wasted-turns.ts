@@ -7,96 +7,120 @@
  * A program takes the two branches in strict turns. If it moves in step with that process, each branch always finds its test
  * false. fair-label.ts finds the states in which that can happen.
  */
-import { branchesAfterPlainChoice, FairLabel } from './fair-label.ts';
+import { FairLabel } from './fair-label.ts';
+import type { IdleStates } from './fair-label.ts';
 import type { Idling } from './idle-steps.ts';
+import type { Work } from './liveness/index.ts';
 import type { ExecutableModel } from './model/executable-model.ts';
-import type { State } from './model/index.ts';
+import { classKeyOf } from './model/index.ts';
 import { stepsWithFairBranches } from './model/machine/alternatives.ts';
-import type { ProgramFacts } from './report/assumed/index.ts';
 import type { SlowAccess } from './report/assumed/slow-accesses.ts';
-import { effectOf } from './report/outside-search.ts';
+import { stepsHaveEffects } from './report/outside-search.ts';
 import { stepText } from './report/unreached/scout.ts';
 import { supervised } from './search/index.ts';
 import type { StateGraph, Supervision } from './search/index.ts';
 
-/** The result of a search that has found no violation, and what is known of it. */
-export interface SearchedModel {
-  readonly graph: StateGraph;
-  /** The steps that can change nothing in some state. */
-  readonly idling: ReadonlySet<number>;
-  /** Runs with these accesses may never get a turn. */
-  readonly slow: readonly SlowAccess[];
-  readonly supervision: Supervision;
-}
+type Explanation = Pick<Idling, 'reason' | 'remedy'>;
 
-/** Undefined if no label can waste all its turns. */
-export function wastedTurnIdling(
-  model: ExecutableModel,
-  searched: SearchedModel,
-): Promise<Idling | undefined> {
-  const labels = fairLabelsThatIdle(model, searched).map(
-    (steps) => new FairLabel(model, steps, searched.slow),
-  );
-  return idlingAmong(model, labels, searched, {
-    reason: 'A program takes these branches in a fixed order, so each may always run when it changes nothing',
-    remedy: 'Let such a branch block instead, for example with `await` in place of `if`',
-  });
-}
+const inStep: Explanation = {
+  reason: 'A program takes these branches in a fixed order, so each may always run when it changes nothing',
+  remedy: 'Let a branch block if it would change nothing, for example with `await` in place of `if`',
+};
+const inStepUnderSymmetry: Explanation = {
+  reason: `${inStep.reason}. The SYMMETRY hides whether that can happen to one process`,
+  remedy: `Check without the SYMMETRY. Or let a branch block if it would change nothing`,
+};
+const behindLocks: Explanation = {
+  reason:
+    'It follows another choice, and at each of its turns a slow commit may lock the alternative that it needs',
+  remedy: 'Let a branch block if it would change nothing, or put the fair either before the other choice',
+};
 
-/** Like `wastedTurnIdling`, if locks may also decide the choices before a fair `either`. */
-export async function lockedTurnIdling(
-  model: ExecutableModel,
-  searched: SearchedModel,
-  facts: ProgramFacts,
-): Promise<Idling | undefined> {
-  const labels = fairLabelsThatIdle(model, searched).flatMap((steps) => {
-    const tied = branchesAfterPlainChoice(model, steps);
-    return tied.size === 0 ? [] : [new FairLabel(model, steps, searched.slow, tied)];
-  });
-  if (labels.length === 0 || !facts.hasSlowCommits()) return undefined;
-  return idlingAmong(model, labels, searched, {
-    reason:
-      'It follows another choice, and at each of its turns a slow commit may lock the alternative that it needs',
-    remedy:
-      'Let such a branch block if it would change nothing, or put the fair either before the other choice',
-  });
-}
+const noBranches: ReadonlySet<number> = new Set();
 
-async function idlingAmong(
-  model: ExecutableModel,
-  labels: readonly FairLabel[],
-  { graph, supervision }: SearchedModel,
-  explanation: Pick<Idling, 'reason' | 'remedy'>,
-): Promise<Idling | undefined> {
-  const suspects = new Map<number, (state: State) => boolean>();
-  for (const label of labels) {
-    // Steps with effects must not run again. Then, as after a stop, the label may idle anywhere for all we know.
-    const found =
-      effectOf(model) === undefined ? await supervised(label.wasteful(graph), supervision) : undefined;
-    // Without a run that changes something, only a slow access is at fault.
-    if (found?.values().every(({ changing }) => changing.length === 0) === true) continue;
-    for (const step of label.steps)
-      suspects.set(step, (state) => found === undefined || found.has(label.turnsIn(state, step)));
+/** The rules on wasted turns. Each gives undefined if it finds no such label. */
+export class WastedTurns {
+  private readonly model: ExecutableModel;
+  private readonly supervision: Supervision;
+  /** Those that can change nothing in some state. */
+  private readonly labels: readonly FairLabel[];
+
+  /**
+   * @param idling The steps with a self-loop in the graph.
+   * @param slow Runs with these accesses may never get a turn.
+   */
+  constructor(
+    model: ExecutableModel,
+    graph: StateGraph,
+    idling: ReadonlySet<number>,
+    slow: readonly SlowAccess[],
+    supervision: Supervision,
+  ) {
+    const steps = stepsWithFairBranches(model.parts.sections, model.steps).filter(
+      (step) => model.steps[step]?.isOfArchetype === true,
+    );
+    // A run that only uses up the expiry of a timer changes nothing either, but it is no self-loop.
+    const hasTimers = model.onlyRemovesMarks !== undefined;
+    this.model = model;
+    this.supervision = supervision;
+    this.labels = [...Map.groupBy(steps, (step) => model.steps[step]?.span).values()]
+      .filter((label) => hasTimers || label.some((step) => idling.has(step)))
+      .map((label) => new FairLabel(model, graph, label, slow));
   }
-  if (suspects.size === 0) return undefined;
-  const places = new Set(suspects.keys().map((step) => stepText(model, step)));
-  return {
-    ...explanation,
-    assumption: `a fair branch in ${[...places].join(' or ')} gets its turn when it can change something`,
-    mayIdle: (state, step) => suspects.get(step)?.(state) === true,
-  };
-}
 
-/** Returns the steps of each `FairLabel` that is worth a look. */
-function fairLabelsThatIdle(
-  model: ExecutableModel,
-  { idling }: SearchedModel,
-): readonly (readonly number[])[] {
-  const steps = stepsWithFairBranches(model.parts.sections, model.steps).filter(
-    (step) => model.steps[step]?.isOfArchetype === true,
-  );
-  const labels = Map.groupBy(steps, (step) => (model.hasSymmetry ? model.steps[step]?.span : step));
-  // A run that only uses up the expiry of a timer changes nothing either, but it is no self-loop of the graph.
-  const hasTimers = model.onlyRemovesMarks !== undefined;
-  return [...labels.values()].filter((label) => hasTimers || label.some((step) => idling.has(step)));
+  inStep(): Promise<Idling | undefined> {
+    const labels = this.labels.filter((label) => !label.confusesProcesses);
+    return this.idlingAmong(labels, () => noBranches, inStep);
+  }
+
+  /** This rule may be wrong, because it can take the turns of two processes for those of one. */
+  inStepUnderSymmetry(): Promise<Idling | undefined> {
+    const labels = this.labels.filter((label) => label.confusesProcesses);
+    return this.idlingAmong(labels, () => noBranches, inStepUnderSymmetry);
+  }
+
+  /** This rule may be wrong, because it does not know which resources the slow commits lock. */
+  async behindLocks(hasSlowCommits: () => boolean): Promise<Idling | undefined> {
+    const labels = this.labels.filter((label) => label.branchesAfterPlainChoice().size > 0);
+    if (labels.length === 0 || !hasSlowCommits()) return undefined;
+    return this.idlingAmong(labels, (label) => label.branchesAfterPlainChoice(), behindLocks);
+  }
+
+  private async idlingAmong(
+    labels: readonly FairLabel[],
+    tiedIn: (label: FairLabel) => ReadonlySet<number>,
+    explanation: Explanation,
+  ): Promise<Idling | undefined> {
+    if (labels.length === 0) return undefined;
+    const { model } = this;
+    const found = stepsHaveEffects(model)
+      ? undefined
+      : await supervised(this.idleStatesOf(labels, tiedIn), this.supervision);
+    if (found?.size === 0) return undefined;
+    const steps = found?.keys() ?? labels.flatMap((label) => label.steps);
+    const places = new Set([...steps].map((step) => stepText(model, step)));
+    return {
+      ...explanation,
+      assumption: `a fair branch in ${[...places].join(' or ')} gets its turn when it can change something`,
+      mayIdle: found && ((state, step) => found.get(step)?.has(classKeyOf(model, state)) === true),
+    };
+  }
+
+  /** Gives undefined as soon as a stop is requested. The search for cycles may have used up the time that a stop allows. */
+  private *idleStatesOf(
+    labels: readonly FairLabel[],
+    tiedIn: (label: FairLabel) => ReadonlySet<number>,
+  ): Work<IdleStates | undefined> {
+    const found: IdleStates = new Map();
+    for (const label of labels) {
+      const work = label.idleStates(tiedIn(label));
+      let next = work.next();
+      for (; next.done !== true; next = work.next()) {
+        if (this.supervision.stopIsRequested?.() === true) return undefined;
+        yield;
+      }
+      for (const [step, states] of next.value) found.set(step, states);
+    }
+    return found;
+  }
 }

@@ -10,6 +10,11 @@ export function effectOf({ impurities }: ExecutableModel): string | undefined {
   return uses.find(({ operator }) => !harmless.has(operator))?.operator;
 }
 
+/** True if a step itself has such an operator, so that it must not run again. */
+export function stepsHaveEffects({ impurities }: ExecutableModel): boolean {
+  return impurities.steps.some(({ operator }) => !harmless.has(operator));
+}
+
 export function inSilence<Result>({ context }: ExecutableModel, evaluate: () => Result): Result {
   return withoutWarnings(() => context.with({ output: () => undefined }, context.bind(evaluate)));
 }

@@ -72,7 +72,7 @@ describe('a property that needs a fair branch to run at the right moment', () =>
     expect(await kindsOf({ algorithm: timed, options })).toEqual(['wasted-turn']);
   });
 
-  it('is doubted if a SYMMETRY swaps the processes within the cycle', async () => {
+  it('is doubted under a SYMMETRY', async () => {
     const algorithm = tla`archetype AWorker(ref token, ref done) {
         work: while (~done) with (next \in Bosses \ {token}) { token := next } }
       archetype ABoss(ref token, ref done) { poll: while (~done) { ${fair(endIf('token = self'), endIf('token # self'))} } }
@@ -82,6 +82,23 @@ describe('a property that needs a fair branch to run at the right moment', () =>
     const config = 'CONSTANT Bosses = {a, b} SYMMETRY Alike';
     const given = { algorithm, constants: 'Bosses', units: 'Alike == Permutations(Bosses)', config };
     expect(await kindsOf({ ...given, options: { properties: ['<>over'] } })).toEqual(['wasted-turn']);
+  });
+
+  it('is only named without settings, if the SYMMETRY may be the cause', async () => {
+    const algorithm = tla`archetype ANode(ref seen) variables n = 0; {
+        run: while (TRUE) { ${fair('if (n = 0) { n := 1 }', 'if (n = 1) { n := 0; seen := TRUE }')} } }
+      variables hasRun = FALSE;
+      fair process (Node \in Nodes) == instance ANode(ref hasRun);`;
+    const given = { algorithm, constants: 'Nodes', units: 'Alike == Permutations(Nodes)' };
+    const options = { properties: ['<>hasRun'] };
+    const symmetric = { ...given, options, config: 'CONSTANT Nodes = {a, b} SYMMETRY Alike' };
+    expect(await kindsOf(symmetric)).toEqual(['host']);
+    expect(await kindsOf({ ...symmetric, config: 'CONSTANT Nodes = {a, b}' })).toEqual([]);
+  });
+
+  it('is doubted untested if a step must not run again', async () => {
+    const { notes } = await reportOf(poller(fair('skip', 'done := TLCSet(1, 0)')));
+    expect(notes.find((text) => text.includes('a fair branch'))).toContain('The check could not test');
   });
 
   it('is doubted if the branch that is right in the other phase is slow', async () => {
@@ -134,6 +151,17 @@ describe('no note is about', () => {
 
   it('phases that the other process passes only once', async () => {
     expect(await kindsOf(poller(inStep, 'await x = 0; x := 1'))).toEqual([]);
+  });
+
+  it('phases that the other process must stop changing', async () => {
+    expect(await kindsOf(poller(inStep, fair('x := 1 - x', 'goto Done')))).toEqual([]);
+  });
+
+  it('a harmless label beside an invariant with an effect', async () => {
+    const given = poller(fair('skip', 'done := TRUE'));
+    expect(await kindsOf({ ...given, options: { ...given.options, invariants: ['TLCSet(1, 0)'] } })).toEqual(
+      [],
+    );
   });
 
   it('phases that the label itself changes', async () => {
