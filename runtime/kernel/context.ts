@@ -50,6 +50,7 @@ import { frameVariable } from './contract/variable-resource.ts';
 import { nodeEnvironment } from './node-environment.ts';
 import { Efforts } from './evaluation/efforts.ts';
 import { isHeld, noteNestedLockout } from './evaluation/hold.ts';
+import { sharedWaitsOf } from './evaluation/shared-waits.ts';
 import { delayAtLock, StarvationGuard } from './evaluation/starvation-guard.ts';
 import type { Delay } from './evaluation/starvation-guard.ts';
 import { mayReadStale } from './resource.ts';
@@ -160,7 +161,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   readonly refParams: ReadonlyMap<string, Resource>;
   /** The resources that `close` closes, unless another context uses them. */
   private readonly owned: OwnedResources;
-  /** An instance forgets the turns of its branches whenever it leaves memory. Chance must then keep them from starving. */
+  /** An instance forgets the turns of its branches whenever it leaves memory. They must not starve all the same. */
   private isResumedInstance = false;
   private closing: Promise<void> | undefined = undefined;
 
@@ -500,12 +501,11 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     const touched = [...this.touched];
     this.abortTouched();
     if (this.stopRequested) return false;
-    const { environment } = this.scheduler;
     this.starvationGuard ??= new StarvationGuard(
       this,
-      environment.clock,
+      this.scheduler.environment.clock,
       () => this.endBackoff(),
-      this.isResumedInstance ? () => environment.random() : undefined,
+      this.isResumedInstance ? sharedWaitsOf(this.scheduler, this.sections) : undefined,
     );
     // The guard may resume the context before it returns, and only a context in this phase can be resumed.
     const choice = {

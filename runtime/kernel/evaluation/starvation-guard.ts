@@ -21,6 +21,7 @@ import type { Waiter } from '../contract/bookkeeping.ts';
 import type { Attempt, Resource } from '../resource.ts';
 import { leadsAlong, waysAlong } from './chooser.ts';
 import { Hold, mayAwaitWithHold } from './hold.ts';
+import type { SharedWaits } from './shared-waits.ts';
 
 /** Says that an access is blocked only until some work ends, so its choice may be enabled. */
 export interface Delay {
@@ -108,11 +109,11 @@ export class StarvationGuard implements Waiter {
   private readonly context: Attempt;
   private readonly clock: Clock;
   private readonly resume: () => void;
-  private readonly random: (() => number) | undefined;
+  private readonly shared: SharedWaits | undefined;
   /** A label without an entry has never passed over a delayed choice, and does not wait. */
   private readonly limitsByLabel: WaitLimits[] = [];
   /** For each resource, the work that has outlasted a wait. */
-  private readonly stalled = new WeakMap<Resource, unknown>();
+  private readonly stalled: WeakMap<Resource, unknown>;
   private wait: Wait | undefined = undefined;
   /**
    * The ways on which the current wait has found only false guards. It does not wait for them again, since it would
@@ -138,12 +139,13 @@ export class StarvationGuard implements Waiter {
   /** Set while that hold is rationed. */
   private ration: { readonly limits: WaitLimits; readonly sinceMilliseconds: number } | undefined = undefined;
 
-  /** @param random Given if an earlier context has run this process. See `drawLimit`. */
-  constructor(context: Attempt, clock: Clock, resume: () => void, random?: () => number) {
-    this.random = random;
+  /** @param shared Given for an instance that has returned to memory. */
+  constructor(context: Attempt, clock: Clock, resume: () => void, shared?: SharedWaits) {
     this.context = context;
     this.clock = clock;
     this.resume = resume;
+    this.shared = shared;
+    this.stalled = shared?.stalled ?? new WeakMap<Resource, unknown>();
   }
 
   /**
@@ -156,7 +158,7 @@ export class StarvationGuard implements Waiter {
     touched: readonly Resource[],
   ): boolean {
     const { resource, work, hold } = delay;
-    if (isFair) this.drawLimit(label);
+    if (isFair) this.adoptSharedLimit(label);
     const limits = hold === undefined ? this.limitsByLabel[label] : this.limitsOf(label);
     const now = this.clock.nowMilliseconds();
     const isStalled = this.stalled.has(resource) && this.stalled.get(resource) === work;
@@ -180,6 +182,7 @@ export class StarvationGuard implements Waiter {
       if (mayGrow && this.hold?.mayBeDeadlocked(limit) !== true) {
         limits.limitMilliseconds *= 2;
         limits.slowestWay = wait.way;
+        this.shareLimit(label, limits.limitMilliseconds);
       }
       this.wake();
     };
@@ -321,13 +324,15 @@ export class StarvationGuard implements Waiter {
     });
   }
 
-  /**
-   * An instance may pass a fair `either` only once each time that it is in memory, and would never learn to wait. So it waits at
-   * once, with a random limit. An answer that takes n times the first limit then gets one chance in n.
-   */
-  private drawLimit(label: number): void {
-    if (this.random === undefined || this.limitsByLabel[label] !== undefined) return;
-    this.limitsOf(label).limitMilliseconds = firstLimitMilliseconds / (1 - this.random());
+  /** An instance may have passed over this branch before it left memory, so it waits at once. */
+  private adoptSharedLimit(label: number): void {
+    if (this.shared === undefined || this.limitsByLabel[label] !== undefined) return;
+    this.limitsOf(label).limitMilliseconds = this.shared.limitsMilliseconds[label] ?? firstLimitMilliseconds;
+  }
+
+  private shareLimit(label: number, milliseconds: number): void {
+    const limits = this.shared?.limitsMilliseconds;
+    if (limits !== undefined) limits[label] = Math.max(limits[label] ?? 0, milliseconds);
   }
 
   private limitsOf(label: number): WaitLimits {

@@ -284,12 +284,21 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'instance-never-waits-long',
     promise: 'A slow fair branch of an instance gets its turn, although the instance keeps leaving memory.',
     file: 'runtime/kernel/evaluation/starvation-guard.ts',
-    edit: ['firstLimitMilliseconds / (1 - this.random())', 'firstLimitMilliseconds'],
+    edit: ['this.shareLimit(label, limits.limitMilliseconds);', ''],
     caughtBy: [
       [
         'runtime/node/instances/fair-choices.test.ts',
         'an instance that leaves memory in each round reaches a last fair branch that %s',
       ],
+    ],
+  },
+  {
+    name: 'each-activation-awaits-stalled-commit',
+    promise: 'A commit that hangs delays the instances of an archetype only once.',
+    file: 'runtime/kernel/evaluation/starvation-guard.ts',
+    edit: ['shared?.stalled ?? new', 'new'],
+    caughtBy: [
+      ['runtime/node/instances/fair-choices.test.ts', 'a commit that hangs delays only one activation'],
     ],
   },
   {

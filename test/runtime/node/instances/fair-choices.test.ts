@@ -5,6 +5,7 @@ import * as rt from '../../../../runtime/index.ts';
 import { ManualClock } from '../../../../runtime/testing/index.ts';
 import { seededRandom } from '../../../../runtime/testing/seeded-random.ts';
 import { loadCompiled } from '../../../specs/compiled-spec.ts';
+import { slowResource } from '../../kernel/slow-resource.ts';
 import { settle, testNode } from '../fixtures.ts';
 import { lasting } from './shop.ts';
 
@@ -19,22 +20,33 @@ const text = String.raw`---- MODULE cases ----
       \* @fair
       act: either { goto plan } or { goto plan } or { if (needsFile) { letter := files["letter"] } };
     }
+    archetype AWatch(ref clock, ref flag) variables due = 0; {
+      plan: due := clock + ${periodMilliseconds};
+      wait: await clock >= due;
+      \* @fair
+      look: either { goto plan } or { await flag };
+    }
+    archetype ALock(ref flag, ref slow) { lock: flag := FALSE; slow := 1 }
   } *)
   ====`;
 
 const spec = (await loadCompiled('cases', text)) as Record<
-  'newACase',
+  'newACase' | 'newAWatch' | 'newALock',
   (bindings: { self: rt.Plain; params: object }) => rt.MPCalContext
 >;
+
+async function openInManualTime() {
+  const clock = new ManualClock();
+  const environment = { ...rt.nodeEnvironment(), clock, random: seededRandom(1) };
+  return { node: await testNode({ storage: lasting(), environment }), clock, environment };
+}
 
 it.each([
   ['is quick', undefined],
   ['reads a file', 20],
   ['needs much longer than the first limit of a wait', 400],
 ])('an instance that leaves memory in each round reaches a last fair branch that %s', async (_, readTime) => {
-  const clock = new ManualClock();
-  const environment = { ...rt.nodeEnvironment(), clock, random: seededRandom(1) };
-  const node = await testNode({ storage: lasting(), environment });
+  const { node, clock } = await openInManualTime();
   const files = rt.newFileSystem(tmpdir(), {
     read: () => new Promise((resolve) => clock.setTimer(readTime ?? 0, () => resolve('text'))),
     stage: () => Promise.reject(new Error('these files are only read')),
@@ -56,4 +68,27 @@ it.each([
   }
   expect(activations).toBeGreaterThan(1);
   expect(await statusOf()).toBe('finished');
+});
+
+it('a commit that hangs delays only one activation', async () => {
+  const { node, clock, environment } = await openInManualTime();
+  const flag = rt.newLocalSharedVariable(false);
+  const hangMilliseconds = 20 * periodMilliseconds;
+  const locking = node.run(spec.newALock, {
+    self: 0,
+    params: { flag, slow: slowResource(environment, hangMilliseconds) },
+  });
+  const watches = await node.instances('watch', spec.newAWatch, {
+    params: () => ({ clock: node.clock, flag }),
+  });
+  await watches.start('a', {});
+  const delayedDeadlines = new Set<unknown>();
+  while (clock.nowMilliseconds() <= hangMilliseconds) {
+    clock.advance(500);
+    await settle();
+    const watch = await watches.get('a');
+    if (watch?.label === 'look') delayedDeadlines.add(watch.variables['due']);
+  }
+  await locking;
+  expect(delayedDeadlines.size).toBe(1);
 });
