@@ -14,7 +14,7 @@ import { DID_NOT_RUN, RAN } from './model/branches.ts';
 import type { Branches } from './model/branches.ts';
 import type { ExecutableModel } from './model/executable-model.ts';
 import { changesSpec, classKeyOf } from './model/index.ts';
-import type { State } from './model/index.ts';
+import type { ModelStep, State } from './model/index.ts';
 import type { SlowAccess } from './report/assumed/slow-accesses.ts';
 import type { StateGraph } from './search/index.ts';
 import { OUTSIDE } from './search/state-graph.ts';
@@ -59,7 +59,11 @@ export class FairLabel {
 
   /** True if a SYMMETRY may swap the label's processes from one state to the next. They are then taken for one. */
   get confusesProcesses(): boolean {
-    return this.model.hasSymmetry && this.steps.length > 1;
+    const { model } = this;
+    return this.steps.some((step) => {
+      const self = model.processes[(model.steps[step] as ModelStep).process]?.self;
+      return model.hasSymmetry && self !== undefined && model.isPermuted(self);
+    });
   }
 
   /** The numbers of the fair branches that come after a `with` or a plain `either` in the text. */

@@ -106,7 +106,7 @@ export class WastedTurns {
     };
   }
 
-  /** Gives undefined as soon as a stop is requested. The search for cycles may have used up the time that a stop allows. */
+  /** Gives undefined as soon as a stop is requested. The check of the properties may have used up the time that a stop allows. */
   private *idleStatesOf(
     labels: readonly FairLabel[],
     tiedIn: (label: FairLabel) => ReadonlySet<number>,

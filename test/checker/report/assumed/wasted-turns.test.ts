@@ -84,6 +84,16 @@ describe('a property that needs a fair branch to run at the right moment', () =>
     expect(await kindsOf({ ...given, options: { properties: ['<>over'] } })).toEqual(['wasted-turn']);
   });
 
+  it('is doubted in several processes that the SYMMETRY does not swap', async () => {
+    const { algorithm, options } = poller(inStep);
+    const bosses = algorithm
+      .replace('Boss = 2', tla`Boss \in {2, 3}`)
+      .replace('phase = 0,', tla`phase = 0, one \in Values,`);
+    const symmetry = { constants: 'Values', units: 'Alike == Permutations(Values)' };
+    const config = 'CONSTANT Values = {a, b} SYMMETRY Alike';
+    expect(await kindsOf({ ...symmetry, algorithm: bosses, config, options })).toEqual(['wasted-turn']);
+  });
+
   it('is only named without settings, if the SYMMETRY may be the cause', async () => {
     const algorithm = tla`archetype ANode(ref seen) variables n = 0; {
         run: while (TRUE) { ${fair('if (n = 0) { n := 1 }', 'if (n = 1) { n := 0; seen := TRUE }')} } }
