@@ -27,8 +27,9 @@ export function wastefulAmong(states: readonly Turns[], tied: ReadonlySet<number
   const rest = states.filter(
     ({ idle, changing }) => idle.length > 0 && changing.every((way) => mayBeMissed(way, states, tied)),
   );
-  // If the program runs in a state that has dropped out, it makes a change. So it cannot use up a turn there either.
-  return rest.length === states.length ? rest : wastefulAmong(rest, tied);
+  // If the program keeps running in a state that has dropped out, it makes a change. So it cannot use up turns there either.
+  // With tied branches it can: it may see that state only after a wait for one of them, and so never try another choice there.
+  return rest.length === states.length || tied.size > 0 ? rest : wastefulAmong(rest, tied);
 }
 
 /** True if runs that change nothing can take each turn that the way needs. */

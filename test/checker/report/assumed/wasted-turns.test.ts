@@ -131,6 +131,16 @@ describe('a fair branch that follows another choice', () => {
     expect(await kindsOf(writing, '{}')).toEqual(['wasted-turn']);
   });
 
+  it('is named if its turns may come in a phase in which only another alternative changes something', async () => {
+    const beside = `either { ${fair(endIf('x = 0'), 'skip')} } or { await x = 1; done := TRUE }`;
+    expect(await kindsOf(poller(beside, 'x := 1 - x; files["a"] := "text"'))).toEqual(['host']);
+  });
+
+  it('gets no note once it awaits its moment', async () => {
+    const awaiting = tla`with (one \in {0, 1}) { ${fair('await x = one; done := TRUE', 'skip')} }`;
+    expect(await kindsOf(poller(awaiting, 'x := 1 - x; files["a"] := "text"'), '{}')).toEqual([]);
+  });
+
   it('gets no note without slow commits', async () => {
     const algorithm = writing.algorithm
       .replace('NewFiles({"a"})', '[a |-> ""]')
