@@ -50,7 +50,6 @@ import { frameVariable } from './contract/variable-resource.ts';
 import { nodeEnvironment } from './node-environment.ts';
 import { Efforts } from './evaluation/efforts.ts';
 import { isHeld, noteNestedLockout } from './evaluation/hold.ts';
-import { sharedWaitsOf } from './evaluation/shared-waits.ts';
 import { delayAtLock, StarvationGuard } from './evaluation/starvation-guard.ts';
 import type { Delay } from './evaluation/starvation-guard.ts';
 import { mayReadStale } from './resource.ts';
@@ -161,8 +160,6 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   readonly refParams: ReadonlyMap<string, Resource>;
   /** The resources that `close` closes, unless another context uses them. */
   private readonly owned: OwnedResources;
-  /** An instance forgets the turns of its branches whenever it leaves memory. They must not starve all the same. */
-  private isResumedInstance = false;
   private closing: Promise<void> | undefined = undefined;
 
   constructor(self: Value, archetype: MPCalArchetype, settings: ContextSettings) {
@@ -296,8 +293,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     if (resumed !== undefined) {
       this.frame = resumed.frame;
       this.label = resumed.label;
-      this.isResumedInstance = this.keeper?.instance !== undefined;
-      if (this.isResumedInstance) this.chooser.drawFairOrders?.();
+      if (this.keeper?.instance !== undefined) this.chooser.drawFairOrders?.();
       this.keeper?.warnOfDoubts(this.scheduler);
       if (this.keeper?.savesAtOnce === true) this.keeper.save(resumed.frame, resumed.label, this);
       if (resumed.label === DONE) this.end(undefined);
@@ -505,7 +501,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
       this,
       this.scheduler.environment.clock,
       () => this.endBackoff(),
-      this.isResumedInstance ? sharedWaitsOf(this.scheduler, this.sections) : undefined,
+      this.keeper?.instance?.waits,
     );
     // The guard may resume the context before it returns, and only a context in this phase can be resumed.
     const choice = {

@@ -17,6 +17,7 @@ import { emptyTuple, except, recordMaker, sameValue, toTlaString } from '../../t
 import type { Value } from '../../tla/index.ts';
 import { referencesIn, Routines, valuesIn } from '../evaluation/activations.ts';
 import type { Activation, Routine } from '../evaluation/activations.ts';
+import type { CarriedWaits } from '../evaluation/starvation-guard.ts';
 import type { Inspection } from '../dry-runs/inspection.ts';
 import { DONE } from '../archetype.ts';
 import type { ArchetypeInterface, Frame, MPCalArchetype, MPCalJumpTable } from '../archetype.ts';
@@ -60,6 +61,8 @@ export interface StateHome extends DurableStateOptions {
     readonly name: string;
     /** The id of the node whose own storage has the instances. Undefined if several nodes share the storage. */
     readonly owner?: string | undefined;
+    /** Undefined in its first stay in memory. */
+    readonly waits?: CarriedWaits | undefined;
     /** Called when the instance's section has parked on these resources. */
     onParked(resources: readonly Resource[]): void;
     /** See `Attempt.noteSetting`. */

@@ -21,7 +21,6 @@ import type { Waiter } from '../contract/bookkeeping.ts';
 import type { Attempt, Resource } from '../resource.ts';
 import { leadsAlong, waysAlong } from './chooser.ts';
 import { Hold, mayAwaitWithHold } from './hold.ts';
-import type { SharedWaits } from './shared-waits.ts';
 
 /** Says that an access is blocked only until some work ends, so its choice may be enabled. */
 export interface Delay {
@@ -70,6 +69,14 @@ interface WaitLimits {
   nextRationMilliseconds: number;
 }
 
+/** The part of a guard that an instance carries from one stay in memory to the next. */
+export interface CarriedWaits {
+  /** For each resource, the work that has outlasted a wait. */
+  readonly stalled: WeakMap<Resource, unknown>;
+  /** By label, the limits that have doubled since a wait last sufficed. */
+  readonly doubled: Map<number, WaitLimits>;
+}
+
 /** One wait, which may span several evaluations of a section. */
 interface Wait {
   readonly sinceMilliseconds: number;
@@ -109,7 +116,7 @@ export class StarvationGuard implements Waiter {
   private readonly context: Attempt;
   private readonly clock: Clock;
   private readonly resume: () => void;
-  private readonly shared: SharedWaits | undefined;
+  private readonly carried: CarriedWaits | undefined;
   /** A label without an entry has never passed over a delayed choice, and does not wait. */
   private readonly limitsByLabel: WaitLimits[] = [];
   /** For each resource, the work that has outlasted a wait. */
@@ -139,13 +146,13 @@ export class StarvationGuard implements Waiter {
   /** Set while that hold is rationed. */
   private ration: { readonly limits: WaitLimits; readonly sinceMilliseconds: number } | undefined = undefined;
 
-  /** @param shared Given for an instance that has returned to memory. */
-  constructor(context: Attempt, clock: Clock, resume: () => void, shared?: SharedWaits) {
+  /** @param carried Given for an instance that has returned to memory. */
+  constructor(context: Attempt, clock: Clock, resume: () => void, carried?: CarriedWaits) {
     this.context = context;
     this.clock = clock;
     this.resume = resume;
-    this.shared = shared;
-    this.stalled = shared?.stalled ?? new WeakMap<Resource, unknown>();
+    this.carried = carried;
+    this.stalled = carried?.stalled ?? new WeakMap<Resource, unknown>();
   }
 
   /**
@@ -158,8 +165,9 @@ export class StarvationGuard implements Waiter {
     touched: readonly Resource[],
   ): boolean {
     const { resource, work, hold } = delay;
-    if (isFair) this.adoptSharedLimit(label);
-    const limits = hold === undefined ? this.limitsByLabel[label] : this.limitsOf(label);
+    // An instance may have passed over its fair branch in an earlier stay.
+    const waitsAtOnce = hold !== undefined || (isFair && this.carried !== undefined);
+    const limits = waitsAtOnce ? this.limitsOf(label) : this.limitsByLabel[label];
     const now = this.clock.nowMilliseconds();
     const isStalled = this.stalled.has(resource) && this.stalled.get(resource) === work;
     if (limits === undefined || isStalled || this.isResting(limits, delay, now)) {
@@ -182,7 +190,7 @@ export class StarvationGuard implements Waiter {
       if (mayGrow && this.hold?.mayBeDeadlocked(limit) !== true) {
         limits.limitMilliseconds *= 2;
         limits.slowestWay = wait.way;
-        this.shareLimit(label, limits.limitMilliseconds);
+        this.carried?.doubled.set(label, limits);
       }
       this.wake();
     };
@@ -275,7 +283,7 @@ export class StarvationGuard implements Waiter {
     // A wait that has ended at stalled work, or for lack of a ration, may be short although its way has no answer yet.
     const isComplete = !wait.hasRunOut && !this.hasPassedOver;
     const showsNeed = isComplete && wait.way === (limits.slowestWay ?? wait.way);
-    this.adaptAfterSection(limits, showsNeed ? waited : Infinity);
+    this.adaptAfterSection(label, showsNeed ? waited : Infinity);
     if (position === wait.position) return;
     limits.restsUntilMilliseconds = now + waited;
     if (wait.rationed !== undefined)
@@ -313,30 +321,21 @@ export class StarvationGuard implements Waiter {
   }
 
   /** A vetoed section waits again. If its short first wait set the limit, a long second one would run out each time. */
-  private adaptAfterSection(limits: WaitLimits, waitedMilliseconds: number): void {
+  private adaptAfterSection(label: number, waitedMilliseconds: number): void {
     const isFirst = this.longestWaitMilliseconds === undefined;
     this.longestWaitMilliseconds = Math.max(this.longestWaitMilliseconds ?? 0, waitedMilliseconds);
     if (!isFirst) return;
     this.context.afterSection?.(() => {
       const longest = this.longestWaitMilliseconds as number;
       this.longestWaitMilliseconds = undefined;
-      if (longest < Infinity) limits.limitMilliseconds = Math.max(firstLimitMilliseconds, 2 * longest);
+      if (longest === Infinity) return;
+      this.limitsOf(label).limitMilliseconds = Math.max(firstLimitMilliseconds, 2 * longest);
+      this.carried?.doubled.delete(label);
     });
   }
 
-  /** An instance may have passed over this branch before it left memory, so it waits at once. */
-  private adoptSharedLimit(label: number): void {
-    if (this.shared === undefined || this.limitsByLabel[label] !== undefined) return;
-    this.limitsOf(label).limitMilliseconds = this.shared.limitsMilliseconds[label] ?? firstLimitMilliseconds;
-  }
-
-  private shareLimit(label: number, milliseconds: number): void {
-    const limits = this.shared?.limitsMilliseconds;
-    if (limits !== undefined) limits[label] = Math.max(limits[label] ?? 0, milliseconds);
-  }
-
   private limitsOf(label: number): WaitLimits {
-    return (this.limitsByLabel[label] ??= {
+    return (this.limitsByLabel[label] ??= this.carried?.doubled.get(label) ?? {
       limitMilliseconds: firstLimitMilliseconds,
       slowestWay: undefined,
       restsUntilMilliseconds: -Infinity,

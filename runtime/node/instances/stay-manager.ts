@@ -29,6 +29,7 @@ import { drain } from '../grace.ts';
 import { Backlogs, whenConsumed } from './backlogs.ts';
 import { CrashLoopDetector } from './crashes/detector.ts';
 import type { SuspectTracker } from './crashes/tracker.ts';
+import { LastingWaits } from './lasting-waits.ts';
 import type { Program } from './program.ts';
 import { hasEnded, InstanceRecord, running, unfit } from './record.ts';
 import type { RecordServices, Lifecycle } from './record.ts';
@@ -79,6 +80,7 @@ export class StayManager implements RecordServices, StayServices {
   readonly table: InstanceTable;
   readonly scheduler: Scheduler;
   readonly keep: StayManagerOptions['keep'];
+  readonly lastingWaits = new LastingWaits();
   /** Set during the grace period of the node, in which no stay may start a task. */
   isDraining = false;
   /** The time at which the share last grew. An earlier deadline may be the one at which the previous owner crashed. */
@@ -116,6 +118,7 @@ export class StayManager implements RecordServices, StayServices {
     // A finished instance stays in memory until its last task ends, but its callers need not wait for that.
     const stay = this.stays.get(row.id);
     if (stay?.hasCalls === true) stay.rejectCalls(this.endError(row.id, row));
+    this.lastingWaits.forget(row.id);
     this.options.onEnded(row);
   }
 
@@ -395,6 +398,8 @@ export class StayManager implements RecordServices, StayServices {
     await stay.close().catch((problem: unknown) => this.scheduler.environment.warn?.(errorOf(problem)));
     this.stays.delete(id);
     if (lifecycle?.status !== 'running') this.postponed.delete(id);
+    const mayReturn = lifecycle !== undefined && !hasEnded(lifecycle);
+    if (mayReturn && stay.waits !== undefined) this.lastingWaits.keep(id, stay.waits);
     this.options.onLeft(id, lifecycle, error);
   }
 

@@ -18,11 +18,13 @@ import { Interruptible, withDurability, withScheduler } from '../../kernel/index
 import type { MPCalContext, MPCalContextConfig, Resource, Scheduler } from '../../kernel/index.ts';
 import type { Supervisor } from '../../kernel/contract/supervisor.ts';
 import { FrameVariable } from '../../kernel/contract/variable-resource.ts';
+import type { CarriedWaits } from '../../kernel/evaluation/starvation-guard.ts';
 import { withStateHome } from '../../resources/durable/durable-state.ts';
 import { ResourceError } from '../../resources/errors.ts';
 import { ClockResource, Endpoint, OutputChannel } from '../../resources/index.ts';
 import type { Value } from '../../tla/index.ts';
 import type { SuspectTracker } from './crashes/tracker.ts';
+import type { LastingWaits } from './lasting-waits.ts';
 import { discard } from './program.ts';
 import type { StayResources, Program } from './program.ts';
 import { running } from './record.ts';
@@ -37,6 +39,7 @@ export interface StayServices {
   readonly owner?: string | undefined;
   readonly program: Program;
   readonly scheduler: Scheduler;
+  readonly lastingWaits: LastingWaits;
   /** Keeps a resource open until the node closes. */
   keep(resource: Resource): void;
   /** The stay may have become idle. */
@@ -57,6 +60,8 @@ export class Stay implements Supervisor {
   readonly self: InstanceId;
   readonly record: InstanceRecord;
   readonly context: MPCalContext;
+  /** Undefined in the first stay of an instance. */
+  readonly waits: CarriedWaits | undefined;
   /** Set by `StayManager.leave` once the stay has begun to end. Never rejects. */
   leaving: Promise<void> | undefined = undefined;
   private readonly services: StayServices;
@@ -90,10 +95,12 @@ export class Stay implements Supervisor {
     this.self = self;
     this.record = record;
     this.services = services;
+    this.waits = record.lifecycle && services.lastingWaits.of(record.id);
     this.bound = program.bind(self, (resource) => services.keep(resource));
     const instance = {
       name: services.name,
       owner: services.owner,
+      waits: this.waits,
       onParked: (resources: readonly Resource[]) => this.onParked(resources),
       onSetting: () => this.onSetting(),
       watching: (operators: MPCalContext['constantOperators']) =>

@@ -272,7 +272,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'instance-starts-at-first-branch',
     promise: 'A fair branch of an instance gets its turn, although the instance keeps leaving memory.',
     file: 'runtime/kernel/context.ts',
-    edit: ['if (this.isResumedInstance) this.chooser.drawFairOrders?.();', ''],
+    edit: ['if (this.keeper?.instance !== undefined) this.chooser.drawFairOrders?.();', ''],
     caughtBy: [
       [
         'runtime/node/instances/fair-choices.test.ts',
@@ -284,7 +284,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'instance-never-waits-long',
     promise: 'A slow fair branch of an instance gets its turn, although the instance keeps leaving memory.',
     file: 'runtime/kernel/evaluation/starvation-guard.ts',
-    edit: ['this.shareLimit(label, limits.limitMilliseconds);', ''],
+    edit: ['this.carried?.doubled.set(label, limits);', ''],
     caughtBy: [
       [
         'runtime/node/instances/fair-choices.test.ts',
@@ -293,10 +293,17 @@ export const kernelMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'instance-keeps-its-long-limit',
+    promise: 'The limit of the waits of an instance falls once a wait has sufficed.',
+    file: 'runtime/kernel/evaluation/starvation-guard.ts',
+    edit: ['this.limitsOf(label).limitMilliseconds = Math.max(firstLimitMilliseconds, 2 * longest);', 'return;'],
+    caughtBy: [['runtime/node/instances/fair-choices.test.ts', 'for an instance that has read the file since']],
+  },
+  {
     name: 'each-activation-awaits-stalled-commit',
     promise: 'A commit that hangs delays the instances of an archetype only once.',
     file: 'runtime/kernel/evaluation/starvation-guard.ts',
-    edit: ['shared?.stalled ?? new', 'new'],
+    edit: ['carried?.stalled ?? new', 'new'],
     caughtBy: [
       ['runtime/node/instances/fair-choices.test.ts', 'a commit that hangs delays only one activation'],
     ],

@@ -1,6 +1,6 @@
 /** An instance forgets the turns of its fair branches whenever it leaves memory. Each must run all the same. */
 import { tmpdir } from 'node:os';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import * as rt from '../../../../runtime/index.ts';
 import { ManualClock } from '../../../../runtime/testing/index.ts';
 import { seededRandom } from '../../../../runtime/testing/seeded-random.ts';
@@ -26,12 +26,18 @@ const text = String.raw`---- MODULE cases ----
       \* @fair
       look: either { goto plan } or { await flag };
     }
+    archetype AReader(ref clock, ref files[_]) variables due = 0, letter = ""; {
+      plan: due := clock + ${periodMilliseconds};
+      wait: await clock >= due;
+      \* @fair
+      act: either { goto plan } or { letter := files["letter"]; goto plan };
+    }
     archetype ALock(ref flag, ref slow) { lock: flag := FALSE; slow := 1 }
   } *)
   ====`;
 
 const spec = (await loadCompiled('cases', text)) as Record<
-  'newACase' | 'newAWatch' | 'newALock',
+  'newACase' | 'newAReader' | 'newAWatch' | 'newALock',
   (bindings: { self: rt.Plain; params: object }) => rt.MPCalContext
 >;
 
@@ -41,17 +47,21 @@ async function openInManualTime() {
   return { node: await testNode({ storage: lasting(), environment }), clock, environment };
 }
 
+function slowFiles(clock: ManualClock, readMilliseconds: () => number) {
+  return rt.newFileSystem(tmpdir(), {
+    read: () => new Promise((resolve) => clock.setTimer(readMilliseconds(), () => resolve('text'))),
+    stage: () => Promise.reject(new Error('these files are only read')),
+    watch: () => () => {},
+  });
+}
+
 it.each([
   ['is quick', undefined],
   ['reads a file', 20],
   ['needs much longer than the first limit of a wait', 400],
 ])('an instance that leaves memory in each round reaches a last fair branch that %s', async (_, readTime) => {
   const { node, clock } = await openInManualTime();
-  const files = rt.newFileSystem(tmpdir(), {
-    read: () => new Promise((resolve) => clock.setTimer(readTime ?? 0, () => resolve('text'))),
-    stage: () => Promise.reject(new Error('these files are only read')),
-    watch: () => () => {},
-  });
+  const files = slowFiles(clock, () => readTime ?? 0);
   let activations = 0;
   const cases = await node.instances('case', spec.newACase, {
     params: () => {
@@ -68,6 +78,60 @@ it.each([
   }
   expect(activations).toBeGreaterThan(1);
   expect(await statusOf()).toBe('finished');
+});
+
+describe('after a long outage of a disk, the next one starts with short waits', () => {
+  const stepMilliseconds = 100;
+
+  async function afterOutage() {
+    const { node, clock } = await openInManualTime();
+    const disk = { readMilliseconds: 3000 };
+    const files = slowFiles(clock, () => disk.readMilliseconds);
+    const readers = await node.instances('reader', spec.newAReader, {
+      params: () => ({ clock: node.clock, files }),
+    });
+    /** Lets time pass until an instance has waited so many times. Returns the milliseconds of each wait. */
+    const waitsOf = async (id: string, count: number): Promise<number[]> => {
+      const waits: number[] = [];
+      let waited = 0;
+      const end = clock.nowMilliseconds() + 30 * periodMilliseconds;
+      while (waits.length < count && clock.nowMilliseconds() < end) {
+        clock.advance(stepMilliseconds);
+        await settle();
+        const isWaiting = (await readers.get(id))?.label === 'act';
+        if (!isWaiting && waited > 0) waits.push(waited);
+        waited = isWaiting ? waited + stepMilliseconds : 0;
+      }
+      return waits;
+    };
+    await readers.start('a', {});
+    expect(await waitsOf('a', 5)).toEqual([100, 200, 400, 800, 1600]);
+    return { clock, disk, readers, waitsOf };
+  }
+
+  it('for an instance that has not met it', async () => {
+    const { readers, waitsOf } = await afterOutage();
+    await readers.start('b', {});
+    expect(await waitsOf('b', 1)).toEqual([100]);
+  });
+
+  it('for an instance that has read the file since', async () => {
+    const { disk, readers, waitsOf } = await afterOutage();
+    disk.readMilliseconds = 0;
+    await waitsOf('a', 1);
+    expect((await readers.get('a'))?.variables['letter']).toBe('text');
+    disk.readMilliseconds = 3000;
+    expect(await waitsOf('a', 1)).toEqual([100]);
+  });
+
+  it('for a new instance with the id of a deleted one', async () => {
+    const { clock, readers, waitsOf } = await afterOutage();
+    clock.advance(2000);
+    await settle();
+    await readers.delete('a');
+    await readers.start('a', {});
+    expect(await waitsOf('a', 1)).toEqual([100]);
+  });
 });
 
 it('a commit that hangs delays only one activation', async () => {
