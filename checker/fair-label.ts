@@ -4,16 +4,14 @@
  * While the label idles, only the other processes move, so the system ends up in one of their cycles. This file finds those
  * cycles in the state graph, and runs the label's step in their states. fair-turns.ts then judges each cycle.
  */
-import { branchesOf, stepsWithin } from '../compiler/internals.ts';
-import type { Section, Step } from '../compiler/internals.ts';
+import type { Section } from '../compiler/internals.ts';
+import { FairRuns } from './fair-runs.ts';
 import { wastefulAmong } from './fair-turns.ts';
-import type { FairWay, Turns } from './fair-turns.ts';
+import type { Turns } from './fair-turns.ts';
 import { inRounds } from './liveness/index.ts';
 import type { Work } from './liveness/index.ts';
-import { DID_NOT_RUN, RAN } from './model/branches.ts';
-import type { Branches } from './model/branches.ts';
 import type { ExecutableModel } from './model/executable-model.ts';
-import { changesSpec, classKeyOf } from './model/index.ts';
+import { classKeyOf } from './model/index.ts';
 import type { ModelStep, State } from './model/index.ts';
 import type { SlowAccess } from './report/assumed/slow-accesses.ts';
 import type { StateGraph } from './search/index.ts';
@@ -23,9 +21,6 @@ import { strongComponents } from './search/strong-components.ts';
 /** For each step, the `classKeyOf` each state in which it may idle. */
 export type IdleStates = Map<number, Set<string>>;
 
-/** The turns of a step that can change nothing at all, so that no fairness forces it. */
-const unforced: Turns = { idle: [], changing: [] };
-
 /** These stand in place of the number of a step. */
 const NONE = -1;
 const SEVERAL = -2;
@@ -33,14 +28,9 @@ const SEVERAL = -2;
 /** A label with a fair `either`. It has a step for each process that runs it. */
 export class FairLabel {
   readonly steps: readonly number[];
+  readonly runs: FairRuns;
   private readonly model: ExecutableModel;
   private readonly graph: StateGraph;
-  private readonly section: Section;
-  private readonly slow: readonly SlowAccess[];
-  /** By the step and all branches of its runs. Many states have the same. */
-  private readonly known = new Map<string, Turns>();
-  /** The values of `known`, by their text. These are fewer still, since only the fair branches count. */
-  private readonly distinct = new Map<string, Turns>();
 
   /** @param slow Runs with these accesses may never get a turn. */
   constructor(
@@ -50,11 +40,11 @@ export class FairLabel {
     slow: readonly SlowAccess[],
   ) {
     const span = model.steps[steps[0] as number]?.span;
+    const section = model.parts.sections.find((one) => one.section.span === span)?.section as Section;
     this.model = model;
     this.graph = graph;
     this.steps = steps;
-    this.section = model.parts.sections.find(({ section }) => section.span === span)?.section as Section;
-    this.slow = slow;
+    this.runs = new FairRuns(model, section, slow);
   }
 
   /** True if a SYMMETRY may swap the label's processes from one state to the next. They are then taken for one. */
@@ -66,26 +56,15 @@ export class FairLabel {
     });
   }
 
-  /** The numbers of the fair branches that come after a `with` or a plain `either` in the text. */
-  branchesAfterPlainChoice(): ReadonlySet<number> {
-    const statements = stepsWithin(this.section.body);
-    const firstPlain = statements.findIndex(
-      (one) => one.kind === 'choose' || (one.kind === 'either' && !one.isFair),
-    );
-    const later = firstPlain === -1 ? [] : statements.slice(firstPlain).filter(isFairEither);
-    const { all } = branchesOf(this.section);
-    return new Set(all.flatMap(({ statement }, index) => (later.includes(statement) ? [index + 1] : [])));
-  }
-
   /**
    * Finds the states in which the label may idle for ever, although fairness forces it.
    * @param tied See `wastefulAmong`.
    */
   *idleStates(tied: ReadonlySet<number>): Work<IdleStates> {
     const found: IdleStates = new Map();
-    if (this.known.size === 0) yield* this.learnTurns();
+    if (this.runs.knownTurns.length === 0) yield* this.learnTurns();
     // Most labels are harmless whichever states follow each other.
-    if (wastefulAmong([...this.distinct.values()], tied).length === 0) return found;
+    if (wastefulAmong(this.runs.knownTurns, tied).length === 0) return found;
 
     for (const steps of this.confusesProcesses ? [this.steps] : this.steps.map((step) => [step])) {
       const forcedSteps = yield* this.forcedStepsAmong(steps);
@@ -102,7 +81,7 @@ export class FairLabel {
     return inRounds({ length: graph.stateCount }, (id) => {
       let state: State | undefined;
       for (const step of steps)
-        if (this.hasEdge(id, step)) this.turnsIn((state ??= graph.stateAt(id).slice()), step);
+        if (this.hasEdge(id, step)) this.runs.turnsIn((state ??= graph.stateAt(id).slice()), step);
     });
   }
 
@@ -110,7 +89,7 @@ export class FairLabel {
   private *forcedStepsAmong(steps: readonly number[]): Work<Int32Array> {
     const forcedSteps = new Int32Array(this.graph.stateCount);
     yield* inRounds(forcedSteps, (state) => {
-      const [step = NONE, ...others] = steps.filter((one) => this.turnsAt(state, one) !== unforced);
+      const [step = NONE, ...others] = steps.filter((one) => this.turnsAt(state, one) !== undefined);
       forcedSteps[state] = others.length > 0 ? SEVERAL : step;
     });
     return forcedSteps;
@@ -136,16 +115,20 @@ export class FairLabel {
     tied: ReadonlySet<number>,
     found: IdleStates,
   ): Work<void> {
-    const turns = new Set<Turns>();
+    const turns = new Set<Turns | undefined>();
     yield* inRounds(component, (index) => {
       for (const step of steps) turns.add(this.turnsAt(component[index] as number, step));
     });
-    const wasteful = wastefulAmong([...turns], tied);
+    const wasteful = wastefulAmong(
+      [...turns].filter((one) => one !== undefined),
+      tied,
+    );
     // Without a run that changes something, only a slow access is at fault.
     if (wasteful.every(({ changing }) => changing.length === 0)) return;
+    const isWasteful = (one: Turns | undefined): boolean => one !== undefined && wasteful.includes(one);
     yield* inRounds(component, (index) => {
       const state = component[index] as number;
-      for (const step of steps.filter((one) => wasteful.includes(this.turnsAt(state, one))))
+      for (const step of steps.filter((one) => isWasteful(this.turnsAt(state, one))))
         found.set(
           step,
           (found.get(step) ?? new Set<string>()).add(classKeyOf(this.model, this.graph.stateAt(state))),
@@ -161,52 +144,8 @@ export class FairLabel {
     return false;
   }
 
-  private turnsAt(state: number, step: number): Turns {
-    return this.hasEdge(state, step) ? this.turnsIn(this.graph.stateAt(state).slice(), step) : unforced;
+  /** Undefined if no fairness forces the step there. */
+  private turnsAt(state: number, step: number): Turns | undefined {
+    return this.hasEdge(state, step) ? this.runs.turnsIn(this.graph.stateAt(state), step) : undefined;
   }
-
-  private turnsIn(before: State, step: number): Turns {
-    const idle: Branches[] = [];
-    const changing: Branches[] = [];
-    this.model.successorsOf(before, step, (next, _, branches = RAN) => {
-      const runs = changesSpec(this.model, before, next) ? changing : idle;
-      if (branches !== DID_NOT_RUN && !runs.includes(branches)) runs.push(branches);
-    });
-    if (changing.length === 0) return unforced;
-    const key = `${step} ${idle.join()} ${changing.join()}`;
-    const known = this.known.get(key);
-    if (known !== undefined) return known;
-
-    const isSlow = (branches: Branches): boolean =>
-      this.slow.some((access) => access.step === step && access.isAlong(branches));
-    const turns = {
-      idle: this.fairWaysOf(idle),
-      changing: this.fairWaysOf(changing.filter((branches) => !isSlow(branches))),
-    };
-    const shared = this.distinct.get(JSON.stringify(turns)) ?? turns;
-    this.distinct.set(JSON.stringify(turns), shared);
-    this.known.set(key, shared);
-    return shared;
-  }
-
-  /** Equal sets of ways give equal lists. */
-  private fairWaysOf(runs: readonly Branches[]): readonly FairWay[] {
-    const ways = new Map(runs.map((branches) => this.fairWayOf(branches)).map((way) => [way.join(), way]));
-    return [...ways.keys()].sort().map((key) => ways.get(key) as FairWay);
-  }
-
-  private fairWayOf(branches: Branches): FairWay {
-    const { all } = branchesOf(this.section);
-    const way: number[] = [];
-    for (let bits = BigInt(branches), bit = 0; bits > 0n; bits >>= 1n, bit += 1) {
-      // The branches of a procedure have one set of numbers for each of its callers.
-      const number = bit % (all.length + 1);
-      if ((bits & 1n) === 1n && isFairEither(all[number - 1]?.statement)) way.push(number);
-    }
-    return way;
-  }
-}
-
-function isFairEither(statement: Step | undefined): boolean {
-  return statement?.kind === 'either' && statement.isFair;
 }

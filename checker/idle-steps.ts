@@ -7,6 +7,7 @@
  * a branch is slow (slow-branches.ts), or fair branches get their turns at the wrong moments (wasted-turns.ts). So the
  * properties are checked once more on the same graph, while a process may idle at such a label.
  */
+import { grouped } from '../compiler/internals.ts';
 import { checkOnGraph, supervisionOf } from './explore.ts';
 import type { ExploreOptions } from './explore.ts';
 import { ExecutableModel } from './model/executable-model.ts';
@@ -20,6 +21,7 @@ import { effectOf, inSilence } from './report/outside-search.ts';
 import { safetyChecksOf, unguarded } from './search/index.ts';
 import type { SearchOutcome, StateGraph } from './search/index.ts';
 import { isIdle } from './search/state-graph.ts';
+import { checkVariant } from './second-search.ts';
 import { slowBranchIdling } from './slow-branches.ts';
 import { WastedTurns } from './wasted-turns.ts';
 
@@ -33,6 +35,8 @@ export interface Idling {
   readonly remedy: string;
   /** Undefined if the rule could not find out. */
   readonly mayIdle: IdleTest | undefined;
+  /** True if the rule may have taken the turns of two processes for those of one, because a SYMMETRY swaps them. */
+  readonly confusesProcesses?: boolean;
 }
 
 /** @param outcome That of the search which has found no violation. */
@@ -53,26 +57,48 @@ export async function idleStepNotes(
   const { guard = unguarded } = options;
   const quietly: ExploreOptions = { ...options, guard: (work) => inSilence(model, () => guard(work)) };
   const wasted = new WastedTurns(model, graph, idling, likely, supervisionOf(model, quietly));
-  // For the rules that may be wrong about a right spec. See `CheckedProgram.hasSettings`.
-  const unsure = facts.hasSettings ? 'wasted-turn' : 'host';
   const rules: readonly (readonly [NoteKind, () => Promise<Idling | undefined> | Idling | undefined])[] = [
     ['slow-branch', () => slowBranchIdling(model, likely, likely)],
     ['wasted-turn', () => wasted.inStep()],
-    [unsure, () => wasted.inStepUnderSymmetry()],
-    [unsure, () => wasted.behindLocks(() => facts.hasSlowCommits())],
+    ['wasted-turn', () => wasted.behindLocks(() => facts.lockedChoices().filter(({ isLikely }) => isLikely))],
+    ['host', () => wasted.behindLocks(() => facts.lockedChoices().filter(({ isLikely }) => !isLikely))],
     ['host', () => slowBranchIdling(model, others, contested)],
   ];
 
   // A property may fail only if two processes idle, each for its own reason. So each check keeps the earlier reasons.
   const tests: IdleTest[] = [];
+  let isConfused = false;
   for (const [kind, rule] of rules) {
     const suspect = await rule();
     if (suspect === undefined) continue;
     if (suspect.mayIdle === undefined || !canBeTested(model)) return [note(kind, textOf(suspect, false))];
     tests.push(suspect.mayIdle);
-    if (await mayMatter(tests, model, outcome, quietly)) return [note(kind, textOf(suspect, true))];
+    isConfused ||= suspect.confusesProcesses === true;
+    if (!(await mayMatter(tests, model, outcome, quietly))) continue;
+    // A note that is no doubt is not worth a second search.
+    if (!isConfused || kind === 'host') return [note(kind, textOf(suspect, true))];
+    return (await withoutSymmetry(model, outcome, options)) ?? [note(kind, textOf(suspect, false))];
   }
   return [];
+}
+
+/** The notes of a search that tells the processes apart. Undefined if that has not passed, for example because it was stopped. */
+async function withoutSymmetry(
+  model: ExecutableModel,
+  first: SearchOutcome,
+  options: ExploreOptions,
+): Promise<readonly Note[] | undefined> {
+  const variant = withChanges(model.withoutSymmetry() as ExecutableModel, {
+    invariants: [],
+    possible: [],
+    properties: safetyChecksOf(model).temporal,
+    // A collection would free the states of the first search, which the caller may still hold.
+    newCollector: () => (slice) => slice(),
+  });
+  const { finding, outcome } = await checkVariant(variant, { model, first, mostStates: Infinity, options });
+  if (finding.result !== 'ok') return undefined;
+  const text = `The SYMMETRY hides when each process gets its fair turns, so a second search without it visited ${grouped(outcome.statistics.distinct)} states`;
+  return [note('search', text), ...(await idleStepNotes(variant, outcome, options))];
 }
 
 /** The steps that can change nothing in some state. */

@@ -6,12 +6,11 @@
  * A program waits only briefly for the file, and then takes the first branch. With a slow disk, it does that for ever.
  */
 import type { Idling } from './idle-steps.ts';
-import { RAN } from './model/branches.ts';
 import type { ExecutableModel } from './model/executable-model.ts';
-import { changesSpec } from './model/index.ts';
 import type { Model, State } from './model/index.ts';
 import type { SlowAccess } from './report/assumed/slow-accesses.ts';
 import { stepText } from './report/unreached/scout.ts';
+import { runsOf } from './step-runs.ts';
 
 /**
  * Undefined if no access is named.
@@ -39,13 +38,6 @@ export function slowBranchIdling(
 function mayIdle(model: Model, accesses: readonly SlowAccess[], state: State, step: number): boolean {
   const own = accesses.filter((access) => access.step === step);
   if (own.length === 0) return false;
-  const before = state.slice();
-  const runs: { readonly isIdle: boolean; readonly isSlow: boolean }[] = [];
-  model.successorsOf(before, step, (next, _, branches = RAN) => {
-    runs.push({
-      isIdle: !changesSpec(model, before, next),
-      isSlow: own.some((access) => access.isAlong(branches)),
-    });
-  });
-  return runs.some((run) => run.isIdle) && runs.every((run) => run.isIdle || run.isSlow);
+  const { idle, changing } = runsOf(model, state, step);
+  return idle.length > 0 && changing.every((branches) => own.some((access) => access.isAlong(branches)));
 }

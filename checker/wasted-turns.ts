@@ -14,6 +14,7 @@ import type { Work } from './liveness/index.ts';
 import type { ExecutableModel } from './model/executable-model.ts';
 import { classKeyOf } from './model/index.ts';
 import { stepsWithFairBranches } from './model/machine/alternatives.ts';
+import type { LockedChoice } from './report/assumed/locked-choices.ts';
 import type { SlowAccess } from './report/assumed/slow-accesses.ts';
 import { stepsHaveEffects } from './report/outside-search.ts';
 import { stepText } from './report/unreached/scout.ts';
@@ -25,10 +26,6 @@ type Explanation = Pick<Idling, 'reason' | 'remedy'>;
 const inStep: Explanation = {
   reason: 'A program takes these branches in a fixed order, so each may always run when it changes nothing',
   remedy: 'Let a branch block if it would change nothing, for example with `await` in place of `if`',
-};
-const inStepUnderSymmetry: Explanation = {
-  reason: `${inStep.reason}. The SYMMETRY hides whether that can happen to one process`,
-  remedy: `Check without the SYMMETRY. Or let a branch block if it would change nothing`,
 };
 const behindLocks: Explanation = {
   reason:
@@ -69,21 +66,17 @@ export class WastedTurns {
   }
 
   inStep(): Promise<Idling | undefined> {
-    const labels = this.labels.filter((label) => !label.confusesProcesses);
-    return this.idlingAmong(labels, () => noBranches, inStep);
+    return this.idlingAmong(this.labels, () => noBranches, inStep);
   }
 
-  /** This rule may be wrong, because it can take the turns of two processes for those of one. */
-  inStepUnderSymmetry(): Promise<Idling | undefined> {
-    const labels = this.labels.filter((label) => label.confusesProcesses);
-    return this.idlingAmong(labels, () => noBranches, inStepUnderSymmetry);
-  }
-
-  /** This rule may be wrong, because it does not know which resources the slow commits lock. */
-  async behindLocks(hasSlowCommits: () => boolean): Promise<Idling | undefined> {
-    const labels = this.labels.filter((label) => label.branchesAfterPlainChoice().size > 0);
-    if (labels.length === 0 || !hasSlowCommits()) return undefined;
-    return this.idlingAmong(labels, (label) => label.branchesAfterPlainChoice(), behindLocks);
+  /** @param lockedChoices Gives the steps in which a lock may decide a choice. Finding those of a large spec takes time. */
+  async behindLocks(lockedChoices: () => readonly LockedChoice[]): Promise<Idling | undefined> {
+    const tiedIn = (label: FairLabel): ReadonlySet<number> => label.runs.branchesAfterPlainChoice();
+    const choosing = this.labels.filter((label) => tiedIn(label).size > 0);
+    if (choosing.length === 0) return undefined;
+    const locked = new Set(lockedChoices().map(({ step }) => step));
+    const labels = choosing.filter(({ steps }) => steps.some((step) => locked.has(step)));
+    return this.idlingAmong(labels, tiedIn, behindLocks);
   }
 
   private async idlingAmong(
@@ -97,11 +90,12 @@ export class WastedTurns {
       ? undefined
       : await supervised(this.idleStatesOf(labels, tiedIn), this.supervision);
     if (found?.size === 0) return undefined;
-    const steps = found?.keys() ?? labels.flatMap((label) => label.steps);
-    const places = new Set([...steps].map((step) => stepText(model, step)));
+    const suspects = labels.filter(({ steps }) => steps.some((step) => found?.has(step) ?? true));
+    const places = new Set(suspects.flatMap(({ steps }) => steps.map((step) => stepText(model, step))));
     return {
       ...explanation,
       assumption: `a fair branch in ${[...places].join(' or ')} gets its turn when it can change something`,
+      confusesProcesses: suspects.some((label) => label.confusesProcesses),
       mayIdle: found && ((state, step) => found.get(step)?.has(classKeyOf(model, state)) === true),
     };
   }

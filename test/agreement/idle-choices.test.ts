@@ -41,13 +41,15 @@ interface Run {
   readonly choices: readonly number[];
   readonly fairWay: FairWay;
   readonly hasReadPhase: boolean;
+  /** True if it has made a plain choice before it first read the phase, so that a lock could decide that choice. */
+  readonly hasChosenFirst: boolean;
 }
 
 /** A random start can take a way once, and never again. */
 const warmUpCommits = 500;
 const mostCommits = 200_000;
 
-const beginning: Run = { choices: [], fairWay: [], hasReadPhase: false };
+const beginning: Run = { choices: [], fairWay: [], hasReadPhase: false, hasChosenFirst: false };
 const skip: Statement = {};
 const look: Statement = { phases: [0, 1, 2] };
 const either = (...branches: Statement[]): Statement => ({ branches });
@@ -62,6 +64,10 @@ function nameOf({ choices, hasReadPhase }: Run, phase: number): string {
 function sitesOf(statements: readonly Statement[]): ReadonlyMap<Statement, number> {
   const within = (one: Statement): Statement[] => [one, ...(one.branches ?? []).flatMap(within)];
   return new Map(statements.flatMap(within).map((one, number) => [one, 10 * number]));
+}
+
+function withoutGuards({ phases, branches, isFair = false }: Statement): Statement {
+  return { isFair, ...(phases && look), ...(branches && { branches: branches.map(withoutGuards) }) };
 }
 
 function branchesAfterPlainChoice(sites: ReadonlyMap<Statement, number>): readonly number[] {
@@ -90,7 +96,8 @@ function runsOf(
   const site = sites.get(statement) as number;
   return choose(site, branches.length, isFair).flatMap((branch) => {
     const fairWay = isFair ? [...run.fairWay, site + branch] : run.fairWay;
-    const further = { choices: [...run.choices, branch], fairWay, hasReadPhase };
+    const hasChosenFirst = run.hasChosenFirst || (!isFair && !hasReadPhase);
+    const further = { choices: [...run.choices, branch], fairWay, hasReadPhase, hasChosenFirst };
     return runsOf([branches[branch] as Statement, ...rest], further, sites, readPhase, choose);
   });
 }
@@ -108,7 +115,10 @@ async function outcomeOf(scene: Scene, seed = 1, mayDoubt = true): Promise<strin
     runsOf(statements, beginning, sites, () => phase, all),
   );
   const hasLocks = [...workers, ownCommit].some((milliseconds) => milliseconds > 0);
-  const tied = new Set(hasLocks ? branchesAfterPlainChoice(sites) : []);
+  // The checker goes by the text, so a guard that is false in each phase counts too.
+  const everyRun = runsOf(statements.map(withoutGuards), beginning, sites, () => 0, all);
+  const locksDecide = hasLocks && everyRun.some((run) => run.hasChosenFirst && run.hasReadPhase);
+  const tied = new Set(locksDecide ? branchesAfterPlainChoice(sites) : []);
   const taken = new Set<string>();
   let commits = 0;
   let outcome: string | undefined;
@@ -207,5 +217,6 @@ it.each(seeds)('a random label does not idle for ever without a doubt, with the 
     ownCommit: oneOf(0, 0, 0, 2),
     sectionsPerTurn: oneOf(1, 1, 1, 2, 3),
   };
+  if (random.below(4) === 0) scene.statements.unshift(guard());
   expect(['takes all', 'doubted'], JSON.stringify(scene)).toContain(await outcomeOf(scene, seed));
 });

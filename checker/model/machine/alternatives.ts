@@ -17,7 +17,7 @@
  *   further timer, and something keeps restarting that one.
  */
 import { stepsWithin } from '../../../compiler/internals.ts';
-import type { ModelSection, NotedChoice } from '../../../compiler/internals.ts';
+import type { ModelSection, NotedChoice, Step } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { elements, makeRecordFromObject, sameValue, toTlaString } from '../../../runtime/tla/index.ts';
 import { DID_NOT_RUN } from '../branches.ts';
@@ -225,6 +225,15 @@ export class Alternatives {
   }
 }
 
+export function isFairEither(statement: Step): boolean {
+  return statement.kind === 'either' && statement.isFair;
+}
+
+/** True for a `with` that chooses, and for an `either` without `@fair`. */
+export function isPlainChoice(statement: Step): boolean {
+  return statement.kind === 'choose' || (statement.kind === 'either' && !statement.isFair);
+}
+
 /** The numbers of the steps that have an `either` with `@fair`. */
 export function stepsWithFairBranches(
   sections: readonly ModelSection[],
@@ -232,7 +241,7 @@ export function stepsWithFairBranches(
 ): readonly number[] {
   const spans = new Set(
     sections
-      .filter(({ section }) => stepsWithin(section.body).some((one) => one.kind === 'either' && one.isFair))
+      .filter(({ section }) => stepsWithin(section.body).some(isFairEither))
       .map(({ section }) => section.span),
   );
   return steps.flatMap(({ span }, step) => (spans.has(span) ? [step] : []));

@@ -36,6 +36,8 @@ import { initialClockReadsOf, lateStartNotes, sharedTaskNotes } from './late-sta
 import type { InitialClockRead } from './late-starts.ts';
 import { lastMessageNotes } from './last-messages.ts';
 import type { SearchExtent } from './load-sources.ts';
+import { lockedChoicesOf } from './locked-choices.ts';
+import type { LockedChoice } from './locked-choices.ts';
 import { lockedResourceNotes } from './locked-resources.ts';
 import { loneProcessNotes } from './lone-processes.ts';
 import { majorityNotes } from './majorities.ts';
@@ -60,7 +62,7 @@ import { sharedBufferNotes } from './shared-buffers.ts';
 import { sharedDirectoryNotes } from './shared-directories.ts';
 import { sharedInputNotes } from './shared-input.ts';
 import { sharedMailboxNotes } from './shared-mailboxes.ts';
-import { hasSlowCommits, slowAccessesOf } from './slow-accesses.ts';
+import { slowAccessesOf } from './slow-accesses.ts';
 import type { SlowAccess } from './slow-accesses.ts';
 import { steadyLoadNotes } from './steady-load.ts';
 import { strongFairnessNotes } from './strong-fairness.ts';
@@ -188,7 +190,8 @@ export interface ProgramFacts {
   initialClockReads(): readonly InitialClockRead[];
   /** See slow-accesses.ts. */
   slowAccesses(): readonly SlowAccess[];
-  hasSlowCommits(): boolean;
+  /** See locked-choices.ts. */
+  lockedChoices(): readonly LockedChoice[];
   /** See times.ts. */
   dividesTime(): boolean;
   spansAllTimes(): boolean;
@@ -218,8 +221,8 @@ export function programFactsOf(model: BuiltModel): ProgramFacts | undefined {
     hasAssertions: () => program.steps.some(({ kind }) => kind === 'assert'),
     unreadVariables: () => unreadVariablesOf(program),
     initialClockReads: () => initialClockReadsOf(program),
-    hasSlowCommits: () => hasSlowCommits(program),
     slowAccesses: () => slowAccessesOf(program),
+    lockedChoices: () => lockedChoicesOf(program),
     dividesTime: () => dividesTime(program),
     spansAllTimes: () => spansAllTimes(program),
     variablesWithoutTimes: () => variablesWithoutTimes(program),

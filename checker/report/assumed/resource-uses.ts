@@ -56,7 +56,7 @@ export function isRequest({ argument, isWrite }: Use): boolean {
   return isNestedChannel(argument) && !isWrite;
 }
 
-export function isVariable({ argument }: Use): boolean {
+export function isVariable({ argument }: Pick<Use, 'argument'>): boolean {
   return variables.includes(argument.model);
 }
 
@@ -65,7 +65,7 @@ export function isMereRead(use: Use): boolean {
   return !use.isWrite && isVariable(use);
 }
 
-export function isLockable({ argument }: Use): boolean {
+export function isLockable({ argument }: Pick<Use, 'argument'>): boolean {
   return !isNestedChannel(argument) && !neverLocked.includes(argument.model);
 }
 

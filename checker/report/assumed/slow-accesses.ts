@@ -6,9 +6,10 @@
  * creates the resource.
  */
 import { blocksOf, branchesOf, stepsWithin } from '../../../compiler/internals.ts';
-import type { Section, Step } from '../../../compiler/internals.ts';
+import type { LoweredArchetype, Section, Step } from '../../../compiler/internals.ts';
 import { callersOf, hasBranch } from '../../model/branches.ts';
 import type { Branches } from '../../model/branches.ts';
+import { isFairEither } from '../../model/machine/alternatives.ts';
 import type { ProgramParameter } from '../../model/plan/program-plan.ts';
 import { isInput } from './checked-program.ts';
 import type { Access, CheckedProgram } from './checked-program.ts';
@@ -32,51 +33,62 @@ export interface SlowAccess {
   isAlong(branches: Branches): boolean;
 }
 
-/** True if some step probably keeps its resources locked while it waits for its commit. */
-export function hasSlowCommits(program: CheckedProgram): boolean {
-  return program.parameters.some(
-    (argument) => argument.model === 'Replicated' || isLikelySlow(program, argument),
-  );
+/** A step of the model that a program runs. */
+export interface ProgramStep {
+  /** An index into `Model.steps`. */
+  readonly step: number;
+  readonly process: number;
+  readonly declaration: number;
+  /** The archetype or procedure that has its section. */
+  readonly body: LoweredArchetype;
+  readonly section: Section;
 }
 
-function isLikelySlow(program: CheckedProgram, argument: ProgramParameter): boolean {
-  const hasModule = program.model.lowered.settings?.modulePlace !== undefined;
-  const mayBeNested = hasModule && !isInput(argument) && !seldomNested.includes(argument.model);
-  return argument.model === 'FileSystem' || mayBeNested;
-}
-
-export function slowAccessesOf(program: CheckedProgram): readonly SlowAccess[] {
-  const { steps, parts, lowered } = program.model;
-  const { settings } = lowered;
-  const hasModule = settings?.modulePlace !== undefined;
-  const isLikely = (argument: ProgramParameter): boolean => isLikelySlow(program, argument);
+export function programStepsOf({ model: { steps, parts } }: CheckedProgram): readonly ProgramStep[] {
   return steps.flatMap(({ process, span, isOfArchetype }, step) => {
     const declaration = parts.population.places[process]?.declaration;
     const { body, section } = parts.sections.find((one) => one.section.span === span) ?? {};
     if (isOfArchetype !== true || declaration === undefined || body === undefined || section === undefined)
       return [];
-    return accessesOfPlainBranches(program, section, section.body, 0, false).flatMap((access) => {
+    return [{ step, process, declaration, body, section }];
+  });
+}
+
+export function isLikelySlow(program: CheckedProgram, argument: ProgramParameter): boolean {
+  const mayBeNested = hasModule(program) && !isInput(argument) && !seldomNested.includes(argument.model);
+  return argument.model === 'FileSystem' || mayBeNested;
+}
+
+/** Under settings without a module, the node creates every resource. Otherwise the host may bind anything. */
+export function mayBeSlow(program: CheckedProgram, argument: ProgramParameter): boolean {
+  return !program.hasSettings || hasModule(program) || isLikelySlow(program, argument);
+}
+
+function hasModule({ model }: CheckedProgram): boolean {
+  return model.lowered.settings?.modulePlace !== undefined;
+}
+
+export function slowAccessesOf(program: CheckedProgram): readonly SlowAccess[] {
+  return programStepsOf(program).flatMap(({ step, declaration, body, section }) =>
+    accessesOfPlainBranches(program, section, section.body, 0, false).flatMap((access) => {
       // The branches of a procedure have one set of numbers for each of its callers.
       const numbers = Array.from(
-        { length: Math.max(1, callersOf(body, parts.layout).size) },
+        { length: Math.max(1, callersOf(body, program.model.parts.layout).size) },
         (_, caller) => access.branch + caller * (branchesOf(section).all.length + 1),
       );
       const isAlong = (branches: Branches): boolean =>
         numbers.some((number) => hasBranch(BigInt(branches), number));
-      return (
-        program
-          .targetsOf(access, declaration)
-          // Under settings without a module, the node creates every resource.
-          .filter((argument) => settings === undefined || hasModule || isLikely(argument))
-          .map((argument) => ({
-            step,
-            parameter: argument.parameter.name,
-            isLikely: isLikely(argument),
-            isAlong,
-          }))
-      );
-    });
-  });
+      return program
+        .targetsOf(access, declaration)
+        .filter((argument) => mayBeSlow(program, argument))
+        .map((argument) => ({
+          step,
+          parameter: argument.parameter.name,
+          isLikely: isLikelySlow(program, argument),
+          isAlong,
+        }));
+    }),
+  );
 }
 
 /**
@@ -95,7 +107,7 @@ function accessesOfPlainBranches(
   let isAfterChoice = hasChosen;
   for (const step of steps) {
     if (isAfterChoice) accesses.push(...program.accessesOf(step).map((access) => ({ ...access, branch })));
-    if (step.kind === 'either' && step.isFair) break;
+    if (isFairEither(step)) break;
     const first = branchesOf(section).first.get(step);
     for (const [position, block] of blocksOf(step).entries()) {
       const inner = first === undefined ? branch : first + position;

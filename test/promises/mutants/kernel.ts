@@ -296,8 +296,13 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'instance-keeps-its-long-limit',
     promise: 'The limit of the waits of an instance falls once a wait has sufficed.',
     file: 'runtime/kernel/evaluation/starvation-guard.ts',
-    edit: ['this.limitsOf(label).limitMilliseconds = Math.max(firstLimitMilliseconds, 2 * longest);', 'return;'],
-    caughtBy: [['runtime/node/instances/fair-choices.test.ts', 'for an instance that has read the file since']],
+    edit: [
+      'this.limitsOf(label).limitMilliseconds = Math.max(firstLimitMilliseconds, 2 * longest);',
+      'return;',
+    ],
+    caughtBy: [
+      ['runtime/node/instances/fair-choices.test.ts', 'for an instance that has read the file since'],
+    ],
   },
   {
     name: 'each-activation-awaits-stalled-commit',

@@ -453,7 +453,7 @@ export const verdictMutants: readonly CodeMutant[] = [
     name: 'slow-branch-is-forced',
     promise: 'An ok is doubted if it needs a slow branch to win against one that changes nothing.',
     file: 'checker/slow-branches.ts',
-    edit: ['run.isIdle || run.isSlow', 'run.isIdle'],
+    edit: ['own.some((access) => access.isAlong(branches))', 'false'],
     caughtBy: [['checker/report/assumed/slow-branches.test.ts', 'is doubted, until its either is fair']],
   },
   {
@@ -473,8 +473,17 @@ export const verdictMutants: readonly CodeMutant[] = [
     caughtBy: [
       [
         'checker/report/assumed/wasted-turns.test.ts',
-        'is named if the program has slow commits, and doubted with settings',
+        'is doubted if a slow commit locks what that choice uses',
       ],
+    ],
+  },
+  {
+    name: 'symmetry-decides-wasted-turns',
+    promise: 'A SYMMETRY neither hides a wasted turn nor causes a false doubt.',
+    file: 'checker/idle-steps.ts',
+    edit: ['...(await idleStepNotes(variant, outcome, options))', ''],
+    caughtBy: [
+      ['checker/report/assumed/wasted-turns.test.ts', 'is doubted by a search without the SYMMETRY'],
     ],
   },
   {

@@ -94,16 +94,34 @@ describe('a property that needs a fair branch to run at the right moment', () =>
     expect(await kindsOf({ ...symmetry, algorithm: bosses, config, options })).toEqual(['wasted-turn']);
   });
 
-  it('is only named without settings, if the SYMMETRY may be the cause', async () => {
-    const algorithm = tla`archetype ANode(ref seen) variables n = 0; {
-        run: while (TRUE) { ${fair('if (n = 0) { n := 1 }', 'if (n = 1) { n := 0; seen := TRUE }')} } }
-      variables hasRun = FALSE;
-      fair process (Node \in Nodes) == instance ANode(ref hasRun);`;
-    const given = { algorithm, constants: 'Nodes', units: 'Alike == Permutations(Nodes)' };
-    const options = { properties: ['<>hasRun'] };
-    const symmetric = { ...given, options, config: 'CONSTANT Nodes = {a, b} SYMMETRY Alike' };
-    expect(await kindsOf(symmetric)).toEqual(['host']);
-    expect(await kindsOf({ ...symmetric, config: 'CONSTANT Nodes = {a, b}' })).toEqual([]);
+  describe('in processes that a SYMMETRY swaps', () => {
+    const nodesWith = (body: string): Case => ({
+      algorithm: tla`archetype AWorker(ref x, ref done) { work: while (~done) { x := 1 - x } }
+        archetype ANode(ref x, ref done) variables n = 0; { run: while (~done) { ${body} } }
+        variables phase = 0, over = FALSE;
+        fair process (Worker = 1) == instance AWorker(ref phase, ref over);
+        fair process (Node \in Nodes) == instance ANode(ref phase, ref over);`,
+      constants: 'Nodes',
+      units: 'Alike == Permutations(Nodes)',
+      config: 'CONSTANT Nodes = {a, b} SYMMETRY Alike',
+      options: { properties: ['<>over'] },
+    });
+
+    it('is doubted by a search without the SYMMETRY', async () => {
+      const { notes } = await reportOf(nodesWith(inStep));
+      expect(notes.join('\n')).toMatch(
+        /second search without it visited \d+ states\nAssumed: a fair branch/u,
+      );
+      expect(notes.join('\n')).not.toContain('could not test');
+      expect(await kindsOf(nodesWith(inStep))).toEqual(['wasted-turn']);
+    });
+
+    it('gets no note if only the SYMMETRY mixes up their turns', async () => {
+      const given = nodesWith(fair('if (n = 0) { n := 1 }', 'if (n = 1) { n := 0; done := TRUE }'));
+      expect((await reportOf(given)).notes.join('\n')).toContain('second search without it');
+      expect(await kindsOf(given)).toEqual([]);
+      expect(await kindsOf(given, '{}')).toEqual([]);
+    });
   });
 
   it('is doubted untested if a step must not run again', async () => {
@@ -126,14 +144,37 @@ describe('a fair branch that follows another choice', () => {
   const body = tla`with (one \in {0, 1}) { ${fair(endIf('x = one'), 'skip')} }`;
   const writing = poller(body, 'x := 1 - x; files["a"] := "text"');
 
-  it('is named if the program has slow commits, and doubted with settings', async () => {
-    expect(await kindsOf(writing)).toEqual(['host']);
+  it('is doubted if a slow commit locks what that choice uses', async () => {
+    expect(await kindsOf(writing)).toEqual(['wasted-turn']);
     expect(await kindsOf(writing, '{}')).toEqual(['wasted-turn']);
   });
 
-  it('is named if its turns may come in a phase in which only another alternative changes something', async () => {
+  it('is doubted if its turns may come in a phase in which only another alternative changes something', async () => {
     const beside = `either { ${fair(endIf('x = 0'), 'skip')} } or { await x = 1; done := TRUE }`;
-    expect(await kindsOf(poller(beside, 'x := 1 - x; files["a"] := "text"'))).toEqual(['host']);
+    expect(await kindsOf(poller(beside, 'x := 1 - x; files["a"] := "text"'))).toEqual(['wasted-turn']);
+  });
+
+  it('is named if only the host can make that commit slow', async () => {
+    expect(await kindsOf(poller(body))).toEqual(['host']);
+  });
+
+  it.each([
+    ['only what the step has read before it chooses', body, 'files["a"] := "text"'],
+    [
+      'a variable that the step reads before and after it chooses',
+      tla`await x \in {0, 1}; ${body}`,
+      undefined,
+    ],
+  ])(
+    'gets no note if the slow commit locks %s',
+    async (_, text, work = 'x := 1 - x; files["a"] := "text"') => {
+      expect(await kindsOf(poller(text, work))).toEqual([]);
+    },
+  );
+
+  it('is doubted if the step reads that variable before it chooses only on some ways', async () => {
+    const sometimes = tla`if (n = 1) { await x \in {0, 1} }; ${body}`;
+    expect(await kindsOf(poller(sometimes, 'x := 1 - x; files["a"] := "text"'))).toEqual(['wasted-turn']);
   });
 
   it('gets no note once it awaits its moment', async () => {
