@@ -25,6 +25,15 @@ import { checkVariant } from './second-search.ts';
 import { slowBranchIdling } from './slow-branches.ts';
 import { WastedTurns } from './wasted-turns.ts';
 
+/**
+ * A search without the SYMMETRY may generate this many states for each of the first, but at least `FEWEST_STATES`. Nobody has
+ * asked for it, and with ten symmetric processes it could be a million times as large.
+ */
+const STATES_PER_STATE = 10;
+const FEWEST_STATES = 500_000;
+const hiddenBySymmetry =
+  'The SYMMETRY hides whether that can happen to one process, and a search without it did not finish. Check without the SYMMETRY to find out';
+
 /** True if the program may idle in this state, although the step could change something. */
 type IdleTest = (state: State, step: number) => boolean;
 
@@ -77,12 +86,13 @@ export async function idleStepNotes(
     if (!(await mayMatter(tests, model, outcome, quietly))) continue;
     // A note that is no doubt is not worth a second search.
     if (!isConfused || kind === 'host') return [note(kind, textOf(suspect, true))];
-    return (await withoutSymmetry(model, outcome, options)) ?? [note(kind, textOf(suspect, false))];
+    const unsure = { ...suspect, reason: `${suspect.reason}. ${hiddenBySymmetry}` };
+    return (await withoutSymmetry(model, outcome, options)) ?? [note(kind, textOf(unsure, true))];
   }
   return [];
 }
 
-/** The notes of a search that tells the processes apart. Undefined if that has not passed, for example because it was stopped. */
+/** The notes of a search that tells the processes apart. Undefined if that has not passed, for example because it is too large. */
 async function withoutSymmetry(
   model: ExecutableModel,
   first: SearchOutcome,
@@ -95,7 +105,8 @@ async function withoutSymmetry(
     // A collection would free the states of the first search, which the caller may still hold.
     newCollector: () => (slice) => slice(),
   });
-  const { finding, outcome } = await checkVariant(variant, { model, first, mostStates: Infinity, options });
+  const mostStates = Math.max(FEWEST_STATES, STATES_PER_STATE * first.statistics.generated);
+  const { finding, outcome } = await checkVariant(variant, { model, first, mostStates, options });
   if (finding.result !== 'ok') return undefined;
   const text = `The SYMMETRY hides when each process gets its fair turns, so a second search without it visited ${grouped(outcome.statistics.distinct)} states`;
   return [note('search', text), ...(await idleStepNotes(variant, outcome, options))];

@@ -122,6 +122,23 @@ describe('a property that needs a fair branch to run at the right moment', () =>
       expect(await kindsOf(given)).toEqual([]);
       expect(await kindsOf(given, '{}')).toEqual([]);
     });
+
+    it('is doubted if the search without the SYMMETRY is too large', async () => {
+      const counting = fair(
+        'if (n % 2 = 0) { n := n + 1 }',
+        'if (n % 2 = 1) { n := (n + 1) % 8; seen := TRUE }',
+      );
+      const { noteDetails } = await reportOf({
+        ...nodesWith(''),
+        algorithm: tla`archetype ANode(ref seen) variables n = 0; { run: while (TRUE) { ${counting} } }
+          variables over = FALSE;
+          fair process (Node \in Nodes) == instance ANode(ref over);`,
+        config: 'CONSTANT Nodes = {a, b, c, d, e, f} SYMMETRY Alike',
+      });
+      expect(noteDetails.find(({ kind }) => kind === 'wasted-turn')?.text ?? 'no doubt').toContain(
+        'a search without it did not finish',
+      );
+    });
   });
 
   it('is doubted untested if a step must not run again', async () => {
