@@ -499,7 +499,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     if (this.stopRequested) return false;
     this.starvationGuard ??= new StarvationGuard(
       this,
-      this.scheduler.environment.clock,
+      this.scheduler.environment,
       () => this.endBackoff(),
       this.keeper?.instance?.waits,
     );

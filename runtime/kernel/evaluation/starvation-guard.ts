@@ -8,19 +8,21 @@
  *
  * So once a label has committed another choice in place of a delayed one, it waits for such an access before it tries
  * the next choice. Three rules keep that wait from starving the other choices in turn:
- * - A wait has a time limit. It doubles until it is long enough only for a fair `either`, or with a `Hold`.
+ * - A wait has a time limit. It doubles until it is long enough only for a fair `either`, or with a `Hold`. See `WaitLimit`.
  * - Work that has outlasted one wait gets no second, so a resource that hangs delays the other choices only once.
  * - If the awaited choice is not taken after all, the label does not wait again for as long as it has just waited. So
- *   vain waits take at most half the time.
+ *   vain waits take at most half the time. See `Rest`.
  *
  * A branch without `@fair` can therefore still starve, if its access always takes longer than the first limit.
  */
 import { setLongTimer } from '../../timers.ts';
-import type { Clock, Timer } from '../environment.ts';
+import type { Clock, Environment, Timer } from '../environment.ts';
 import type { Waiter } from '../contract/bookkeeping.ts';
 import type { Attempt, Resource } from '../resource.ts';
 import { leadsAlong, waysAlong } from './chooser.ts';
 import { Hold, mayAwaitWithHold } from './hold.ts';
+import { Rest } from './rest.ts';
+import { firstLimitMilliseconds, WaitLimit } from './wait-limit.ts';
 
 /** Says that an access is blocked only until some work ends, so its choice may be enabled. */
 export interface Delay {
@@ -54,27 +56,24 @@ interface DelayedAttempt {
   readonly isFair: boolean;
 }
 
-export const firstLimitMilliseconds = 100;
 const mostDroppedHolds = 16;
 
 /** The limits on the waits of one label. */
 interface WaitLimits {
-  /** The longest wait, where that may grow. Never below `firstLimitMilliseconds`. */
-  limitMilliseconds: number;
-  /** The way for which the limit has last doubled. Only its waits adapt the limit, or a quicker way would undo the doubling. */
-  slowestWay: string | undefined;
-  /** Until then, the label waits only with rationed holds. So a vain wait leaves other choices as much time as it took. */
-  restsUntilMilliseconds: number;
-  /** Before this time, the label gets rationed holds only for a rerun. */
-  nextRationMilliseconds: number;
+  /** The longest wait, where that may grow. */
+  readonly limit: WaitLimit;
+  /** During this, the label waits only with rationed holds. So a vain wait leaves other choices as much time as it took. */
+  readonly rest: Rest;
+  /** During this, the label gets rationed holds only for a rerun. */
+  readonly rationRest: Rest;
 }
 
 /** The part of a guard that an instance carries from one stay in memory to the next. */
 export interface CarriedWaits {
   /** For each resource, the work that has outlasted a wait. */
   readonly stalled: WeakMap<Resource, unknown>;
-  /** By label, the limits that have doubled since a wait last sufficed. */
-  readonly doubled: Map<number, WaitLimits>;
+  /** Only for the labels whose limit has ever doubled. */
+  readonly limitsByLabel: WaitLimits[];
 }
 
 /** One wait, which may span several evaluations of a section. */
@@ -82,9 +81,9 @@ interface Wait {
   readonly sinceMilliseconds: number;
   /** The number, within its evaluation, of the attempt that was last waited for. */
   position: number;
-  /** The choices of that attempt. */
-  way: string;
   hasRunOut: boolean;
+  /** True once a rest has made an exception for it. No rest cuts it short then. */
+  isException: boolean;
   /** The slow accesses that it has awaited with a hold. */
   readonly heldFor: Map<Resource, Delay>;
   /** The latest attempt that has got a rationed hold. After the first, all holds of the wait are rationed. */
@@ -95,8 +94,8 @@ function newWait(sinceMilliseconds: number): Wait {
   return {
     sinceMilliseconds,
     position: 0,
-    way: '',
     hasRunOut: false,
+    isException: false,
     heldFor: new Map(),
     rationed: undefined,
   };
@@ -114,6 +113,7 @@ function heldSoFar({ rationed }: Wait, choices: readonly number[]): readonly Res
 /** Decides for one context whether an evaluation waits for a delayed access, and resumes the context afterwards. */
 export class StarvationGuard implements Waiter {
   private readonly context: Attempt;
+  private readonly environment: Environment;
   private readonly clock: Clock;
   private readonly resume: () => void;
   private readonly carried: CarriedWaits | undefined;
@@ -147,9 +147,10 @@ export class StarvationGuard implements Waiter {
   private ration: { readonly limits: WaitLimits; readonly sinceMilliseconds: number } | undefined = undefined;
 
   /** @param carried Given for an instance that has returned to memory. */
-  constructor(context: Attempt, clock: Clock, resume: () => void, carried?: CarriedWaits) {
+  constructor(context: Attempt, environment: Environment, resume: () => void, carried?: CarriedWaits) {
     this.context = context;
-    this.clock = clock;
+    this.environment = environment;
+    this.clock = environment.clock;
     this.resume = resume;
     this.carried = carried;
     this.stalled = carried?.stalled ?? new WeakMap<Resource, unknown>();
@@ -170,27 +171,25 @@ export class StarvationGuard implements Waiter {
     const limits = waitsAtOnce ? this.limitsOf(label) : this.limitsByLabel[label];
     const now = this.clock.nowMilliseconds();
     const isStalled = this.stalled.has(resource) && this.stalled.get(resource) === work;
-    if (limits === undefined || isStalled || this.isResting(limits, delay, now)) {
-      this.hasPassedOver = true;
-      return false;
-    }
+    if (limits === undefined || isStalled) return this.passOver();
+    const rest = this.restAt(limits, delay, now);
+    if (rest !== undefined && !(isFair && rest.makesException())) return this.passOver();
     const wait = (this.wait ??= newWait(now));
+    wait.isException ||= rest !== undefined;
     if (wait.hasRunOut) return false;
     if (this.refuted.has(choices.join())) return false;
     // A false attempt has also refuted each beginning of its way. This one shows that they have another continuation.
     for (const way of waysAlong(choices)) this.refuted.delete(way);
     wait.position = position;
-    wait.way = choices.join();
     if (hold !== undefined) this.beginHold(wait, delay, choices, touched, limits);
     const mayGrow = isFair || hold !== undefined;
-    const limit = mayGrow ? limits.limitMilliseconds : firstLimitMilliseconds;
+    const limit = mayGrow ? limits.limit.milliseconds : firstLimitMilliseconds;
     const runOut = (): void => {
       wait.hasRunOut = true;
       this.stalled.set(resource, work);
       if (mayGrow && this.hold?.mayBeDeadlocked(limit) !== true) {
-        limits.limitMilliseconds *= 2;
-        limits.slowestWay = wait.way;
-        this.carried?.doubled.set(label, limits);
+        limits.limit.noteRunOut();
+        if (this.carried !== undefined) this.carried.limitsByLabel[label] = limits;
       }
       this.wake();
     };
@@ -260,7 +259,7 @@ export class StarvationGuard implements Waiter {
     this.ration = undefined;
     if (hold !== undefined && ration !== undefined) {
       const next = hold.charge(ration.sinceMilliseconds, this.clock.nowMilliseconds());
-      ration.limits.nextRationMilliseconds = Math.max(ration.limits.nextRationMilliseconds, next);
+      ration.limits.rationRest.extend(ration.sinceMilliseconds, next);
     }
     hold?.end();
   }
@@ -280,20 +279,23 @@ export class StarvationGuard implements Waiter {
     const limits = this.limitsOf(label);
     const now = this.clock.nowMilliseconds();
     const waited = now - wait.sinceMilliseconds;
-    // A wait that has ended at stalled work, or for lack of a ration, may be short although its way has no answer yet.
-    const isComplete = !wait.hasRunOut && !this.hasPassedOver;
-    const showsNeed = isComplete && wait.way === (limits.slowestWay ?? wait.way);
-    this.adaptAfterSection(label, showsNeed ? waited : Infinity);
+    this.adaptAfterSection(limits.limit, wait.hasRunOut ? Infinity : waited);
     if (position === wait.position) return;
-    limits.restsUntilMilliseconds = now + waited;
-    if (wait.rationed !== undefined)
-      limits.nextRationMilliseconds = Math.max(limits.nextRationMilliseconds, now + waited);
+    // An exception has interrupted a rest, and the remainder of that is still owed.
+    const owed = wait.isException ? Math.max(0, limits.rest.untilMilliseconds - wait.sinceMilliseconds) : 0;
+    limits.rest.extend(wait.sinceMilliseconds, now + waited + owed);
+    if (wait.rationed !== undefined) limits.rationRest.extend(wait.sinceMilliseconds, now + waited);
   }
 
   /** Called when the section has ended, or has been vetoed so often that other choices go first. */
   startAfresh(): void {
     this.isRerun = false;
     this.droppedHolds = 0;
+  }
+
+  private passOver(): false {
+    this.hasPassedOver = true;
+    return false;
   }
 
   private beginHold(
@@ -312,34 +314,33 @@ export class StarvationGuard implements Waiter {
     this.ration = { limits, sinceMilliseconds: this.clock.nowMilliseconds() };
   }
 
-  private isResting(limits: WaitLimits, { hold }: Delay, nowMilliseconds: number): boolean {
+  /** Undefined if no rest applies to the delay now. */
+  private restAt(limits: WaitLimits, { hold }: Delay, nowMilliseconds: number): Rest | undefined {
+    if (this.wait?.isException === true) return undefined;
     // Otherwise a vain wait for an earlier answer could deny the hold each time, until that answer has expired.
-    if (hold !== 'rationed') return nowMilliseconds < limits.restsUntilMilliseconds;
+    const rest = hold === 'rationed' ? limits.rationRest : limits.rest;
     // One ration lasts for a whole wait, since a section needs all its answers at once.
-    const needsRation = this.wait?.rationed === undefined && !this.isRerun;
-    return needsRation && nowMilliseconds < limits.nextRationMilliseconds;
+    const hasRation = hold === 'rationed' && (this.wait?.rationed !== undefined || this.isRerun);
+    return !hasRation && nowMilliseconds < rest.untilMilliseconds ? rest : undefined;
   }
 
   /** A vetoed section waits again. If its short first wait set the limit, a long second one would run out each time. */
-  private adaptAfterSection(label: number, waitedMilliseconds: number): void {
+  private adaptAfterSection(limit: WaitLimit, waitedMilliseconds: number): void {
     const isFirst = this.longestWaitMilliseconds === undefined;
     this.longestWaitMilliseconds = Math.max(this.longestWaitMilliseconds ?? 0, waitedMilliseconds);
     if (!isFirst) return;
     this.context.afterSection?.(() => {
       const longest = this.longestWaitMilliseconds as number;
       this.longestWaitMilliseconds = undefined;
-      if (longest === Infinity) return;
-      this.limitsOf(label).limitMilliseconds = Math.max(firstLimitMilliseconds, 2 * longest);
-      this.carried?.doubled.delete(label);
+      if (longest < Infinity) limit.noteSufficed(longest);
     });
   }
 
   private limitsOf(label: number): WaitLimits {
-    return (this.limitsByLabel[label] ??= this.carried?.doubled.get(label) ?? {
-      limitMilliseconds: firstLimitMilliseconds,
-      slowestWay: undefined,
-      restsUntilMilliseconds: -Infinity,
-      nextRationMilliseconds: -Infinity,
+    return (this.limitsByLabel[label] ??= this.carried?.limitsByLabel[label] ?? {
+      limit: new WaitLimit(),
+      rest: new Rest(this.environment),
+      rationRest: new Rest(this.environment),
     });
   }
 

@@ -18,7 +18,8 @@
 import { setLongTimer } from '../../timers.ts';
 import type { Waiter } from '../contract/bookkeeping.ts';
 import type { Clock, Timer } from '../environment.ts';
-import { delayAtLock, firstLimitMilliseconds } from '../evaluation/starvation-guard.ts';
+import { delayAtLock } from '../evaluation/starvation-guard.ts';
+import { firstLimitMilliseconds } from '../evaluation/wait-limit.ts';
 import type { Delay } from '../evaluation/starvation-guard.ts';
 import type { Resource } from '../resource.ts';
 import type { Reservation, Reservations } from './reservations.ts';

@@ -284,7 +284,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'instance-never-waits-long',
     promise: 'A slow fair branch of an instance gets its turn, although the instance keeps leaving memory.',
     file: 'runtime/kernel/evaluation/starvation-guard.ts',
-    edit: ['this.carried?.doubled.set(label, limits);', ''],
+    edit: ['this.carried.limitsByLabel[label] = limits;', ';'],
     caughtBy: [
       [
         'runtime/node/instances/fair-choices.test.ts',
@@ -295,22 +295,19 @@ export const kernelMutants: readonly CodeMutant[] = [
   {
     name: 'instance-keeps-its-long-limit',
     promise: 'The limit of the waits of an instance falls once a wait has sufficed.',
-    file: 'runtime/kernel/evaluation/starvation-guard.ts',
-    edit: [
-      'this.limitsOf(label).limitMilliseconds = Math.max(firstLimitMilliseconds, 2 * longest);',
-      'return;',
-    ],
+    file: 'runtime/kernel/evaluation/wait-limit.ts',
+    edit: ['this.limitMilliseconds = needed;', ''],
     caughtBy: [
       ['runtime/node/instances/fair-choices.test.ts', 'for an instance that has read the file since'],
     ],
   },
   {
     name: 'each-activation-awaits-stalled-commit',
-    promise: 'A commit that hangs delays the instances of an archetype only once.',
+    promise: 'A commit that hangs delays an instance only once.',
     file: 'runtime/kernel/evaluation/starvation-guard.ts',
     edit: ['carried?.stalled ?? new', 'new'],
     caughtBy: [
-      ['runtime/node/instances/fair-choices.test.ts', 'a commit that hangs delays only one activation'],
+      ['runtime/node/instances/fair-choices.test.ts', 'a commit that hangs delays each instance once'],
     ],
   },
   {
@@ -504,8 +501,8 @@ export const kernelMutants: readonly CodeMutant[] = [
   {
     name: 'patience-never-grows',
     promise: 'A fair branch gets its turn, however slow its answers are.',
-    file: 'runtime/kernel/evaluation/starvation-guard.ts',
-    edit: ['limits.limitMilliseconds *= 2;', ''],
+    file: 'runtime/kernel/evaluation/wait-limit.ts',
+    edit: ['this.limitMilliseconds *= 2;', ''],
     caughtBy: [['runtime/kernel/slow-sections.test.ts', 'gets its turn although it needs %s']],
   },
   {
@@ -521,7 +518,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'no-rest-after-vain-wait',
     promise: 'Waits in vain take at most half the time.',
     file: 'runtime/kernel/evaluation/starvation-guard.ts',
-    edit: ['limits.restsUntilMilliseconds = now + waited;', ''],
+    edit: ['limits.rest.extend(wait.sinceMilliseconds, now + waited + owed);', ''],
     caughtBy: [
       [
         'runtime/kernel/slow-sections.test.ts',
@@ -827,7 +824,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'rest-during-turn',
     promise: 'A step with a changing path does not rest during its turn at a replicated variable.',
     file: 'runtime/kernel/evaluation/starvation-guard.ts',
-    edit: [' && !this.isRerun', ''],
+    edit: [' || this.isRerun', ''],
     caughtBy: [
       [
         'runtime/resources/replicated/slow-steps.test.ts',
@@ -836,10 +833,29 @@ export const kernelMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'rest-makes-no-exception',
+    promise: 'A fair branch runs although its loop always reaches it just after a vain wait.',
+    file: 'runtime/kernel/evaluation/rest.ts',
+    edit: ['return this.attempts === this.exception;', 'return false;'],
+    caughtBy: [['runtime/kernel/slow-branches.test.ts', 'a scan of %s does not always pass over the last']],
+  },
+  {
+    name: 'exception-shortens-rest',
+    promise: 'Waits in vain take at most half the time, even with the exceptions for a fair branch.',
+    file: 'runtime/kernel/evaluation/starvation-guard.ts',
+    edit: ['now + waited + owed', 'now + waited'],
+    caughtBy: [
+      [
+        'runtime/kernel/slow-branches.test.ts',
+        'a busy loop spends at most half its time on a false fair branch',
+      ],
+    ],
+  },
+  {
     name: 'quick-way-lowers-limit',
     promise: 'A branch of a fair either is not passed over for ever.',
-    file: 'runtime/kernel/evaluation/starvation-guard.ts',
-    edit: ['limits.slowestWay = wait.way;', ''],
+    file: 'runtime/kernel/evaluation/wait-limit.ts',
+    edit: ['if (this.hasFallen) this.waitsPerFall *= 2;', ''],
     caughtBy: [
       [
         'runtime/kernel/slow-branches.test.ts',
@@ -869,18 +885,6 @@ export const kernelMutants: readonly CodeMutant[] = [
     ],
   },
   {
-    name: 'unanswered-wait-lowers-limit',
-    promise: 'A branch of a fair either is not passed over for ever.',
-    file: 'runtime/kernel/evaluation/starvation-guard.ts',
-    edit: [' && !this.hasPassedOver', ''],
-    caughtBy: [
-      [
-        'runtime/kernel/slow-branches.test.ts',
-        'a wait that ends at an overdue answer does not shorten the next one',
-      ],
-    ],
-  },
-  {
     name: 'interrupted-reads-get-no-hold',
     promise: 'A branch of a fair either is not passed over for ever.',
     file: 'runtime/resources/nested/nested-archetype.ts',
@@ -894,7 +898,7 @@ export const kernelMutants: readonly CodeMutant[] = [
   },
   {
     name: 'free-hold-never-goes-on',
-    promise: 'A branch of a fair either is not passed over for ever.',
+    promise: 'A step that keeps asking a nested archetype in vain is treated like one with a changing path.',
     file: 'runtime/kernel/evaluation/starvation-guard.ts',
     edit: ['mostDroppedHolds = 16', 'mostDroppedHolds = Infinity'],
     caughtBy: [

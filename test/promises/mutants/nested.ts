@@ -198,8 +198,8 @@ export const nestedMutants: readonly CodeMutant[] = [
     promise: 'A step gets all its answers in the end.',
     file: 'runtime/kernel/evaluation/starvation-guard.ts',
     edit: [
-      "if (hold !== 'rationed') return nowMilliseconds < limits.restsUntilMilliseconds;",
-      "if (nowMilliseconds < limits.restsUntilMilliseconds) return true;\n    if (hold !== 'rationed') return false;",
+      'if (this.wait?.isException === true) return undefined;',
+      'if (nowMilliseconds < limits.rest.untilMilliseconds) return limits.rest;',
     ],
     caughtBy: [
       [

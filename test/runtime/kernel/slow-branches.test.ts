@@ -2,7 +2,7 @@
 import * as rt from 'mpcal-ts/runtime';
 import { expect, it } from 'vitest';
 import { Random } from '../../../checker/model/index.ts';
-import { BLOCKED, Shared } from './archetypes.ts';
+import { BLOCKED, DONE, Shared } from './archetypes.ts';
 import type { Body } from './archetypes.ts';
 import { setUp, spec } from './slow-world.ts';
 
@@ -72,7 +72,27 @@ function setUpBranches() {
     for (let seconds = 0; seconds < 600 && count() > 0; seconds += 1) await pass(1_000);
     return count();
   };
-  return { clock: environment.clock, counter, lockedCounter, file, nested, slowCommit, countStarved };
+  /**
+   * After each pause, a process tries one fair branch with each of the accesses, and goes on in a second branch. Only the
+   * access at `ready` is followed by a true guard. Returns false if that has not committed in an hour.
+   */
+  const scanFinds = async (accesses: readonly Access[], ready: number, pauseMilliseconds: number) => {
+    const position = new Shared(0);
+    const pause = slowVariable(pauseMilliseconds);
+    let isFound = false;
+    const found = rt.newOutputChannel({ consumer: () => void (isFound = true) });
+    startBody((iface) => {
+      const at = iface.read(position) as number;
+      const access = accesses[at];
+      if (access === undefined) return iface.write(pause, 0) && iface.write(position, 0) ? 0 : BLOCKED;
+      if (iface.choose(0, 2, true) === 1) return iface.write(position, at + 1) ? 0 : BLOCKED;
+      return access(iface, at) !== undefined && at === ready && iface.write(found, at) ? DONE : BLOCKED;
+    });
+    for (let seconds = 0; seconds < 3600 && !isFound; seconds += 1) await pass(1_000);
+    return isFound;
+  };
+  const { clock } = environment;
+  return { clock, counter, lockedCounter, file, nested, slowCommit, countStarved, scanFinds };
 }
 
 it('a quick answer for one branch does not shorten the waits of a slower one', async () => {
@@ -110,7 +130,7 @@ it('a branch gets a hold although the holds of a rival keep interrupting its nes
 });
 
 it('a branch gets a longer hold if it keeps meeting a lock after its nested read', async () => {
-  const { counter, file, nested, slowCommit, countStarved } = setUpBranches();
+  const { clock, counter, file, nested, slowCommit, countStarved } = setUpBranches();
   const first = counter(70);
   const second = counter(30);
   const branch = [first, nested(150), second, file(400), file(400)];
@@ -119,6 +139,7 @@ it('a branch gets a longer hold if it keeps meeting a lock after its nested read
     [second, file(20)],
   ];
   expect(await countStarved([branch], rivals)).toBe(0);
+  expect(clock.nowMilliseconds()).toBeLessThanOrEqual(100_000);
 });
 
 it('a nested read does not hold its variable during the load of a fixed file', async () => {
@@ -130,6 +151,29 @@ it('a nested read does not hold its variable during the load of a fixed file', a
   };
   expect(await countStarved([[counter(20), nested(10), noteLag, file(1_000)]])).toBe(0);
   expect(longestLagMilliseconds).toBeLessThan(500);
+});
+
+it.each([
+  ['eight equal files', [20, 20, 20, 20, 20, 20, 20, 20]],
+  ['a quick file and one that needs more than the first limit', [20, 700]],
+])('a scan of %s does not always pass over the last', async (_, durations) => {
+  const { file, scanFinds } = setUpBranches();
+  expect(await scanFinds(durations.map(file), durations.length - 1, 1_000)).toBe(true);
+});
+
+it('a busy loop spends at most half its time on a false fair branch', async () => {
+  const { pass, slowFiles, slowVariable, startBody } = setUp();
+  const files = slowFiles(80);
+  const work = slowVariable(10);
+  let workedMilliseconds = 0;
+  startBody((iface) => {
+    if (iface.choose(0, 2, true) === 0) return iface.readAt(files, 'flag') === 'set' ? DONE : BLOCKED;
+    workedMilliseconds += 10;
+    return iface.write(work, 0) ? 0 : BLOCKED;
+  });
+  await pass(100_000);
+  expect(workedMilliseconds).toBeGreaterThanOrEqual(49_500);
+  expect(workedMilliseconds).toBeLessThan(70_000);
 });
 
 /** `make soak ONLY=slow-branches` runs many more. */
@@ -148,4 +192,22 @@ it.each(seeds)('no random branch starves, with seed %i', async (seed) => {
     ...(random.below(4) === 0 ? [falseGuard] : []),
   ];
   expect(await countStarved(...oneOrTwo(() => oneOrTwo(branch)))).toBe(0);
+});
+
+it.each(seeds)('a random scan finds what it looks for, with seed %i', async (seed) => {
+  const { counter, lockedCounter, file, nested, scanFinds } = setUpBranches();
+  const random = new Random(seed);
+  const oneOf = <T>(items: readonly T[]): T => items[random.below(items.length)] as T;
+  const changingFile = (milliseconds: number): Access => {
+    const count = counter(oneOf([30, 300]));
+    const load = file(milliseconds);
+    return (iface, number) => {
+      const path = count(iface, number);
+      return path === undefined ? undefined : load(iface, path);
+    };
+  };
+  const accesses = Array.from({ length: oneOf([2, 3, 5]) }, () =>
+    oneOf([file, file, nested, lockedCounter, changingFile])(oneOf([20, 20, 150, 400])),
+  );
+  expect(await scanFinds(accesses, random.below(accesses.length), oneOf([1, 100, 1_000]))).toBe(true);
 });

@@ -95,46 +95,40 @@ describe('a property that needs a fair branch to run at the right moment', () =>
   });
 
   describe('in processes that a SYMMETRY swaps', () => {
-    const nodesWith = (body: string): Case => ({
-      algorithm: tla`archetype AWorker(ref x, ref done) { work: while (~done) { x := 1 - x } }
-        archetype ANode(ref x, ref done) variables n = 0; { run: while (~done) { ${body} } }
-        variables phase = 0, over = FALSE;
-        fair process (Worker = 1) == instance AWorker(ref phase, ref over);
-        fair process (Node \in Nodes) == instance ANode(ref phase, ref over);`,
+    /** The nodes share nothing that they read, so the SYMMETRY can decide the property itself. */
+    const nodesWith = (body: string, nodes = '{a, b}'): Case => ({
+      algorithm: tla`archetype ANode(ref seen) variables n = 0; { run: while (TRUE) { ${body} } }
+        variables over = FALSE;
+        fair process (Node \in Nodes) == instance ANode(ref over);`,
       constants: 'Nodes',
       units: 'Alike == Permutations(Nodes)',
-      config: 'CONSTANT Nodes = {a, b} SYMMETRY Alike',
+      config: `CONSTANT Nodes = ${nodes} SYMMETRY Alike`,
       options: { properties: ['<>over'] },
     });
+    const counting = fair(
+      'if (n % 2 = 0) { n := n + 1 }',
+      'if (n % 2 = 1) { n := (n + 1) % 8; seen := TRUE }',
+    );
+    const secondSearch = 'The SYMMETRY hides when each process gets its fair turns';
 
     it('is doubted by a search without the SYMMETRY', async () => {
-      const { notes } = await reportOf(nodesWith(inStep));
-      expect(notes.join('\n')).toMatch(
-        /second search without it visited \d+ states\nAssumed: a fair branch/u,
+      const given = nodesWith(
+        `${fair('skip', 'n := 1')}; ${fair('if (n = 1) { seen := TRUE }', 'skip')}; n := 0`,
       );
-      expect(notes.join('\n')).not.toContain('could not test');
-      expect(await kindsOf(nodesWith(inStep))).toEqual(['wasted-turn']);
+      const text = (await reportOf(given)).notes.join('\n');
+      expect(text).toContain(secondSearch);
+      expect(text).not.toContain('did not finish');
+      expect(await kindsOf(given)).toEqual(['wasted-turn']);
     });
 
     it('gets no note if only the SYMMETRY mixes up their turns', async () => {
-      const given = nodesWith(fair('if (n = 0) { n := 1 }', 'if (n = 1) { n := 0; done := TRUE }'));
-      expect((await reportOf(given)).notes.join('\n')).toContain('second search without it');
-      expect(await kindsOf(given)).toEqual([]);
-      expect(await kindsOf(given, '{}')).toEqual([]);
+      expect((await reportOf(nodesWith(counting))).notes.join('\n')).toContain(secondSearch);
+      expect(await kindsOf(nodesWith(counting))).toEqual([]);
+      expect(await kindsOf(nodesWith(counting), '{}')).toEqual([]);
     });
 
     it('is doubted if the search without the SYMMETRY is too large', async () => {
-      const counting = fair(
-        'if (n % 2 = 0) { n := n + 1 }',
-        'if (n % 2 = 1) { n := (n + 1) % 8; seen := TRUE }',
-      );
-      const { noteDetails } = await reportOf({
-        ...nodesWith(''),
-        algorithm: tla`archetype ANode(ref seen) variables n = 0; { run: while (TRUE) { ${counting} } }
-          variables over = FALSE;
-          fair process (Node \in Nodes) == instance ANode(ref over);`,
-        config: 'CONSTANT Nodes = {a, b, c, d, e, f} SYMMETRY Alike',
-      });
+      const { noteDetails } = await reportOf(nodesWith(counting, '{a, b, c, d, e, f}'));
       expect(noteDetails.find(({ kind }) => kind === 'wasted-turn')?.text ?? 'no doubt').toContain(
         'a search without it did not finish',
       );

@@ -121,7 +121,8 @@ describe('after a long outage of a disk, the next one starts with short waits', 
     await waitsOf('a', 1);
     expect((await readers.get('a'))?.variables['letter']).toBe('text');
     disk.readMilliseconds = 3000;
-    expect(await waitsOf('a', 1)).toEqual([100]);
+    // The quick read has taken one step of the clock, and the limit is twice that.
+    expect(await waitsOf('a', 1)).toEqual([2 * stepMilliseconds]);
   });
 
   it('for a new instance with the id of a deleted one', async () => {
@@ -134,7 +135,7 @@ describe('after a long outage of a disk, the next one starts with short waits', 
   });
 });
 
-it('a commit that hangs delays only one activation', async () => {
+it('a commit that hangs delays each instance once', async () => {
   const { node, clock, environment } = await openInManualTime();
   const flag = rt.newLocalSharedVariable(false);
   const hangMilliseconds = 20 * periodMilliseconds;
@@ -145,14 +146,17 @@ it('a commit that hangs delays only one activation', async () => {
   const watches = await node.instances('watch', spec.newAWatch, {
     params: () => ({ clock: node.clock, flag }),
   });
-  await watches.start('a', {});
-  const delayedDeadlines = new Set<unknown>();
+  const ids = ['a', 'b'];
+  for (const id of ids) await watches.start(id, {});
+  const delays = new Set<string>();
   while (clock.nowMilliseconds() <= hangMilliseconds) {
     clock.advance(500);
     await settle();
-    const watch = await watches.get('a');
-    if (watch?.label === 'look') delayedDeadlines.add(watch.variables['due']);
+    for (const id of ids) {
+      const watch = await watches.get(id);
+      if (watch?.label === 'look') delays.add(`${id} at ${Number(watch.variables['due'])}`);
+    }
   }
   await locking;
-  expect(delayedDeadlines.size).toBe(1);
+  expect([...delays].sort()).toEqual(ids.map((id): unknown => expect.stringContaining(`${id} at `)));
 });
