@@ -81,8 +81,12 @@ interface Wait {
   readonly sinceMilliseconds: number;
   /** The number, within its evaluation, of the attempt that was last waited for. */
   position: number;
+  /** The choices of that attempt. */
+  way: string;
+  /** Lengthens its limit for a fair branch. See `WaitLimit.drawFactor`. */
+  factor: number | undefined;
   hasRunOut: boolean;
-  /** True once a rest has made an exception for it. No rest cuts it short then. */
+  /** True once a rest has made an exception for it. A rationed hold still needs its ration. */
   isException: boolean;
   /** The slow accesses that it has awaited with a hold. */
   readonly heldFor: Map<Resource, Delay>;
@@ -94,6 +98,8 @@ function newWait(sinceMilliseconds: number): Wait {
   return {
     sinceMilliseconds,
     position: 0,
+    way: '',
+    factor: undefined,
     hasRunOut: false,
     isException: false,
     heldFor: new Map(),
@@ -181,14 +187,16 @@ export class StarvationGuard implements Waiter {
     // A false attempt has also refuted each beginning of its way. This one shows that they have another continuation.
     for (const way of waysAlong(choices)) this.refuted.delete(way);
     wait.position = position;
+    wait.way = choices.join();
     if (hold !== undefined) this.beginHold(wait, delay, choices, touched, limits);
     const mayGrow = isFair || hold !== undefined;
-    const limit = mayGrow ? limits.limit.milliseconds : firstLimitMilliseconds;
+    const factor = isFair ? (wait.factor ??= limits.limit.drawFactor(this.environment)) : 1;
+    const limit = mayGrow ? factor * limits.limit.milliseconds : firstLimitMilliseconds;
     const runOut = (): void => {
       wait.hasRunOut = true;
       this.stalled.set(resource, work);
       if (mayGrow && this.hold?.mayBeDeadlocked(limit) !== true) {
-        limits.limit.noteRunOut();
+        limits.limit.noteRunOut(wait.way, resource);
         if (this.carried !== undefined) this.carried.limitsByLabel[label] = limits;
       }
       this.wake();
@@ -279,7 +287,9 @@ export class StarvationGuard implements Waiter {
     const limits = this.limitsOf(label);
     const now = this.clock.nowMilliseconds();
     const waited = now - wait.sinceMilliseconds;
-    this.adaptAfterSection(limits.limit, wait.hasRunOut ? Infinity : waited);
+    // A wait that has ended at stalled work, or for lack of a ration, may be short although its way has no answer yet.
+    const isComplete = !wait.hasRunOut && !this.hasPassedOver;
+    this.adaptAfterSection(limits.limit, isComplete && limits.limit.isFor(wait.way) ? waited : Infinity);
     if (position === wait.position) return;
     // An exception has interrupted a rest, and the remainder of that is still owed.
     const owed = wait.isException ? Math.max(0, limits.rest.untilMilliseconds - wait.sinceMilliseconds) : 0;
@@ -316,7 +326,7 @@ export class StarvationGuard implements Waiter {
 
   /** Undefined if no rest applies to the delay now. */
   private restAt(limits: WaitLimits, { hold }: Delay, nowMilliseconds: number): Rest | undefined {
-    if (this.wait?.isException === true) return undefined;
+    if (this.wait?.isException === true && hold !== 'rationed') return undefined;
     // Otherwise a vain wait for an earlier answer could deny the hold each time, until that answer has expired.
     const rest = hold === 'rationed' ? limits.rationRest : limits.rest;
     // One ration lasts for a whole wait, since a section needs all its answers at once.

@@ -1,18 +1,21 @@
+import type { Environment } from '../environment.ts';
+import type { Resource } from '../resource.ts';
+
 export const firstLimitMilliseconds = 100;
 
+/** The chance that a drawn limit doubles once more. Below a half, so that its mean is finite. */
+const chanceToDouble = 0.25;
+
 /**
- * The longest wait of a label for a slow access. It doubles until it suffices, and falls again when the answers come sooner,
+ * The longest wait of a label for a slow access. It doubles until it suffices, and falls again when an answer comes sooner,
  * so that a resource which hangs later does not delay the other choices for long.
- *
- * One label may wait for quick and slow answers in turn. If each quick one undid the doubling, the slow one would starve. So
- * whenever a wait runs out after a fall, the next fall needs twice as many waits that suffice.
  */
 export class WaitLimit {
   private limitMilliseconds = firstLimitMilliseconds;
-  private waitsPerFall = 1;
-  /** The waits that have sufficed since the limit last doubled or could fall, and the longest of them. */
-  private sufficed = 0;
-  private longestMilliseconds = 0;
+  /** The way for which the limit has last doubled. Only its waits adapt the limit, or a quicker way would undo the doubling. */
+  private slowestWay: string | undefined = undefined;
+  /** Set if a lock has made that wait run out. */
+  private lock: Resource | undefined = undefined;
   private hasFallen = false;
 
   /** Never below `firstLimitMilliseconds`. */
@@ -20,26 +23,35 @@ export class WaitLimit {
     return this.limitMilliseconds;
   }
 
-  noteRunOut(): void {
+  /**
+   * Draws a factor for the limit of one wait. One way may need quick and slow answers in turn, as in a loop over several files.
+   * Each quick one then undoes the doubling. So once the limit has fallen, a wait of any length has a chance.
+   */
+  drawFactor(environment: Pick<Environment, 'random'>): number {
+    return this.hasFallen
+      ? 2 ** Math.floor(Math.log(1 - environment.random()) / Math.log(chanceToDouble))
+      : 1;
+  }
+
+  noteRunOut(way: string, awaited: Resource): void {
     this.limitMilliseconds *= 2;
-    if (this.hasFallen) this.waitsPerFall *= 2;
-    this.hasFallen = false;
-    this.countAfresh();
+    this.slowestWay = way;
+    this.lock = awaited.owner === undefined ? undefined : awaited;
+  }
+
+  /** True if a wait on this way shows how long the limit must be. */
+  isFor(way: string): boolean {
+    return way === (this.slowestWay ?? way);
   }
 
   noteSufficed(waitedMilliseconds: number): void {
-    this.sufficed += 1;
-    this.longestMilliseconds = Math.max(this.longestMilliseconds, waitedMilliseconds);
-    const needed = Math.max(firstLimitMilliseconds, 2 * this.longestMilliseconds);
-    this.limitMilliseconds = Math.max(this.limitMilliseconds, needed);
-    if (this.sufficed < this.waitsPerFall) return;
-    this.hasFallen ||= needed < this.limitMilliseconds;
+    const needed = Math.max(firstLimitMilliseconds, 2 * waitedMilliseconds);
+    this.hasFallen ||= this.slowestWay !== undefined && needed < this.limitMilliseconds;
     this.limitMilliseconds = needed;
-    this.countAfresh();
   }
 
-  private countAfresh(): void {
-    this.sufficed = 0;
-    this.longestMilliseconds = 0;
+  /** A lock that is free needs no wait. Without this, each commit that hangs would double the limit for good. */
+  fallIfUnlocked(): void {
+    if (this.lock !== undefined && this.lock.owner === undefined) this.noteSufficed(0);
   }
 }

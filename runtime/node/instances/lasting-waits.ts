@@ -12,7 +12,10 @@ export class LastingWaits {
 
   /** The waits for a new stay, which changes them in place. */
   of(id: string): CarriedWaits {
-    return this.byId.get(id) ?? { stalled: new WeakMap(), limitsByLabel: [] };
+    const waits = this.byId.get(id) ?? { stalled: new WeakMap(), limitsByLabel: [] };
+    // The array has holes, which `forEach` skips.
+    waits.limitsByLabel.forEach(({ limit }) => limit.fallIfUnlocked());
+    return waits;
   }
 
   /** Keeps the waits of a stay that has ended for the next one. */

@@ -840,6 +840,22 @@ export const kernelMutants: readonly CodeMutant[] = [
     caughtBy: [['runtime/kernel/slow-branches.test.ts', 'a scan of %s does not always pass over the last']],
   },
   {
+    name: 'fallen-limit-is-never-drawn',
+    promise: 'A fair branch runs although quick answers keep lowering its limit.',
+    file: 'runtime/kernel/evaluation/wait-limit.ts',
+    edit: ['return this.hasFallen ?', 'return false ?'],
+    caughtBy: [['runtime/kernel/slow-branches.test.ts', 'a scan of %s does not always pass over the last']],
+  },
+  {
+    name: 'hung-commits-add-up',
+    promise: 'Commits that hang now and then do not make an instance wait ever longer.',
+    file: 'runtime/node/instances/lasting-waits.ts',
+    edit: ['limit.fallIfUnlocked()', 'limit'],
+    caughtBy: [
+      ['runtime/node/instances/fair-choices.test.ts', 'commits that hang now and then do not add up'],
+    ],
+  },
+  {
     name: 'exception-shortens-rest',
     promise: 'Waits in vain take at most half the time, even with the exceptions for a fair branch.',
     file: 'runtime/kernel/evaluation/starvation-guard.ts',
@@ -855,7 +871,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'quick-way-lowers-limit',
     promise: 'A branch of a fair either is not passed over for ever.',
     file: 'runtime/kernel/evaluation/wait-limit.ts',
-    edit: ['if (this.hasFallen) this.waitsPerFall *= 2;', ''],
+    edit: ['return way === (this.slowestWay ?? way);', 'return true;'],
     caughtBy: [
       [
         'runtime/kernel/slow-branches.test.ts',
@@ -881,6 +897,18 @@ export const kernelMutants: readonly CodeMutant[] = [
       [
         'runtime/kernel/slow-branches.test.ts',
         'a false branch with a changing path does not starve a later slow one',
+      ],
+    ],
+  },
+  {
+    name: 'unanswered-wait-lowers-limit',
+    promise: 'A branch of a fair either is not passed over for ever.',
+    file: 'runtime/kernel/evaluation/starvation-guard.ts',
+    edit: [' && !this.hasPassedOver', ''],
+    caughtBy: [
+      [
+        'runtime/kernel/slow-branches.test.ts',
+        'a wait that ends at an overdue answer does not shorten the next one',
       ],
     ],
   },

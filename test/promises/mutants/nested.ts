@@ -198,7 +198,7 @@ export const nestedMutants: readonly CodeMutant[] = [
     promise: 'A step gets all its answers in the end.',
     file: 'runtime/kernel/evaluation/starvation-guard.ts',
     edit: [
-      'if (this.wait?.isException === true) return undefined;',
+      "if (this.wait?.isException === true && hold !== 'rationed') return undefined;",
       'if (nowMilliseconds < limits.rest.untilMilliseconds) return limits.rest;',
     ],
     caughtBy: [

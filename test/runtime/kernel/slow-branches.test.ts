@@ -1,4 +1,5 @@
 /** Every enabled branch of a fair `either` commits, whatever slow accesses it makes beside busy loops. */
+import { tmpdir } from 'node:os';
 import * as rt from 'mpcal-ts/runtime';
 import { expect, it } from 'vitest';
 import { Random } from '../../../checker/model/index.ts';
@@ -74,7 +75,7 @@ function setUpBranches() {
   };
   /**
    * After each pause, a process tries one fair branch with each of the accesses, and goes on in a second branch. Only the
-   * access at `ready` is followed by a true guard. Returns false if that has not committed in an hour.
+   * access at `ready` is followed by a true guard. Returns false if that has not committed in ten hours.
    */
   const scanFinds = async (accesses: readonly Access[], ready: number, pauseMilliseconds: number) => {
     const position = new Shared(0);
@@ -88,7 +89,7 @@ function setUpBranches() {
       if (iface.choose(0, 2, true) === 1) return iface.write(position, at + 1) ? 0 : BLOCKED;
       return access(iface, at) !== undefined && at === ready && iface.write(found, at) ? DONE : BLOCKED;
     });
-    for (let seconds = 0; seconds < 3600 && !isFound; seconds += 1) await pass(1_000);
+    for (let seconds = 0; seconds < 36_000 && !isFound; seconds += 1) await pass(1_000);
     return isFound;
   };
   const { clock } = environment;
@@ -159,6 +160,27 @@ it.each([
 ])('a scan of %s does not always pass over the last', async (_, durations) => {
   const { file, scanFinds } = setUpBranches();
   expect(await scanFinds(durations.map(file), durations.length - 1, 1_000)).toBe(true);
+});
+
+it('rare answers that hang do not delay the other branch ever longer', async () => {
+  const { environment, pass, sleep, slowVariable, startBody } = setUp();
+  let reads = 0;
+  const files = rt.newFileSystem(tmpdir(), {
+    read: () => sleep((reads += 1) % 10 === 0 ? 10_000 : 20).then(() => 'text'),
+    stage: () => Promise.reject(new Error('these files are only read')),
+    watch: () => () => {},
+  });
+  const heartbeat = slowVariable(50);
+  const beats = [0];
+  startBody((iface) => {
+    if (iface.choose(0, 2, true) === 0) return iface.readAt(files, 'flag') === 'set' ? DONE : BLOCKED;
+    beats.push(environment.clock.nowMilliseconds());
+    return iface.write(heartbeat, 0) ? 0 : BLOCKED;
+  });
+  await pass(300_000);
+  const pauses = beats.slice(1).map((time, index) => time - (beats[index] as number));
+  expect(reads).toBeGreaterThan(250);
+  expect(pauses.filter((pause) => pause > 1_000).length).toBeLessThanOrEqual(1);
 });
 
 it('a busy loop spends at most half its time on a false fair branch', async () => {

@@ -160,3 +160,26 @@ it('a commit that hangs delays each instance once', async () => {
   await locking;
   expect([...delays].sort()).toEqual(ids.map((id): unknown => expect.stringContaining(`${id} at `)));
 });
+
+it('commits that hang now and then do not add up', async () => {
+  const { node, clock, environment } = await openInManualTime();
+  const flag = rt.newLocalSharedVariable(false);
+  const watches = await node.instances('watch', spec.newAWatch, {
+    params: () => ({ clock: node.clock, flag }),
+  });
+  await watches.start('a', {});
+  const hangMilliseconds = 4 * periodMilliseconds;
+  let waitedMilliseconds = 0;
+  for (let hang = 0; hang < 10; hang += 1) {
+    const slow = slowResource(environment, hangMilliseconds);
+    const locking = node.run(spec.newALock, { self: 0, params: { flag, slow } });
+    for (let passed = 0; passed < 2 * hangMilliseconds; passed += 100) {
+      clock.advance(100);
+      await settle();
+      if ((await watches.get('a'))?.label === 'look') waitedMilliseconds += 100;
+    }
+    await locking;
+  }
+  expect(waitedMilliseconds).toBeGreaterThanOrEqual(500);
+  expect(waitedMilliseconds).toBeLessThan(5000);
+});
