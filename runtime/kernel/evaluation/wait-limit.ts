@@ -28,9 +28,9 @@ export class WaitLimit {
    * Each quick one then undoes the doubling. So once the limit has fallen, a wait of any length has a chance.
    */
   drawFactor(environment: Pick<Environment, 'random'>): number {
-    return this.hasFallen
-      ? 2 ** Math.floor(Math.log(1 - environment.random()) / Math.log(chanceToDouble))
-      : 1;
+    if (!this.hasFallen) return 1;
+    const doublings = Math.floor(Math.log(1 - environment.random()) / Math.log(chanceToDouble));
+    return 2 ** doublings;
   }
 
   noteRunOut(way: string, awaited: Resource): void {

@@ -843,7 +843,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'fallen-limit-is-never-drawn',
     promise: 'A fair branch runs although quick answers keep lowering its limit.',
     file: 'runtime/kernel/evaluation/wait-limit.ts',
-    edit: ['return this.hasFallen ?', 'return false ?'],
+    edit: ['chanceToDouble = 0.25', 'chanceToDouble = 0'],
     caughtBy: [['runtime/kernel/slow-branches.test.ts', 'a scan of %s does not always pass over the last']],
   },
   {
@@ -853,6 +853,19 @@ export const kernelMutants: readonly CodeMutant[] = [
     edit: ['limit.fallIfUnlocked()', 'limit'],
     caughtBy: [
       ['runtime/node/instances/fair-choices.test.ts', 'commits that hang now and then do not add up'],
+    ],
+  },
+  {
+    name: 'exception-grants-ration',
+    promise:
+      'Holds lock a variable for about a quarter of the time, even with the exceptions for fair branches.',
+    file: 'runtime/kernel/evaluation/starvation-guard.ts',
+    edit: [" && hold !== 'rationed') return undefined", ') return undefined'],
+    caughtBy: [
+      [
+        'runtime/kernel/slow-branches.test.ts',
+        'the exceptions of many fair loops do not lock their variable much longer',
+      ],
     ],
   },
   {

@@ -97,9 +97,10 @@ function setUpBranches() {
 }
 
 it('a quick answer for one branch does not shorten the waits of a slower one', async () => {
-  const { counter, file, countStarved } = setUpBranches();
+  const { clock, counter, file, countStarved } = setUpBranches();
   const isOdd: Access = (_, number) => (number % 2 === 1 ? number : undefined);
   expect(await countStarved([[file(20)], [counter(2_000), isOdd, file(1_500)]])).toBe(0);
+  expect(clock.nowMilliseconds()).toBeLessThanOrEqual(30_000);
 });
 
 it('a hold for a file goes on while a nested archetype answers', async () => {
@@ -109,8 +110,9 @@ it('a hold for a file goes on while a nested archetype answers', async () => {
 });
 
 it('a false branch with a changing path does not starve a later slow one', async () => {
-  const { counter, file, nested, countStarved } = setUpBranches();
+  const { clock, counter, file, nested, countStarved } = setUpBranches();
   expect(await countStarved([[counter(50), file(100), falseGuard], [nested(300)]])).toBe(0);
+  expect(clock.nowMilliseconds()).toBeLessThanOrEqual(15_000);
 });
 
 it('a branch that is vetoed after a hold gets the next one at once', async () => {
@@ -119,8 +121,9 @@ it('a branch that is vetoed after a hold gets the next one at once', async () =>
 });
 
 it('a wait that ends at an overdue answer does not shorten the next one', async () => {
-  const { counter, file, nested, countStarved } = setUpBranches();
+  const { clock, counter, file, nested, countStarved } = setUpBranches();
   expect(await countStarved([[counter(30), file(20), nested(400)]])).toBe(0);
+  expect(clock.nowMilliseconds()).toBeLessThanOrEqual(50_000);
 });
 
 it('a branch gets a hold although the holds of a rival keep interrupting its nested reads', async () => {
@@ -181,6 +184,31 @@ it('rare answers that hang do not delay the other branch ever longer', async () 
   const pauses = beats.slice(1).map((time, index) => time - (beats[index] as number));
   expect(reads).toBeGreaterThan(250);
   expect(pauses.filter((pause) => pause > 1_000).length).toBeLessThanOrEqual(1);
+});
+
+it('the exceptions of many fair loops do not lock their variable much longer', async () => {
+  const { environment, pass, slowFiles, slowVariable, start, startBody } = setUp();
+  const n = new Shared(0);
+  start(spec.newACount, { n, pace: rt.newElectionTimer(30, 0, environment) });
+  for (let loop = 0; loop < 24; loop += 1) {
+    const flags = slowFiles(20);
+    const files = slowFiles(400);
+    const pace = slowVariable(10);
+    startBody((iface) => {
+      const choice = iface.choose(0, 3, true);
+      if (choice === 2) return iface.write(pace, 0) ? 0 : BLOCKED;
+      if (choice === 0) return iface.readAt(flags, 'stop') === 'yes' ? DONE : BLOCKED;
+      const count = iface.read(n) as number | undefined;
+      return count !== undefined && iface.readAt(files, String(count)) === 'stop' ? DONE : BLOCKED;
+    });
+  }
+  const samples = 10_000;
+  let locked = 0;
+  for (let sample = 0; sample < samples; sample += 1) {
+    await pass(10);
+    if (n.owner !== undefined) locked += 1;
+  }
+  expect(locked / samples).toBeLessThan(0.4);
 });
 
 it('a busy loop spends at most half its time on a false fair branch', async () => {
