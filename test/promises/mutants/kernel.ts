@@ -263,10 +263,15 @@ export const kernelMutants: readonly CodeMutant[] = [
   },
   {
     name: 'fair-rival-takes-precedence',
-    promise: 'Locks do not starve a branch of an inner fair either.',
+    promise: 'After a wait for a locked fair branch, the step goes on with that branch.',
     file: 'runtime/kernel/evaluation/chooser.ts',
     edit: ['else this.fairChoiceAt(site, ceiling).start = chosen;', ''],
-    caughtBy: [['runtime/kernel/locked-branches.test.ts', 'a branch does not starve if %s']],
+    caughtBy: [
+      [
+        'runtime/kernel/evaluation/chooser.test.ts',
+        'goes on with the fair branch that a step has waited for, and then with the one that has waited longest',
+      ],
+    ],
   },
   {
     name: 'instance-starts-at-first-branch',

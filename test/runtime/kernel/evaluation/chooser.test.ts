@@ -202,6 +202,21 @@ describe('the fair chooser', () => {
     expect(chosen).toEqual([0, 0, 1, 1]);
   });
 
+  it('goes on with the fair branch that a step has waited for, and then with the one that has waited longest', () => {
+    const chooser = new FairChooser(() => 0);
+    chooser.beginEvaluation(0);
+    chooser.beginAttempt();
+    expect(chooser.choose(0, 3, true)).toBe(0);
+    chooser.advance();
+    chooser.beginAttempt();
+    expect(chooser.choose(0, 3, true)).toBe(1);
+    chooser.repeatChoices();
+
+    const ofThree = (path: readonly number[]): number | undefined => [3][path.length];
+    const taken = Array.from({ length: 3 }, () => evaluate(chooser, ofThree, () => true, 0).committed);
+    expect(taken).toEqual(['1', '0', '2']);
+  });
+
   it('starts at a random alternative', () => {
     const first = (start: number): string | undefined =>
       evaluate(
