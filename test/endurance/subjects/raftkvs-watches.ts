@@ -7,7 +7,8 @@ export const start: Subject = async (site) => {
   const { values, valueBytes } = chooseSize(site, { values: 100, bytes: 3e6 });
   const { store, turnoverOf } = await startCluster(site);
   const lasting = await store.watch({ prefix: 'key/' }, { previous: true });
-  await store.watch({ prefix: 'key/' });
+  // Small values would need hundreds of turnovers to fill the queue of this one. So it sees the cluster's large fillers too.
+  await store.watch({ from: 'filler', before: 'l' });
   let written = 0;
 
   async function watchOneChange(): Promise<void> {
