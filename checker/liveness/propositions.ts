@@ -1,5 +1,5 @@
 import type { Model, State } from '../model/index.ts';
-import { withHooks } from '../model/index.ts';
+import { StepFailure, withHooks } from '../model/index.ts';
 import type { StateGraph } from '../search/state-graph.ts';
 import { stateAfter } from '../search/state-graph.ts';
 import type { Value } from '../../runtime/tla/index.ts';
@@ -159,5 +159,7 @@ export class Propositions {
 
 /** Wraps an evaluation error. Any other error is a bug and is returned unchanged. */
 function failure(leaf: Leaf, state: number, edge: number | undefined, error: unknown): unknown {
-  return error instanceof TlaEvaluationError ? new LeafFailure(leaf, state, edge, error) : error;
+  // A fairness condition runs steps, even in a state that the search has not expanded.
+  const cause = error instanceof StepFailure ? error.cause : error;
+  return cause instanceof TlaEvaluationError ? new LeafFailure(leaf, state, edge, cause) : error;
 }

@@ -119,6 +119,15 @@ describe('liveness during the search', () => {
     expect(report).toMatchObject({ result: 'error', distinct: 1831 });
   });
 
+  it('a step that fails beyond the last expanded state is an error of a property that asks for its fairness', async () => {
+    const spec = String.raw`---- MODULE Spec ----
+      EXTENDS Naturals
+      (* --fair algorithm Spec { variables n = 2; { count: while (TRUE) { n := n - 1 + 0 * (1 \div n) } } } *)
+      ====`;
+    const report = await check(prepared({ spec, config: 'PROPERTY Spec' }), { maximumDepth: 3 });
+    expect(report.result).toBe('error');
+  });
+
   it.each([
     ['the caller keeps the graph', '', { keepGraph: true }],
     ['the spec sets registers', 'INVARIANT Sets', {}],
