@@ -428,6 +428,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   /** @param next The result of `attempt`. */
   private finishEvaluation(next: number | undefined, position: number): void {
     clear(this.parkedOn);
+    if (this.starvationGuard?.isWaiting === true) this.starvationGuard.warnIfDelayed(this.choicesOfAttempt());
     this.starvationGuard?.evaluated(this.label, position);
     const reservation =
       this.scheduler.reservations.isEmpty || next === undefined
@@ -499,7 +500,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     if (this.stopRequested) return false;
     this.starvationGuard ??= new StarvationGuard(
       this,
-      this.scheduler.environment,
+      this.scheduler,
       () => this.endBackoff(),
       this.keeper?.instance?.waits,
     );

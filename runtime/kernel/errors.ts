@@ -169,6 +169,20 @@ export class EvaluationWarning extends Error {
   }
 }
 
+/** A step has waited long for a fair branch, and has then made another choice. */
+export class SlowBranchWarning extends Error {
+  readonly code = 'SLOW_BRANCH';
+
+  constructor(step: string, waitedMilliseconds: number) {
+    super(
+      `${step} has waited ${Math.round(waitedMilliseconds)} ms for a slow or locked resource of a fair branch, and has then ` +
+        'made another choice. Such waits may recur, and grow until the resource answers in time. If the other branches ' +
+        'are urgent, as a heartbeat is, give them a process of their own, or remove @fair.',
+    );
+    this.name = 'SlowBranchWarning';
+  }
+}
+
 /** A durable archetype changes a variable that a restart resets. */
 export class VolatileVariableWarning extends Error {
   readonly code = 'VARIABLE_NOT_DURABLE';

@@ -26,6 +26,7 @@ import { ContextConfigError, reasonOf, StoredStateError } from '../errors.ts';
 import { resourceBehind } from '../recording/named-resource.ts';
 import type { Attempt, CommitScope, Resource } from '../resource.ts';
 import type { Scheduler } from '../scheduling/scheduler.ts';
+import { unreported } from '../scheduling/unreported.ts';
 import { FrameVariable } from '../contract/variable-resource.ts';
 import { digestOfTypes, fittingState } from './migration.ts';
 import type { DurableStateOptions, Resumer } from './migration.ts';
@@ -94,17 +95,6 @@ const stateFields = ['version', 'archetype', 'self', 'label', 'variables', 'call
 const stateRecords = [stateFields, [...stateFields, 'types']].map(
   (fields) => [recordMaker(fields), recordMaker([...fields, 'stamp'])] as const,
 );
-
-/** The doubts of which each node has warned. Thousands of instances may share one. */
-const warned = new WeakMap<Scheduler, Set<string>>();
-
-/** Returns the doubts of which a node has yet to warn, and counts them as reported. */
-function unreported(scheduler: Scheduler, doubts: readonly string[]): readonly string[] {
-  const known = warned.get(scheduler);
-  const fresh = doubts.filter((doubt) => known?.has(doubt) !== true);
-  if (fresh.length > 0) warned.set(scheduler, new Set([...(known ?? []), ...fresh]));
-  return fresh;
-}
 
 /** The keeper writes and commits its variable itself, so the write must not touch it for the context's attempt. */
 const noAttempt: Attempt = { self: false, touch: () => undefined };

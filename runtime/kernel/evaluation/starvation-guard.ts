@@ -16,9 +16,12 @@
  * A branch without `@fair` can therefore still starve, if its access always takes longer than the first limit.
  */
 import { setLongTimer } from '../../timers.ts';
-import type { Clock, Environment, Timer } from '../environment.ts';
+import type { Clock, Timer } from '../environment.ts';
 import type { Waiter } from '../contract/bookkeeping.ts';
+import { SlowBranchWarning } from '../errors.ts';
 import type { Attempt, Resource } from '../resource.ts';
+import type { Scheduler } from '../scheduling/scheduler.ts';
+import { unreported } from '../scheduling/unreported.ts';
 import { leadsAlong, waysAlong } from './chooser.ts';
 import { Hold, mayAwaitWithHold } from './hold.ts';
 import { Rest } from './rest.ts';
@@ -58,6 +61,9 @@ interface DelayedAttempt {
 
 const mostDroppedHolds = 16;
 
+/** A vain wait for a fair branch gets a warning if it lasts this long. */
+const longWaitMilliseconds = 1_000;
+
 /** The limits on the waits of one label. */
 interface WaitLimits {
   /** The longest wait, where that may grow. */
@@ -85,6 +91,8 @@ interface Wait {
   way: string;
   /** Lengthens its limit for a fair branch. See `WaitLimit.drawFactor`. */
   factor: number | undefined;
+  /** The limit that it last had for a fair branch, or 0. */
+  fairLimitMilliseconds: number;
   hasRunOut: boolean;
   /** True once a rest has made an exception for it. A rationed hold still needs its ration. */
   isException: boolean;
@@ -100,6 +108,7 @@ function newWait(sinceMilliseconds: number): Wait {
     position: 0,
     way: '',
     factor: undefined,
+    fairLimitMilliseconds: 0,
     hasRunOut: false,
     isException: false,
     heldFor: new Map(),
@@ -119,7 +128,7 @@ function heldSoFar({ rationed }: Wait, choices: readonly number[]): readonly Res
 /** Decides for one context whether an evaluation waits for a delayed access, and resumes the context afterwards. */
 export class StarvationGuard implements Waiter {
   private readonly context: Attempt;
-  private readonly environment: Environment;
+  private readonly scheduler: Scheduler;
   private readonly clock: Clock;
   private readonly resume: () => void;
   private readonly carried: CarriedWaits | undefined;
@@ -153,10 +162,10 @@ export class StarvationGuard implements Waiter {
   private ration: { readonly limits: WaitLimits; readonly sinceMilliseconds: number } | undefined = undefined;
 
   /** @param carried Given for an instance that has returned to memory. */
-  constructor(context: Attempt, environment: Environment, resume: () => void, carried?: CarriedWaits) {
+  constructor(context: Attempt, scheduler: Scheduler, resume: () => void, carried?: CarriedWaits) {
     this.context = context;
-    this.environment = environment;
-    this.clock = environment.clock;
+    this.scheduler = scheduler;
+    this.clock = scheduler.environment.clock;
     this.resume = resume;
     this.carried = carried;
     this.stalled = carried?.stalled ?? new WeakMap<Resource, unknown>();
@@ -190,8 +199,9 @@ export class StarvationGuard implements Waiter {
     wait.way = choices.join();
     if (hold !== undefined) this.beginHold(wait, delay, choices, touched, limits);
     const mayGrow = isFair || hold !== undefined;
-    const factor = isFair ? (wait.factor ??= limits.limit.drawFactor(this.environment)) : 1;
+    const factor = isFair ? (wait.factor ??= limits.limit.drawFactor(this.scheduler.environment)) : 1;
     const limit = mayGrow ? factor * limits.limit.milliseconds : firstLimitMilliseconds;
+    if (isFair) wait.fairLimitMilliseconds = limit;
     const runOut = (): void => {
       wait.hasRunOut = true;
       this.stalled.set(resource, work);
@@ -250,6 +260,25 @@ export class StarvationGuard implements Waiter {
   /** Called during a wait, for an attempt that has blocked without a lock or a delay. */
   refute(choices: readonly number[]): void {
     for (const way of waysAlong(choices)) this.refuted.add(way);
+  }
+
+  /**
+   * Called during a wait, for an attempt that has reached its end. Fairness needs even the long waits, but only the user knows
+   * whether the other choices can bear them.
+   */
+  warnIfDelayed(choices: readonly number[]): void {
+    const { wait } = this;
+    if (wait === undefined || waysAlong(choices).includes(wait.way)) return;
+    // Any time beyond the limit is the fault of a busy event loop.
+    const waited = Math.min(
+      this.clock.nowMilliseconds() - wait.sinceMilliseconds,
+      wait.fairLimitMilliseconds,
+    );
+    if (waited < longWaitMilliseconds) return;
+    const { currentLabel = 'a step', currentPlace } = this.context;
+    const step = currentPlace === undefined ? currentLabel : `${currentLabel} (${currentPlace})`;
+    if (unreported(this.scheduler, [`${step} waits`]).length > 0)
+      this.scheduler.environment.warn?.(new SlowBranchWarning(step, waited));
   }
 
   wake(): void {
@@ -349,8 +378,8 @@ export class StarvationGuard implements Waiter {
   private limitsOf(label: number): WaitLimits {
     return (this.limitsByLabel[label] ??= this.carried?.limitsByLabel[label] ?? {
       limit: new WaitLimit(),
-      rest: new Rest(this.environment),
-      rationRest: new Rest(this.environment),
+      rest: new Rest(this.scheduler.environment),
+      rationRest: new Rest(this.scheduler.environment),
     });
   }
 

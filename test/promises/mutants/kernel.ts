@@ -886,6 +886,15 @@ export const kernelMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'long-wait-unwarned',
+    promise: 'A node warns if a step waits a second for a fair branch, and then makes another choice.',
+    file: 'runtime/kernel/evaluation/starvation-guard.ts',
+    edit: ['longWaitMilliseconds = 1_000', 'longWaitMilliseconds = Infinity'],
+    caughtBy: [
+      ['runtime/kernel/long-waits.test.ts', 'warns once if a false fair branch delays the other by seconds'],
+    ],
+  },
+  {
     name: 'quick-way-lowers-limit',
     promise: 'A branch of a fair either is not passed over for ever.',
     file: 'runtime/kernel/evaluation/wait-limit.ts',

@@ -135,6 +135,21 @@ describe('after a long outage of a disk, the next one starts with short waits', 
   });
 });
 
+it('instances that wait long for a fair branch get one warning together', async () => {
+  const { node, clock } = await openInManualTime();
+  const files = slowFiles(clock, () => 3000);
+  const readers = await node.instances('reader', spec.newAReader, {
+    params: () => ({ clock: node.clock, files }),
+  });
+  for (const id of ['a', 'b', 'c']) await readers.start(id, {});
+  while (clock.nowMilliseconds() < 30 * periodMilliseconds) {
+    clock.advance(200);
+    await settle();
+  }
+  expect(node.warnings).toMatchObject([{ code: 'SLOW_BRANCH' }]);
+  expect(node.warnings[0]?.message).toMatch(/^AReader\.act \(cases\.tla:\d+\) has waited \d+ ms/u);
+});
+
 it('a commit that hangs delays each instance once', async () => {
   const { node, clock, environment } = await openInManualTime();
   const flag = rt.newLocalSharedVariable(false);
