@@ -33,7 +33,7 @@ import { Audit } from './assumptions/audit.ts';
 import { OwnedResources } from './ending/owned-resources.ts';
 import { bindConstants, bindParameters } from './setup/binding.ts';
 import { FairChooser } from './evaluation/chooser.ts';
-import type { Chooser } from './evaluation/chooser.ts';
+import type { Chooser, FairTurns } from './evaluation/chooser.ts';
 import { clear } from './clear.ts';
 import { Committer } from './committer.ts';
 import type { ConstantOperator, ContextSettings } from './config.ts';
@@ -112,7 +112,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   supervisor: Supervisor | undefined = undefined;
   /** Launcher only: set it before `run` to refuse the inputs that the archetype would fail on. */
   screen: InputScreen | undefined = undefined;
-  /** Created at the first delayed attempt. Most contexts never have one. */
+  /** Created at the first delayed attempt, or for the limits that an instance carries. Most contexts never have one. */
   private starvationGuard: StarvationGuard | undefined = undefined;
   protected readonly scheduler: Scheduler;
   /** Stores the label and the frames of a durable archetype. Undefined for any other archetype. */
@@ -293,15 +293,28 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     if (resumed !== undefined) {
       this.frame = resumed.frame;
       this.label = resumed.label;
-      if (this.keeper?.instance !== undefined) this.chooser.drawFairOrders?.();
+      if (this.keeper?.instance !== undefined) this.resumeFairness(this.keeper);
       this.keeper?.warnOfDoubts(this.scheduler);
-      if (this.keeper?.savesAtOnce === true) this.keeper.save(resumed.frame, resumed.label, this);
+      if (this.keeper?.savesAtOnce === true)
+        this.keeper.save(resumed.frame, resumed.label, this, this.turnsToStore());
       if (resumed.label === DONE) this.end(undefined);
       else this.makeReady();
       return;
     }
     this.isStarting = true;
     this.computeInitialValues();
+  }
+
+  /** An instance goes on with the turns and the limits of its last stay in memory. */
+  private resumeFairness(keeper: StateKeeper): void {
+    this.chooser.resumeTurns?.(keeper.storedTurns());
+    // The guard must also hear of the evaluations without a delay, since those may lower a limit.
+    const carriedLimits = keeper.instance?.waits?.limitsByLabel ?? [];
+    if (carriedLimits.length > 0) this.starvationGuard = this.newStarvationGuard();
+  }
+
+  private newStarvationGuard(): StarvationGuard {
+    return new StarvationGuard(this, this.scheduler, () => this.endBackoff(), this.keeper?.instance?.waits);
   }
 
   /**
@@ -428,7 +441,6 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   /** @param next The result of `attempt`. */
   private finishEvaluation(next: number | undefined, position: number): void {
     clear(this.parkedOn);
-    if (this.starvationGuard?.isWaiting === true) this.starvationGuard.warnIfDelayed(this.choicesOfAttempt());
     this.starvationGuard?.evaluated(this.label, position);
     const reservation =
       this.scheduler.reservations.isEmpty || next === undefined
@@ -498,12 +510,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     const touched = [...this.touched];
     this.abortTouched();
     if (this.stopRequested) return false;
-    this.starvationGuard ??= new StarvationGuard(
-      this,
-      this.scheduler,
-      () => this.endBackoff(),
-      this.keeper?.instance?.waits,
-    );
+    this.starvationGuard ??= this.newStarvationGuard();
     // The guard may resume the context before it returns, and only a context in this phase can be resumed.
     const choice = {
       label: this.label,
@@ -646,7 +653,12 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     // `began = clock`. An instance and a migrated archetype always store them.
     const canBeComputedAgain =
       this.isStarting && keeper.instance === undefined && !keeper.isMigrated && !this.hasInitialReads;
-    if (!canBeComputedAgain) keeper.save(this.nextFrame ?? this.frame, next, this);
+    if (!canBeComputedAgain) keeper.save(this.nextFrame ?? this.frame, next, this, this.turnsToStore());
+  }
+
+  /** Only an instance stores them. Any other archetype stays in memory until its process ends. */
+  private turnsToStore(): readonly FairTurns[] {
+    return this.keeper?.instance === undefined ? [] : (this.chooser.turnsAfterCommit?.() ?? []);
   }
 
   protected advanceTo(next: number): void {

@@ -169,14 +169,14 @@ export class EvaluationWarning extends Error {
   }
 }
 
-/** A step has waited long for a fair branch, and has then made another choice. */
+/** A step has waited long for a fair branch, and has not tried its other branches meanwhile. */
 export class SlowBranchWarning extends Error {
   readonly code = 'SLOW_BRANCH';
 
   constructor(step: string, waitedMilliseconds: number) {
     super(
-      `${step} has waited ${Math.round(waitedMilliseconds)} ms for a slow or locked resource of a fair branch, and has then ` +
-        'made another choice. Such waits may recur, and grow until the resource answers in time. If the other branches ' +
+      `${step} has waited ${Math.round(waitedMilliseconds)} ms for a slow or locked resource of a fair branch, so its other ` +
+        'branches could not run. Such waits may recur, and grow until the resource answers in time. If the other branches ' +
         'are urgent, as a heartbeat is, give them a process of their own, or remove @fair.',
     );
     this.name = 'SlowBranchWarning';

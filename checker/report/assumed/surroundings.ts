@@ -5,6 +5,7 @@
  */
 import { sentence } from '../restart-report.ts';
 import type { CheckedProgram } from './checked-program.ts';
+import { mayNeedFairWaits } from './fair-waits.ts';
 import { smallMailboxesOf } from './small-mailboxes.ts';
 
 /** The assumptions about a real run, with one clause for each. */
@@ -26,6 +27,7 @@ export function surroundingsOf(program: CheckedProgram): readonly string[] {
       smallMailboxesOf(program),
       (names) => `no sender gets further ahead in ${names} than in the model`,
     ),
+    ...(mayNeedFairWaits(program) ? ['no resource is slow only when it enables a fair branch'] : []),
     ...(resources.has('Clock') && hasRestarts ? ['no restart sets the time back'] : []),
   ];
 }

@@ -17,6 +17,7 @@ import { emptyTuple, except, recordMaker, sameValue, toTlaString } from '../../t
 import type { Value } from '../../tla/index.ts';
 import { referencesIn, Routines, valuesIn } from '../evaluation/activations.ts';
 import type { Activation, Routine } from '../evaluation/activations.ts';
+import type { FairTurns } from '../evaluation/chooser.ts';
 import type { CarriedWaits } from '../evaluation/starvation-guard.ts';
 import type { Inspection } from '../dry-runs/inspection.ts';
 import { DONE } from '../archetype.ts';
@@ -38,6 +39,7 @@ import { requireEncoding } from './storable.ts';
 import { StoredStack } from './stored-stack.ts';
 import { specOf } from './stored-state.ts';
 import type { StoredCall, StoredState } from './stored-state.ts';
+import { turnsIn, withTurns } from './stored-turns.ts';
 import { taskIndexDoubts } from './task-indices.ts';
 import { Tasks } from './tasks.ts';
 import type { MappedParameter } from './unread-tasks.ts';
@@ -341,8 +343,13 @@ export class StateKeeper {
     );
   }
 
-  /** Called after the resources of a section have committed. A section that changed nothing costs no write. */
-  save(top: Frame, label: number, scope: CommitScope & Attempt): void {
+  /** The turns that `save` has stored. */
+  storedTurns(): readonly FairTurns[] {
+    return turnsIn(this.variable.value, this.sections);
+  }
+
+  /** Called after the resources of a section have committed. A section that changed only the turns, or nothing, costs no write. */
+  save(top: Frame, label: number, scope: CommitScope & Attempt, turns: readonly FairTurns[]): void {
     if (top.caller === undefined) this.stack = undefined;
     else this.stack ??= new StoredStack(this.routines, (at) => this.labelName(at));
     const { stack } = this;
@@ -371,10 +378,8 @@ export class StateKeeper {
     const makers = stateRecords[types === undefined ? 0 : 1] as (typeof stateRecords)[0];
     const [stateRecord, stampedRecord] = makers;
     if (types !== undefined) fields.push(types);
-    this.variable.write(
-      noAttempt,
-      stamp === undefined ? stateRecord(fields) : stampedRecord([...fields, stamp]),
-    );
+    const state = stamp === undefined ? stateRecord(fields) : stampedRecord([...fields, stamp]);
+    this.variable.write(noAttempt, withTurns(state, turns, this.sections));
     void this.variable.commit(scope);
   }
 

@@ -42,8 +42,17 @@ export interface Chooser {
   choicesOfLastAttempt?(): readonly number[];
   /** Kernel only: makes the next evaluation begin with those. */
   repeatChoices?(): void;
-  /** Kernel only: an earlier context has run this process, and nobody knows which fair branches it has passed over. */
-  drawFairOrders?(): void;
+  /** Kernel only: the fair `either`s whose branches will not be in their written order once the last attempt has committed. */
+  turnsAfterCommit?(): readonly FairTurns[];
+  /** Kernel only: goes on with the turns of an earlier context of the same process. */
+  resumeTurns?(turns: readonly FairTurns[]): void;
+}
+
+/** The order in which a fair `either` will try its branches. */
+export interface FairTurns {
+  readonly label: number;
+  readonly site: number;
+  readonly branches: readonly number[];
 }
 
 /** True if `way` begins with these choices, so that an attempt which has made them may continue along it. */
@@ -108,6 +117,10 @@ function newCounter(): Counter {
   return { starts: [], origins: undefined };
 }
 
+function newFairChoice(order: readonly number[]): FairChoice {
+  return { branches: order.map((branch) => ({ branch, counter: newCounter(), rounds: 0 })), start: 0 };
+}
+
 /** The result of `choose` for this digit. */
 function alternativeOf({ chosen, origin, ceiling, branches }: Digit): number {
   if (branches !== undefined) return (branches[chosen] as FairBranch).branch;
@@ -141,7 +154,6 @@ export class FairChooser implements Chooser {
   private readonly countersByLabel: Counter[] = [];
   /** By label, and then by site. */
   private readonly fairChoices: FairChoice[][] = [];
-  private drawsFairOrders = false;
   private label = 0;
   /** The counter of the next choice. */
   private counter = newCounter();
@@ -225,8 +237,23 @@ export class FairChooser implements Chooser {
   }
 
   /** Kernel only: see `Chooser`. */
-  drawFairOrders(): void {
-    this.drawsFairOrders = true;
+  turnsAfterCommit(): readonly FairTurns[] {
+    const taken = this.digits.slice(0, this.depth).map(({ branches, chosen }) => branches?.[chosen]);
+    // Both arrays have holes, which `flatMap` skips.
+    return this.fairChoices.flatMap((sites, label) =>
+      sites.flatMap((choice, site) => {
+        const waiting = choice.branches.filter((one) => !taken.includes(one));
+        const served = choice.branches.filter((one) => taken.includes(one));
+        const branches = [...waiting, ...served].map(({ branch }) => branch);
+        return branches.every((branch, position) => branch === position) ? [] : [{ label, site, branches }];
+      }),
+    );
+  }
+
+  /** Kernel only: see `Chooser`. */
+  resumeTurns(turns: readonly FairTurns[]): void {
+    for (const { label, site, branches } of turns)
+      (this.fairChoices[label] ??= [])[site] = newFairChoice(branches);
   }
 
   /**
@@ -246,17 +273,10 @@ export class FairChooser implements Chooser {
 
   private fairChoiceAt(site: number, ceiling: number): FairChoice {
     const sites = (this.fairChoices[this.label] ??= []);
-    return (sites[site] ??= this.newFairChoice(ceiling));
-  }
-
-  private newFairChoice(ceiling: number): FairChoice {
-    const first = this.drawsFairOrders ? Math.floor(this.random() * ceiling) : 0;
-    const branches = Array.from({ length: ceiling }, (_, index) => ({
-      branch: (first + index) % ceiling,
-      counter: newCounter(),
-      rounds: 0,
-    }));
-    return { branches, start: 0 };
+    const known = sites[site];
+    // Resumed turns may be those of an earlier spec, with another number of branches.
+    if (known?.branches.length === ceiling) return known;
+    return (sites[site] = newFairChoice(Array.from({ length: ceiling }, (_, branch) => branch)));
   }
 
   private takeFairStart(site: number, ceiling: number): number {

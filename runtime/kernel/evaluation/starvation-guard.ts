@@ -61,7 +61,7 @@ interface DelayedAttempt {
 
 const mostDroppedHolds = 16;
 
-/** A vain wait for a fair branch gets a warning if it lasts this long. */
+/** A wait for a fair branch gets a warning if it lasts this long. */
 const longWaitMilliseconds = 1_000;
 
 /** The limits on the waits of one label. */
@@ -89,9 +89,7 @@ interface Wait {
   position: number;
   /** The choices of that attempt. */
   way: string;
-  /** Lengthens its limit for a fair branch. See `WaitLimit.drawFactor`. */
-  factor: number | undefined;
-  /** The limit that it last had for a fair branch, or 0. */
+  /** Its limit for fair branches: the longest that any of their resources has had. 0 until it meets one. */
   fairLimitMilliseconds: number;
   hasRunOut: boolean;
   /** True once a rest has made an exception for it. A rationed hold still needs its ration. */
@@ -107,13 +105,20 @@ function newWait(sinceMilliseconds: number): Wait {
     sinceMilliseconds,
     position: 0,
     way: '',
-    factor: undefined,
     fairLimitMilliseconds: 0,
     hasRunOut: false,
     isException: false,
     heldFor: new Map(),
     rationed: undefined,
   };
+}
+
+/** Returns the limit of a wait that now goes on at this delay. */
+function limitOf(wait: Wait, limit: WaitLimit, { resource, hold }: Delay, isFair: boolean): number {
+  if (!isFair) return hold === undefined ? firstLimitMilliseconds : limit.milliseconds;
+  limit.noteAwaited(resource);
+  wait.fairLimitMilliseconds = Math.max(wait.fairLimitMilliseconds, limit.millisecondsFor(resource));
+  return wait.fairLimitMilliseconds;
 }
 
 /**
@@ -142,8 +147,6 @@ export class StarvationGuard implements Waiter {
    * then reach a later branch only if no earlier one were delayed at that moment.
    */
   private readonly refuted = new Set<string>();
-  /** Of the finished waits of the current section. Infinity if the section must leave the limit alone. */
-  private longestWaitMilliseconds: number | undefined = undefined;
   /**
    * True once an attempt has reached its end, so that a further evaluation follows a veto. It needs no ration, because a
    * resource may need several vetoes in a row, and other nodes may be waiting.
@@ -199,9 +202,7 @@ export class StarvationGuard implements Waiter {
     wait.way = choices.join();
     if (hold !== undefined) this.beginHold(wait, delay, choices, touched, limits);
     const mayGrow = isFair || hold !== undefined;
-    const factor = isFair ? (wait.factor ??= limits.limit.drawFactor(this.scheduler.environment)) : 1;
-    const limit = mayGrow ? factor * limits.limit.milliseconds : firstLimitMilliseconds;
-    if (isFair) wait.fairLimitMilliseconds = limit;
+    const limit = limitOf(wait, limits.limit, delay, isFair);
     const runOut = (): void => {
       wait.hasRunOut = true;
       this.stalled.set(resource, work);
@@ -262,25 +263,6 @@ export class StarvationGuard implements Waiter {
     for (const way of waysAlong(choices)) this.refuted.add(way);
   }
 
-  /**
-   * Called during a wait, for an attempt that has reached its end. Fairness needs even the long waits, but only the user knows
-   * whether the other choices can bear them.
-   */
-  warnIfDelayed(choices: readonly number[]): void {
-    const { wait } = this;
-    if (wait === undefined || waysAlong(choices).includes(wait.way)) return;
-    // Any time beyond the limit is the fault of a busy event loop.
-    const waited = Math.min(
-      this.clock.nowMilliseconds() - wait.sinceMilliseconds,
-      wait.fairLimitMilliseconds,
-    );
-    if (waited < longWaitMilliseconds) return;
-    const { currentLabel = 'a step', currentPlace } = this.context;
-    const step = currentPlace === undefined ? currentLabel : `${currentLabel} (${currentPlace})`;
-    if (unreported(this.scheduler, [`${step} waits`]).length > 0)
-      this.scheduler.environment.warn?.(new SlowBranchWarning(step, waited));
-  }
-
   wake(): void {
     this.stopListening();
     this.resume();
@@ -310,15 +292,19 @@ export class StarvationGuard implements Waiter {
     // Another choice has overtaken a delayed one. Giving the label its limits makes it wait from now on.
     if (this.hasPassedOver && position !== undefined) this.limitsOf(label);
     if (position !== undefined || wait !== undefined) this.isRerun = position !== undefined;
+    if (wait === undefined && !this.hasPassedOver) this.carried?.limitsByLabel[label]?.limit.fallIfUnlocked();
     if (wait === undefined) return;
     this.wait = undefined;
     this.refuted.clear();
     const limits = this.limitsOf(label);
     const now = this.clock.nowMilliseconds();
     const waited = now - wait.sinceMilliseconds;
+    // Any time beyond the limit is the fault of a busy event loop.
+    if (position !== undefined) this.warnIfLong(Math.min(waited, wait.fairLimitMilliseconds));
     // A wait that has ended at stalled work, or for lack of a ration, may be short although its way has no answer yet.
     const isComplete = !wait.hasRunOut && !this.hasPassedOver;
-    this.adaptAfterSection(limits.limit, isComplete && limits.limit.isFor(wait.way) ? waited : Infinity);
+    if (!limits.limit.hasFindings) this.context.afterSection?.(() => limits.limit.endSection());
+    limits.limit.noteWait(wait.way, isComplete ? waited : Infinity);
     if (position === wait.position) return;
     // An exception has interrupted a rest, and the remainder of that is still owed.
     const owed = wait.isException ? Math.max(0, limits.rest.untilMilliseconds - wait.sinceMilliseconds) : 0;
@@ -335,6 +321,15 @@ export class StarvationGuard implements Waiter {
   private passOver(): false {
     this.hasPassedOver = true;
     return false;
+  }
+
+  /** Fairness needs even the long waits, but only the user knows whether the other branches can bear them. */
+  private warnIfLong(waitedMilliseconds: number): void {
+    if (waitedMilliseconds < longWaitMilliseconds) return;
+    const { currentLabel = 'a step', currentPlace } = this.context;
+    const step = currentPlace === undefined ? currentLabel : `${currentLabel} (${currentPlace})`;
+    if (unreported(this.scheduler, [`${step} waits`]).length > 0)
+      this.scheduler.environment.warn?.(new SlowBranchWarning(step, waitedMilliseconds));
   }
 
   private beginHold(
@@ -361,18 +356,6 @@ export class StarvationGuard implements Waiter {
     // One ration lasts for a whole wait, since a section needs all its answers at once.
     const hasRation = hold === 'rationed' && (this.wait?.rationed !== undefined || this.isRerun);
     return !hasRation && nowMilliseconds < rest.untilMilliseconds ? rest : undefined;
-  }
-
-  /** A vetoed section waits again. If its short first wait set the limit, a long second one would run out each time. */
-  private adaptAfterSection(limit: WaitLimit, waitedMilliseconds: number): void {
-    const isFirst = this.longestWaitMilliseconds === undefined;
-    this.longestWaitMilliseconds = Math.max(this.longestWaitMilliseconds ?? 0, waitedMilliseconds);
-    if (!isFirst) return;
-    this.context.afterSection?.(() => {
-      const longest = this.longestWaitMilliseconds as number;
-      this.longestWaitMilliseconds = undefined;
-      if (longest < Infinity) limit.noteSufficed(longest);
-    });
   }
 
   private limitsOf(label: number): WaitLimits {

@@ -1,57 +1,95 @@
-import type { Environment } from '../environment.ts';
 import type { Resource } from '../resource.ts';
 
 export const firstLimitMilliseconds = 100;
 
-/** The chance that a drawn limit doubles once more. Below a half, so that its mean is finite. */
-const chanceToDouble = 0.25;
+/** What the finished waits of one section have shown. A vetoed section waits again, and only its longest wait counts. */
+interface Findings {
+  /** Infinity if a wait has ended without all its answers. */
+  longestMilliseconds: number;
+  /** False if a wait was for a quicker way than the one for which the limit has doubled. */
+  isForSlowestWay: boolean;
+}
 
 /**
  * The longest wait of a label for a slow access. It doubles until it suffices, and falls again when an answer comes sooner,
  * so that a resource which hangs later does not delay the other choices for long.
+ *
+ * One branch may need quick and slow answers in turn, as in a loop over the files of two disks. Each quick one then undoes the
+ * doubling. So a resource at which a wait has run out also gets a limit of its own, which only that resource can lower.
  */
 export class WaitLimit {
   private limitMilliseconds = firstLimitMilliseconds;
-  /** The way for which the limit has last doubled. Only its waits adapt the limit, or a quicker way would undo the doubling. */
+  /** The way for which the limit has last doubled. Only its waits lower the limit, or a quicker way would undo the doubling. */
   private slowestWay: string | undefined = undefined;
-  /** Set if a lock has made that wait run out. */
-  private lock: Resource | undefined = undefined;
-  private hasFallen = false;
+  private readonly ofAnswers = new WeakMap<Resource, number>();
+  /** A lock that is usually free may never be awaited again, so these limits also end when it is seen free. */
+  private readonly ofLocks = new Map<Resource, number>();
+  /** The resources with a limit of their own that the current section has awaited. */
+  private readonly awaited = new Set<Resource>();
+  private findings: Findings | undefined = undefined;
 
   /** Never below `firstLimitMilliseconds`. */
   get milliseconds(): number {
     return this.limitMilliseconds;
   }
 
-  /**
-   * Draws a factor for the limit of one wait. One way may need quick and slow answers in turn, as in a loop over several files.
-   * Each quick one then undoes the doubling. So once the limit has fallen, a wait of any length has a chance.
-   */
-  drawFactor(environment: Pick<Environment, 'random'>): number {
-    if (!this.hasFallen) return 1;
-    const doublings = Math.floor(Math.log(1 - environment.random()) / Math.log(chanceToDouble));
-    return 2 ** doublings;
+  /** True from the first `noteWait` of a section until `endSection`. */
+  get hasFindings(): boolean {
+    return this.findings !== undefined;
   }
 
-  noteRunOut(way: string, awaited: Resource): void {
+  /** The limit of a fair branch that waits for this resource. */
+  millisecondsFor(resource: Resource): number {
+    return Math.max(this.limitMilliseconds, this.ownLimitsFor(resource).get(resource) ?? 0);
+  }
+
+  noteAwaited(resource: Resource): void {
+    if (this.ownLimitsFor(resource).has(resource)) this.awaited.add(resource);
+  }
+
+  noteRunOut(way: string, resource: Resource): void {
+    this.ownLimitsFor(resource).set(resource, 2 * this.millisecondsFor(resource));
     this.limitMilliseconds *= 2;
     this.slowestWay = way;
-    this.lock = awaited.owner === undefined ? undefined : awaited;
   }
 
-  /** True if a wait on this way shows how long the limit must be. */
-  isFor(way: string): boolean {
-    return way === (this.slowestWay ?? way);
+  /** @param milliseconds Infinity if the wait has ended without all its answers. */
+  noteWait(way: string, milliseconds: number): void {
+    const findings = (this.findings ??= { longestMilliseconds: 0, isForSlowestWay: true });
+    findings.longestMilliseconds = Math.max(findings.longestMilliseconds, milliseconds);
+    findings.isForSlowestWay &&= way === (this.slowestWay ?? way);
   }
 
-  noteSufficed(waitedMilliseconds: number): void {
-    const needed = Math.max(firstLimitMilliseconds, 2 * waitedMilliseconds);
-    this.hasFallen ||= this.slowestWay !== undefined && needed < this.limitMilliseconds;
-    this.limitMilliseconds = needed;
+  /** If all waits of the section have sufficed, their limits become twice the longest. */
+  endSection(): void {
+    const { longestMilliseconds, isForSlowestWay } = this.findings as Findings;
+    if (longestMilliseconds < Infinity) {
+      const needed = Math.max(firstLimitMilliseconds, 2 * longestMilliseconds);
+      if (isForSlowestWay) this.limitMilliseconds = needed;
+      for (const limits of [this.ofAnswers, this.ofLocks])
+        for (const resource of this.awaited) if (limits.has(resource)) limits.set(resource, needed);
+      this.forgetFreeLocks();
+    }
+    this.findings = undefined;
+    this.awaited.clear();
   }
 
-  /** A lock that is free needs no wait. Without this, each commit that hangs would double the limit for good. */
+  /**
+   * Called when the label of an instance has met no delay. Without this, each commit that hangs would double the limit for good.
+   * One free lock shows too little, since the branch may need several at once.
+   */
   fallIfUnlocked(): void {
-    if (this.lock !== undefined && this.lock.owner === undefined) this.noteSufficed(0);
+    if (this.ofLocks.size === 0) return;
+    this.forgetFreeLocks();
+    if (this.ofLocks.size === 0) this.limitMilliseconds = firstLimitMilliseconds;
+  }
+
+  private forgetFreeLocks(): void {
+    for (const resource of this.ofLocks.keys())
+      if (resource.owner === undefined) this.ofLocks.delete(resource);
+  }
+
+  private ownLimitsFor(resource: Resource): WeakMap<Resource, number> | Map<Resource, number> {
+    return resource.owner === undefined ? this.ofAnswers : this.ofLocks;
   }
 }

@@ -12,10 +12,7 @@ export class LastingWaits {
 
   /** The waits for a new stay, which changes them in place. */
   of(id: string): CarriedWaits {
-    const waits = this.byId.get(id) ?? { stalled: new WeakMap(), limitsByLabel: [] };
-    // The array has holes, which `forEach` skips.
-    waits.limitsByLabel.forEach(({ limit }) => limit.fallIfUnlocked());
-    return waits;
+    return this.byId.get(id) ?? { stalled: new WeakMap(), limitsByLabel: [] };
   }
 
   /** Keeps the waits of a stay that has ended for the next one. */

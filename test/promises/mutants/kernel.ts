@@ -232,7 +232,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'fair-order-one-site',
     promise: 'The branch that has waited longest is tried first.',
     file: 'runtime/kernel/evaluation/chooser.ts',
-    edit: ['sites[site] ??=', 'sites[0] ??='],
+    edit: ['const known = sites[site];', 'const known = sites[0];'],
     caughtBy: [['runtime/kernel/evaluation/chooser.test.ts', 'keeps %s apart']],
   },
   {
@@ -277,13 +277,8 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'instance-starts-at-first-branch',
     promise: 'A fair branch of an instance gets its turn, although the instance keeps leaving memory.',
     file: 'runtime/kernel/context.ts',
-    edit: ['if (this.keeper?.instance !== undefined) this.chooser.drawFairOrders?.();', ''],
-    caughtBy: [
-      [
-        'runtime/node/instances/fair-choices.test.ts',
-        'an instance that leaves memory in each round reaches a last fair branch that %s',
-      ],
-    ],
+    edit: ['this.chooser.resumeTurns?.(keeper.storedTurns());', ''],
+    caughtBy: [['runtime/node/instances/fair-turns.test.ts', 'takes its branches in strict turns']],
   },
   {
     name: 'instance-never-waits-long',
@@ -301,7 +296,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'instance-keeps-its-long-limit',
     promise: 'The limit of the waits of an instance falls once a wait has sufficed.',
     file: 'runtime/kernel/evaluation/wait-limit.ts',
-    edit: ['this.limitMilliseconds = needed;', ''],
+    edit: ['if (isForSlowestWay) this.limitMilliseconds = needed;', ''],
     caughtBy: [
       ['runtime/node/instances/fair-choices.test.ts', 'for an instance that has read the file since'],
     ],
@@ -845,20 +840,60 @@ export const kernelMutants: readonly CodeMutant[] = [
     caughtBy: [['runtime/kernel/slow-branches.test.ts', 'a scan of %s does not always pass over the last']],
   },
   {
-    name: 'fallen-limit-is-never-drawn',
+    name: 'slow-resource-has-no-own-limit',
     promise: 'A fair branch runs although quick answers keep lowering its limit.',
     file: 'runtime/kernel/evaluation/wait-limit.ts',
-    edit: ['chanceToDouble = 0.25', 'chanceToDouble = 0'],
+    edit: ['set(resource, 2 * this.millisecondsFor(resource))', 'set(resource, 0)'],
     caughtBy: [['runtime/kernel/slow-branches.test.ts', 'a scan of %s does not always pass over the last']],
   },
   {
     name: 'hung-commits-add-up',
     promise: 'Commits that hang now and then do not make an instance wait ever longer.',
-    file: 'runtime/node/instances/lasting-waits.ts',
+    file: 'runtime/kernel/evaluation/starvation-guard.ts',
     edit: ['limit.fallIfUnlocked()', 'limit'],
     caughtBy: [
       ['runtime/node/instances/fair-choices.test.ts', 'commits that hang now and then do not add up'],
     ],
+  },
+  {
+    name: 'own-limit-never-falls',
+    promise: 'An answer that hangs now and then delays the other branches only by the first limit.',
+    file: 'runtime/kernel/evaluation/wait-limit.ts',
+    edit: ['this.awaited.add(resource)', 'this.awaited.clear()'],
+    caughtBy: [
+      [
+        'runtime/kernel/slow-branches.test.ts',
+        'rare answers that hang do not delay the other branch ever longer',
+      ],
+    ],
+  },
+  {
+    name: 'free-lock-keeps-own-limit',
+    promise: 'A commit that hangs now and then delays the other branches only by the first limit.',
+    file: 'runtime/kernel/evaluation/wait-limit.ts',
+    edit: ['limits.set(resource, needed);\n      this.forgetFreeLocks();', 'limits.set(resource, needed);'],
+    caughtBy: [
+      [
+        'runtime/kernel/slow-branches.test.ts',
+        'commits that hang now and then do not add up beside a quick file',
+      ],
+    ],
+  },
+  {
+    name: 'moved-instance-keeps-waits',
+    promise: 'The node forgets the waits of an instance that moves.',
+    file: 'runtime/node/instances/share.ts',
+    edit: ['this.stayManager.lastingWaits.forgetAll(isGone);', ''],
+    caughtBy: [
+      ['runtime/node/instances/fair-choices.test.ts', 'for an instance that has moved away and back'],
+    ],
+  },
+  {
+    name: 'ended-instance-keeps-waits',
+    promise: 'The node forgets the waits of an instance that ends.',
+    file: 'runtime/node/instances/stay-manager.ts',
+    edit: ['this.lastingWaits.forget(row.id);', ''],
+    caughtBy: [['runtime/node/instances/fair-choices.test.ts', 'for an instance that was stopped']],
   },
   {
     name: 'exception-grants-ration',
@@ -887,7 +922,7 @@ export const kernelMutants: readonly CodeMutant[] = [
   },
   {
     name: 'long-wait-unwarned',
-    promise: 'A node warns if a step waits a second for a fair branch, and then makes another choice.',
+    promise: 'A node warns if a step waits a second for a fair branch.',
     file: 'runtime/kernel/evaluation/starvation-guard.ts',
     edit: ['longWaitMilliseconds = 1_000', 'longWaitMilliseconds = Infinity'],
     caughtBy: [
@@ -898,7 +933,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'quick-way-lowers-limit',
     promise: 'A branch of a fair either is not passed over for ever.',
     file: 'runtime/kernel/evaluation/wait-limit.ts',
-    edit: ['return way === (this.slowestWay ?? way);', 'return true;'],
+    edit: ['findings.isForSlowestWay &&= way === (this.slowestWay ?? way);', ''],
     caughtBy: [
       [
         'runtime/kernel/slow-branches.test.ts',
@@ -931,7 +966,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'unanswered-wait-lowers-limit',
     promise: 'A branch of a fair either is not passed over for ever.',
     file: 'runtime/kernel/evaluation/starvation-guard.ts',
-    edit: [' && !this.hasPassedOver', ''],
+    edit: ['!wait.hasRunOut && !this.hasPassedOver', '!wait.hasRunOut'],
     caughtBy: [
       [
         'runtime/kernel/slow-branches.test.ts',

@@ -39,18 +39,15 @@ it('does not blame a short wait for the time that a busy event loop has taken', 
   expect(warnings).toEqual([]);
 });
 
-it('does not warn if the wait ends with a later choice inside the awaited branch', async () => {
+it('warns too if the wait ends with the awaited branch', async () => {
   const { pass, slowFiles, slowVariable, startBody, warnings } = setUp();
   const files = slowFiles(1_500);
   const heartbeat = slowVariable(50);
-  let tries = 0;
   const run = startBody((iface) => {
-    if (iface.choose(0, 2, true) === 1) return iface.write(heartbeat, 0) ? 0 : BLOCKED;
-    if (iface.readAt(files, 'flag') === undefined) return BLOCKED;
-    iface.choose(1, 2);
-    return (tries += 1) === 2 ? DONE : BLOCKED;
+    if (iface.choose(0, 2, true) === 0) return iface.readAt(files, 'flag') === undefined ? BLOCKED : DONE;
+    return iface.write(heartbeat, 0) ? 0 : BLOCKED;
   });
   await pass(60_000);
   expect(run.outcome).toBe('done');
-  expect(warnings).toEqual([]);
+  expect(warnings).toMatchObject([{ code: 'SLOW_BRANCH' }]);
 });

@@ -161,9 +161,33 @@ it('a nested read does not hold its variable during the load of a fixed file', a
 it.each([
   ['eight equal files', [20, 20, 20, 20, 20, 20, 20, 20]],
   ['a quick file and one that needs more than the first limit', [20, 700]],
+  ['four quick files and a slow one', [20, 20, 20, 20, 700]],
 ])('a scan of %s does not always pass over the last', async (_, durations) => {
-  const { file, scanFinds } = setUpBranches();
+  const { clock, file, scanFinds } = setUpBranches();
   expect(await scanFinds(durations.map(file), durations.length - 1, 1_000)).toBe(true);
+  expect(clock.nowMilliseconds()).toBeLessThanOrEqual(200_000);
+});
+
+it('commits that hang now and then do not add up beside a quick file', async () => {
+  const { environment, pass, slowFiles, slowVariable, startBody } = setUp();
+  const files = slowFiles(20);
+  const flag = new Shared(false);
+  const heartbeat = slowVariable(50);
+  const beats = [0];
+  startBody((iface) => {
+    if (iface.choose(0, 2, true) === 0)
+      return iface.readAt(files, 'stop') !== undefined && iface.read(flag) === true ? DONE : BLOCKED;
+    beats.push(environment.clock.nowMilliseconds());
+    return iface.write(heartbeat, 0) ? 0 : BLOCKED;
+  });
+  for (let hang = 0; hang < 10; hang += 1) {
+    await pass(1_000);
+    const slow = slowVariable(5_000);
+    startBody((iface) => (iface.write(flag, false) && iface.write(slow, 0) ? DONE : BLOCKED));
+    await pass(5_000);
+  }
+  const pauses = beats.slice(1).map((time, index) => time - (beats[index] as number));
+  expect(Math.max(...pauses)).toBe(150);
 });
 
 it('rare answers that hang do not delay the other branch ever longer', async () => {
@@ -184,7 +208,8 @@ it('rare answers that hang do not delay the other branch ever longer', async () 
   await pass(300_000);
   const pauses = beats.slice(1).map((time, index) => time - (beats[index] as number));
   expect(reads).toBeGreaterThan(250);
-  expect(pauses.filter((pause) => pause > 1_000).length).toBeLessThanOrEqual(1);
+  // One beat, and one wait with the first limit.
+  expect(Math.max(...pauses)).toBeLessThanOrEqual(150);
 });
 
 it('the exceptions of many fair loops do not lock their variable much longer', async () => {

@@ -22,6 +22,12 @@ const job = tla`archetype Job(ref work, ref clock) variables result, now; {
   }
   fair process (J = 1) == instance Job(NewTask({Ok(1)}), NewClock(1)) mapping @1 via Task mapping @2 via Clock;`;
 
+const poller = tla`archetype Poller(ref files[_]) {
+    \* @fair
+    poll: either { files["flag"] := "set" } or { goto poll };
+  }
+  fair process (P = 1) == instance Poller(NewFiles({"flag"})) mapping @1[_] via FileSystem;`;
+
 const taskEnds = 'each task returns a listed value, fails or stops at its timeout';
 
 describe.each([
@@ -45,6 +51,14 @@ describe.each([
 
   it('a task, which may hang or outlive its timeout', async () => {
     expect(await assumptionsOf(job)).toEqual([...general, taskEnds]);
+  });
+
+  it('a resource of a fair branch, if it checks liveness', async () => {
+    expect(await assumptionsOf(poller)).toEqual(general);
+    expect(await assumptionsOf(poller, { properties: ['Termination'] })).toEqual([
+      ...general,
+      'no resource is slow only when it enables a fair branch',
+    ]);
   });
 
   it('a clock, if a node restarts', async () => {

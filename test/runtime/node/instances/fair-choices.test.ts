@@ -1,12 +1,14 @@
-/** An instance forgets the turns of its fair branches whenever it leaves memory. Each must run all the same. */
+/** The waits of an instance for its slow fair branches must outlast its stays in memory. fair-turns.test.ts has their order. */
 import { tmpdir } from 'node:os';
 import { describe, expect, it } from 'vitest';
 import * as rt from '../../../../runtime/index.ts';
+import { LastingWaits } from '../../../../runtime/node/instances/lasting-waits.ts';
 import { ManualClock } from '../../../../runtime/testing/index.ts';
 import { seededRandom } from '../../../../runtime/testing/seeded-random.ts';
 import { loadCompiled } from '../../../specs/compiled-spec.ts';
 import { slowResource } from '../../kernel/slow-resource.ts';
 import { settle, testNode } from '../fixtures.ts';
+import { Database } from './database.ts';
 import { lasting } from './shop.ts';
 
 const periodMilliseconds = 5000;
@@ -32,19 +34,30 @@ const text = String.raw`---- MODULE cases ----
       \* @fair
       act: either { goto plan } or { letter := files["letter"]; goto plan };
     }
+    archetype ABoth(ref clock, ref first, ref second) variables due = 0; {
+      plan: due := clock + ${periodMilliseconds};
+      wait: await clock >= due;
+      \* @fair
+      act: either { goto plan } or { first := TRUE; second := TRUE };
+    }
+    archetype ABusy(ref clock, ref flag, ref slow) variables due = 0; {
+      work: await ~flag; slow := 1;
+      plan: due := clock + 200;
+      wait: await clock >= due; goto work;
+    }
     archetype ALock(ref flag, ref slow) { lock: flag := FALSE; slow := 1 }
   } *)
   ====`;
 
 const spec = (await loadCompiled('cases', text)) as Record<
-  'newACase' | 'newAReader' | 'newAWatch' | 'newALock',
+  'newABoth' | 'newABusy' | 'newACase' | 'newAReader' | 'newAWatch' | 'newALock',
   (bindings: { self: rt.Plain; params: object }) => rt.MPCalContext
 >;
 
-async function openInManualTime() {
+async function openInManualTime(storage: rt.Storage = lasting()) {
   const clock = new ManualClock();
   const environment = { ...rt.nodeEnvironment(), clock, random: seededRandom(1) };
-  return { node: await testNode({ storage: lasting(), environment }), clock, environment };
+  return { node: await testNode({ storage, environment }), clock, environment };
 }
 
 function slowFiles(clock: ManualClock, readMilliseconds: () => number) {
@@ -84,7 +97,8 @@ describe('after a long outage of a disk, the next one starts with short waits', 
   const stepMilliseconds = 100;
 
   async function afterOutage() {
-    const { node, clock } = await openInManualTime();
+    const database = new Database();
+    const { node, clock } = await openInManualTime(database.storage());
     const disk = { readMilliseconds: 3000 };
     const files = slowFiles(clock, () => disk.readMilliseconds);
     const readers = await node.instances('reader', spec.newAReader, {
@@ -106,7 +120,7 @@ describe('after a long outage of a disk, the next one starts with short waits', 
     };
     await readers.start('a', {});
     expect(await waitsOf('a', 5)).toEqual([100, 200, 400, 800, 1600]);
-    return { clock, disk, readers, waitsOf };
+    return { clock, database, disk, readers, waitsOf };
   }
 
   it('for an instance that has not met it', async () => {
@@ -123,6 +137,20 @@ describe('after a long outage of a disk, the next one starts with short waits', 
     disk.readMilliseconds = 3000;
     // The quick read has taken one step of the clock, and the limit is twice that.
     expect(await waitsOf('a', 1)).toEqual([2 * stepMilliseconds]);
+  });
+
+  it('for an instance that was stopped', async () => {
+    const { readers, waitsOf } = await afterOutage();
+    await readers.stop('a');
+    await readers.retry('a');
+    expect(await waitsOf('a', 1)).toEqual([100]);
+  });
+
+  it('for an instance that has moved away and back', async () => {
+    const { database, waitsOf } = await afterOutage();
+    await database.move('a');
+    database.moveBack('a');
+    expect(await waitsOf('a', 1)).toEqual([100]);
   });
 
   it('for a new instance with the id of a deleted one', async () => {
@@ -148,6 +176,35 @@ it('instances that wait long for a fair branch get one warning together', async 
   }
   expect(node.warnings).toMatchObject([{ code: 'SLOW_BRANCH' }]);
   expect(node.warnings[0]?.message).toMatch(/^AReader\.act \(cases\.tla:\d+\) has waited \d+ ms/u);
+});
+
+it('an instance takes a fair branch whose two variables are never unlocked together', async () => {
+  const { node, clock, environment } = await openInManualTime();
+  const pass = async (milliseconds: number): Promise<void> => {
+    for (let passed = 0; passed < milliseconds; passed += 50) {
+      clock.advance(50);
+      await settle();
+    }
+  };
+  const flags = { first: rt.newLocalSharedVariable(false), second: rt.newLocalSharedVariable(false) };
+  for (const [self, flag] of Object.entries(flags)) {
+    const slow = slowResource(environment, 400);
+    await node.start(spec.newABusy, { self, params: { clock: node.clock, flag, slow } });
+    await pass(300);
+  }
+  const both = await node.instances('both', spec.newABoth, {
+    params: () => ({ clock: node.clock, ...flags }),
+  });
+  await both.start('a', {});
+  await pass(40 * periodMilliseconds);
+  expect(await both.get('a')).toMatchObject({ status: 'finished' });
+});
+
+it('the node keeps nothing for an instance whose waits have all sufficed', () => {
+  const waits = new LastingWaits();
+  const unused = waits.of('a');
+  waits.keep('a', unused);
+  expect(waits.of('a')).not.toBe(unused);
 });
 
 it('a commit that hangs delays each instance once', async () => {

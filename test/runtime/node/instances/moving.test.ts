@@ -1,65 +1,11 @@
-/** Instances that several processes share. A table in memory stands for the database, and the test moves them. */
+/** Instances that several processes share. */
 import { describe, expect, it } from 'vitest';
 import * as rt from '../../../../runtime/index.ts';
-import { EntryTable } from '../../../../runtime/node/instances/entry-table.ts';
-import { inDoubt } from '../../../../runtime/node/instances/requests.ts';
 import { InstanceFault } from '../../../../runtime/node/instances/table.ts';
-import type { InstanceHost, InstanceTable } from '../../../../runtime/node/instances/table.ts';
 import { loadCompiled } from '../../../specs/compiled-spec.ts';
 import { settle, testNode } from '../fixtures.ts';
+import { Database } from './database.ts';
 import { day, lasting, openShop, spec } from './shop.ts';
-
-/** The first process owns every id that has not moved to the second. */
-class Database {
-  /** The next write fails with this. */
-  refusal: Error | undefined = undefined;
-  /** The next forwarded request gets no reply. */
-  losesReply = false;
-  private readonly disk = lasting();
-  private readonly hosts: InstanceHost[] = [];
-  private readonly moved = new Set<string>();
-  private moving: Promise<void> | undefined = undefined;
-  private rows: EntryTable | undefined = undefined;
-
-  storage(): rt.Storage {
-    return Object.assign(lasting(), { openInstances: this.open.bind(this) });
-  }
-
-  async move(id: string, isLost = false): Promise<void> {
-    this.moved.add(id);
-    await (this.moving = this.hosts[0]?.release(isLost));
-    this.hosts[1]?.gained();
-  }
-
-  private async open(name: string, host: InstanceHost): Promise<InstanceTable> {
-    const rows = (this.rows ??= await EntryTable.open(new rt.DurableStore(this.disk, host.scheduler), name));
-    const ownerOf = (id: string) => this.hosts[this.moved.has(id) ? 1 : 0];
-    const write: rt.Storage['write'] = (batch) => {
-      const { refusal } = this;
-      this.refusal = undefined;
-      return refusal === undefined ? this.disk.write(batch) : Promise.reject(refusal);
-    };
-    this.hosts.push(host);
-    return {
-      get: rows.get.bind(rows),
-      list: rows.list.bind(rows),
-      counts: rows.counts.bind(rows),
-      timed: rows.timed.bind(rows),
-      outdated: rows.outdated.bind(rows),
-      collect: rows.collect.bind(rows),
-      close: rows.close.bind(rows),
-      owns: (id) => ownerOf(id) === host,
-      storeFor: () => new rt.DurableStore(Object.assign(lasting(), { write }), host.scheduler),
-      forward: async (id, request, signal = new AbortController().signal) => {
-        await this.moving;
-        const reply = ownerOf(id)?.serve(id, request, signal, host.version);
-        if (!this.losesReply) return reply;
-        this.losesReply = false;
-        throw inDoubt(name, id, 'its owner has gone');
-      },
-    };
-  }
-}
 
 /** The first has the instance `a`. */
 async function twoShops() {

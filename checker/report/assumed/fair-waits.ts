@@ -1,0 +1,27 @@
+/**
+ * A program learns from a resource's last answers how long a fair branch must wait for it. Here, a nested archetype may answer at
+ * once for each missing key, and slowly for the one that it has:
+ *
+ *     \* @fair
+ *     look: either { table := keys[i]; await table # "missing"; goto Done } or { i := (i % Len(keys)) + 1; goto look }
+ *
+ * The waits then stay too short for the one answer that matters. A model has no times, so a verdict assumes that away.
+ */
+import { stepsWithin } from '../../../compiler/internals.ts';
+import { isFairEither } from '../../model/machine/alternatives.ts';
+import type { CheckedProgram } from './checked-program.ts';
+import { mayBeSlow, programStepsOf } from './slow-accesses.ts';
+
+/** True if liveness is checked, and a step with a fair `either` uses a resource that may be slow, or locked by a slow commit. */
+export function mayNeedFairWaits(program: CheckedProgram): boolean {
+  if (program.model.parts.waiting.checksLiveness !== true) return false;
+  const hasSlowResource = program.parameters.some(
+    (argument) => argument.model === 'Replicated' || mayBeSlow(program, argument),
+  );
+  return (
+    hasSlowResource &&
+    programStepsOf(program)
+      .map(({ section }) => stepsWithin(section.body))
+      .some((steps) => steps.some(isFairEither) && steps.some((step) => program.accessesOf(step).length > 0))
+  );
+}
