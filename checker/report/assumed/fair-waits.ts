@@ -1,5 +1,5 @@
 /**
- * A program learns from a resource's last answers how long a fair branch must wait for it. Here, a nested archetype may answer at
+ * A program learns from the last answers how long a fair branch must wait. Here, a nested archetype may answer at
  * once for each missing key, and slowly for the one that it has:
  *
  *     \* @fair

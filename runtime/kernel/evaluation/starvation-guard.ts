@@ -113,14 +113,6 @@ function newWait(sinceMilliseconds: number): Wait {
   };
 }
 
-/** Returns the limit of a wait that now goes on at this delay. */
-function limitOf(wait: Wait, limit: WaitLimit, { resource, hold }: Delay, isFair: boolean): number {
-  if (!isFair) return hold === undefined ? firstLimitMilliseconds : limit.milliseconds;
-  limit.noteAwaited(resource);
-  wait.fairLimitMilliseconds = Math.max(wait.fairLimitMilliseconds, limit.millisecondsFor(resource));
-  return wait.fairLimitMilliseconds;
-}
-
 /**
  * Returns the resources of the wait's last rationed hold, if these choices lead along the same way. An earlier answer may
  * have expired since then, so the attempt can block before it touches those resources.
@@ -202,12 +194,20 @@ export class StarvationGuard implements Waiter {
     wait.way = choices.join();
     if (hold !== undefined) this.beginHold(wait, delay, choices, touched, limits);
     const mayGrow = isFair || hold !== undefined;
-    const limit = limitOf(wait, limits.limit, delay, isFair);
+    if (isFair) {
+      limits.limit.noteAwaited(touched);
+      wait.fairLimitMilliseconds = Math.max(
+        wait.fairLimitMilliseconds,
+        limits.limit.millisecondsFor(touched),
+      );
+    }
+    const plainLimit = hold === undefined ? firstLimitMilliseconds : limits.limit.milliseconds;
+    const limit = isFair ? wait.fairLimitMilliseconds : plainLimit;
     const runOut = (): void => {
       wait.hasRunOut = true;
       this.stalled.set(resource, work);
       if (mayGrow && this.hold?.mayBeDeadlocked(limit) !== true) {
-        limits.limit.noteRunOut(wait.way, resource);
+        limits.limit.noteRunOut(wait.way, resource, touched);
         if (this.carried !== undefined) this.carried.limitsByLabel[label] = limits;
       }
       this.wake();

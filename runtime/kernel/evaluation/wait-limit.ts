@@ -15,7 +15,8 @@ interface Findings {
  * so that a resource which hangs later does not delay the other choices for long.
  *
  * One branch may need quick and slow answers in turn, as in a loop over the files of two disks. Each quick one then undoes the
- * doubling. So a resource at which a wait has run out also gets a limit of its own, which only that resource can lower.
+ * doubling. So the resources of an attempt whose wait has run out also get limits of their own. A wait lowers such a limit only
+ * if its attempt uses that resource.
  */
 export class WaitLimit {
   private limitMilliseconds = firstLimitMilliseconds;
@@ -24,7 +25,7 @@ export class WaitLimit {
   private readonly ofAnswers = new WeakMap<Resource, number>();
   /** A lock that is usually free may never be awaited again, so these limits also end when it is seen free. */
   private readonly ofLocks = new Map<Resource, number>();
-  /** The resources with a limit of their own that the current section has awaited. */
+  /** The resources with a limit of their own that the waiting attempts of the current section have touched. */
   private readonly awaited = new Set<Resource>();
   private findings: Findings | undefined = undefined;
 
@@ -38,17 +39,21 @@ export class WaitLimit {
     return this.findings !== undefined;
   }
 
-  /** The limit of a fair branch that waits for this resource. */
-  millisecondsFor(resource: Resource): number {
-    return Math.max(this.limitMilliseconds, this.ownLimitsFor(resource).get(resource) ?? 0);
+  /** The limit of a fair attempt that has touched these resources. */
+  millisecondsFor(touched: readonly Resource[]): number {
+    return touched.reduce((most, one) => Math.max(most, this.ownLimitOf(one)), this.limitMilliseconds);
   }
 
-  noteAwaited(resource: Resource): void {
-    if (this.ownLimitsFor(resource).has(resource)) this.awaited.add(resource);
+  noteAwaited(touched: readonly Resource[]): void {
+    for (const resource of touched) if (this.ownLimitOf(resource) > 0) this.awaited.add(resource);
   }
 
-  noteRunOut(way: string, resource: Resource): void {
-    this.ownLimitsFor(resource).set(resource, 2 * this.millisecondsFor(resource));
+  /** @param awaited The one of the `touched` resources that was late. */
+  noteRunOut(way: string, awaited: Resource, touched: readonly Resource[]): void {
+    const doubledFor = (resource: Resource): number => 2 * this.millisecondsFor([resource]);
+    if (awaited.owner !== undefined) this.ofLocks.set(awaited, doubledFor(awaited));
+    // The next try may ask for another file, as in `files[ToString(count)]`. Only `count` then shows that it is the slow one.
+    else for (const resource of touched) this.ofAnswers.set(resource, doubledFor(resource));
     this.limitMilliseconds *= 2;
     this.slowestWay = way;
   }
@@ -89,7 +94,8 @@ export class WaitLimit {
       if (resource.owner === undefined) this.ofLocks.delete(resource);
   }
 
-  private ownLimitsFor(resource: Resource): WeakMap<Resource, number> | Map<Resource, number> {
-    return resource.owner === undefined ? this.ofAnswers : this.ofLocks;
+  /** 0 if it has none. */
+  private ownLimitOf(resource: Resource): number {
+    return Math.max(this.ofAnswers.get(resource) ?? 0, this.ofLocks.get(resource) ?? 0);
   }
 }

@@ -843,7 +843,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'slow-resource-has-no-own-limit',
     promise: 'A fair branch runs although quick answers keep lowering its limit.',
     file: 'runtime/kernel/evaluation/wait-limit.ts',
-    edit: ['set(resource, 2 * this.millisecondsFor(resource))', 'set(resource, 0)'],
+    edit: ['=> 2 * this.millisecondsFor([resource])', '=> 0 * this.millisecondsFor([resource])'],
     caughtBy: [['runtime/kernel/slow-branches.test.ts', 'a scan of %s does not always pass over the last']],
   },
   {
@@ -853,6 +853,15 @@ export const kernelMutants: readonly CodeMutant[] = [
     edit: ['limit.fallIfUnlocked()', 'limit'],
     caughtBy: [
       ['runtime/node/instances/fair-choices.test.ts', 'commits that hang now and then do not add up'],
+    ],
+  },
+  {
+    name: 'changing-path-has-no-own-limit',
+    promise: 'A fair branch with a changing path runs although quick answers keep lowering its limit.',
+    file: 'runtime/kernel/evaluation/wait-limit.ts',
+    edit: ['of touched) this.ofAnswers.set', 'of [awaited]) this.ofAnswers.set'],
+    caughtBy: [
+      ['runtime/kernel/slow-branches.test.ts', 'a scan finds a slow file whose path keeps changing'],
     ],
   },
   {

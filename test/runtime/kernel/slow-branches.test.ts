@@ -41,6 +41,14 @@ function setUpBranches() {
     const files = slowFiles(milliseconds);
     return (iface, number) => (iface.readAt(files, String(number)) === undefined ? undefined : number);
   };
+  const fileAtCounter = (counterMilliseconds: number, milliseconds: number): Access => {
+    const count = counter(counterMilliseconds);
+    const load = file(milliseconds);
+    return (iface, number) => {
+      const path = count(iface, number);
+      return path === undefined ? undefined : load(iface, path);
+    };
+  };
   const nested = (milliseconds: number): Access => {
     const register = slowRegister(milliseconds);
     return (iface, number) =>
@@ -75,7 +83,7 @@ function setUpBranches() {
   };
   /**
    * After each pause, a process tries one fair branch with each of the accesses, and goes on in a second branch. Only the
-   * access at `ready` is followed by a true guard. Returns false if that has not committed in ten hours.
+   * access at `ready` is followed by a true guard. Returns false if that has not committed in an hour.
    */
   const scanFinds = async (accesses: readonly Access[], ready: number, pauseMilliseconds: number) => {
     const position = new Shared(0);
@@ -89,11 +97,11 @@ function setUpBranches() {
       if (iface.choose(0, 2, true) === 1) return iface.write(position, at + 1) ? 0 : BLOCKED;
       return access(iface, at) !== undefined && at === ready && iface.write(found, at) ? DONE : BLOCKED;
     });
-    for (let seconds = 0; seconds < 36_000 && !isFound; seconds += 1) await pass(1_000);
+    for (let seconds = 0; seconds < 3_600 && !isFound; seconds += 1) await pass(1_000);
     return isFound;
   };
   const { clock } = environment;
-  return { clock, counter, lockedCounter, file, nested, slowCommit, countStarved, scanFinds };
+  return { clock, counter, lockedCounter, file, fileAtCounter, nested, slowCommit, countStarved, scanFinds };
 }
 
 it('a quick answer for one branch does not shorten the waits of a slower one', async () => {
@@ -166,6 +174,11 @@ it.each([
   const { clock, file, scanFinds } = setUpBranches();
   expect(await scanFinds(durations.map(file), durations.length - 1, 1_000)).toBe(true);
   expect(clock.nowMilliseconds()).toBeLessThanOrEqual(200_000);
+});
+
+it('a scan finds a slow file whose path keeps changing', async () => {
+  const { file, fileAtCounter, scanFinds } = setUpBranches();
+  expect(await scanFinds([file(20), fileAtCounter(300, 400)], 1, 1_000)).toBe(true);
 });
 
 it('commits that hang now and then do not add up beside a quick file', async () => {
@@ -271,17 +284,10 @@ it.each(seeds)('no random branch starves, with seed %i', async (seed) => {
 });
 
 it.each(seeds)('a random scan finds what it looks for, with seed %i', async (seed) => {
-  const { counter, lockedCounter, file, nested, scanFinds } = setUpBranches();
+  const { lockedCounter, file, fileAtCounter, nested, scanFinds } = setUpBranches();
   const random = new Random(seed);
   const oneOf = <T>(items: readonly T[]): T => items[random.below(items.length)] as T;
-  const changingFile = (milliseconds: number): Access => {
-    const count = counter(oneOf([30, 300]));
-    const load = file(milliseconds);
-    return (iface, number) => {
-      const path = count(iface, number);
-      return path === undefined ? undefined : load(iface, path);
-    };
-  };
+  const changingFile = (milliseconds: number): Access => fileAtCounter(oneOf([30, 300]), milliseconds);
   const accesses = Array.from({ length: oneOf([2, 3, 5]) }, () =>
     oneOf([file, file, nested, lockedCounter, changingFile])(oneOf([20, 20, 150, 400])),
   );

@@ -57,7 +57,7 @@ describe.each([
     expect(await assumptionsOf(poller)).toEqual(general);
     expect(await assumptionsOf(poller, { properties: ['Termination'] })).toEqual([
       ...general,
-      'no resource is slow only when it enables a fair branch',
+      'no fair branch is slow only when it is enabled',
     ]);
   });
 
