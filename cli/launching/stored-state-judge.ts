@@ -113,6 +113,8 @@ function judgeInput(
 
 const instance: NonNullable<StateHome['instance']> = {
   name: '',
+  storedTurns: undefined,
+  noteTurns: () => undefined,
   onParked: () => undefined,
   onSetting: () => undefined,
   watching: (operators) => operators,

@@ -33,11 +33,12 @@ import { Audit } from './assumptions/audit.ts';
 import { OwnedResources } from './ending/owned-resources.ts';
 import { bindConstants, bindParameters } from './setup/binding.ts';
 import { FairChooser } from './evaluation/chooser.ts';
-import type { Chooser, FairTurns } from './evaluation/chooser.ts';
+import type { Chooser } from './evaluation/chooser.ts';
 import { clear } from './clear.ts';
 import { Committer } from './committer.ts';
 import type { ConstantOperator, ContextSettings } from './config.ts';
 import { StateKeeper } from './durable-state/keeper.ts';
+import { storedFormOf, turnsIn } from './durable-state/stored-turns.ts';
 import { ArchetypeError, ContextConfigError, DeadlockError, RefusedValueWarning } from './errors.ts';
 import { Forecast } from './deadlines/forecast.ts';
 import { invariant } from './invariant.ts';
@@ -293,10 +294,9 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     if (resumed !== undefined) {
       this.frame = resumed.frame;
       this.label = resumed.label;
-      if (this.keeper?.instance !== undefined) this.resumeFairness(this.keeper);
+      if (this.keeper?.instance !== undefined) this.resumeFairness(this.keeper.instance);
       this.keeper?.warnOfDoubts(this.scheduler);
-      if (this.keeper?.savesAtOnce === true)
-        this.keeper.save(resumed.frame, resumed.label, this, this.turnsToStore());
+      if (this.keeper?.savesAtOnce === true) this.keeper.save(resumed.frame, resumed.label, this);
       if (resumed.label === DONE) this.end(undefined);
       else this.makeReady();
       return;
@@ -306,10 +306,10 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   }
 
   /** An instance goes on with the turns and the limits of its last stay in memory. */
-  private resumeFairness(keeper: StateKeeper): void {
-    this.chooser.resumeTurns?.(keeper.storedTurns());
+  private resumeFairness(instance: NonNullable<StateKeeper['instance']>): void {
+    this.chooser.resumeTurns?.(turnsIn(instance.storedTurns, this.sections));
     // The guard must also hear of the evaluations without a delay, since those may lower a limit.
-    const carriedLimits = keeper.instance?.waits?.limitsByLabel ?? [];
+    const carriedLimits = instance.waits?.limitsByLabel ?? [];
     if (carriedLimits.length > 0) this.starvationGuard = this.newStarvationGuard();
   }
 
@@ -649,16 +649,12 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   protected saveState(next: number): void {
     const { keeper } = this;
     if (keeper === undefined) return;
+    keeper.instance?.noteTurns(storedFormOf(this.chooser.turnsAfterCommit?.() ?? [], this.sections));
     // A restart before the first step can compute the initial values again, unless they have read a resource, as in
     // `began = clock`. An instance and a migrated archetype always store them.
     const canBeComputedAgain =
       this.isStarting && keeper.instance === undefined && !keeper.isMigrated && !this.hasInitialReads;
-    if (!canBeComputedAgain) keeper.save(this.nextFrame ?? this.frame, next, this, this.turnsToStore());
-  }
-
-  /** Only an instance stores them. Any other archetype stays in memory until its process ends. */
-  private turnsToStore(): readonly FairTurns[] {
-    return this.keeper?.instance === undefined ? [] : (this.chooser.turnsAfterCommit?.() ?? []);
+    if (!canBeComputedAgain) keeper.save(this.nextFrame ?? this.frame, next, this);
   }
 
   protected advanceTo(next: number): void {

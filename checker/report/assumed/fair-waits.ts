@@ -1,11 +1,11 @@
 /**
- * A program learns from the last answers how long a fair branch must wait. Here, a nested archetype may answer at
- * once for each missing key, and slowly for the one that it has:
+ * A program learns from the last answers how long a fair branch must wait. Here, the file may load at once while it is
+ * empty, and slowly while it has a job:
  *
  *     \* @fair
- *     look: either { table := keys[i]; await table # "missing"; goto Done } or { i := (i % Len(keys)) + 1; goto look }
+ *     look: either { await files["job"] # ""; goto Done } or { goto look }
  *
- * The waits then stay too short for the one answer that matters. A model has no times, so a verdict assumes that away.
+ * If another process keeps filling and emptying it, the waits stay too short. A model has no times, so a verdict assumes that away.
  */
 import { stepsWithin } from '../../../compiler/internals.ts';
 import { isFairEither } from '../../model/machine/alternatives.ts';

@@ -27,7 +27,7 @@ export function surroundingsOf(program: CheckedProgram): readonly string[] {
       smallMailboxesOf(program),
       (names) => `no sender gets further ahead in ${names} than in the model`,
     ),
-    ...(mayNeedFairWaits(program) ? ['no fair branch is slow only when it is enabled'] : []),
+    ...(mayNeedFairWaits(program) ? ['no fair branch is slower when enabled than at its other tries'] : []),
     ...(resources.has('Clock') && hasRestarts ? ['no restart sets the time back'] : []),
   ];
 }

@@ -17,7 +17,6 @@ import { emptyTuple, except, recordMaker, sameValue, toTlaString } from '../../t
 import type { Value } from '../../tla/index.ts';
 import { referencesIn, Routines, valuesIn } from '../evaluation/activations.ts';
 import type { Activation, Routine } from '../evaluation/activations.ts';
-import type { FairTurns } from '../evaluation/chooser.ts';
 import type { CarriedWaits } from '../evaluation/starvation-guard.ts';
 import type { Inspection } from '../dry-runs/inspection.ts';
 import { DONE } from '../archetype.ts';
@@ -39,7 +38,6 @@ import { requireEncoding } from './storable.ts';
 import { StoredStack } from './stored-stack.ts';
 import { specOf } from './stored-state.ts';
 import type { StoredCall, StoredState } from './stored-state.ts';
-import { turnsIn, withTurns } from './stored-turns.ts';
 import { taskIndexDoubts } from './task-indices.ts';
 import { Tasks } from './tasks.ts';
 import type { MappedParameter } from './unread-tasks.ts';
@@ -66,6 +64,10 @@ export interface StateHome extends DurableStateOptions {
     readonly owner?: string | undefined;
     /** Undefined in its first stay in memory. */
     readonly waits?: CarriedWaits | undefined;
+    /** The turns of its fair branches, in the form of stored-turns.ts. */
+    readonly storedTurns: Value | undefined;
+    /** Called at each commit, before the state is saved. */
+    noteTurns(turns: Value | undefined): void;
     /** Called when the instance's section has parked on these resources. */
     onParked(resources: readonly Resource[]): void;
     /** See `Attempt.noteSetting`. */
@@ -343,13 +345,8 @@ export class StateKeeper {
     );
   }
 
-  /** The turns that `save` has stored. */
-  storedTurns(): readonly FairTurns[] {
-    return turnsIn(this.variable.value, this.sections);
-  }
-
-  /** Called after the resources of a section have committed. A section that changed only the turns, or nothing, costs no write. */
-  save(top: Frame, label: number, scope: CommitScope & Attempt, turns: readonly FairTurns[]): void {
+  /** Called after the resources of a section have committed. A section that changed nothing costs no write. */
+  save(top: Frame, label: number, scope: CommitScope & Attempt): void {
     if (top.caller === undefined) this.stack = undefined;
     else this.stack ??= new StoredStack(this.routines, (at) => this.labelName(at));
     const { stack } = this;
@@ -378,8 +375,10 @@ export class StateKeeper {
     const makers = stateRecords[types === undefined ? 0 : 1] as (typeof stateRecords)[0];
     const [stateRecord, stampedRecord] = makers;
     if (types !== undefined) fields.push(types);
-    const state = stamp === undefined ? stateRecord(fields) : stampedRecord([...fields, stamp]);
-    this.variable.write(noAttempt, withTurns(state, turns, this.sections));
+    this.variable.write(
+      noAttempt,
+      stamp === undefined ? stateRecord(fields) : stampedRecord([...fields, stamp]),
+    );
     void this.variable.commit(scope);
   }
 

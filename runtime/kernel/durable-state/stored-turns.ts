@@ -1,27 +1,29 @@
 /**
  * An instance may pass a fair `either` only once before it leaves memory. If it began with the first branch at each return, the
- * others would starve. So its state says whose turn it is. Here the second branch of the choice with the site 0 goes first:
+ * others would starve. So its row says whose turn it is. Here the second branch of the choice with the site 0 goes first:
  *
- *     [label |-> "wait", ..., turns |-> << <<"ABill.act", 0, <<1, 0>>>> >>]
+ *     << <<"ABill.act", 0, <<1, 0>>>> >>
  *
- * The field lists only the choices whose branches are not in their written order. A release that does not know it drops it.
+ * It lists only the choices whose branches are not in their written order.
  */
-import { isRecord, isTuple, makeTupleFrom, mergeFunctions, singletonFunction } from '../../tla/index.ts';
+import { isTuple, makeTupleFrom } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import type { MPCalJumpTable } from '../archetype.ts';
 import type { FairTurns } from '../evaluation/chooser.ts';
 
-export function withTurns(state: Value, turns: readonly FairTurns[], sections: MPCalJumpTable): Value {
-  if (turns.length === 0) return state;
-  const entries = turns.map(({ label, site, branches }) =>
-    makeTupleFrom([sections[label]?.name ?? '', site, makeTupleFrom(branches)]),
+/** Undefined if there is nothing to store. */
+export function storedFormOf(turns: readonly FairTurns[], sections: MPCalJumpTable): Value | undefined {
+  if (turns.length === 0) return undefined;
+  return makeTupleFrom(
+    turns.map(({ label, site, branches }) =>
+      makeTupleFrom([sections[label]?.name ?? '', site, makeTupleFrom(branches)]),
+    ),
   );
-  return mergeFunctions(singletonFunction('turns', makeTupleFrom(entries)), state);
 }
 
 /** Leaves out an entry whose label a new spec lacks, or that is damaged. The written order is as fair a start as any. */
-export function turnsIn(state: Value, sections: MPCalJumpTable): readonly FairTurns[] {
-  return elementsOf(isRecord(state) ? state.get('turns') : undefined).flatMap((entry) => {
+export function turnsIn(stored: Value | undefined, sections: MPCalJumpTable): readonly FairTurns[] {
+  return elementsOf(stored).flatMap((entry) => {
     const [name, site, order] = elementsOf(entry);
     const label = sections.findIndex((section) => section.name === name);
     const branches = elementsOf(order);

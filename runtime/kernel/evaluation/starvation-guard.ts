@@ -33,6 +33,8 @@ export interface Delay {
   readonly resource: Resource;
   /** The same value for as long as the same work is under way. */
   readonly work: unknown;
+  /** Kernel only: a hash of what the attempt asks, if some questions to this resource may take longer than others. */
+  readonly question?: number | undefined;
   /** Kernel only: true for the resources that a `Hold` may lock, because the section's answers do not need them. */
   readonly mayHold?: ((resource: Resource) => boolean) | undefined;
   /**
@@ -87,10 +89,14 @@ interface Wait {
   readonly sinceMilliseconds: number;
   /** The number, within its evaluation, of the attempt that was last waited for. */
   position: number;
-  /** The choices of that attempt. */
-  way: string;
-  /** Its limit for fair branches: the longest that any of their resources has had. 0 until it meets one. */
-  fairLimitMilliseconds: number;
+  /** The choices of the attempts that it has waited for, by their text. */
+  readonly ways: Map<string, readonly number[]>;
+  /** The longest limit that any of those has had, if the limit may grow. */
+  limitMilliseconds: number;
+  /** True if one of them has passed a fair `either`. */
+  isFair: boolean;
+  /** True if one of them has been passed over after all, at stalled work or for lack of a ration. So it has no answer yet. */
+  isCutShort: boolean;
   hasRunOut: boolean;
   /** True once a rest has made an exception for it. A rationed hold still needs its ration. */
   isException: boolean;
@@ -104,8 +110,10 @@ function newWait(sinceMilliseconds: number): Wait {
   return {
     sinceMilliseconds,
     position: 0,
-    way: '',
-    fairLimitMilliseconds: 0,
+    ways: new Map(),
+    limitMilliseconds: 0,
+    isFair: false,
+    isCutShort: false,
     hasRunOut: false,
     isException: false,
     heldFor: new Map(),
@@ -175,39 +183,35 @@ export class StarvationGuard implements Waiter {
     { label, position, choices, isFair }: DelayedAttempt,
     touched: readonly Resource[],
   ): boolean {
-    const { resource, work, hold } = delay;
+    const { resource, work, question, hold } = delay;
     // An instance may have passed over its fair branch in an earlier stay.
     const waitsAtOnce = hold !== undefined || (isFair && this.carried !== undefined);
     const limits = waitsAtOnce ? this.limitsOf(label) : this.limitsByLabel[label];
     const now = this.clock.nowMilliseconds();
     const isStalled = this.stalled.has(resource) && this.stalled.get(resource) === work;
-    if (limits === undefined || isStalled) return this.passOver();
+    if (limits === undefined || isStalled) return this.passOver(choices);
     const rest = this.restAt(limits, delay, now);
-    if (rest !== undefined && !(isFair && rest.makesException())) return this.passOver();
+    if (rest !== undefined && !(isFair && rest.makesException())) return this.passOver(choices);
     const wait = (this.wait ??= newWait(now));
     wait.isException ||= rest !== undefined;
     if (wait.hasRunOut) return false;
-    if (this.refuted.has(choices.join())) return false;
+    const way = choices.join();
+    if (this.refuted.has(way)) return false;
     // A false attempt has also refuted each beginning of its way. This one shows that they have another continuation.
-    for (const way of waysAlong(choices)) this.refuted.delete(way);
+    for (const beginning of waysAlong(choices)) this.refuted.delete(beginning);
     wait.position = position;
-    wait.way = choices.join();
+    wait.ways.set(way, choices);
+    wait.isFair ||= isFair;
     if (hold !== undefined) this.beginHold(wait, delay, choices, touched, limits);
     const mayGrow = isFair || hold !== undefined;
-    if (isFair) {
-      limits.limit.noteAwaited(touched);
-      wait.fairLimitMilliseconds = Math.max(
-        wait.fairLimitMilliseconds,
-        limits.limit.millisecondsFor(touched),
-      );
-    }
-    const plainLimit = hold === undefined ? firstLimitMilliseconds : limits.limit.milliseconds;
-    const limit = isFair ? wait.fairLimitMilliseconds : plainLimit;
+    const late = { way, question, awaited: resource, touched };
+    if (mayGrow) wait.limitMilliseconds = Math.max(wait.limitMilliseconds, limits.limit.admit(late));
+    const limit = mayGrow ? wait.limitMilliseconds : firstLimitMilliseconds;
     const runOut = (): void => {
       wait.hasRunOut = true;
       this.stalled.set(resource, work);
       if (mayGrow && this.hold?.mayBeDeadlocked(limit) !== true) {
-        limits.limit.noteRunOut(wait.way, resource, touched);
+        limits.limit.noteRunOut(late);
         if (this.carried !== undefined) this.carried.limitsByLabel[label] = limits;
       }
       this.wake();
@@ -300,11 +304,9 @@ export class StarvationGuard implements Waiter {
     const now = this.clock.nowMilliseconds();
     const waited = now - wait.sinceMilliseconds;
     // Any time beyond the limit is the fault of a busy event loop.
-    if (position !== undefined) this.warnIfLong(Math.min(waited, wait.fairLimitMilliseconds));
-    // A wait that has ended at stalled work, or for lack of a ration, may be short although its way has no answer yet.
-    const isComplete = !wait.hasRunOut && !this.hasPassedOver;
-    if (!limits.limit.hasFindings) this.context.afterSection?.(() => limits.limit.endSection());
-    limits.limit.noteWait(wait.way, isComplete ? waited : Infinity);
+    if (wait.isFair && position !== undefined) this.warnIfLong(Math.min(waited, wait.limitMilliseconds));
+    if (!limits.limit.hasWaited) this.context.afterSection?.(() => limits.limit.endSection());
+    limits.limit.noteWait(wait.hasRunOut || wait.isCutShort ? Infinity : waited);
     if (position === wait.position) return;
     // An exception has interrupted a rest, and the remainder of that is still owed.
     const owed = wait.isException ? Math.max(0, limits.rest.untilMilliseconds - wait.sinceMilliseconds) : 0;
@@ -318,7 +320,11 @@ export class StarvationGuard implements Waiter {
     this.droppedHolds = 0;
   }
 
-  private passOver(): false {
+  private passOver(choices: readonly number[]): false {
+    const { wait } = this;
+    const isRelated = (way: readonly number[]): boolean =>
+      leadsAlong(choices, way) || leadsAlong(way, choices);
+    if (wait?.ways.values().some(isRelated) === true) wait.isCutShort = true;
     this.hasPassedOver = true;
     return false;
   }

@@ -1,7 +1,7 @@
 /**
- * The runtime keeps three facts about an instance that its spec knows nothing of: when it started, when it last
- * changed, and whether it is suspected of crashing the process. New columns would need a migration of every table. So
- * these are further fields of the stored state:
+ * The runtime keeps four facts about an instance that its spec knows nothing of: when it started, when it last changed,
+ * whether it is suspected of crashing the process, and the turns of its fair branches. New columns would need a migration of
+ * every table. So these are further fields of the stored state:
  *
  *     [version |-> 1, label |-> "take", variables |-> ..., started |-> 1700000000000, changed |-> 1700000005000]
  *
@@ -21,11 +21,12 @@ export interface Times {
   readonly changedAt: number | undefined;
 }
 
-const names = ['started', 'changed', 'suspicion'] as const;
+const names = ['started', 'changed', 'suspicion', 'turns'] as const;
 type Metadata = readonly [
   started: number | undefined,
   changed: number | undefined,
   suspicion: Value | undefined,
+  turns: Value | undefined,
 ];
 
 /**

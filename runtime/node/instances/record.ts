@@ -13,7 +13,7 @@ import { Resource } from '../../kernel/index.ts';
 import type { DurableParticipant, DurableStore, Storage, WriteBatch } from '../../kernel/index.ts';
 import { encodeVersion } from '../../tla/codec/encode.ts';
 import type { EncodedLeaves } from '../../tla/codec/encode.ts';
-import { asTuple, fieldOf } from '../../tla/index.ts';
+import { asTuple, fieldOf, sameValue } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { metadataField, timesOf, withMetadata } from './metadata.ts';
 import type { Times } from './metadata.ts';
@@ -58,11 +58,12 @@ export class InstanceRecord extends Resource implements DurableParticipant {
   private state: Value | undefined = undefined;
   /** True if `state` is newer than `stored`. */
   private isChanged = false;
-  /** This field and the next are the metadata of the state. `decode` reads them with it. */
+  /** This field and the next two are the metadata of the state. `decode` reads them with it. */
   private times: Times | undefined = undefined;
   private suspected: Value | undefined = undefined;
-  /** True if `suspected` is newer than `stored`. */
-  private hasNewSuspicion = false;
+  private fairTurns: Value | undefined = undefined;
+  /** True if `suspected` or `fairTurns` is newer than `stored`. */
+  private hasNewMetadata = false;
 
   constructor(id: string, services: RecordServices, store: DurableStore, row: InstanceRow | undefined) {
     super();
@@ -89,8 +90,25 @@ export class InstanceRecord extends Resource implements DurableParticipant {
   set suspicion(note: Value | undefined) {
     if (note === this.suspicion) return;
     this.suspected = note;
-    this.hasNewSuspicion = true;
+    this.hasNewMetadata = true;
     this.store.markDirty(this);
+  }
+
+  /** The order in which its fair branches are due. See kernel/durable-state/stored-turns.ts. */
+  get turns(): Value | undefined {
+    this.decode();
+    return this.fairTurns;
+  }
+
+  /** New turns only join the next write of the row, so that a call which changes nothing else need not wait for the disk. */
+  noteTurns(turns: Value | undefined): void {
+    this.hasNewMetadata ||= !sameValue(turns ?? false, this.turns ?? false);
+    this.fairTurns = turns;
+  }
+
+  /** Called when the instance leaves memory. Writes the row if it still lacks the latest turns. */
+  storeTurns(): void {
+    if (this.hasNewMetadata && this.lifecycle !== undefined) this.store.markDirty(this);
   }
 
   /** The row as it was last added to a batch. It has all changes once `synced` has resolved. */
@@ -110,6 +128,7 @@ export class InstanceRecord extends Resource implements DurableParticipant {
     this.state = stateOf(this.stored);
     this.times = timesOf(this.state);
     this.suspected = metadataField(this.state, 'suspicion');
+    this.fairTurns = metadataField(this.state, 'turns');
   }
 
   /**
@@ -170,10 +189,13 @@ export class InstanceRecord extends Resource implements DurableParticipant {
     if (hasChanged) {
       const now = this.services.now();
       this.times = { startedAt: this.times === undefined ? now : this.times.startedAt, changedAt: now };
-    } else if (!this.hasNewSuspicion) return (this.stored as InstanceRow).state;
-    this.hasNewSuspicion = false;
+    } else if (!this.hasNewMetadata) return (this.stored as InstanceRow).state;
+    this.hasNewMetadata = false;
     const { startedAt, changedAt } = this.times as Times;
-    return encodeVersion(withMetadata(this.value, [startedAt, changedAt, this.suspected]), leaves);
+    return encodeVersion(
+      withMetadata(this.value, [startedAt, changedAt, this.suspected, this.fairTurns]),
+      leaves,
+    );
   }
 }
 

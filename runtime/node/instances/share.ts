@@ -156,7 +156,7 @@ export class Share {
     for (const id of this.waiters.ids.filter(isGone)) this.waiters.reject(id, () => new Moved());
     await this.endStays(isGone, isLost ? 0 : handOverMilliseconds);
     this.stayManager.warnOfLateOutputs(isGone);
-    this.stayManager.lastingWaits.forgetAll(isGone);
+    this.stayManager.forgetAll(isGone);
   }
 
   /** See `StayManager.whenOutputsAreConsumed`. */
@@ -294,7 +294,7 @@ export class Share {
       // A damaged state does not say which event has stored it.
       if (!hasCode(error, 'STORAGE_CORRUPT')) throw error;
     }
-    this.stayManager.lastingWaits.forget(record.id);
+    this.stayManager.forget(record.id);
     record.update(undefined);
     await record.synced();
     return true;

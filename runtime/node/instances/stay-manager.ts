@@ -30,6 +30,7 @@ import { Backlogs, whenConsumed } from './backlogs.ts';
 import { CrashLoopDetector } from './crashes/detector.ts';
 import type { SuspectTracker } from './crashes/tracker.ts';
 import { LastingWaits } from './lasting-waits.ts';
+import { OvertakenCalls } from './overtaken-calls.ts';
 import type { Program } from './program.ts';
 import { hasEnded, InstanceRecord, running, unfit } from './record.ts';
 import type { RecordServices, Lifecycle } from './record.ts';
@@ -81,6 +82,7 @@ export class StayManager implements RecordServices, StayServices {
   readonly scheduler: Scheduler;
   readonly keep: StayManagerOptions['keep'];
   readonly lastingWaits = new LastingWaits();
+  readonly overtakenCalls = new OvertakenCalls();
   /** Set during the grace period of the node, in which no stay may start a task. */
   isDraining = false;
   /** The time at which the share last grew. An earlier deadline may be the one at which the previous owner crashed. */
@@ -118,7 +120,7 @@ export class StayManager implements RecordServices, StayServices {
     // A finished instance stays in memory until its last task ends, but its callers need not wait for that.
     const stay = this.stays.get(row.id);
     if (stay?.hasCalls === true) stay.rejectCalls(this.endError(row.id, row));
-    this.lastingWaits.forget(row.id);
+    this.forget(row.id);
     this.options.onEnded(row);
   }
 
@@ -127,6 +129,18 @@ export class StayManager implements RecordServices, StayServices {
     this.idleSince.delete(stay);
     this.idleSince.set(stay, this.scheduler.environment.clock.nowMilliseconds());
     this.evict();
+  }
+
+  /** Drops what the node remembers from the stays of an instance that has ended. */
+  forget(id: string): void {
+    this.lastingWaits.forget(id);
+    this.overtakenCalls.forget(id);
+  }
+
+  /** Like `forget`, for the instances that have moved. */
+  forgetAll(isGone: (id: string) => boolean): void {
+    this.lastingWaits.forgetAll(isGone);
+    this.overtakenCalls.forgetAll(isGone);
   }
 
   postpone(stay: Stay, whenRoom: WhenRoom): void {
@@ -387,6 +401,7 @@ export class StayManager implements RecordServices, StayServices {
       if (hasFailed) await this.park(record, self, error as Error, undefined);
       else if (why !== undefined && !(why instanceof Error) && record.lifecycle?.status !== 'finished')
         record.update(why);
+      if (this.table.owns(id)) record.storeTurns();
       await record.synced();
       lifecycle = record.lifecycle;
     } catch (lost) {

@@ -25,6 +25,7 @@ import { ClockResource, Endpoint, OutputChannel } from '../../resources/index.ts
 import type { Value } from '../../tla/index.ts';
 import type { SuspectTracker } from './crashes/tracker.ts';
 import type { LastingWaits } from './lasting-waits.ts';
+import type { OvertakenCalls } from './overtaken-calls.ts';
 import { discard } from './program.ts';
 import type { StayResources, Program } from './program.ts';
 import { running } from './record.ts';
@@ -40,6 +41,7 @@ export interface StayServices {
   readonly program: Program;
   readonly scheduler: Scheduler;
   readonly lastingWaits: LastingWaits;
+  readonly overtakenCalls: OvertakenCalls;
   /** Keeps a resource open until the node closes. */
   keep(resource: Resource): void;
   /** The stay may have become idle. */
@@ -54,6 +56,13 @@ export interface StayServices {
  * again.
  */
 const withSettings = 'settings';
+
+/** The right to join full queues of calls. */
+interface Admission {
+  readonly onTried: () => void;
+  /** It holds once for each label. A workflow thus gets through, but a loop goes to the back like any other instance. */
+  readonly usedAt: Set<string>;
+}
 
 /** A context, its own resources, and its row. As the context's `Supervisor`, it has a say in the tasks that start. */
 export class Stay implements Supervisor {
@@ -80,7 +89,7 @@ export class Stay implements Supervisor {
   /** Set if a full queue of calls has blocked the current section. */
   private whenRoom: WhenRoom | undefined = undefined;
   /** Set by `admit`, for example if the instance has been postponed once already. It then waits for room in memory. */
-  private onTried: (() => void) | undefined = undefined;
+  private admission: Admission | undefined = undefined;
 
   /** Throws if the bindings are wrong, or the stored state does not fit. */
   constructor(
@@ -101,6 +110,8 @@ export class Stay implements Supervisor {
       name: services.name,
       owner: services.owner,
       waits: this.waits,
+      storedTurns: record.turns,
+      noteTurns: (turns: Value | undefined) => record.noteTurns(turns),
       onParked: (resources: readonly Resource[]) => this.onParked(resources),
       onSetting: () => this.onSetting(),
       watching: (operators: MPCalContext['constantOperators']) =>
@@ -192,15 +203,21 @@ export class Stay implements Supervisor {
   waitsFor(whenRoom: WhenRoom): boolean {
     if (!this.mayBePostponed || !this.canRecreateResources()) return false;
     if (!this.outputs.every(({ isDrained }) => isDrained)) return false;
-    if (this.whenRoom === undefined) this.context.afterSection(() => (this.whenRoom = undefined));
+    const { label } = this;
+    if (this.whenRoom === undefined) this.context.afterSection(() => this.afterFullQueue(label));
     this.whenRoom = whenRoom;
     return true;
+  }
+
+  noteQueued(): void {
+    this.admission?.usedAt.add(this.label);
+    this.services.overtakenCalls.delete(this.record.id, this.label);
   }
 
   /** Lets the instance join full queues. Resolves once its next section has committed or blocked. */
   admit(): Promise<void> {
     return new Promise((resolve) => {
-      this.onTried = resolve;
+      this.admission = { onTried: resolve, usedAt: new Set() };
       if (this.context.currentLabel === undefined) resolve();
       else this.context.afterSection(resolve);
     });
@@ -247,7 +264,21 @@ export class Stay implements Supervisor {
   }
 
   private get mayBePostponed(): boolean {
-    return this.onTried === undefined && !this.hasCalls;
+    const { admission, label } = this;
+    const isAdmitted = admission !== undefined && !admission.usedAt.has(label);
+    return !isAdmitted && !this.hasCalls && !this.services.overtakenCalls.has(this.record.id, label);
+  }
+
+  /** Empty once the context has ended. */
+  private get label(): string {
+    return this.context.currentLabel ?? '';
+  }
+
+  /** A section that has met a full queue has ended. Unless it has parked since, it has made another choice. */
+  private afterFullQueue(label: string): void {
+    const isOvertaken = this.whenRoom !== undefined && this.context.currentLabel !== undefined;
+    if (isOvertaken) this.services.overtakenCalls.add(this.record.id, label);
+    this.whenRoom = undefined;
   }
 
   private hasDeadlineOn(resource: Resource): boolean {
@@ -263,7 +294,7 @@ export class Stay implements Supervisor {
   private onParked(resources: readonly Resource[]): void {
     const { whenRoom } = this;
     this.whenRoom = undefined;
-    this.onTried?.();
+    this.admission?.onTried();
     if (whenRoom !== undefined) {
       // Only room in the queue would bring a postponed instance back, so it would miss a deadline of another branch.
       if (resources.some((resource) => this.hasDeadlineOn(resource))) void this.admit();

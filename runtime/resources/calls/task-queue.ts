@@ -42,6 +42,8 @@ export class TaskQueue {
   private readonly absent = new Set<() => Promise<void>>();
   private returning = 0;
   private capacity = spareCalls;
+  /** The calls that have ended since an absent instance last had its turn. */
+  private endedInFront = 0;
   private isAdvancing = false;
 
   private constructor(drop: () => void) {
@@ -77,6 +79,7 @@ export class TaskQueue {
 
   release(place: Place): void {
     for (const places of [this.places, this.waiting, this.running]) places.delete(place);
+    if (this.absent.size > 0) this.endedInFront += 1;
     this.advance();
   }
 
@@ -97,7 +100,9 @@ export class TaskQueue {
     }
     this.isAdvancing = false;
     for (const bringBack of this.absent) {
-      if (this.isFull) break;
+      // Instances that cannot leave memory join even a full queue, so they could keep it full for ever.
+      if (this.isFull && this.endedInFront < this.capacity) break;
+      this.endedInFront = 0;
       this.absent.delete(bringBack);
       this.returning += 1;
       void Promise.resolve()

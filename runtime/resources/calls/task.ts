@@ -179,10 +179,11 @@ export class Task<Input = Plain, Output = Plain> extends Interruptible {
     }
     if (written === undefined) return;
     scope.follow?.(this.outlet);
-    if (this.group !== undefined)
-      this.queue.reserve(
-        (this.place = { concurrency: this.concurrency, start: () => this.startInTurn(written.input) }),
-      );
+    if (this.group !== undefined) {
+      this.place = { concurrency: this.concurrency, start: () => this.startInTurn(written.input) };
+      this.queue.reserve(this.place);
+      this.caller?.supervisor?.noteQueued();
+    }
     scope.release(
       () => this.begin(written.input),
       () => this.end(failureRecord([false, 'interrupted'])),

@@ -9,6 +9,7 @@ import type { Scheduler } from '../../kernel/scheduling/scheduler.ts';
 import { rule } from '../../option-faults.ts';
 import type { Rules } from '../../option-faults.ts';
 import type { Schema } from '../../schema/index.ts';
+import { hashOf } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
 import { ResourceError } from '../errors.ts';
 import { checkResourceOptions } from '../options.ts';
@@ -207,8 +208,9 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
 
   protected override writeValue(value: Value, attempt: Attempt): boolean {
     requireType(this.options.writes, value, 'a write to a nested archetype');
-    if (!this.admits(attempt) || !this.arbiter.admitsWrite(this.section)) return this.delay(attempt) ?? false;
     const request = writeRequest(value);
+    if (!this.admits(attempt) || !this.arbiter.admitsWrite(this.section))
+      return this.delay(attempt, request) ?? false;
     const known = this.lookUp(request, attempt);
     if (known !== undefined && known.answer === undefined) return false;
     this.accesses.push({ request, answer: true });
@@ -259,12 +261,14 @@ export class NestedArchetype<Read = Plain, Written = Plain> extends Resource {
   }
 
   /** Blocks an access that has no answer yet. */
-  private delay(attempt: Attempt): undefined {
+  private delay(attempt: Attempt, request: Value = readRequest): undefined {
     const { section } = this;
     const lateHold = section.vainReads >= vainReadsBeforeHold ? 'rationed' : undefined;
     attempt.delay = {
       resource: this,
       work: this.arbiter.round,
+      // The first request, so that the question stays the same while the attempt gets further.
+      question: hashOf(this.accesses[0]?.request ?? request),
       mayHold: (other) => this.mayHold(section, other),
       hold: section.isRestless ? 'free' : lateHold,
     };

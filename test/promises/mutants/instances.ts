@@ -99,7 +99,7 @@ export const instancesMutants: readonly CodeMutant[] = [
     name: 'instance-leaves-with-calls',
     promise: 'The spec may keep the id of a call, and answer later.',
     file: `${folder}/stay.ts`,
-    edit: ['!this.hasCalls &&', ''],
+    edit: ['      !this.hasCalls &&\n', ''],
     caughtBy: [[requests, 'keeps the instance in memory until it has been answered or given up']],
   },
   {
@@ -426,5 +426,43 @@ export const instancesMutants: readonly CodeMutant[] = [
         'a full queue makes no instance miss the deadline of another branch',
       ],
     ],
+  },
+  {
+    name: 'admission-lasts-for-ever',
+    promise: 'Calls that wait for a limit wait in order, also those of a loop.',
+    file: 'runtime/node/instances/stay.ts',
+    edit: ['this.admission?.usedAt.add(this.label);', ''],
+    caughtBy: [['runtime/node/instances/limits.test.ts', 'instances that call in a loop take turns']],
+  },
+  {
+    name: 'absent-instance-is-forgotten',
+    promise: 'Instances in memory cannot keep another on disk for ever.',
+    file: 'runtime/resources/calls/task-queue.ts',
+    edit: ['this.isFull && this.endedInFront < this.capacity', 'this.isFull'],
+    caughtBy: [
+      [
+        'runtime/node/instances/limits.test.ts',
+        'instances that stay in memory do not keep another on disk for ever',
+      ],
+    ],
+  },
+  {
+    name: 'full-queue-starves-branch',
+    promise: 'A step that a full queue has led to another branch joins the queue at its next try.',
+    file: 'runtime/node/instances/stay.ts',
+    edit: ['if (isOvertaken) this', 'if (!isOvertaken) this'],
+    caughtBy: [
+      [
+        'runtime/node/instances/limits.test.ts',
+        'a fair branch that calls gets its turn, although another branch is enabled',
+      ],
+    ],
+  },
+  {
+    name: 'turns-alone-are-not-stored',
+    promise: 'An instance keeps its turns even if its steps change nothing else.',
+    file: 'runtime/node/instances/stay-manager.ts',
+    edit: ['if (this.table.owns(id)) record.storeTurns();', ''],
+    caughtBy: [['runtime/node/instances/fair-turns.test.ts', 'keeps them if its node closes']],
   },
 ];

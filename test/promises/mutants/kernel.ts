@@ -277,7 +277,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'instance-starts-at-first-branch',
     promise: 'A fair branch of an instance gets its turn, although the instance keeps leaving memory.',
     file: 'runtime/kernel/context.ts',
-    edit: ['this.chooser.resumeTurns?.(keeper.storedTurns());', ''],
+    edit: ['this.chooser.resumeTurns?.(turnsIn(instance.storedTurns, this.sections));', ''],
     caughtBy: [['runtime/node/instances/fair-turns.test.ts', 'takes its branches in strict turns']],
   },
   {
@@ -296,7 +296,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'instance-keeps-its-long-limit',
     promise: 'The limit of the waits of an instance falls once a wait has sufficed.',
     file: 'runtime/kernel/evaluation/wait-limit.ts',
-    edit: ['if (isForSlowestWay) this.limitMilliseconds = needed;', ''],
+    edit: ['this.ofLabel = needed;', ''],
     caughtBy: [
       ['runtime/node/instances/fair-choices.test.ts', 'for an instance that has read the file since'],
     ],
@@ -502,7 +502,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'patience-never-grows',
     promise: 'A fair branch gets its turn, however slow its answers are.',
     file: 'runtime/kernel/evaluation/wait-limit.ts',
-    edit: ['this.limitMilliseconds *= 2;', ''],
+    edit: ['this.ofLabel *= 2;', ''],
     caughtBy: [['runtime/kernel/slow-sections.test.ts', 'gets its turn although it needs %s']],
   },
   {
@@ -561,7 +561,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'partly-false-branch-not-awaited',
     promise: 'A branch of a fair either is not passed over for ever.',
     file: 'runtime/kernel/evaluation/starvation-guard.ts',
-    edit: ['this.refuted.delete(way)', 'this.refuted.has(way)'],
+    edit: ['this.refuted.delete(beginning)', 'this.refuted.has(beginning)'],
     caughtBy: [
       ['runtime/kernel/lock-order.test.ts', 'a fair branch keeps its turn if only its first ways are false'],
     ],
@@ -843,7 +843,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'slow-resource-has-no-own-limit',
     promise: 'A fair branch runs although quick answers keep lowering its limit.',
     file: 'runtime/kernel/evaluation/wait-limit.ts',
-    edit: ['=> 2 * this.millisecondsFor([resource])', '=> 0 * this.millisecondsFor([resource])'],
+    edit: ['[...touched, way,', '[way,'],
     caughtBy: [['runtime/kernel/slow-branches.test.ts', 'a scan of %s does not always pass over the last']],
   },
   {
@@ -859,16 +859,28 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'changing-path-has-no-own-limit',
     promise: 'A fair branch with a changing path runs although quick answers keep lowering its limit.',
     file: 'runtime/kernel/evaluation/wait-limit.ts',
-    edit: ['of touched) this.ofAnswers.set', 'of [awaited]) this.ofAnswers.set'],
+    edit: ['[...touched, way,', '[...touched.slice(-1), way,'],
     caughtBy: [
       ['runtime/kernel/slow-branches.test.ts', 'a scan finds a slow file whose path keeps changing'],
+    ],
+  },
+  {
+    name: 'question-has-no-own-limit',
+    promise: 'A fair branch runs although other requests to its nested archetype are quick.',
+    file: 'runtime/kernel/evaluation/wait-limit.ts',
+    edit: ['question === undefined ? []', 'question !== 0.5 ? []'],
+    caughtBy: [
+      [
+        'runtime/kernel/slow-branches.test.ts',
+        'a scan finds the one key for which a nested archetype is slow',
+      ],
     ],
   },
   {
     name: 'own-limit-never-falls',
     promise: 'An answer that hangs now and then delays the other branches only by the first limit.',
     file: 'runtime/kernel/evaluation/wait-limit.ts',
-    edit: ['this.awaited.add(resource)', 'this.awaited.clear()'],
+    edit: ['this.awaited.add(trait)', 'this.awaited.clear()'],
     caughtBy: [
       [
         'runtime/kernel/slow-branches.test.ts',
@@ -880,7 +892,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'free-lock-keeps-own-limit',
     promise: 'A commit that hangs now and then delays the other branches only by the first limit.',
     file: 'runtime/kernel/evaluation/wait-limit.ts',
-    edit: ['limits.set(resource, needed);\n      this.forgetFreeLocks();', 'limits.set(resource, needed);'],
+    edit: ['needed);\n      this.forgetFreeLocks();', 'needed);'],
     caughtBy: [
       [
         'runtime/kernel/slow-branches.test.ts',
@@ -892,7 +904,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'moved-instance-keeps-waits',
     promise: 'The node forgets the waits of an instance that moves.',
     file: 'runtime/node/instances/share.ts',
-    edit: ['this.stayManager.lastingWaits.forgetAll(isGone);', ''],
+    edit: ['this.stayManager.forgetAll(isGone);', ''],
     caughtBy: [
       ['runtime/node/instances/fair-choices.test.ts', 'for an instance that has moved away and back'],
     ],
@@ -901,7 +913,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'ended-instance-keeps-waits',
     promise: 'The node forgets the waits of an instance that ends.',
     file: 'runtime/node/instances/stay-manager.ts',
-    edit: ['this.lastingWaits.forget(row.id);', ''],
+    edit: ['this.forget(row.id);', ''],
     caughtBy: [['runtime/node/instances/fair-choices.test.ts', 'for an instance that was stopped']],
   },
   {
@@ -942,7 +954,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'quick-way-lowers-limit',
     promise: 'A branch of a fair either is not passed over for ever.',
     file: 'runtime/kernel/evaluation/wait-limit.ts',
-    edit: ['findings.isForSlowestWay &&= way === (this.slowestWay ?? way);', ''],
+    edit: ['limit = Math.max(limit, own);', ''],
     caughtBy: [
       [
         'runtime/kernel/slow-branches.test.ts',
@@ -975,7 +987,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'unanswered-wait-lowers-limit',
     promise: 'A branch of a fair either is not passed over for ever.',
     file: 'runtime/kernel/evaluation/starvation-guard.ts',
-    edit: ['!wait.hasRunOut && !this.hasPassedOver', '!wait.hasRunOut'],
+    edit: ['wait.hasRunOut || wait.isCutShort', 'wait.hasRunOut'],
     caughtBy: [
       [
         'runtime/kernel/slow-branches.test.ts',

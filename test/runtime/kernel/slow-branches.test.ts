@@ -54,6 +54,15 @@ function setUpBranches() {
     return (iface, number) =>
       iface.write(register, number) ? (iface.read(register) as number | undefined) : undefined;
   };
+  /** Asks one nested archetype, which answers a read as slowly as the list says for the number. */
+  const nestedLookUp = (durations: readonly number[]): Access => {
+    let asked = 0;
+    const register = slowRegister(() => durations[asked] as number);
+    return (iface, number) => {
+      asked = number;
+      return iface.write(register, number) ? (iface.read(register) as number | undefined) : undefined;
+    };
+  };
 
   /** Loops over the branches and one that is always enabled. Returns those without a false guard that have yet to commit. */
   const startLoop = (branches: readonly Branch[]): ReadonlySet<Branch> => {
@@ -101,7 +110,18 @@ function setUpBranches() {
     return isFound;
   };
   const { clock } = environment;
-  return { clock, counter, lockedCounter, file, fileAtCounter, nested, slowCommit, countStarved, scanFinds };
+  return {
+    clock,
+    counter,
+    lockedCounter,
+    file,
+    fileAtCounter,
+    nested,
+    nestedLookUp,
+    slowCommit,
+    countStarved,
+    scanFinds,
+  };
 }
 
 it('a quick answer for one branch does not shorten the waits of a slower one', async () => {
@@ -179,6 +199,39 @@ it.each([
 it('a scan finds a slow file whose path keeps changing', async () => {
   const { file, fileAtCounter, scanFinds } = setUpBranches();
   expect(await scanFinds([file(20), fileAtCounter(300, 400)], 1, 1_000)).toBe(true);
+});
+
+it.each([
+  ['before a quick one', 20],
+  ['beside one that never answers', Infinity],
+])('rare answers that hang do not add up for a file %s', async (_, otherMilliseconds) => {
+  const { environment, pass, sleep, slowVariable, startBody } = setUp();
+  let reads = 0;
+  const millisecondsOf = (path: string): number =>
+    path.endsWith('other') ? otherMilliseconds : (reads += 1) % 50 === 0 ? 30_000 : 20;
+  const files = rt.newFileSystem(tmpdir(), {
+    read: (path) => sleep(Math.min(millisecondsOf(path), 1e9)).then(() => 'text'),
+    stage: () => Promise.reject(new Error('these files are only read')),
+    watch: () => () => {},
+  });
+  const heartbeat = slowVariable(500);
+  const beats = [0];
+  startBody((iface) => {
+    const name = ['flaky', 'other'][iface.choose(0, 3, true)];
+    if (name !== undefined) return iface.readAt(files, name) === 'set' ? DONE : BLOCKED;
+    beats.push(environment.clock.nowMilliseconds());
+    return iface.write(heartbeat, 0) ? 0 : BLOCKED;
+  });
+  await pass(400_000);
+  const pauses = beats.slice(1).map((time, index) => time - (beats[index] as number));
+  expect(reads).toBeGreaterThan(300);
+  expect(Math.max(...pauses)).toBeLessThanOrEqual(700);
+});
+
+it('a scan finds the one key for which a nested archetype is slow', async () => {
+  const { nestedLookUp, scanFinds } = setUpBranches();
+  const lookUp = nestedLookUp([20, 20, 400]);
+  expect(await scanFinds([lookUp, lookUp, lookUp], 2, 1_000)).toBe(true);
 });
 
 it('commits that hang now and then do not add up beside a quick file', async () => {

@@ -69,9 +69,12 @@ export function setUp() {
       }),
     slowVariable: (milliseconds: number, verdict = true) =>
       Object.assign(new Shared(true), { preCommit: () => sleep(milliseconds).then(() => verdict) }),
-    slowRegister(milliseconds: number, stored: rt.Resource = new Shared(0)): rt.Resource {
+    slowRegister(milliseconds: number | (() => number), stored: rt.Resource = new Shared(0)): rt.Resource {
       const late = rt.newInputChannel();
-      const consumer = (answer: rt.Value) => sleep(milliseconds).then(() => void late.push(answer));
+      const consumer = (answer: rt.Value) =>
+        sleep(typeof milliseconds === 'number' ? milliseconds : milliseconds()).then(
+          () => void late.push(answer),
+        );
       return rt.newNestedArchetype(
         (requests, to) => [
           register(stored)(requests, rt.newOutputChannel({ consumer })),

@@ -57,7 +57,7 @@ describe.each([
     expect(await assumptionsOf(poller)).toEqual(general);
     expect(await assumptionsOf(poller, { properties: ['Termination'] })).toEqual([
       ...general,
-      'no fair branch is slow only when it is enabled',
+      'no fair branch is slower when enabled than at its other tries',
     ]);
   });
 

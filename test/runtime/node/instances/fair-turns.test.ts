@@ -1,5 +1,5 @@
 /** An instance that leaves memory in each round takes its fair branches in the same order as one that stays. */
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import * as rt from '../../../../runtime/index.ts';
 import { turnsIn } from '../../../../runtime/kernel/durable-state/stored-turns.ts';
 import { ManualClock } from '../../../../runtime/testing/index.ts';
@@ -19,12 +19,28 @@ async function compiled(branches: readonly string[]) {
         \* @fair
         act: either ${branches.map((branch) => `{ ${branch} }`).join(' or ')};
       }
+      procedure Answer(ref api) {
+        answer: while (TRUE) with (asked = api) {
+          \* @fair
+          either { api := [id |-> asked.id, reply |-> "east"] } or { api := [id |-> asked.id, reply |-> "west"] }
+        };
+        return;
+      }
+      archetype ADesk(ref api) { open: call Answer(ref api) }
+      archetype ARouter(ref api) {
+        route: while (TRUE) with (request = api) {
+          \* @fair
+          either { api := [id |-> request.id, reply |-> "east"] } or { api := [id |-> request.id, reply |-> "west"] }
+        }
+      }
     } *)
     ====`;
   return (await loadCompiled('rounds', text)) as {
     readonly ARounds: rt.MPCalArchetype;
-    readonly newARounds: (bindings: { self: rt.Plain; params: object }) => rt.MPCalContext;
-  };
+  } & Record<
+    'newADesk' | 'newARounds' | 'newARouter',
+    (bindings: { self: rt.Plain; params: object }) => rt.MPCalContext
+  >;
 }
 
 const output = (name: string): string => `out := "${name}"; due := due + ${periodMilliseconds}; goto wait`;
@@ -53,7 +69,7 @@ function setUp() {
       await settle();
     }
   };
-  return { counts, outputs, open, pass };
+  return { clock, storage, counts, outputs, open, pass };
 }
 
 describe('an instance that leaves memory in each round', () => {
@@ -102,12 +118,57 @@ describe('an instance that leaves memory in each round', () => {
   });
 });
 
+describe('an instance whose fair step only answers a call', () => {
+  async function openRouters({ clock, storage }: ReturnType<typeof setUp>, factory = three.newARouter) {
+    const node = await testNode({ storage, environment: { ...rt.nodeEnvironment(), clock } });
+    const routers = await node.instances('routers', factory, { params: () => ({ api: rt.newEndpoint() }) });
+    await routers.start('x', {});
+    return { node, routers, ask: () => routers.call('x', 'api', 0) };
+  }
+
+  it.each([
+    ['an archetype', three.newARouter],
+    ['a procedure', three.newADesk],
+  ])('keeps the turns of %s while it is out of memory', async (_, factory) => {
+    const world = setUp();
+    const { node, ask } = await openRouters(world, factory);
+    const answers: unknown[] = [];
+    for (let round = 0; round < 4; round += 1) {
+      answers.push(await ask());
+      await world.pass(1);
+      expect(node.inspect()).toEqual([]);
+    }
+    expect(answers).toEqual(['east', 'west', 'east', 'west']);
+  });
+
+  it('keeps them if its node closes', async () => {
+    const world = setUp();
+    const { node, ask } = await openRouters(world);
+    expect(await ask()).toBe('east');
+    await node.close();
+    expect(await (await openRouters(world)).ask()).toBe('west');
+  });
+
+  it('writes them only when it leaves, and that is no change of its state', async () => {
+    const world = setUp();
+    const { routers, ask } = await openRouters(world);
+    await world.pass(1);
+    const before = await routers.get('x');
+    const write = vi.spyOn(world.storage, 'write');
+    for (let call = 0; call < 5; call += 1) await ask();
+    expect(write).not.toHaveBeenCalled();
+    await world.pass(1);
+    expect(write).toHaveBeenCalledOnce();
+    expect(await routers.get('x')).toEqual(before);
+  });
+});
+
 it.each([
   ['are of a label that the spec lacks', [['ARounds.gone', 0, [1, 0]]]],
   ['name a branch twice', [['ARounds.act', 0, [1, 1]]]],
   ['name a branch that does not exist', [['ARounds.act', 0, [2, 0]]]],
   ['have another form', ['ARounds.act']],
 ])('stored turns are left out if they %s', (_, turns) => {
-  const stored = rt.toValue({ turns: [...turns, ['ARounds.act', 1, [1, 0]]] });
+  const stored = rt.toValue([...turns, ['ARounds.act', 1, [1, 0]]]);
   expect(turnsIn(stored, three.ARounds.jumpTable)).toEqual([{ label: 1, site: 1, branches: [1, 0] }]);
 });

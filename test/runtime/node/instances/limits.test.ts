@@ -1,5 +1,5 @@
 /** Limits on the calls that run at once. */
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import * as rt from '../../../../runtime/index.ts';
 import { ManualClock } from '../../../../runtime/testing/index.ts';
 import { loadCompiled } from '../../../specs/compiled-spec.ts';
@@ -12,15 +12,34 @@ const text = `---- MODULE limits ----
   (* --mpcal limits {
     archetype AOne(ref work, ref clock) variables result; { ask: await clock >= 5000; work := self; hear: result := work; }
     archetype AHold(ref work, ref clock) { wait: either { work := self; goto wait } or { await clock >= 5000 }; }
+    archetype ALoop(ref work) variables result; { ask: work := self; hear: result := work; goto ask; }
+    archetype ATwice(ref work) variables result; { ask: work := self; again: result := work; work := self; hear: result := work; }
+    archetype ARestless(ref work, ref clock) variables result; {
+      ask: either { work := self } or { await clock >= 1000000 };
+      hear: result := work; goto ask;
+    }
+    archetype APicky(ref work, ref clock) variables due = 0; {
+      plan: due := clock + 5000;
+      wait: await clock >= due;
+      \\* @fair
+      pick: either { goto plan } or { work := self };
+    }
     archetype AFan(ref works[_]) { all: works[1] := 1; works[2] := 2; works[3] := 3; last: await works[3].ok; }
     variables task = NewTask({Ok(TRUE)}), tasks = [n \\in 1..3 |-> NewTask({Ok(TRUE)})], time = NewClock(5000);
     process (One = 1) == instance AOne(ref task, ref time) mapping task via Task mapping time via Clock;
     process (Hold = 3) == instance AHold(NewTask({Ok(TRUE)}), ref time) mapping @1 via Task mapping time via Clock;
+    process (Loop = 4) == instance ALoop(NewTask({Ok(TRUE)})) mapping @1 via Task;
+    process (Twice = 5) == instance ATwice(NewTask({Ok(TRUE)})) mapping @1 via Task;
+    process (Restless = 6) == instance ARestless(NewTask({Ok(TRUE)}), ref time) mapping @1 via Task mapping time via Clock;
+    process (Picky = 7) == instance APicky(NewTask({Ok(TRUE)}), ref time) mapping @1 via Task mapping time via Clock;
     process (Fan = 2) == instance AFan(ref tasks[_]) mapping tasks[_] via Task;
   } *)
   ====`;
-const { newAOne, newAHold, newAFan } = (await loadCompiled('limits', text)) as Record<
-  'newAOne' | 'newAHold' | 'newAFan',
+const { newAOne, newAHold, newAFan, newALoop, newATwice, newARestless, newAPicky } = (await loadCompiled(
+  'limits',
+  text,
+)) as Record<
+  'newAOne' | 'newAHold' | 'newAFan' | 'newALoop' | 'newATwice' | 'newARestless' | 'newAPicky',
   typeof spec.newAFan
 >;
 
@@ -73,6 +92,51 @@ it('an instance that waits outside memory comes back only once, and keeps its tu
   for (let round = 0; round < 8; round += 1) await endAll();
   // The queue has room for 52 calls.
   expect([called, stays]).toEqual([ids, 80 - 52]);
+});
+
+describe('while the queue stays full', () => {
+  const ids = [...Array(80).keys()];
+
+  /** Starts an instance for each id, which all share one call at a time. */
+  async function openCrowded(factory: typeof newALoop) {
+    const desk = await openDesk();
+    const params = () => ({ work: { work: desk.work, concurrency: 1, group: 'all' } });
+    const all = await desk.node.instances('crowd', factory, { params });
+    await Promise.all(ids.map((id) => all.start(id)));
+    await desk.pass(0);
+    const endCalls = async (count: number): Promise<void> => {
+      for (let call = 0; call < count; call += 1) await desk.endAll();
+    };
+    return { ...desk, all, params, endCalls };
+  }
+
+  it('instances that call in a loop take turns', async () => {
+    const { node, called, endCalls } = await openCrowded(newALoop);
+    await endCalls(3 * ids.length - 1);
+    expect(called).toEqual([...ids, ...ids, ...ids]);
+    expect(node.inspect().length).toBeLessThanOrEqual(34);
+  });
+
+  it('an instance that has waited on disk makes its second call without another such wait', async () => {
+    const { all, called, endCalls } = await openCrowded(newATwice);
+    while (!called.includes(79)) await endCalls(1);
+    expect(await all.get(34)).toMatchObject({ status: 'finished' });
+  });
+
+  it('instances that stay in memory do not keep another on disk for ever', async () => {
+    const { node, called, params, endCalls } = await openCrowded(newARestless);
+    await (await node.instances('quiet', newALoop, { params })).start('quiet');
+    await endCalls(3 * ids.length);
+    expect(called).toContain('quiet');
+  });
+
+  it('a fair branch that calls gets its turn, although another branch is enabled', async () => {
+    const { node, called, params, pass, endCalls } = await openCrowded(newALoop);
+    await (await node.instances('picky', newAPicky, { params })).start('picky');
+    for (let seconds = 0; seconds < 20; seconds += 1) await pass(1000);
+    await endCalls(ids.length);
+    expect(called).toContain('picky');
+  });
 });
 
 it('a full queue makes no instance miss the deadline of another branch', async () => {
