@@ -251,6 +251,11 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     return this.sections[this.label]?.place;
   }
 
+  /** Node only: true if the current attempt has passed a fair `either`. */
+  get isInFairBranch(): boolean {
+    return this.chooser.wasFair?.() === true;
+  }
+
   /** Kernel only. */
   get durableArchetype(): string | undefined {
     return this.keeper && this.archetype.name;
@@ -484,7 +489,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     if (this.observer !== undefined) {
       noteNestedLockout(resource);
       if (isHeld(resource)) this.observer.needsUnlocked?.(resource);
-    } else if (this.chooser.wasFair?.() === true) this.delay ??= delayAtLock(resource);
+    } else if (this.isInFairBranch) this.delay ??= delayAtLock(resource);
   }
 
   /** True if an attempt with precedence should wait for its obstacle, because other choices could take its turn. */
@@ -516,7 +521,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
       label: this.label,
       position,
       choices: this.choicesOfAttempt(),
-      isFair: this.chooser.wasFair?.() === true,
+      isFair: this.isInFairBranch,
     };
     this.phase = 'backoff';
     const waits = this.starvationGuard.waitsFor(delay, choice, touched);

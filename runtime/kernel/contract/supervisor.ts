@@ -10,9 +10,9 @@ export interface Supervisor {
   /**
    * Returns true to block a section that would join a full queue of calls. The instance then waits on disk for room.
    */
-  waitsFor(whenRoom: (bringBack: () => Promise<void>) => void): boolean;
-  /** Called when a section commits a call that counts towards a limit. */
-  noteQueued(): void;
+  waitsFor(whenRoom: (bringBack: () => Promise<void>) => void, group: string): boolean;
+  /** Called when a section commits a call that counts towards the limit of this group. */
+  noteQueued(group: string): void;
   /** Calls the function of a task. */
   perform<Result>(
     work: () => Result | PromiseLike<Result>,

@@ -95,7 +95,7 @@ interface Wait {
   limitMilliseconds: number;
   /** True if one of them has passed a fair `either`. */
   isFair: boolean;
-  /** True if one of them has been passed over after all, at stalled work or for lack of a ration. So it has no answer yet. */
+  /** True if one of them has then been passed over, at stalled work or for lack of a ration, so that the wait shows too little. */
   isCutShort: boolean;
   hasRunOut: boolean;
   /** True once a rest has made an exception for it. A rationed hold still needs its ration. */
@@ -189,9 +189,17 @@ export class StarvationGuard implements Waiter {
     const limits = waitsAtOnce ? this.limitsOf(label) : this.limitsByLabel[label];
     const now = this.clock.nowMilliseconds();
     const isStalled = this.stalled.has(resource) && this.stalled.get(resource) === work;
-    if (limits === undefined || isStalled) return this.passOver(choices);
+    if (limits === undefined) return this.passOver();
+    if (isStalled) {
+      // Work that was late long ago may never end, and must not keep the limits of other resources from falling.
+      if (limits.limit.wasLastLate(resource)) this.cutShort(choices);
+      return this.passOver();
+    }
     const rest = this.restAt(limits, delay, now);
-    if (rest !== undefined && !(isFair && rest.makesException())) return this.passOver(choices);
+    if (rest !== undefined && !(isFair && rest.makesException())) {
+      this.cutShort(choices);
+      return this.passOver();
+    }
     const wait = (this.wait ??= newWait(now));
     wait.isException ||= rest !== undefined;
     if (wait.hasRunOut) return false;
@@ -320,11 +328,15 @@ export class StarvationGuard implements Waiter {
     this.droppedHolds = 0;
   }
 
-  private passOver(choices: readonly number[]): false {
+  /** Called for an attempt that is passed over. If the current wait was for its way, that way has no answer yet. */
+  private cutShort(choices: readonly number[]): void {
     const { wait } = this;
-    const isRelated = (way: readonly number[]): boolean =>
+    const isSameWay = (way: readonly number[]): boolean =>
       leadsAlong(choices, way) || leadsAlong(way, choices);
-    if (wait?.ways.values().some(isRelated) === true) wait.isCutShort = true;
+    if (wait?.ways.values().some(isSameWay) === true) wait.isCutShort = true;
+  }
+
+  private passOver(): false {
     this.hasPassedOver = true;
     return false;
   }

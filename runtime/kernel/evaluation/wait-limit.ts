@@ -46,6 +46,7 @@ export class WaitLimit {
   private readonly ofNames = new Map<string, number>();
   /** A lock that is usually free may never be awaited again, so these limits also end when it is seen free. */
   private readonly ofLocks = new Map<Resource, LockLimit>();
+  private lastLate: Resource | undefined = undefined;
   /** Of the attempts that the current section has waited for, the traits that have a limit. */
   private readonly awaited = new Set<Trait>();
   /** Of the finished waits of the current section. Infinity if one has ended without its answers. */
@@ -73,6 +74,12 @@ export class WaitLimit {
     if (awaited.owner !== undefined) this.ofLocks.set(awaited, { milliseconds: doubledFor(awaited), way });
     else for (const trait of traitsOf(attempt)) this.setLimit(trait, doubledFor(trait));
     this.ofLabel *= 2;
+    this.lastLate = awaited;
+  }
+
+  /** True if the latest wait that has run out was waiting for this resource. */
+  wasLastLate(resource: Resource): boolean {
+    return resource === this.lastLate;
   }
 
   /** A vetoed section waits again. If its short first wait set the limits, a long second one would run out each time. */

@@ -62,8 +62,10 @@ export class InstanceRecord extends Resource implements DurableParticipant {
   private times: Times | undefined = undefined;
   private suspected: Value | undefined = undefined;
   private fairTurns: Value | undefined = undefined;
-  /** True if `suspected` or `fairTurns` is newer than `stored`. */
-  private hasNewMetadata = false;
+  /** True if `suspected` is newer than `stored`. */
+  private hasNewSuspicion = false;
+  /** The turns that `stored` has. */
+  private storedTurns: Value | undefined = undefined;
 
   constructor(id: string, services: RecordServices, store: DurableStore, row: InstanceRow | undefined) {
     super();
@@ -90,7 +92,7 @@ export class InstanceRecord extends Resource implements DurableParticipant {
   set suspicion(note: Value | undefined) {
     if (note === this.suspicion) return;
     this.suspected = note;
-    this.hasNewMetadata = true;
+    this.hasNewSuspicion = true;
     this.store.markDirty(this);
   }
 
@@ -102,13 +104,13 @@ export class InstanceRecord extends Resource implements DurableParticipant {
 
   /** New turns only join the next write of the row, so that a call which changes nothing else need not wait for the disk. */
   noteTurns(turns: Value | undefined): void {
-    this.hasNewMetadata ||= !sameValue(turns ?? false, this.turns ?? false);
+    this.decode();
     this.fairTurns = turns;
   }
 
   /** Called when the instance leaves memory. Writes the row if it still lacks the latest turns. */
   storeTurns(): void {
-    if (this.hasNewMetadata && this.lifecycle !== undefined) this.store.markDirty(this);
+    if (this.hasNewTurns && this.lifecycle !== undefined) this.store.markDirty(this);
   }
 
   /** The row as it was last added to a batch. It has all changes once `synced` has resolved. */
@@ -128,7 +130,8 @@ export class InstanceRecord extends Resource implements DurableParticipant {
     this.state = stateOf(this.stored);
     this.times = timesOf(this.state);
     this.suspected = metadataField(this.state, 'suspicion');
-    this.fairTurns = metadataField(this.state, 'turns');
+    this.storedTurns = metadataField(this.state, 'turns');
+    this.fairTurns = this.storedTurns;
   }
 
   /**
@@ -184,13 +187,18 @@ export class InstanceRecord extends Resource implements DurableParticipant {
     return true;
   }
 
+  private get hasNewTurns(): boolean {
+    return !sameValue(this.fairTurns ?? false, this.storedTurns ?? false);
+  }
+
   /** The bytes of the state with its metadata. `hasChanged` sets the time of the last change to now. */
   private encoded(hasChanged: boolean): Uint8Array {
     if (hasChanged) {
       const now = this.services.now();
       this.times = { startedAt: this.times === undefined ? now : this.times.startedAt, changedAt: now };
-    } else if (!this.hasNewMetadata) return (this.stored as InstanceRow).state;
-    this.hasNewMetadata = false;
+    } else if (!this.hasNewSuspicion && !this.hasNewTurns) return (this.stored as InstanceRow).state;
+    this.hasNewSuspicion = false;
+    this.storedTurns = this.fairTurns;
     const { startedAt, changedAt } = this.times as Times;
     return encodeVersion(
       withMetadata(this.value, [startedAt, changedAt, this.suspected, this.fairTurns]),

@@ -25,7 +25,7 @@ import { ClockResource, Endpoint, OutputChannel } from '../../resources/index.ts
 import type { Value } from '../../tla/index.ts';
 import type { SuspectTracker } from './crashes/tracker.ts';
 import type { LastingWaits } from './lasting-waits.ts';
-import type { OvertakenCalls } from './overtaken-calls.ts';
+import type { CallSite, OvertakenCalls } from './overtaken-calls.ts';
 import { discard } from './program.ts';
 import type { StayResources, Program } from './program.ts';
 import { running } from './record.ts';
@@ -60,9 +60,11 @@ const withSettings = 'settings';
 /** The right to join full queues of calls. */
 interface Admission {
   readonly onTried: () => void;
-  /** It holds once for each label. A workflow thus gets through, but a loop goes to the back like any other instance. */
-  readonly usedAt: Set<string>;
+  callsLeft: number;
 }
+
+/** An admission lasts for so many calls. A workflow thus gets through, but an endless loop makes room for others. */
+const callsPerAdmission = 32;
 
 /** A context, its own resources, and its row. As the context's `Supervisor`, it has a say in the tasks that start. */
 export class Stay implements Supervisor {
@@ -88,6 +90,8 @@ export class Stay implements Supervisor {
   private tracker: SuspectTracker | undefined = undefined;
   /** Set if a full queue of calls has blocked the current section. */
   private whenRoom: WhenRoom | undefined = undefined;
+  /** The calls that full queues have blocked, since the current section last parked. */
+  private readonly blockedCalls: (CallSite & { readonly isFair: boolean })[] = [];
   /** Set by `admit`, for example if the instance has been postponed once already. It then waits for room in memory. */
   private admission: Admission | undefined = undefined;
 
@@ -200,24 +204,25 @@ export class Stay implements Supervisor {
   /**
    * A task has found its queue full. Returns true if the instance can wait for room on disk, which blocks the section.
    */
-  waitsFor(whenRoom: WhenRoom): boolean {
-    if (!this.mayBePostponed || !this.canRecreateResources()) return false;
-    if (!this.outputs.every(({ isDrained }) => isDrained)) return false;
-    const { label } = this;
-    if (this.whenRoom === undefined) this.context.afterSection(() => this.afterFullQueue(label));
+  waitsFor(whenRoom: WhenRoom, group: string): boolean {
+    const call = { label: this.label, group };
+    if (!this.mayBePostponed || this.services.overtakenCalls.has(this.record.id, call)) return false;
+    if (!this.canRecreateResources() || !this.outputs.every(({ isDrained }) => isDrained)) return false;
+    if (this.whenRoom === undefined) this.context.afterSection(() => this.afterFullQueue());
     this.whenRoom = whenRoom;
+    this.blockedCalls.push({ ...call, isFair: this.context.isInFairBranch });
     return true;
   }
 
-  noteQueued(): void {
-    this.admission?.usedAt.add(this.label);
-    this.services.overtakenCalls.delete(this.record.id, this.label);
+  noteQueued(group: string): void {
+    if (this.admission !== undefined) this.admission.callsLeft -= 1;
+    this.services.overtakenCalls.delete(this.record.id, { label: this.label, group });
   }
 
   /** Lets the instance join full queues. Resolves once its next section has committed or blocked. */
   admit(): Promise<void> {
     return new Promise((resolve) => {
-      this.admission = { onTried: resolve, usedAt: new Set() };
+      this.admission = { onTried: resolve, callsLeft: callsPerAdmission };
       if (this.context.currentLabel === undefined) resolve();
       else this.context.afterSection(resolve);
     });
@@ -264,9 +269,8 @@ export class Stay implements Supervisor {
   }
 
   private get mayBePostponed(): boolean {
-    const { admission, label } = this;
-    const isAdmitted = admission !== undefined && !admission.usedAt.has(label);
-    return !isAdmitted && !this.hasCalls && !this.services.overtakenCalls.has(this.record.id, label);
+    const isAdmitted = this.admission !== undefined && this.admission.callsLeft > 0;
+    return !isAdmitted && !this.hasCalls;
   }
 
   /** Empty once the context has ended. */
@@ -274,10 +278,15 @@ export class Stay implements Supervisor {
     return this.context.currentLabel ?? '';
   }
 
-  /** A section that has met a full queue has ended. Unless it has parked since, it has made another choice. */
-  private afterFullQueue(label: string): void {
-    const isOvertaken = this.whenRoom !== undefined && this.context.currentLabel !== undefined;
-    if (isOvertaken) this.services.overtakenCalls.add(this.record.id, label);
+  /**
+   * A section that has met a full queue has ended. Unless it has parked since, it has made another choice. The call is owed a
+   * turn if its branch is fair, or if that choice stays at the label, and so may have changed nothing.
+   */
+  private afterFullQueue(): void {
+    const { label: next } = this;
+    for (const call of this.blockedCalls.splice(0))
+      if (next !== '' && (call.isFair || call.label === next))
+        this.services.overtakenCalls.add(this.record.id, call);
     this.whenRoom = undefined;
   }
 
@@ -294,6 +303,7 @@ export class Stay implements Supervisor {
   private onParked(resources: readonly Resource[]): void {
     const { whenRoom } = this;
     this.whenRoom = undefined;
+    this.blockedCalls.length = 0;
     this.admission?.onTried();
     if (whenRoom !== undefined) {
       // Only room in the queue would bring a postponed instance back, so it would miss a deadline of another branch.

@@ -182,7 +182,7 @@ export class Task<Input = Plain, Output = Plain> extends Interruptible {
     if (this.group !== undefined) {
       this.place = { concurrency: this.concurrency, start: () => this.startInTurn(written.input) };
       this.queue.reserve(this.place);
-      this.caller?.supervisor?.noteQueued();
+      this.caller?.supervisor?.noteQueued(this.group);
     }
     scope.release(
       () => this.begin(written.input),
@@ -241,7 +241,8 @@ export class Task<Input = Plain, Output = Plain> extends Interruptible {
     const group = (this.group ??= groupOf(this, attempt));
     if (TaskQueue.find(clock, group)?.isFull !== true) return false;
     return (
-      attempt.supervisor?.waitsFor((bringBack) => TaskQueue.of(clock, group).whenRoom(bringBack)) === true
+      attempt.supervisor?.waitsFor((bringBack) => TaskQueue.of(clock, group).whenRoom(bringBack), group) ===
+      true
     );
   }
 

@@ -429,10 +429,15 @@ export const instancesMutants: readonly CodeMutant[] = [
   },
   {
     name: 'admission-lasts-for-ever',
-    promise: 'Calls that wait for a limit wait in order, also those of a loop.',
+    promise: 'Instances that call in a loop make room for the others.',
     file: 'runtime/node/instances/stay.ts',
-    edit: ['this.admission?.usedAt.add(this.label);', ''],
-    caughtBy: [['runtime/node/instances/limits.test.ts', 'instances that call in a loop take turns']],
+    edit: ['if (this.admission !== undefined) this.admission.callsLeft -= 1;', ''],
+    caughtBy: [
+      [
+        'runtime/node/instances/limits.test.ts',
+        'instances that call in a loop take turns, and most stay on disk',
+      ],
+    ],
   },
   {
     name: 'absent-instance-is-forgotten',
@@ -448,15 +453,10 @@ export const instancesMutants: readonly CodeMutant[] = [
   },
   {
     name: 'full-queue-starves-branch',
-    promise: 'A step that a full queue has led to another branch joins the queue at its next try.',
+    promise: 'A fair branch that a full queue has blocked joins the queue at its next try.',
     file: 'runtime/node/instances/stay.ts',
-    edit: ['if (isOvertaken) this', 'if (!isOvertaken) this'],
-    caughtBy: [
-      [
-        'runtime/node/instances/limits.test.ts',
-        'a fair branch that calls gets its turn, although another branch is enabled',
-      ],
-    ],
+    edit: ['call.isFair || call.label === next', 'call.label === next'],
+    caughtBy: [['runtime/node/instances/limits.test.ts', '%s']],
   },
   {
     name: 'turns-alone-are-not-stored',

@@ -502,7 +502,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     name: 'patience-never-grows',
     promise: 'A fair branch gets its turn, however slow its answers are.',
     file: 'runtime/kernel/evaluation/wait-limit.ts',
-    edit: ['this.ofLabel *= 2;', ''],
+    edit: ['    return limit;', '    return firstLimitMilliseconds;'],
     caughtBy: [['runtime/kernel/slow-sections.test.ts', 'gets its turn although it needs %s']],
   },
   {

@@ -202,9 +202,10 @@ it('a scan finds a slow file whose path keeps changing', async () => {
 });
 
 it.each([
-  ['before a quick one', 20],
-  ['beside one that never answers', Infinity],
-])('rare answers that hang do not add up for a file %s', async (_, otherMilliseconds) => {
+  ['before a quick one', 20, [['flaky'], ['other']]],
+  ['beside one that never answers', Infinity, [['flaky'], ['other']]],
+  ['in one branch with one that never answers', Infinity, [['flaky', 'other']]],
+])('rare answers that hang do not add up for a file %s', async (_, otherMilliseconds, branches) => {
   const { environment, pass, sleep, slowVariable, startBody } = setUp();
   let reads = 0;
   const millisecondsOf = (path: string): number =>
@@ -217,8 +218,11 @@ it.each([
   const heartbeat = slowVariable(500);
   const beats = [0];
   startBody((iface) => {
-    const name = ['flaky', 'other'][iface.choose(0, 3, true)];
-    if (name !== undefined) return iface.readAt(files, name) === 'set' ? DONE : BLOCKED;
+    const names = branches[iface.choose(0, branches.length + 1, true)];
+    if (names !== undefined) {
+      for (const name of names) if (iface.readAt(files, name) === undefined) break;
+      return BLOCKED;
+    }
     beats.push(environment.clock.nowMilliseconds());
     return iface.write(heartbeat, 0) ? 0 : BLOCKED;
   });

@@ -13,7 +13,8 @@ const text = `---- MODULE limits ----
     archetype AOne(ref work, ref clock) variables result; { ask: await clock >= 5000; work := self; hear: result := work; }
     archetype AHold(ref work, ref clock) { wait: either { work := self; goto wait } or { await clock >= 5000 }; }
     archetype ALoop(ref work) variables result; { ask: work := self; hear: result := work; goto ask; }
-    archetype ATwice(ref work) variables result; { ask: work := self; again: result := work; work := self; hear: result := work; }
+    procedure Ask(ref work) variables result; { ask: work := self; hear: result := work; return; }
+    archetype ATwice(ref work) { first: call Ask(ref work); second: call Ask(ref work); }
     archetype ARestless(ref work, ref clock) variables result; {
       ask: either { work := self } or { await clock >= 1000000 };
       hear: result := work; goto ask;
@@ -24,6 +25,11 @@ const text = `---- MODULE limits ----
       \\* @fair
       pick: either { goto plan } or { work := self };
     }
+    archetype AEasy(ref work, ref clock) variables due = 0; {
+      plan: due := clock + 5000;
+      wait: await clock >= due;
+      pick: either { goto plan } or { work := self };
+    }
     archetype AFan(ref works[_]) { all: works[1] := 1; works[2] := 2; works[3] := 3; last: await works[3].ok; }
     variables task = NewTask({Ok(TRUE)}), tasks = [n \\in 1..3 |-> NewTask({Ok(TRUE)})], time = NewClock(5000);
     process (One = 1) == instance AOne(ref task, ref time) mapping task via Task mapping time via Clock;
@@ -32,16 +38,15 @@ const text = `---- MODULE limits ----
     process (Twice = 5) == instance ATwice(NewTask({Ok(TRUE)})) mapping @1 via Task;
     process (Restless = 6) == instance ARestless(NewTask({Ok(TRUE)}), ref time) mapping @1 via Task mapping time via Clock;
     process (Picky = 7) == instance APicky(NewTask({Ok(TRUE)}), ref time) mapping @1 via Task mapping time via Clock;
+    process (Easy = 8) == instance AEasy(NewTask({Ok(TRUE)}), ref time) mapping @1 via Task mapping time via Clock;
     process (Fan = 2) == instance AFan(ref tasks[_]) mapping tasks[_] via Task;
   } *)
   ====`;
-const { newAOne, newAHold, newAFan, newALoop, newATwice, newARestless, newAPicky } = (await loadCompiled(
-  'limits',
-  text,
-)) as Record<
-  'newAOne' | 'newAHold' | 'newAFan' | 'newALoop' | 'newATwice' | 'newARestless' | 'newAPicky',
-  typeof spec.newAFan
->;
+const { newAOne, newAHold, newAFan, newALoop, newATwice, newARestless, newAPicky, newAEasy } =
+  (await loadCompiled('limits', text)) as Record<
+    'newAOne' | 'newAHold' | 'newAFan' | 'newALoop' | 'newATwice' | 'newARestless' | 'newAPicky' | 'newAEasy',
+    typeof spec.newAFan
+  >;
 
 async function openDesk(storage: rt.Storage = lasting()) {
   const clock = new ManualClock();
@@ -110,11 +115,11 @@ describe('while the queue stays full', () => {
     return { ...desk, all, params, endCalls };
   }
 
-  it('instances that call in a loop take turns', async () => {
+  it('instances that call in a loop take turns, and most stay on disk', async () => {
     const { node, called, endCalls } = await openCrowded(newALoop);
-    await endCalls(3 * ids.length - 1);
-    expect(called).toEqual([...ids, ...ids, ...ids]);
-    expect(node.inspect().length).toBeLessThanOrEqual(34);
+    await endCalls(40 * ids.length);
+    expect(new Set(called).size).toBe(ids.length);
+    expect(node.inspect().length).toBeLessThanOrEqual(50);
   });
 
   it('an instance that has waited on disk makes its second call without another such wait', async () => {
@@ -130,12 +135,15 @@ describe('while the queue stays full', () => {
     expect(called).toContain('quiet');
   });
 
-  it('a fair branch that calls gets its turn, although another branch is enabled', async () => {
+  it.each([
+    ['a fair branch joins the queue, although another branch is enabled', newAPicky, true],
+    ['a plain branch leaves its step to the other branch', newAEasy, false],
+  ])('%s', async (_, factory, hasCalled) => {
     const { node, called, params, pass, endCalls } = await openCrowded(newALoop);
-    await (await node.instances('picky', newAPicky, { params })).start('picky');
-    for (let seconds = 0; seconds < 20; seconds += 1) await pass(1000);
+    await (await node.instances('late', factory, { params })).start('late');
+    for (let seconds = 0; seconds < 30; seconds += 1) await pass(1000);
     await endCalls(ids.length);
-    expect(called).toContain('picky');
+    expect(called.includes('late')).toBe(hasCalled);
   });
 });
 
