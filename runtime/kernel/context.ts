@@ -475,7 +475,8 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     if (this.starvationGuard?.isWaiting === true) this.starvationGuard.refute(this.choicesOfAttempt());
   }
 
-  private choicesOfAttempt(): readonly number[] {
+  /** Node only: the results of `choose` in the current attempt, or in the one that commits. */
+  choicesOfAttempt(): readonly number[] {
     return this.chooser.choicesOfLastAttempt?.() ?? [];
   }
 

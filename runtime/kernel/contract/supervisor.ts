@@ -12,7 +12,7 @@ export interface Supervisor {
    */
   waitsFor(whenRoom: (bringBack: () => Promise<void>) => void, group: string): boolean;
   /** Called when a section commits a call that counts towards the limit of this group. */
-  noteQueued(group: string): void;
+  noteQueued(group: string, isQueueFull: boolean): void;
   /** Calls the function of a task. */
   perform<Result>(
     work: () => Result | PromiseLike<Result>,

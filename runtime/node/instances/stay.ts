@@ -22,10 +22,12 @@ import type { CarriedWaits } from '../../kernel/evaluation/starvation-guard.ts';
 import { withStateHome } from '../../resources/durable/durable-state.ts';
 import { ResourceError } from '../../resources/errors.ts';
 import { ClockResource, Endpoint, OutputChannel } from '../../resources/index.ts';
+import { sameValue } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
+import { Admission } from './admission.ts';
 import type { SuspectTracker } from './crashes/tracker.ts';
 import type { LastingWaits } from './lasting-waits.ts';
-import type { CallSite, OvertakenCalls } from './overtaken-calls.ts';
+import type { AttemptedCall, OvertakenCalls } from './overtaken-calls.ts';
 import { discard } from './program.ts';
 import type { StayResources, Program } from './program.ts';
 import { running } from './record.ts';
@@ -57,15 +59,6 @@ export interface StayServices {
  */
 const withSettings = 'settings';
 
-/** The right to join full queues of calls. */
-interface Admission {
-  readonly onTried: () => void;
-  callsLeft: number;
-}
-
-/** An admission lasts for so many calls. A workflow thus gets through, but an endless loop makes room for others. */
-const callsPerAdmission = 32;
-
 /** A context, its own resources, and its row. As the context's `Supervisor`, it has a say in the tasks that start. */
 export class Stay implements Supervisor {
   readonly self: InstanceId;
@@ -91,7 +84,7 @@ export class Stay implements Supervisor {
   /** Set if a full queue of calls has blocked the current section. */
   private whenRoom: WhenRoom | undefined = undefined;
   /** The calls that full queues have blocked, since the current section last parked. */
-  private readonly blockedCalls: (CallSite & { readonly isFair: boolean })[] = [];
+  private readonly blockedCalls: (AttemptedCall & { readonly isFair: boolean })[] = [];
   /** Set by `admit`, for example if the instance has been postponed once already. It then waits for room in memory. */
   private admission: Admission | undefined = undefined;
 
@@ -205,24 +198,26 @@ export class Stay implements Supervisor {
    * A task has found its queue full. Returns true if the instance can wait for room on disk, which blocks the section.
    */
   waitsFor(whenRoom: WhenRoom, group: string): boolean {
-    const call = { label: this.label, group };
+    const call = this.callOf(group);
     if (!this.mayBePostponed || this.services.overtakenCalls.has(this.record.id, call)) return false;
     if (!this.canRecreateResources() || !this.outputs.every(({ isDrained }) => isDrained)) return false;
-    if (this.whenRoom === undefined) this.context.afterSection(() => this.afterFullQueue());
+    const before = this.record.value;
+    if (this.whenRoom === undefined) this.context.afterSection(() => this.afterFullQueue(before));
     this.whenRoom = whenRoom;
     this.blockedCalls.push({ ...call, isFair: this.context.isInFairBranch });
     return true;
   }
 
-  noteQueued(group: string): void {
-    if (this.admission !== undefined) this.admission.callsLeft -= 1;
-    this.services.overtakenCalls.delete(this.record.id, { label: this.label, group });
+  noteQueued(group: string, isQueueFull: boolean): void {
+    const call = this.callOf(group);
+    if (isQueueFull) this.admission?.use(call.label, this.record.value);
+    this.services.overtakenCalls.noteMade(this.record.id, call);
   }
 
   /** Lets the instance join full queues. Resolves once its next section has committed or blocked. */
   admit(): Promise<void> {
     return new Promise((resolve) => {
-      this.admission = { onTried: resolve, callsLeft: callsPerAdmission };
+      this.admission = new Admission(resolve);
       if (this.context.currentLabel === undefined) resolve();
       else this.context.afterSection(resolve);
     });
@@ -269,25 +264,25 @@ export class Stay implements Supervisor {
   }
 
   private get mayBePostponed(): boolean {
-    const isAdmitted = this.admission !== undefined && this.admission.callsLeft > 0;
-    return !isAdmitted && !this.hasCalls;
+    return this.admission?.isValid !== true && !this.hasCalls;
   }
 
-  /** Empty once the context has ended. */
-  private get label(): string {
-    return this.context.currentLabel ?? '';
+  private callOf(group: string): AttemptedCall {
+    return { label: this.context.currentLabel ?? '', group, choices: this.context.choicesOfAttempt() };
   }
 
   /**
    * A section that has met a full queue has ended. Unless it has parked since, it has made another choice. The call is owed a
-   * turn if its branch is fair, or if that choice stays at the label, and so may have changed nothing.
+   * turn if its branch is fair, or if that choice has changed nothing, since the model's fairness then forces the call.
+   * @param before The state before that section.
    */
-  private afterFullQueue(): void {
-    const { label: next } = this;
-    for (const call of this.blockedCalls.splice(0))
-      if (next !== '' && (call.isFair || call.label === next))
-        this.services.overtakenCalls.add(this.record.id, call);
+  private afterFullQueue(before: Value): void {
+    const { record, services } = this;
+    const calls = this.blockedCalls.splice(0);
     this.whenRoom = undefined;
+    if (calls.length === 0 || this.context.currentLabel === undefined) return;
+    const hasIdled = sameValue(before, record.value);
+    for (const call of calls) if (call.isFair || hasIdled) services.overtakenCalls.add(record.id, call);
   }
 
   private hasDeadlineOn(resource: Resource): boolean {

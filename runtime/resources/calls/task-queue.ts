@@ -13,6 +13,9 @@ export interface Place {
 /** Beyond those that run, as many calls and this many more may wait. They bridge the time that instances take to return. */
 const spareCalls = 32;
 
+/** Instances that cannot leave memory join even a full queue. After so many calls, an absent one returns although it is full. */
+const mostCallsInFront = 2_000;
+
 /** By the clock, which stands for a real or simulated process. An idle queue is dropped. */
 const queues = new WeakMap<Clock, Map<string, TaskQueue>>();
 /** By context, the parameter that leads to each resource. */
@@ -100,8 +103,7 @@ export class TaskQueue {
     }
     this.isAdvancing = false;
     for (const bringBack of this.absent) {
-      // Instances that cannot leave memory join even a full queue, so they could keep it full for ever.
-      if (this.isFull && this.endedInFront < this.capacity) break;
+      if (this.isFull && this.endedInFront < mostCallsInFront) break;
       this.endedInFront = 0;
       this.absent.delete(bringBack);
       this.returning += 1;

@@ -181,8 +181,8 @@ export class Task<Input = Plain, Output = Plain> extends Interruptible {
     scope.follow?.(this.outlet);
     if (this.group !== undefined) {
       this.place = { concurrency: this.concurrency, start: () => this.startInTurn(written.input) };
+      this.caller?.supervisor?.noteQueued(this.group, this.queue.isFull);
       this.queue.reserve(this.place);
-      this.caller?.supervisor?.noteQueued(this.group);
     }
     scope.release(
       () => this.begin(written.input),

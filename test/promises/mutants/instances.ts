@@ -430,8 +430,8 @@ export const instancesMutants: readonly CodeMutant[] = [
   {
     name: 'admission-lasts-for-ever',
     promise: 'Instances that call in a loop make room for the others.',
-    file: 'runtime/node/instances/stay.ts',
-    edit: ['if (this.admission !== undefined) this.admission.callsLeft -= 1;', ''],
+    file: 'runtime/node/instances/admission.ts',
+    edit: ['!this.isLooping && ', ''],
     caughtBy: [
       [
         'runtime/node/instances/limits.test.ts',
@@ -443,7 +443,7 @@ export const instancesMutants: readonly CodeMutant[] = [
     name: 'absent-instance-is-forgotten',
     promise: 'Instances in memory cannot keep another on disk for ever.',
     file: 'runtime/resources/calls/task-queue.ts',
-    edit: ['this.isFull && this.endedInFront < this.capacity', 'this.isFull'],
+    edit: ['this.isFull && this.endedInFront < mostCallsInFront', 'this.isFull'],
     caughtBy: [
       [
         'runtime/node/instances/limits.test.ts',
@@ -455,7 +455,7 @@ export const instancesMutants: readonly CodeMutant[] = [
     name: 'full-queue-starves-branch',
     promise: 'A fair branch that a full queue has blocked joins the queue at its next try.',
     file: 'runtime/node/instances/stay.ts',
-    edit: ['call.isFair || call.label === next', 'call.label === next'],
+    edit: ['call.isFair || hasIdled', 'hasIdled'],
     caughtBy: [['runtime/node/instances/limits.test.ts', '%s']],
   },
   {

@@ -160,6 +160,11 @@ describe('an instance whose fair step only answers a call', () => {
     await world.pass(1);
     expect(write).toHaveBeenCalledOnce();
     expect(await routers.get('x')).toEqual(before);
+    // Two more calls restore the order that is stored.
+    await ask();
+    await ask();
+    await world.pass(1);
+    expect(write).toHaveBeenCalledOnce();
   });
 });
 

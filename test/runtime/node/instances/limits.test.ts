@@ -1,6 +1,7 @@
 /** Limits on the calls that run at once. */
 import { describe, expect, it } from 'vitest';
 import * as rt from '../../../../runtime/index.ts';
+import { Admission } from '../../../../runtime/node/instances/admission.ts';
 import { ManualClock } from '../../../../runtime/testing/index.ts';
 import { loadCompiled } from '../../../specs/compiled-spec.ts';
 import { settle, testNode } from '../fixtures.ts';
@@ -26,9 +27,17 @@ const text = `---- MODULE limits ----
       pick: either { goto plan } or { work := self };
     }
     archetype AEasy(ref work, ref clock) variables due = 0; {
+      pick: await clock >= due; due := clock + 5000; either { goto pick } or { work := self };
+    }
+    archetype ABatch(ref work) variables left = 50, result; {
+      ask: while (left > 0) { work := self; hear: result := work; left := left - 1 }
+    }
+    archetype AIdle(ref work) { pick: either { goto pick } or { work := self } }
+    archetype ARivals(ref work, ref clock) variables due = 0, isOpen = FALSE, result; {
       plan: due := clock + 5000;
-      wait: await clock >= due;
-      pick: either { goto plan } or { work := self };
+      wait: await clock >= due; isOpen := ~isOpen;
+      \\* @fair
+      pick: either { await isOpen; work := self } or { work := "poll"; hear: result := work; goto plan } or { goto plan };
     }
     archetype AFan(ref works[_]) { all: works[1] := 1; works[2] := 2; works[3] := 3; last: await works[3].ok; }
     variables task = NewTask({Ok(TRUE)}), tasks = [n \\in 1..3 |-> NewTask({Ok(TRUE)})], time = NewClock(5000);
@@ -39,14 +48,17 @@ const text = `---- MODULE limits ----
     process (Restless = 6) == instance ARestless(NewTask({Ok(TRUE)}), ref time) mapping @1 via Task mapping time via Clock;
     process (Picky = 7) == instance APicky(NewTask({Ok(TRUE)}), ref time) mapping @1 via Task mapping time via Clock;
     process (Easy = 8) == instance AEasy(NewTask({Ok(TRUE)}), ref time) mapping @1 via Task mapping time via Clock;
+    process (Idle = 9) == instance AIdle(NewTask({Ok(TRUE)})) mapping @1 via Task;
+    process (Rivals = 10) == instance ARivals(NewTask({Ok(TRUE)}), ref time) mapping @1 via Task mapping time via Clock;
+    process (Batch = 11) == instance ABatch(NewTask({Ok(TRUE)})) mapping @1 via Task;
     process (Fan = 2) == instance AFan(ref tasks[_]) mapping tasks[_] via Task;
   } *)
   ====`;
-const { newAOne, newAHold, newAFan, newALoop, newATwice, newARestless, newAPicky, newAEasy } =
-  (await loadCompiled('limits', text)) as Record<
-    'newAOne' | 'newAHold' | 'newAFan' | 'newALoop' | 'newATwice' | 'newARestless' | 'newAPicky' | 'newAEasy',
-    typeof spec.newAFan
-  >;
+type Name =
+  'One' | 'Hold' | 'Fan' | 'Loop' | 'Twice' | 'Batch' | 'Restless' | 'Picky' | 'Easy' | 'Idle' | 'Rivals';
+const compiled = (await loadCompiled('limits', text)) as Record<`newA${Name}`, typeof spec.newAFan>;
+const { newAOne, newAHold, newAFan } = compiled;
+const { newALoop, newATwice, newABatch, newARestless, newAPicky, newAEasy, newAIdle, newARivals } = compiled;
 
 async function openDesk(storage: rt.Storage = lasting()) {
   const clock = new ManualClock();
@@ -117,9 +129,15 @@ describe('while the queue stays full', () => {
 
   it('instances that call in a loop take turns, and most stay on disk', async () => {
     const { node, called, endCalls } = await openCrowded(newALoop);
-    await endCalls(40 * ids.length);
+    await endCalls(5 * ids.length);
     expect(new Set(called).size).toBe(ids.length);
-    expect(node.inspect().length).toBeLessThanOrEqual(50);
+    expect(node.inspect().length).toBeLessThanOrEqual(40);
+  });
+
+  it('a workflow of 50 calls waits on disk only once', async () => {
+    const { all, called, endCalls } = await openCrowded(newABatch);
+    while (!called.includes(79)) await endCalls(1);
+    expect(await all.get(40)).toMatchObject({ status: 'finished' });
   });
 
   it('an instance that has waited on disk makes its second call without another such wait', async () => {
@@ -131,12 +149,13 @@ describe('while the queue stays full', () => {
   it('instances that stay in memory do not keep another on disk for ever', async () => {
     const { node, called, params, endCalls } = await openCrowded(newARestless);
     await (await node.instances('quiet', newALoop, { params })).start('quiet');
-    await endCalls(3 * ids.length);
+    await endCalls(2_000 + 2 * ids.length);
     expect(called).toContain('quiet');
   });
 
   it.each([
     ['a fair branch joins the queue, although another branch is enabled', newAPicky, true],
+    ['a plain branch joins the queue if the other one changes nothing', newAIdle, true],
     ['a plain branch leaves its step to the other branch', newAEasy, false],
   ])('%s', async (_, factory, hasCalled) => {
     const { node, called, params, pass, endCalls } = await openCrowded(newALoop);
@@ -145,6 +164,23 @@ describe('while the queue stays full', () => {
     await endCalls(ids.length);
     expect(called.includes('late')).toBe(hasCalled);
   });
+
+  it('a call in another branch does not use up the turn of a fair one', async () => {
+    const { node, called, params, pass, endCalls } = await openCrowded(newALoop);
+    await (await node.instances('late', newARivals, { params })).start('late');
+    for (let round = 0; round < 12; round += 1) {
+      await pass(5000);
+      await endCalls(ids.length);
+    }
+    expect(called).toContain('late');
+  });
+});
+
+it('a loop that never repeats its state may join a full queue 1,000 times', () => {
+  const admission = new Admission(() => undefined);
+  let calls = 0;
+  for (; admission.isValid && calls < 5_000; calls += 1) admission.use('A.ask', calls);
+  expect(calls).toBe(1_000);
 });
 
 it('a full queue makes no instance miss the deadline of another branch', async () => {
