@@ -6,13 +6,15 @@ import { sameValue } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 
 /** A loop that counts never repeats its state, and looks like a long workflow. So this is far beyond a usual one. */
-const mostCalls = 1_000;
+const mostSteps = 1_000;
+/** A step that retries a failed call repeats its state too, but not for long. */
+const mostRepeats = 32;
 
 export class Admission {
   /** Called once the instance has had its chance to call. */
   readonly onTried: () => void;
-  private calls = 0;
-  private isLooping = false;
+  private steps = 0;
+  private repeats = 0;
   /** For each label, the state before its last call. */
   private readonly states = new Map<string, Value>();
 
@@ -21,13 +23,13 @@ export class Admission {
   }
 
   get isValid(): boolean {
-    return !this.isLooping && this.calls < mostCalls;
+    return this.repeats < mostRepeats && this.steps < mostSteps;
   }
 
-  /** Called for each call that joins a full queue. */
+  /** Called once for each step whose calls join a full queue. */
   use(label: string, state: Value): void {
-    this.calls += 1;
-    this.isLooping ||= sameValue(state, this.states.get(label) ?? false);
+    this.steps += 1;
+    if (sameValue(state, this.states.get(label) ?? false)) this.repeats += 1;
     this.states.set(label, state);
   }
 }

@@ -87,6 +87,8 @@ export class Stay implements Supervisor {
   private readonly blockedCalls: (AttemptedCall & { readonly isFair: boolean })[] = [];
   /** Set by `admit`, for example if the instance has been postponed once already. It then waits for room in memory. */
   private admission: Admission | undefined = undefined;
+  /** True once the current section has used the admission. It may start several calls, which count as one. */
+  private hasUsedAdmission = false;
 
   /** Throws if the bindings are wrong, or the stored state does not fit. */
   constructor(
@@ -210,8 +212,11 @@ export class Stay implements Supervisor {
 
   noteQueued(group: string, isQueueFull: boolean): void {
     const call = this.callOf(group);
-    if (isQueueFull) this.admission?.use(call.label, this.record.value);
     this.services.overtakenCalls.noteMade(this.record.id, call);
+    if (!isQueueFull || this.admission === undefined || this.hasUsedAdmission) return;
+    this.admission.use(call.label, this.record.value);
+    this.hasUsedAdmission = true;
+    this.context.afterSection(() => (this.hasUsedAdmission = false));
   }
 
   /** Lets the instance join full queues. Resolves once its next section has committed or blocked. */

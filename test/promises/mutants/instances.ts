@@ -431,7 +431,7 @@ export const instancesMutants: readonly CodeMutant[] = [
     name: 'admission-lasts-for-ever',
     promise: 'Instances that call in a loop make room for the others.',
     file: 'runtime/node/instances/admission.ts',
-    edit: ['!this.isLooping && ', ''],
+    edit: ['this.repeats < mostRepeats && ', ''],
     caughtBy: [
       [
         'runtime/node/instances/limits.test.ts',
@@ -464,5 +464,17 @@ export const instancesMutants: readonly CodeMutant[] = [
     file: 'runtime/node/instances/stay-manager.ts',
     edit: ['if (this.table.owns(id)) record.storeTurns();', ''],
     caughtBy: [['runtime/node/instances/fair-turns.test.ts', 'keeps them if its node closes']],
+  },
+  {
+    name: 'each-call-of-a-step-counts',
+    promise: 'A workflow waits on disk only once, however many calls one step starts.',
+    file: 'runtime/node/instances/stay.ts',
+    edit: ['this.hasUsedAdmission = true;', ''],
+    caughtBy: [
+      [
+        'runtime/node/instances/limits.test.ts',
+        '40 calls in one step count as one, so a workflow still waits on disk only once',
+      ],
+    ],
   },
 ];

@@ -988,12 +988,7 @@ export const kernelMutants: readonly CodeMutant[] = [
     promise: 'A branch of a fair either is not passed over for ever.',
     file: 'runtime/kernel/evaluation/starvation-guard.ts',
     edit: ['wait.hasRunOut || wait.isCutShort', 'wait.hasRunOut'],
-    caughtBy: [
-      [
-        'runtime/kernel/slow-branches.test.ts',
-        'a wait that ends at an overdue answer does not shorten the next one',
-      ],
-    ],
+    caughtBy: [['runtime/kernel/slow-branches.test.ts', 'no random branch starves, with seed %i']],
   },
   {
     name: 'interrupted-reads-get-no-hold',

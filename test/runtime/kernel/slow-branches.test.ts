@@ -326,19 +326,25 @@ it('a busy loop spends at most half its time on a false fair branch', async () =
 const firstSeed = Number(process.env['SEED'] ?? 0);
 const seeds = Array.from({ length: Number(process.env['COUNT'] ?? 20) }, (_, offset) => firstSeed + offset);
 
-it.each(seeds)('no random branch starves, with seed %i', async (seed) => {
-  const { counter, lockedCounter, file, nested, slowCommit, countStarved } = setUpBranches();
-  const random = new Random(seed);
-  const oneOf = <T>(items: readonly T[]): T => items[random.below(items.length)] as T;
-  const oneOrTwo = <T>(make: () => T): T[] => Array.from({ length: 1 + random.below(2) }, make);
-  const counters = oneOrTwo(() => oneOf([counter, lockedCounter])(oneOf([30, 70, 300])));
-  const slowAccess = (): Access => oneOf([file, file, nested, slowCommit])(oneOf([20, 150, 400]));
-  const branch = (): Branch => [
-    ...oneOrTwo(() => [oneOf(counters), ...oneOrTwo(slowAccess)]).flat(),
-    ...(random.below(4) === 0 ? [falseGuard] : []),
-  ];
-  expect(await countStarved(...oneOrTwo(() => oneOrTwo(branch)))).toBe(0);
-});
+/** Here a wait keeps ending at an overdue answer. The branch starves if that lowers its limits. */
+const seedOfOverdueAnswers = 1414;
+
+it.each([...new Set([...seeds, seedOfOverdueAnswers])])(
+  'no random branch starves, with seed %i',
+  async (seed) => {
+    const { counter, lockedCounter, file, nested, slowCommit, countStarved } = setUpBranches();
+    const random = new Random(seed);
+    const oneOf = <T>(items: readonly T[]): T => items[random.below(items.length)] as T;
+    const oneOrTwo = <T>(make: () => T): T[] => Array.from({ length: 1 + random.below(2) }, make);
+    const counters = oneOrTwo(() => oneOf([counter, lockedCounter])(oneOf([30, 70, 300])));
+    const slowAccess = (): Access => oneOf([file, file, nested, slowCommit])(oneOf([20, 150, 400]));
+    const branch = (): Branch => [
+      ...oneOrTwo(() => [oneOf(counters), ...oneOrTwo(slowAccess)]).flat(),
+      ...(random.below(4) === 0 ? [falseGuard] : []),
+    ];
+    expect(await countStarved(...oneOrTwo(() => oneOrTwo(branch)))).toBe(0);
+  },
+);
 
 it.each(seeds)('a random scan finds what it looks for, with seed %i', async (seed) => {
   const { lockedCounter, file, fileAtCounter, nested, scanFinds } = setUpBranches();

@@ -32,6 +32,11 @@ const text = `---- MODULE limits ----
     archetype ABatch(ref work) variables left = 50, result; {
       ask: while (left > 0) { work := self; hear: result := work; left := left - 1 }
     }
+    archetype AWide(ref works[_]) {
+      all: ${Array.from({ length: 40 }, (_, at) => `works[${at + 1}] := self;`).join(' ')}
+      more: await works[40].ok; works[40] := self;
+      last: await works[40].ok;
+    }
     archetype AIdle(ref work) { pick: either { goto pick } or { work := self } }
     archetype ARivals(ref work, ref clock) variables due = 0, isOpen = FALSE, result; {
       plan: due := clock + 5000;
@@ -40,7 +45,8 @@ const text = `---- MODULE limits ----
       pick: either { await isOpen; work := self } or { work := "poll"; hear: result := work; goto plan } or { goto plan };
     }
     archetype AFan(ref works[_]) { all: works[1] := 1; works[2] := 2; works[3] := 3; last: await works[3].ok; }
-    variables task = NewTask({Ok(TRUE)}), tasks = [n \\in 1..3 |-> NewTask({Ok(TRUE)})], time = NewClock(5000);
+    variables task = NewTask({Ok(TRUE)}), tasks = [n \\in 1..3 |-> NewTask({Ok(TRUE)})], time = NewClock(5000),
+      many = [n \\in 1..40 |-> NewTask({Ok(TRUE)})];
     process (One = 1) == instance AOne(ref task, ref time) mapping task via Task mapping time via Clock;
     process (Hold = 3) == instance AHold(NewTask({Ok(TRUE)}), ref time) mapping @1 via Task mapping time via Clock;
     process (Loop = 4) == instance ALoop(NewTask({Ok(TRUE)})) mapping @1 via Task;
@@ -51,13 +57,25 @@ const text = `---- MODULE limits ----
     process (Idle = 9) == instance AIdle(NewTask({Ok(TRUE)})) mapping @1 via Task;
     process (Rivals = 10) == instance ARivals(NewTask({Ok(TRUE)}), ref time) mapping @1 via Task mapping time via Clock;
     process (Batch = 11) == instance ABatch(NewTask({Ok(TRUE)})) mapping @1 via Task;
+    process (Wide = 12) == instance AWide(ref many[_]) mapping many[_] via Task;
     process (Fan = 2) == instance AFan(ref tasks[_]) mapping tasks[_] via Task;
   } *)
   ====`;
 type Name =
-  'One' | 'Hold' | 'Fan' | 'Loop' | 'Twice' | 'Batch' | 'Restless' | 'Picky' | 'Easy' | 'Idle' | 'Rivals';
+  | 'One'
+  | 'Hold'
+  | 'Fan'
+  | 'Loop'
+  | 'Twice'
+  | 'Batch'
+  | 'Restless'
+  | 'Picky'
+  | 'Easy'
+  | 'Idle'
+  | 'Rivals'
+  | 'Wide';
 const compiled = (await loadCompiled('limits', text)) as Record<`newA${Name}`, typeof spec.newAFan>;
-const { newAOne, newAHold, newAFan } = compiled;
+const { newAOne, newAHold, newAFan, newAWide } = compiled;
 const { newALoop, newATwice, newABatch, newARestless, newAPicky, newAEasy, newAIdle, newARivals } = compiled;
 
 async function openDesk(storage: rt.Storage = lasting()) {
@@ -129,7 +147,7 @@ describe('while the queue stays full', () => {
 
   it('instances that call in a loop take turns, and most stay on disk', async () => {
     const { node, called, endCalls } = await openCrowded(newALoop);
-    await endCalls(5 * ids.length);
+    await endCalls(35 * ids.length);
     expect(new Set(called).size).toBe(ids.length);
     expect(node.inspect().length).toBeLessThanOrEqual(40);
   });
@@ -174,6 +192,22 @@ describe('while the queue stays full', () => {
     }
     expect(called).toContain('late');
   });
+});
+
+it('an instance that repeats its state may join a full queue 32 more times', () => {
+  const admission = new Admission(() => undefined);
+  let calls = 0;
+  for (; admission.isValid && calls < 5_000; calls += 1) admission.use('A.ask', 'the same');
+  expect(calls).toBe(1 + 32);
+});
+
+it('40 calls in one step count as one, so a workflow still waits on disk only once', async () => {
+  const { node, called, work, pass, endAll } = await openDesk();
+  const all = await node.instances('wide', newAWide, { params: () => ({ works: { work, concurrency: 1 } }) });
+  await Promise.all([0, 1, 2, 3, 4, 5].map((id) => all.start(id)));
+  await pass(0);
+  while (!called.includes(5)) await endAll();
+  expect(await all.get(2)).toMatchObject({ status: 'finished' });
 });
 
 it('a loop that never repeats its state may join a full queue 1,000 times', () => {
