@@ -159,7 +159,7 @@ it('a branch gets a hold although the holds of a rival keep interrupting its nes
   const count = counter(30);
   const rival = [count, nested(20), nested(150), falseGuard];
   expect(await countStarved([[count, nested(150), file(20)]], [rival])).toBe(0);
-  expect(clock.nowMilliseconds()).toBeLessThanOrEqual(20_000);
+  expect(clock.nowMilliseconds()).toBeLessThanOrEqual(12_000);
 });
 
 it('a branch gets a longer hold if it keeps meeting a lock after its nested read', async () => {
