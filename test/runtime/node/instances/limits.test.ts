@@ -8,6 +8,7 @@ import { settle, testNode } from '../fixtures.ts';
 import { lasting } from './shop.ts';
 import type { spec } from './shop.ts';
 
+const fortyTasks = Array.from({ length: 40 }, (_, at) => `works[${at + 1}]`);
 const text = `---- MODULE limits ----
   EXTENDS Naturals, Resources
   (* --mpcal limits {
@@ -33,8 +34,9 @@ const text = `---- MODULE limits ----
       ask: while (left > 0) { work := self; hear: result := work; left := left - 1 }
     }
     archetype AWide(ref works[_]) {
-      all: ${Array.from({ length: 40 }, (_, at) => `works[${at + 1}] := self;`).join(' ')}
-      more: await works[40].ok; works[40] := self;
+      all: ${fortyTasks.map((task) => `${task} := self;`).join(' ')}
+      hear: ${fortyTasks.map((task) => `await ${task}.ok;`).join(' ')}
+      more: works[40] := self;
       last: await works[40].ok;
     }
     archetype AIdle(ref work) { pick: either { goto pick } or { work := self } }
